@@ -127,7 +127,7 @@ def versions_in(s3, bucket):
                 one["listed"] = entry["LastModified"].replace(microsecond=0)
                 if kind == "Versions":
                     at = {"Bucket": bucket, "Key": entry["Key"], "VersionId": entry["VersionId"]}
-                    tags = s3.get_object_tagging(**at)["TagSet"]
+                    tags = s3.get_object_tagging(**at).get("TagSet", [])
                     one |= stored(s3, **at) | {"tags": {t["Key"]: t["Value"] for t in tags}}
                 seen.append(one)
     return found

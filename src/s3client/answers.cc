@@ -39,6 +39,14 @@ std::string one_line(std::string_view text) {
     return line;
 }
 
+std::string key_id_in(std::string_view text) {
+    constexpr std::string_view kOfMinio = "arn:aws:kms:";
+    if (text.starts_with(kOfMinio) && !text.substr(kOfMinio.size()).contains(':')) {
+        text.remove_prefix(kOfMinio.size());
+    }
+    return one_line(text);
+}
+
 std::unexpected<Failure> not_s3(std::string_view wanted) {
     return std::unexpected(Failure{
         .message = fmt::format("the answer is no {}: is this the address of an S3 API?", wanted),
@@ -49,6 +57,12 @@ bool Failure::is_passing() const {
     if (is_unsupported()) return false;
     return status == 0 || status / 100 == 5 || status == 408 || status == 429 ||
            code == "SlowDown" || code == "RequestTimeout" || code == "OperationAborted";
+}
+
+bool Failure::is_key_refused() const {
+    return status == 401 || code == "InvalidAccessKeyId" || code == "SignatureDoesNotMatch" ||
+           code == "RequestTimeTooSkewed" || code == "ExpiredToken" ||
+           code.starts_with("InvalidToken");
 }
 
 bool Failure::is_unsupported() const {

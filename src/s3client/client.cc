@@ -34,6 +34,12 @@ bool may_be_of_region(const Failure& failure) {
     return failure.status == 301 || failure.status == 307 || failure.status == 400;
 }
 
+// Stores have no common code for it, and the answer to a HEAD has none at all.
+bool may_be_of_expiry(const Call& call, const Failure& failure) {
+    return failure.is_key_refused() || failure.status == 403 ||
+           (failure.status == 400 && call.method == "HEAD");
+}
+
 Task<Outcome<std::string>> rest_of_answer(http::Response* response, std::size_t max_bytes) {
     std::string body;
     for (;;) {
@@ -78,6 +84,9 @@ http::Request Client::signed_request(const Call& call, const std::string& region
     head.query = call.query;
     head.headers = call.headers;
     head.headers.push_back({"host", origin.host_header()});
+    if (!store_.session_token.empty()) {
+        head.headers.push_back({"x-amz-security-token", store_.session_token});
+    }
     s3::SigningIdentity identity = store_.identity;
     identity.region = region;
     s3::sign_request(head, identity, world_->clock.unix_ms(), body_hash);
@@ -88,6 +97,8 @@ http::Request Client::signed_request(const Call& call, const std::string& region
         if (header.name == "host") continue;
         request.headers.emplace_back(std::move(header.name), std::move(header.value));
     }
+    // Not signed: Google changes it before it checks the signature.
+    if (call.accepts_gzip) request.headers.emplace_back("accept-encoding", "gzip");
     request.body = call.body;
     request.source = call.source;
     request.is_repeatable = call.is_repeatable;
@@ -117,6 +128,11 @@ Task<Outcome<http::Response>> Client::open_in(const Call* call, std::string regi
     if (call->method == "HEAD" && failure.status / 100 == 4) {
         failure.code = one_line(response->head().find("x-minio-error-code").value_or(""));
         failure.message.clear();
+    }
+    if (!store_.session_token.empty() && may_be_of_expiry(*call, failure)) {
+        if (failure.message.ends_with('.')) failure.message.pop_back();
+        failure.message += fmt::format("{}If the temporary keys have expired, {}",
+                                       failure.message.empty() ? "" : ". ", store_.how_to_renew);
     }
     co_return std::unexpected(std::move(failure));
 }

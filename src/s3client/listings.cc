@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <pugixml.hpp>
+#include <tuple>
 #include <utility>
 
 #include "base/dates.h"
@@ -167,6 +169,57 @@ Outcome<std::string> token_behind_buckets(const pugi::xml_node& root, std::strin
     return token;
 }
 
+// Google lists the generations of a key oldest first, and has no delete markers: none of the
+// generations of a deleted object is the latest. It gets a marker, or its copy would be served.
+std::vector<ListedVersion> in_order_of_s3(std::vector<ListedVersion> generations) {
+    std::ranges::sort(generations, [](const ListedVersion& one, const ListedVersion& other) {
+        if (one.key != other.key) return one.key < other.key;
+        return std::tuple(one.is_latest, base::parse_u64(one.id)) >
+               std::tuple(other.is_latest, base::parse_u64(other.id));
+    });
+    std::vector<ListedVersion> versions;
+    for (ListedVersion& one : generations) {
+        if (!one.is_latest && (versions.empty() || versions.back().key != one.key)) {
+            versions.push_back({.key = one.key,
+                                .id = one.id + "-deleted",
+                                .is_marker = true,
+                                .is_latest = true,
+                                .modified_ms = one.modified_ms});
+        }
+        versions.push_back(std::move(one));
+    }
+    return versions;
+}
+
+// Its pages hold whole keys, so they can be longer than the limit.
+Task<Outcome<VersionPage>> list_generations(Client* client, Listing listing) {
+    constexpr std::size_t kMostOfOneKey = 200'000;
+    const std::string after = listing.after.key;
+    listing.after = {.key = after};
+    std::vector<ListedVersion> all;
+    bool has_more = true;
+    while (has_more && (all.empty() || all.front().key == all.back().key)) {
+        if (all.size() > kMostOfOneKey) co_return bad_listing("a key has too many generations");
+        Call call = call_to_list(listing);
+        call.headers.push_back({"x-amz-interop-list-objects-format", "enabled"});
+        const auto answer = co_await client->ask(std::move(call));
+        CO_TRY(answer);
+        CO_TRY_ASSIGN(VersionPage page, versions_in(answer->body, listing));
+        std::erase_if(page.versions, [&after](const auto& one) { return one.key == after; });
+        std::ranges::move(page.versions, std::back_inserter(all));
+        has_more = page.is_truncated;
+        listing.after = std::move(page.next);
+        listing.limit = Listing().limit;
+    }
+    VersionPage whole{.is_truncated = has_more};
+    if (has_more) {
+        std::erase_if(all, [last = all.back().key](const auto& one) { return one.key == last; });
+        whole.next.key = all.back().key;
+    }
+    whole.versions = in_order_of_s3(std::move(all));
+    co_return whole;
+}
+
 }  // namespace
 
 Task<Outcome<ListedBuckets>> list_buckets(Client* client) {
@@ -249,10 +302,16 @@ Outcome<VersionPage> versions_in(std::string_view body, const Listing& listing) 
 }
 
 Task<Outcome<VersionPage>> list_versions(Client* client, Listing listing) {
-    Call call = call_to_list(listing);
-    const auto answer = co_await client->ask(std::move(call));
-    CO_TRY(answer);
-    co_return versions_in(answer->body, listing);
+    if (!listing.has_versions || !client->lists_as_google) {
+        Call call = call_to_list(listing);
+        const auto answer = co_await client->ask(std::move(call));
+        CO_TRY(answer);
+        auto page = versions_in(answer->body, listing);
+        if (page || !page.error().is_unsupported()) co_return page;
+    }
+    auto page = co_await list_generations(client, std::move(listing));
+    if (page) client->lists_as_google = true;
+    co_return page;
 }
 
 }  // namespace hamster::s3client

@@ -6,6 +6,7 @@
 #include <array>
 #include <cstddef>
 #include <pugixml.hpp>
+#include <ranges>
 #include <utility>
 
 #include "base/dates.h"
@@ -15,6 +16,7 @@
 #include "s3/ops/checksums.h"
 #include "s3/ops/lock_headers.h"
 #include "s3/ops/object_headers.h"
+#include "s3/wire/checksum_names.h"
 
 namespace hamster::s3client {
 
@@ -83,13 +85,16 @@ void read_checksum(const http::Head& head, Described* out) {
             out->not_kept.push_back(fmt::format("the checksum {}", one_line(text)));
             continue;
         }
-        proto::Checksum* checksum = out->version.mutable_checksum();
-        checksum->set_algorithm(algorithm);
-        checksum->set_value(std::move(*value));
         const bool is_composite = type == "COMPOSITE" || (has_count && type != "FULL_OBJECT");
-        checksum->set_type(is_composite ? proto::CHECKSUM_TYPE_COMPOSITE
-                                        : proto::CHECKSUM_TYPE_FULL_OBJECT);
-        return;
+        if (!out->version.has_checksum()) {
+            proto::Checksum* checksum = out->version.mutable_checksum();
+            checksum->set_algorithm(algorithm);
+            checksum->set_value(std::move(*value));
+            checksum->set_type(is_composite ? proto::CHECKSUM_TYPE_COMPOSITE
+                                            : proto::CHECKSUM_TYPE_FULL_OBJECT);
+        } else if (!is_composite) {
+            out->more_digests.push_back({s3::digest_kind(algorithm), std::move(*value)});
+        }
     }
 }
 
@@ -124,6 +129,25 @@ std::vector<s3::Header> fields_of(const http::Head& head, bool (*is_wanted)(std:
         }
     }
     return fields;
+}
+
+void read_more_digests(const http::Head& head, Described* out) {
+    if (out->length != out->version.size()) return;
+    const auto add = [out](crypto::DigestKind kind, std::string_view text) {
+        std::string value = base::base64_decode(text).value_or("");
+        if (value.size() != crypto::digest_size(kind)) return;
+        out->more_digests.push_back({kind, std::move(value)});
+    };
+    add(crypto::DigestKind::kMd5, field_of(head, "content-md5"));
+    const auto is_of_google = [](std::string_view name) { return name == "x-goog-hash"; };
+    for (const s3::Header& field : fields_of(head, is_of_google)) {
+        for (const auto piece : std::views::split(field.value, ',')) {
+            const auto hash = base::without_blanks(std::string_view(piece.begin(), piece.end()));
+            const std::string_view value = hash.substr(hash.find('=') + 1);
+            if (hash.starts_with("crc32c=")) add(crypto::DigestKind::kCrc32c, value);
+            if (hash.starts_with("md5=")) add(crypto::DigestKind::kMd5, value);
+        }
+    }
 }
 
 // As our own PUT would store them. What that would refuse is left out, and named.
@@ -187,10 +211,26 @@ void read_encryption(const http::Head& head, proto::Version* version) {
     } else if (kind.starts_with("aws:kms")) {
         version->mutable_encryption()->set_kind(proto::Encryption::KMS);
         version->mutable_encryption()->set_key_id(
-            one_line(field_of(head, "x-amz-server-side-encryption-aws-kms-key-id")));
+            key_id_in(field_of(head, "x-amz-server-side-encryption-aws-kms-key-id")));
     } else if (!kind.empty()) {
         version->mutable_encryption()->set_kind(proto::Encryption::AES256);
     }
+}
+
+// Another document shows no lock.
+void take_lock_document(const std::string& xml, proto::Version* version) {
+    pugi::xml_document document;
+    if (!document.load_buffer(xml.data(), xml.size())) return;
+    const pugi::xml_node root = document.document_element();
+    const std::string_view name = root.name();
+    if (name.ends_with("LegalHold") && std::string_view(root.child_value("Status")) == "ON") {
+        version->set_legal_hold(proto::LEGAL_HOLD_ON);
+    }
+    const auto mode = s3::ops::parse_retention_mode(root.child_value("Mode"));
+    const auto until_ms = base::parse_date(root.child_value("RetainUntilDate"));
+    if (!name.ends_with("Retention") || !mode || !until_ms) return;
+    version->mutable_retention()->set_mode(*mode);
+    version->mutable_retention()->set_until_ms(*until_ms);
 }
 
 }  // namespace
@@ -216,6 +256,7 @@ Outcome<Described> described_in(const http::Head& head) {
     TRY(read_extent(head, &out));
     TRY(read_locks(head, &out.version));
     read_checksum(head, &out);
+    read_more_digests(head, &out);
     read_stored_headers(head, &out);
     read_other_locks(head, &out);
     read_encryption(head, &out.version);
@@ -223,15 +264,22 @@ Outcome<Described> described_in(const http::Head& head) {
 }
 
 runtime::Task<Outcome<bool>> is_hidden(Client* client, VersionName name, std::string subresource) {
+    proto::Version shown;
+    co_return co_await ask_for_lock(client, std::move(name), std::move(subresource), &shown);
+}
+
+runtime::Task<Outcome<bool>> ask_for_lock(Client* client, VersionName name, std::string subresource,
+                                          proto::Version* version) {
     Call call{.bucket = name.bucket, .key = name.key};
     call.query.push_back({std::move(subresource), "", false});
     if (!name.id.empty()) call.query.push_back({"versionId", name.id, true});
     call.max_answer_bytes = 256U << 10U;
     const auto answer = co_await client->ask(std::move(call));
+    if (answer) take_lock_document(answer->body, version);
     if (answer || answer.error().is_unusable) co_return false;
     const Failure& failure = answer.error();
     if (failure.code == "AccessDenied") co_return true;
-    if (failure.is_passing() || failure.status == 401 || failure.status == 403) {
+    if (failure.is_passing() || failure.is_key_refused() || failure.status == 403) {
         co_return std::unexpected(failure);
     }
     co_return false;

@@ -5,7 +5,8 @@ hamster_room(transfer
         import/compare_bucket.cc import/comparison.cc import/copier.cc import/copy_bucket.cc
         import/fetch.cc import/fetch_parts.cc import/imports.cc import/ledger.cc import/listed.cc
         import/run.cc import/source_body.cc import/survey.cc import/tally.cc import/verdicts.cc
-        import/rights_probe.cc import/walks.cc
+        import/rights_probe.cc import/walks.cc import/compare_stores.cc import/mending.cc
+        import/provenance.cc import/read_back.cc import/remove_shown.cc import/source_acls.cc
 
         # what is compared and counted
         import/counters.cc seen_version.cc

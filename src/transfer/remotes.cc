@@ -1,13 +1,22 @@
 #include "transfer/remotes.h"
 
+#include <algorithm>
 #include <chrono>
 #include <string>
 #include <utility>
 
 #include "crypto/sealed_for.h"
 #include "feed/webhooks/address.h"
+#include "meta/schema/replication.h"
 
 namespace hamster::transfer {
+
+Result<void> check_session_token(std::string_view token) {
+    constexpr std::size_t kMostBytes = 16U << 10U;
+    const auto is_plain = [](char c) { return c > ' ' && c <= '~'; };
+    if (token.size() <= kMostBytes && std::ranges::all_of(token, is_plain)) return {};
+    return fail(Code::kInvalid, "a session token is ASCII without blanks, and has 16 KiB at most");
+}
 
 void seal_remote_secret(const Context& context, std::string_view secret_key,
                         proto::Remote* remote) {
@@ -59,6 +68,14 @@ Result<std::unique_ptr<s3client::Client>> client_for(const Context& context,
                           .patience = std::chrono::milliseconds(context.options.answer_within_ms)};
     store.identity.access_key_id = remote.access_key_id();
     TRY_ASSIGN(store.identity.secret, open_remote_secret(context, remote));
+    if (std::string& secret = store.identity.secret; remote.token_bytes() > 0) {
+        if (remote.token_bytes() >= secret.size()) return fail(Code::kCorrupt, "malformed keys");
+        store.session_token = secret.substr(secret.size() - remote.token_bytes());
+        secret.resize(secret.size() - remote.token_bytes());
+        store.how_to_renew = remote.name() == meta::kImportSource
+                                 ? "begin the same import with new ones: it goes on where it is"
+                                 : "give new ones: hamster remote set " + remote.name() + " -keys";
+    }
     if (!remote.region().empty()) store.identity.region = remote.region();
     http::ClientOptions options;
     options.proxies = context.options.proxies;

@@ -138,6 +138,33 @@ def test_what_is_left_out_is_named(hamster, s3, fresh, open_console):
     expect(page.get_by_text("Lifecycle rules rest")).to_have_count(0)
 
 
+def test_one_difference_is_mirrored_and_one_accepted(hamster, s3, fresh, open_console):
+    s3.create_bucket(Bucket="pruned")
+    s3.put_object(Bucket="pruned", Key="gone")
+    admin, here = Console(fresh.admin).sign_in(), client(fresh, "s3", ACCESS_KEY, SECRET_KEY)
+    pair = {"access_key_id": ACCESS_KEY, "secret_access_key": SECRET_KEY}
+    here.create_bucket(Bucket="pruned")
+    here.put_object(Bucket="pruned", Key="own")
+    admin.call("v1/imports/begin", url=hamster.endpoint, buckets=["pruned"], **pair).ok()
+    console = open_console(fresh.admin).sign_in(at="import/1")
+    page = console.page
+    expect(page.get_by_role("alert")).to_contain_text("NOT complete")
+    s3.delete_object(Bucket="pruned", Key="gone")
+
+    console.link("Run again").click()
+    fill(page, {"Access key": ACCESS_KEY, "Secret key": SECRET_KEY})
+    page.get_by_label("Remove what the source has deleted").check()
+    page.get_by_label("Accept the difference: written-here").check()
+    console.look("import-choices")
+    console.button("Begin the dry run").click()
+    expect(console.row("pruned/gone")).to_contain_text("To remove")
+    console.button("Start the import").click()
+    expect(console.dialog).to_contain_text("It removes 1 version for good")
+    submit(console, "Start the import")
+    expect(page.get_by_role("alert")).to_contain_text("Complete, but for")
+    assert [one["Key"] for one in here.list_objects_v2(Bucket="pruned")["Contents"]] == ["own"]
+
+
 def test_the_users_of_minio_after_a_preview(fresh, open_console, tmp_path):
     secret = "a-secret-of-the-old-store-4711"
     files = {

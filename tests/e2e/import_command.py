@@ -12,10 +12,11 @@ def s3_of(node, access_key=ACCESS_KEY, secret_key=SECRET_KEY):
 
 
 def importing(node, *words, keys=(ACCESS_KEY, SECRET_KEY), codes=(0,)):
-    names = "HAMSTER_SOURCE_ACCESS_KEY_ID", "HAMSTER_SOURCE_SECRET_ACCESS_KEY"
+    names = [f"HAMSTER_SOURCE_{n}" for n in ("ACCESS_KEY_ID", "SECRET_ACCESS_KEY", "SESSION_TOKEN")]
     run = subprocess.run(
         [BINARY, "import", *map(str, words), "-data-dir", node.data_dir],
-        env=environment() | dict(zip(names, keys, strict=True)),
+        env=environment() | dict(zip(names, keys, strict=False)),
+        stdin=subprocess.DEVNULL,
         capture_output=True,
         encoding="utf-8",
         timeout=START_LIMIT_S,
@@ -27,3 +28,14 @@ def importing(node, *words, keys=(ACCESS_KEY, SECRET_KEY), codes=(0,)):
 
 def job_of(node, *words, **options):
     return json.loads(importing(node, *words, "-json", **options).stdout)["import"]
+
+
+def findings_of(node, kind):
+    findings = json.loads(importing(node, "report", "-json").stdout)["findings"]
+    return "\n".join(f"{one['bucket']}: {one['text']}" for one in findings if one["kind"] == kind)
+
+
+def is_complete_only_with(node, kinds, *words, **options):
+    """Two runs: the first one names exactly these differences, and the second accepts them."""
+    assert sorted(job_of(node, *words, codes=[4], **options)["undecided"]) == kinds.split(",")
+    return job_of(node, *words, "-accept", kinds, **options)["complete"]

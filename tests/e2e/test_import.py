@@ -100,7 +100,7 @@ def test_an_object_that_only_the_source_has_deleted_differs(old, fresh, has_vers
     assert job_of(fresh, "-from", old.endpoint)["complete"]
 
 
-def test_versions_whose_bytes_are_lost_here_differ(old, fresh):
+def test_versions_whose_bytes_are_lost_here_come_back(old, fresh):
     there, stored = s3_of(old), []
     for bucket, has_versions in ("files", False), ("filet", True):
         there.create_bucket(Bucket=bucket, ObjectLockEnabledForBucket=has_versions)
@@ -113,11 +113,9 @@ def test_versions_whose_bytes_are_lost_here_differ(old, fresh):
         segment.unlink()
     there.put_object(Bucket="filet", Key="lost", Body=b"newer")
     with Hamster(fresh.data_dir, extra=["-accept-lost-segments"]) as node:
-        counts = job_of(node, "-from", old.endpoint, codes=[4])["counts"]
-        assert (counts["different"], counts["equal"]) == (2, 1)
+        assert job_of(node, "-from", old.endpoint)["counts"]["equal"] == 3
         for version in stored:
-            s3_of(node).delete_object(**version)
-        assert job_of(node, "-from", old.endpoint)["complete"]
+            assert s3_of(node).get_object(**version)["Body"].read() == b"1"
 
 
 def test_a_rule_here_does_not_hide_what_the_source_has_written_since(old):
@@ -151,7 +149,8 @@ def test_a_marker_of_an_imported_rule_differs_once_the_source_keeps_the_object(o
     with Hamster(extra=["-lifecycle-day", "1s"]) as new:
         importing(new, "-from", old.endpoint)
         wait_for("it expires", lambda: s3_of(new).list_objects_v2(Bucket="files")["KeyCount"] == 0)
-        told = importing(new, "-from", old.endpoint).stdout
+        importing(new, "-from", old.endpoint, codes=[4])
+        told = importing(new, "-from", old.endpoint, "-accept", "expired").stdout
         assert "a lifecycle rule has made this delete marker here" in told
         there.delete_object_tagging(**at)
         told = importing(new, "-from", old.endpoint, codes=[4]).stdout
@@ -176,7 +175,8 @@ def test_later_runs_name_a_bucket_that_has_gone_and_a_policy_that_stays_public(o
     publish("open/*")
     there.delete_object(Bucket="dropped", Key="a")
     there.delete_bucket(Bucket="dropped")
-    told = importing(fresh, "-from", old.endpoint).stdout
+    told = importing(fresh, "-from", old.endpoint, codes=[4]).stdout
+    assert "-accept policy,deleted" in told
     assert "dropped: the source does not list this bucket" in told and "it is PUBLIC" in told
     assert "No import is running" in importing(fresh, "stop").stderr
 

@@ -2,9 +2,6 @@
 
 import base64
 import concurrent.futures
-import contextlib
-import http.client
-import http.server
 import io
 import json
 import random
@@ -16,69 +13,19 @@ import zipfile
 
 import pytest
 from console_client import Console
-from hamster_process import START_LIMIT_S, Hamster, wait_for
-from import_command import importing, job_of, s3_of
+from hamster_process import START_LIMIT_S, wait_for
+from import_command import findings_of, importing, is_complete_only_with, job_of, s3_of
 from other_stores import put_in_parts, versions_in
+from store_front import document, fronted_node
 
 MIB = 1 << 20
-DENIED = 403, b"<Error><Code>AccessDenied</Code><Message>Access Denied.</Message></Error>"
 HIDDEN_HEADERS = ("x-amz-object-lock-", "x-amz-tagging-count")
-
-
-class Relay(http.server.BaseHTTPRequestHandler):
-    protocol_version = "HTTP/1.1"
-
-    def do_GET(self):
-        front = self.server
-        front.heard.append(f"{self.command} {self.path}")
-        if instead := front.instead(self.path):
-            status, body = instead
-            headers = [("Content-Length", str(len(body)))]
-        else:
-            with contextlib.closing(http.client.HTTPConnection(front.behind)) as connection:
-                connection.request(self.command, self.path, headers=dict(self.headers))
-                got = connection.getresponse()
-                status, headers, body = got.status, got.getheaders(), got.read()
-        self.send_response_only(status)
-        for name, value in headers + front.adds:
-            if not name.lower().startswith(front.hides):
-                self.send_header(name, value)
-        self.end_headers()
-        self.wfile.write(body)
-
-    do_HEAD = do_GET
-
-    def log_message(self, *_):
-        pass
-
-
-class Front(http.server.ThreadingHTTPServer):
-    """Stands before a node. `instead` may answer a path itself, with a status and a body."""
-
-    request_queue_size = 64
-
-    def __init__(self, node):
-        super().__init__(("127.0.0.1", 0), Relay)
-        self.behind, self.s3 = f"127.0.0.1:{node.port}", s3_of(node)
-        self.source = "-from", f"http://127.0.0.1:{self.server_address[1]}"
-        self.heard, self.hides, self.instead = [], (), lambda _: None
-        self.adds = []
-
-    def deny(self, pattern):
-        self.instead = lambda path: DENIED if re.search(pattern, path) else None
 
 
 @pytest.fixture(name="old")
 def old_store():
-    with Hamster() as node, Front(node) as front:
-        threading.Thread(target=front.serve_forever, args=[0.05], daemon=True).start()
+    with fronted_node() as front:
         yield front
-        front.shutdown()
-
-
-def findings_of(node, kind):
-    findings = json.loads(importing(node, "report", "-json").stdout)["findings"]
-    return "\n".join(f"{one['bucket']}: {one['text']}" for one in findings if one["kind"] == kind)
 
 
 def put_locked(s3, key):
@@ -171,7 +118,7 @@ def test_a_setting_that_the_source_has_removed_is_named(old, fresh):
         assert "It stays" not in importing(fresh, *old.source).stdout
     old.s3.delete_bucket_policy(**at)
     old.s3.delete_bucket_tagging(**at)
-    told = importing(fresh, *old.source).stdout
+    told = importing(fresh, *old.source, codes=[4]).stdout
     assert re.search("site: policy: .* it is PUBLIC", told) and "site: tags: " in told
 
 
@@ -226,11 +173,8 @@ def test_a_large_export_passes_the_admin_address(fresh):
     assert ("app", "added") in [(one["name"], one["outcome"]) for one in items]
 
 
-def document(root, inside):
-    return 200, f"<{root}>{inside}</{root}>".encode()
-
-
-def test_buckets_are_listed_in_pages_if_the_store_demands_it(old, fresh):
+@pytest.mark.parametrize("store", ["R2", "AWS"])
+def test_buckets_are_listed_in_pages_if_the_store_demands_it(old, fresh, store):
     for bucket in "one", "two":
         old.s3.create_bucket(Bucket=bucket)
         old.s3.put_object(Bucket=bucket, Key="a")
@@ -243,11 +187,11 @@ def test_buckets_are_listed_in_pages_if_the_store_demands_it(old, fresh):
         name, more, token = "one", "true", "NextContinuationToken"
         if "continuation-token" in path:
             name, more, token = "two", "false", "ContinuationToken"
-        return document(
-            "ListAllMyBucketsResult",
-            f"<Buckets><Bucket><Name>{name}</Name></Bucket></Buckets>"
-            f"<IsTruncated>{more}</IsTruncated><{token}>t</{token}>",
-        )
+        rest = f"<IsTruncated>{more}</IsTruncated><{token}>t</{token}>"
+        if store == "AWS":
+            rest = "<ContinuationToken>t</ContinuationToken>" if name == "one" else ""
+        buckets = f"<Buckets><Bucket><Name>{name}</Name></Bucket></Buckets>"
+        return document("ListAllMyBucketsResult", buckets + rest)
 
     old.instead = instead
     assert job_of(fresh, *old.source)["counts"]["equal"] == 2
@@ -288,7 +232,7 @@ def test_an_event_hold_is_named_and_still_protects(old, fresh):
         "</Mode><DefaultEventHold><Days>3</Days></DefaultEventHold></DefaultRetention></Rule>",
     )
     old.instead = lambda path: lock if "?object-lock" in path else None
-    importing(fresh, *old.source)
+    assert is_complete_only_with(fresh, "locks", *old.source)
     named, s3 = findings_of(fresh, "not_kept"), s3_of(fresh)
     assert named.count("event hold") == 2
     assert "x-amz-object-lock-odd" in named
@@ -306,16 +250,19 @@ def test_an_unknown_store_is_asked_for_tags_and_acls(old, fresh):
     acl = f"<AccessControlList>{grant}</AccessControlList>"
     old.hides = ("server",)
     old.instead = {
-        "/media/a?acl": document("AccessControlPolicy", acl),
+        "/media?ownershipControls": (501, b""),
+        "/media/b?acl": document("AccessControlPolicy", acl),
         "/media/a?tagging": (200, b""),
         "/media/b?tagging": document("Tagging", f"<TagSet>{tags}</TagSet>"),
         "/media/c?tagging": (400, b""),
     }.get
-    assert job_of(fresh, *old.source)["counts"]["not_kept"] == 3
+    job = job_of(fresh, *old.source, codes=[4])
+    assert (job["counts"]["not_kept"], sorted(job["undecided"])) == (3, ["acls", "tags"])
     for word in "ACL", "aws:own", "if it has any":
         assert word in findings_of(fresh, "not_kept")
     kept = s3_of(fresh).get_object_tagging(Bucket="media", Key="b")["TagSet"]
     assert kept == [{"Key": "keep", "Value": "1"}]
+    assert is_complete_only_with(fresh, "acls,tags", *old.source)
 
 
 def test_a_small_object_costs_one_request(old, fresh):

@@ -1,12 +1,23 @@
-"""`hamster import` from a real MinIO, Garage and SeaweedFS."""
+"""`hamster import` from a real MinIO, Garage, SeaweedFS and Ceph."""
 
+import concurrent.futures
+import hashlib
 import json
 import os
 
 import pytest
 from botocore.exceptions import ClientError
-from import_command import importing, job_of, s3_of
-from other_stores import client_of, garage, minio, put_in_parts, seaweedfs, stored, versions_in
+from import_command import importing, is_complete_only_with, job_of, s3_of
+from other_stores import (
+    ceph,
+    client_of,
+    garage,
+    minio,
+    put_in_parts,
+    seaweedfs,
+    stored,
+    versions_in,
+)
 
 from cluster import wait_for
 
@@ -211,5 +222,66 @@ def test_from_seaweedfs_whose_listings_have_faults(fresh, tmp_path):
 
         for number in range(1000):
             there.put_object(Bucket="versions", Key=f"many/{number}")
-        told = importing(fresh, *source, "-bucket", "versions", "-dry-run", keys=keys).stdout
+        told = importing(
+            fresh, *source, "-bucket", "versions", "-dry-run", keys=keys, codes=[4]
+        ).stdout
         assert "can skip keys" in told
+
+
+def test_from_minio_under_the_name_of_its_key_and_without_what_it_has_deleted(fresh, tmp_path):
+    with minio(tmp_path) as old:
+        there, keys = old.client(), (old.access_key, old.secret_key)
+        at = {"Bucket": "files", "Key": "a"}
+        there.create_bucket(Bucket="files", ObjectLockEnabledForBucket=True)
+        old.mc("encrypt", "set", "sse-kms", "key", "old/files")
+        there.put_object(**at, Body=b"1")
+        marker = there.delete_object(**at)["VersionId"]
+        looked = job_of(fresh, "-from", old.url, "-dry-run", keys=keys, codes=[4])
+        assert looked["undecided"] == ["encryption"]
+        fresh.json("kms", "key", "create", "key")
+        assert "CORS" in importing(fresh, "-from", old.url, keys=keys).stdout
+        there.delete_object(**at, VersionId=marker)
+        importing(fresh, "-from", old.url, "-mirror", "-force", keys=keys)
+        assert s3_of(fresh).head_object(**at)["SSEKMSKeyId"].endswith("key/key")
+
+
+def fill_ceph(s3):
+    s3.create_bucket(Bucket="records", ObjectLockEnabledForBucket=True)
+    s3.create_bucket(Bucket="odd")
+    s3.put_object(Bucket="odd", Key="100%", Body=b"has no id")
+    s3.put_bucket_versioning(Bucket="odd", VersioningConfiguration={"Status": "Enabled"})
+    odd = ODD_KEYS + [f"hour=10%3A00/c++ ü/{number}" for number in range(1100)]
+    with concurrent.futures.ThreadPoolExecutor(8) as pool:
+        list(pool.map(lambda key: s3.put_object(Bucket="odd", Key=key, Body=key.encode()), odd))
+    at = {"Bucket": "records", "Key": "report"}
+    s3.put_object(**at, Body=b"first", Metadata={"by": "ada"}, Tagging="year=2020")
+    s3.delete_object(**at)
+    at["VersionId"] = s3.put_object(**at, Body=b"second")["VersionId"]
+    s3.put_object_retention(**at, Retention={"Mode": "COMPLIANCE", "RetainUntilDate": "2035-01-01"})
+    for key, first in ("plain", 6 * MIB), ("tagged", 5 * MIB):
+        at |= {"Key": key, "VersionId": put_in_parts(s3, "records", key, [first, 7])["VersionId"]}
+    s3.put_object_tagging(**at, Tagging={"TagSet": [{"Key": "in", "Value": "parts"}]})
+    s3.put_object_legal_hold(**at, LegalHold={"Status": "ON"})
+
+
+@pytest.mark.long
+def test_from_ceph(fresh, tmp_path):
+    with ceph(tmp_path) as old:
+        there, here, keys = old.client(), s3_of(fresh), (old.access_key, old.secret_key)
+        fill_ceph(there)
+        job = job_of(fresh, "-from", old.url, keys=keys)
+        assert (job["source_kind"], job["counts"]["equal"]) == ("Ceph", 1111)
+        assert versions_in(here, "records") == versions_in(there, "records")
+        assert job["counts"]["locked"] == 2
+        pages = here.get_paginator("list_objects_v2").paginate(Bucket="odd")
+        etags = dict(pages.search("Contents[].[Key, ETag]"))
+        assert len(etags) == 1105
+        assert all(hashlib.md5(key.encode()).hexdigest() in etag for key, etag in etags.items())
+
+        listed = there.list_object_versions(Bucket="records")
+        for one in listed["Versions"][0], listed["DeleteMarkers"][0]:
+            there.delete_object(Bucket="records", Key=one["Key"], VersionId=one["VersionId"])
+        there.put_object(Bucket="records", Key="shared", ACL="public-read")
+        words = "-from", old.url, "-bucket", "records", "-mirror", "-force"
+        assert is_complete_only_with(fresh, "acls", *words, keys=keys)
+        assert versions_in(here, "records") == versions_in(there, "records")

@@ -6,6 +6,7 @@ import tarfile
 
 import pytest
 from cluster import Cluster, Node, wait_for
+from import_command import importing, job_of, s3_of
 from ports import fixed_ports
 
 RELEASED = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "released")
@@ -112,6 +113,32 @@ def test_names_wait_until_every_member_can_dial_them(tmp_path, own_ports):
         assert node.status()["feed"] is None
         assert node.verb("hold-level", "-off").returncode == 0
         wait_for("its name", lambda: node.members()[name]["address"] == f"old.localhost:{PORTS[0]}")
+    finally:
+        node.close()
+
+
+@pytest.mark.full
+@pytest.mark.xdist_group("released")
+def test_what_was_imported_at_level_12_is_mirrored_if_its_source_is_known(tmp_path, own_ports, fresh):
+    with Sparse.open(os.path.join(RELEASED, "35b7131-one.tar.xz")) as packed:
+        packed.extractall(tmp_path)
+    (name,) = (name for name in os.listdir(tmp_path) if (tmp_path / name).is_dir())
+    node, there, source = Node(tmp_path, name, PORTS[0]), s3_of(fresh), ("-from", fresh.endpoint)
+    assert node.verb("hold-level").returncode == 0
+    for bucket in "new", transfer_contents.BUCKET:  # another store has filled the second one
+        there.create_bucket(Bucket=bucket)
+    there.put_object(Bucket="new", Key="gone")
+    try:
+        node.start()
+        importing(node, *source, "-bucket", "new")
+        there.delete_object(Bucket="new", Key="gone")
+        importing(node, *source, "-bucket", "new", codes=[4])
+        assert "needs level 13" in importing(node, *source, "-mirror", codes=[1]).stderr
+        assert node.verb("hold-level", "-off").returncode == 0
+        wait_for("the level", lambda: node.status()["level"] > 12)
+        assert job_of(node, *source, "-mirror", "-force", codes=[4])["counts"]["removed"] == 1
+        assert "add -unmarked" in importing(node, "report").stdout
+        assert job_of(node, *source, "-mirror", "-force", "-unmarked")["counts"]["removed"] == 2
     finally:
         node.close()
 

@@ -23,11 +23,13 @@ constexpr std::string_view kNoSettings[] = {"HAMSTER_CONFIG",
                                             "HAMSTER_FLAGS",
                                             "HAMSTER_REMOTE_ACCESS_KEY_ID",
                                             "HAMSTER_REMOTE_SECRET_ACCESS_KEY",
+                                            "HAMSTER_REMOTE_SESSION_TOKEN",
                                             "HAMSTER_SESSION_TOKEN",
                                             "HAMSTER_SESSION_TOKEN_FILE",
                                             "HAMSTER_SITE_TOKEN",
                                             "HAMSTER_SOURCE_ACCESS_KEY_ID",
                                             "HAMSTER_SOURCE_SECRET_ACCESS_KEY",
+                                            "HAMSTER_SOURCE_SESSION_TOKEN",
                                             "HAMSTER_TEST_SETTINGS"};
 
 // By the beginning of MinIO's name; the first that fits.

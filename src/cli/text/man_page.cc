@@ -32,6 +32,7 @@ constexpr ManEntry kManVariables[] = {
     {"HAMSTER_ENDPOINT, HAMSTER_ENDPOINT_CA", "In place of -endpoint and -endpoint-ca."},
     {"HAMSTER_SOURCE_ACCESS_KEY_ID, HAMSTER_SOURCE_SECRET_ACCESS_KEY",
      "The key pair of the other store, for import."},
+    {"HAMSTER_SOURCE_SESSION_TOKEN", "Its session token, if those keys are temporary."},
     {"HAMSTER_LOG_FORMAT", "The format of the log: human, or json."},
     {"VAULT_TOKEN, VAULT_NAMESPACE, VAULT_CACERT",
      "For -master-key-vault; with OLD_ in front, for -old-master-key."},

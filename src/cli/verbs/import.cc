@@ -7,6 +7,7 @@
 #include <charconv>
 #include <fstream>
 #include <functional>
+#include <map>
 #include <ostream>
 #include <ranges>
 #include <string>
@@ -21,6 +22,7 @@
 #include "cli/control_client.h"
 #include "cli/document_file.h"
 #include "cli/progress.h"
+#include "cli/question.h"
 #include "cli/rate_flag.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
@@ -45,9 +47,18 @@ Result<std::uint32_t> import_flag_number(const Args& args, std::string_view flag
     return fail(Code::kInvalid, fmt::format("-{} is a number from 1 on", flag));
 }
 
+std::vector<std::string> import_flag_words(const Args& args, std::string_view flag) {
+    const std::string typed = args.value(flag).value_or("");
+    std::vector<std::string> words;
+    for (const auto word : std::views::split(typed, ','))
+        words.emplace_back(word.begin(), word.end());
+    return words;
+}
+
 Result<void> check_only_stop(const Args& args) {
-    for (const char* flag : {"from", "iam", "dry-run", "bucket", "bytes-per-second", "parallel",
-                             "region", "ca", "virtual-hosted", "no-wait", "report"}) {
+    for (const char* flag :
+         {"from", "iam", "dry-run", "bucket", "bytes-per-second", "parallel", "region", "ca",
+          "virtual-hosted", "no-wait", "report", "accept", "mirror", "fetch-back"}) {
         if (!args.was_given(flag)) continue;
         return fail(Code::kInvalid,
                     fmt::format("-stop ends the whole import that runs: leave out -{}", flag));
@@ -60,6 +71,10 @@ Result<void> check_import_flags(const Args& args) {
         return fail(Code::kInvalid,
                     "-no-wait does not wait for the report: get it with `hamster import report`");
     }
+    for (const char* flag : {"force", "unmarked"}) {
+        if (args.is_on(flag) && !args.is_on("mirror"))
+            return fail(Code::kInvalid, fmt::format("-{} needs -mirror", flag));
+    }
     if (args.is_on("stop")) return check_only_stop(args);
     if (args.was_given("from")) return {};
     if (!args.was_given("iam")) {
@@ -67,8 +82,9 @@ Result<void> check_import_flags(const Args& args) {
                     "-from is missing: say -from URL, the S3 address of the other store. `hamster "
                     "import status` shows an import that has begun");
     }
-    for (const char* flag : {"bucket", "bytes-per-second", "parallel", "region", "ca",
-                             "virtual-hosted", "no-wait", "report"}) {
+    for (const char* flag :
+         {"bucket", "bytes-per-second", "parallel", "region", "ca", "virtual-hosted", "no-wait",
+          "report", "accept", "mirror", "fetch-back"}) {
         if (args.was_given(flag)) return fail(Code::kInvalid, fmt::format("-{} needs -from", flag));
     }
     return {};
@@ -85,15 +101,17 @@ Result<admin::BeginImportRequest> import_request(const Args& args, const Termina
         .secret_access_key = variable("HAMSTER_SOURCE_SECRET_ACCESS_KEY"),
         .region = args.value("region").value_or(""),
         .is_virtual_hosted = args.is_on("virtual-hosted"),
-        .dry_run = args.is_on("dry-run")};
+        .buckets = import_flag_words(args, "bucket"),
+        .dry_run = args.is_on("dry-run"),
+        .session_token = variable("HAMSTER_SOURCE_SESSION_TOKEN"),
+        .accept = import_flag_words(args, "accept"),
+        .mirror = args.is_on("mirror"),
+        .unmarked = args.is_on("unmarked"),
+        .fetch_back = args.is_on("fetch-back")};
     if (request.access_key_id.empty() || request.secret_access_key.empty()) {
         return fail(Code::kInvalid,
                     "set HAMSTER_SOURCE_ACCESS_KEY_ID and HAMSTER_SOURCE_SECRET_ACCESS_KEY to a "
                     "key pair that may read the other store");
-    }
-    const std::string buckets = args.value("bucket").value_or("");
-    for (const auto name : std::views::split(buckets, ',')) {
-        request.buckets.emplace_back(name.begin(), name.end());
     }
     TRY_ASSIGN(request.limit_bytes_per_s, rate_in(args));
     TRY_ASSIGN(request.parallel, import_flag_number(args, "parallel"));
@@ -199,17 +217,39 @@ int exit_code_of_import(const admin::ImportJob& job, const std::optional<admin::
     return job.complete && (!room || room->fits) ? kExitOk : kExitImportLacks;
 }
 
+// The lowest is shown first.
+int rank_of_finding(const admin::ImportJob& job, const admin::ImportFinding& one) {
+    if (one.kind == "to_remove") return 0;
+    const bool is_fault =
+        one.kind == "left_out" || one.kind == "missing" || one.kind == "different";
+    return is_fault || std::ranges::count(job.undecided, one.difference) > 0 ? 1 : 2;
+}
+
+Result<void> print_worst_findings(const Args& args, std::ostream& out,
+                                  const admin::ImportJob& job) {
+    const int worst = job.counts.to_remove() > 0 ? 0 : job.complete || job.is_running() ? 2 : 1;
+    std::multimap<int, std::string> lines;
+    for (std::optional<std::uint64_t> after = 0;
+         after && (lines.empty() || lines.begin()->first > worst);) {
+        TRY_ASSIGN(const auto page,
+                   ask(args, admin::list_import_findings, {.number = job.number, .after = *after}));
+        for (const admin::ImportFinding& one : page.findings) {
+            lines.emplace(rank_of_finding(job, one), admin::import_finding_line(one));
+            if (std::ssize(lines) > kImportFindingsShown) lines.erase(std::prev(lines.end()));
+        }
+        after = page.next;
+    }
+    for (const auto& line : lines) out << line.second;
+    return {};
+}
+
 Result<void> print_import(const Args& args, std::ostream& out, const admin::ImportJob& job,
                           const std::optional<admin::ImportRoom>& room) {
     out << admin::import_summary_text(job);
     if (room && !(job.is_running() && job.stage == "survey")) out << admin::import_room_text(*room);
     if (job.findings > 0) {
         out << "\nFindings: " << job.findings << "\n";
-        TRY_ASSIGN(const auto page, ask(args, admin::list_import_findings, {.number = job.number}));
-        for (const admin::ImportFinding& one :
-             page.findings | std::views::take(kImportFindingsShown)) {
-            out << admin::import_finding_line(one);
-        }
+        TRY(print_worst_findings(args, out, job));
     }
     out << "\n" << admin::import_verdict_text(job, room);
     if (job.is_running()) return {};
@@ -261,9 +301,51 @@ Result<ImportReply> follow_import(const Args& args, Terminal& terminal, std::uin
     });
 }
 
+// A node of an earlier release passes over what it does not know.
+Result<admin::ImportJob> begin_import_as_asked(const Args& args,
+                                               const admin::BeginImportRequest& request) {
+    TRY_ASSIGN(const admin::ImportJob job, ask(args, admin::begin_import, request));
+    if (job.mirror == request.mirror && job.fetch_back == request.fetch_back &&
+        job.accept.empty() == (request.accept.empty() && !request.fetch_back))
+        return job;
+    TRY(ask(args, admin::stop_import, {.number = job.number}));
+    return fail(Code::kPrecondition,
+                "this node knows neither -mirror, -accept nor -fetch-back, so the import was "
+                "stopped. Upgrade the cluster first");
+}
+
+// Shows what would be removed, and asks. Answers the number of the dry run that has listed it.
+Result<std::uint64_t> agree_on_removals(const Args& args, Terminal& terminal,
+                                        admin::BeginImportRequest request) {
+    TRY_ASSIGN(const ImportReply now, ask(args, admin::get_import, {}));
+    if (now.job && now.job->is_running() && !now.job->dry_run) return 0;  // it can only be joined
+    request.dry_run = true;
+    TRY_ASSIGN(const admin::ImportJob begun, begin_import_as_asked(args, request));
+    TRY_ASSIGN(const ImportReply looked, follow_import(args, terminal, begun.number));
+    const admin::ImportJob job = looked.job.value_or(begun);
+    if (job.state != "done")
+        return fail(Code::kConflict, admin::import_verdict(job, std::nullopt).title);
+    if (job.counts.to_remove() == 0) return job.number;
+    std::ostream& out = args.is_on("json") ? terminal.err : terminal.out;
+    const std::string amount = base::count_text(job.counts.to_remove(), "version");
+    out << fmt::format("The source has deleted {}, and has {} left.\n", amount,
+                       job.counts.versions());
+    TRY(print_worst_findings(args, out, job));
+    out << fmt::format("The whole list: hamster import report -number {} {}\n\n", job.number,
+                       flags_of_node(args))
+        << std::flush;
+    if (args.is_on("force") ||
+        agrees(fmt::format("Remove {} here for good? [y/N] ", amount), "-force", terminal))
+        return job.number;
+    return fail(Code::kConflict, "no version was copied or removed");
+}
+
 Result<ImportReply> begin_and_follow_import(const Args& args, Terminal& terminal,
-                                            const admin::BeginImportRequest& request) {
-    TRY_ASSIGN(const auto job, ask(args, admin::begin_import, request));
+                                            admin::BeginImportRequest request) {
+    if (request.mirror && !request.dry_run) {
+        TRY_ASSIGN(request.shown_by, agree_on_removals(args, terminal, request));
+    }
+    TRY_ASSIGN(const auto job, begin_import_as_asked(args, request));
     // It was running already.
     if (job.is_running() && args.was_given("bytes-per-second") &&
         job.limit_bytes_per_s != request.limit_bytes_per_s) {
@@ -397,6 +479,15 @@ constexpr Flag kImportFlags[] = {
      .repeats = true},
     {"iam", "FILE", "users, keys and policies: the ZIP of `mc admin cluster iam export`", ""},
     {"dry-run", "", "only show what is there, what cannot be kept, and whether it fits", ""},
+    {"mirror", "", "also remove what the other store has deleted. It shows that first", ""},
+    {"force", "", "with -mirror: do not ask", ""},
+    {"unmarked", "", "with -mirror: what releases before 0.14 imported is from this store", ""},
+    {.name = "accept",
+     .value = "KIND",
+     .help = "a difference that may stay, as the report names it; may be repeated",
+     .fallback = "",
+     .repeats = true},
+    {"fetch-back", "", "from a copy of the bucket: take only purged versions and lost bytes", ""},
     rate_flag(false),
     {"parallel", "N", "versions to copy at once. Else 16", ""},
     {"region", "NAME", "the region of the other store. Else it is asked", ""},
@@ -417,7 +508,10 @@ constexpr std::string_view kImportLesson =
     "buckets. The other store is only read. Run it again to fetch what has changed.\n\n"
     "  export HAMSTER_SOURCE_ACCESS_KEY_ID=... HAMSTER_SOURCE_SECRET_ACCESS_KEY=...\n"
     "  hamster import -from https://old.example.com:9000 -dry-run\n"
-    "  hamster import -from https://old.example.com:9000 -iam old-iam-info.zip -report move.txt\n\n"
+    "  hamster import -from https://old.example.com:9000 -iam old-iam-info.zip -report move.txt\n"
+    "  hamster import -from https://old.example.com:9000 -mirror\n\n"
+    "Temporary keys also need HAMSTER_SOURCE_SESSION_TOKEN. When they expire, the import waits:\n"
+    "export new ones, and type the same command again.\n\n"
     "The cluster does the work, and goes on after Ctrl-C or a crash. At the end it compares both\n"
     "sides. The exit code is 4 if something is left out, missing or different, or if a dry run\n"
     "finds too little room.\n";

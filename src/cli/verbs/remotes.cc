@@ -15,6 +15,7 @@
 #include "cli/rate_flag.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
+#include "transfer/remotes.h"
 
 namespace hamster::cli {
 
@@ -46,6 +47,10 @@ Result<admin::RemoteRequest> request_for_remote(const Args& args, Terminal& term
         TRY_ASSIGN(request.access_key_id, key_of_remote(terminal, "HAMSTER_REMOTE_ACCESS_KEY_ID"));
         TRY_ASSIGN(request.secret_access_key,
                    key_of_remote(terminal, "HAMSTER_REMOTE_SECRET_ACCESS_KEY"));
+        if (const char* const token = terminal.env("HAMSTER_REMOTE_SESSION_TOKEN")) {
+            TRY(transfer::check_session_token(token));
+            request.session_token = token;
+        }
     }
     if (const auto path = args.value("ca")) {
         TRY_ASSIGN(request.ca, read_document(*path));
@@ -148,7 +153,9 @@ constexpr std::string_view kRemoteAddLesson =
     "  export HAMSTER_REMOTE_ACCESS_KEY_ID=... HAMSTER_REMOTE_SECRET_ACCESS_KEY=...\n"
     "  hamster remote add far https://s3.far.example.com -data-dir DIR\n"
     "\n"
-    "At another Hamster, `hamster replication accept BUCKET` makes the key pair.\n";
+    "At another Hamster, `hamster replication accept BUCKET` makes the key pair.\n"
+    "Temporary keys also need HAMSTER_REMOTE_SESSION_TOKEN. When they expire, replication waits\n"
+    "for `hamster remote set NAME -keys`.\n";
 constexpr std::string_view kRemoteSetLesson =
     "What you do not name stays. The key pair does not follow the URL to another server: give it\n"
     "again with -keys, in HAMSTER_REMOTE_ACCESS_KEY_ID and HAMSTER_REMOTE_SECRET_ACCESS_KEY.\n"

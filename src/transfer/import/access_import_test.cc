@@ -48,6 +48,21 @@ TEST(ForeignPolicy, WhoMayNotSetAPolicyMayNotShareInAnotherWay) {
     }
 }
 
+TEST(ForeignPolicy, AllActionsOnAPrefixDoNotIncludeSharing) {
+    const auto denial_beside = [](std::string_view action, std::string_view resource) {
+        return denials_in(
+            narrow_minio_policy(
+                policy(fmt::format(
+                    R"({{"Effect":"Allow","Action":"{}","Resource":"arn:aws:s3:::{}"}})", action,
+                    resource)))
+                .document);
+    };
+    EXPECT_TRUE(denial_beside("s3:*", "b/home/*").contains("s3:PutObjectAcl"));
+    EXPECT_TRUE(denial_beside("s3:PutObject*", "b/*").contains("s3:PutObjectVersionAcl"));
+    EXPECT_EQ(denial_beside("s3:*", "b/*"), "");
+    EXPECT_EQ(denial_beside("s3:PutObject", "b/home/*"), "");
+}
+
 TEST(ForeignPolicy, WhatIsUnknownEndsAnAllowAndWidensADeny) {
     const auto got = narrow_minio_policy(policy(R"(
         {"Effect":"Allow","Action":"s3:*","Resource":"*",

@@ -11,6 +11,7 @@
 #include "s3/front/bucket_name.h"
 #include "s3/ops/bucket/create_bucket.h"
 #include "s3/ops/encryption.h"
+#include "transfer/import/differences.h"
 #include "transfer/import/foreign_policy.h"
 #include "transfer/import/source_settings.h"
 
@@ -36,8 +37,13 @@ class BucketSettingsPlanner {
             TRY_ASSIGN(const auto counters, view_->counters(id_));
             has_objects_ = counters.versions() + counters.objects() != 0;
         }
-        if (here_.owner().find_first_not_of('\0') != std::string::npos)
-            return give_up("a user owns a bucket of this name here. Delete that one first");
+        if (source_->is_copy && !found)
+            return give_up("there is no such bucket here. Make it, or import without -fetch-back");
+        if (!source_->is_copy && here_.owner().find_first_not_of('\0') != std::string::npos) {
+            return give_up(
+                "a user owns a bucket of this name here. If the source has a copy of it, use "
+                "-fetch-back. Else delete it first");
+        }
         if (!found && !s3::is_valid_new_bucket_name(source_->name))
             return give_up("S3 does not allow this name for a new bucket");
         if (!here_.lifecycle_rests()) {
@@ -45,6 +51,13 @@ class BucketSettingsPlanner {
             rest.set_bucket_id(here_.bucket_id());
             rest.set_rests(true);
         }
+        if (source_->is_copy) {
+            say(proto::Finding::NOTE,
+                "the source has a copy of this bucket, so its settings are neither taken nor "
+                "compared");
+            return {};
+        }
+        if (here_.has_acls()) lose("ACL: the bucket here has ACLs, which may give wider access");
         versioning();
         if (source_->lock) lock(*source_->lock);
         for (const proto::BucketSetting& setting : source_->settings) {
@@ -167,6 +180,8 @@ class BucketSettingsPlanner {
                 fmt::format("{}: the bucket here has this setting, but none comes from the source. "
                             "It stays{}. If the source has removed it, delete it here too",
                             name_of(*own), warning_if_public(*own)));
+            if (own->has_policy())
+                plan.findings.back().set_difference(std::string(difference::kPolicy));
         }
         return {};
     }
@@ -179,7 +194,7 @@ class BucketSettingsPlanner {
         if (setting.has_encryption() && !s3::ops::check_master(*view_, setting.encryption())) {
             lose(
                 fmt::format("encryption: the key `{}` cannot be used here. The cluster's own key "
-                            "takes its place",
+                            "takes its place. To keep the name, make such a key before the import",
                             fit_for_report(setting.encryption().key_id())));
             setting.mutable_encryption()->Clear();
             setting.mutable_encryption()->set_kind(proto::Encryption::AES256);
@@ -258,7 +273,7 @@ runtime::Task<s3client::Outcome<SourceBucket>> read_source_bucket(const Context*
         if (setting == "versioning") {
             co_return std::unexpected(naming_bucket_right(failure, "s3:GetBucketVersioning"));
         }
-        if (failure.is_passing()) co_return std::unexpected(failure);
+        if (failure.is_passing() || failure.is_key_refused()) co_return std::unexpected(failure);
         if (failure.status == 404) continue;
         documents.refused.insert(setting);
         bucket.findings.push_back(finding_about_bucket(

@@ -18,6 +18,7 @@ struct SourceBucket {
     std::optional<proto::ObjectLock> lock = {};
     std::vector<proto::BucketSetting> settings = {};  // as they are to be here
     std::vector<proto::Finding> findings = {};
+    bool is_copy = false;  // of the bucket here, which then takes only its versions
 };
 // It changes nothing. A setting that the store does not have or will not show is no failure. But
 // if it is not known whether the bucket has versions or locks, that is one.

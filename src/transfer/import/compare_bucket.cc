@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "transfer/import/comparison.h"
+#include "transfer/import/mending.h"
 #include "transfer/import/stages.h"
 #include "transfer/import/walks.h"
 
@@ -22,7 +23,7 @@ class UnreadableVersions {
     // Of the keys behind `after`.
     UnreadableVersions(ImportRun* run, std::string bucket, const std::string& after)
         : run_(run), bucket_(std::move(bucket)) {
-        if (!run->context().survey_risks) return;
+        if (!run->context().survey_risks || run->row().is_dry_run()) return;
         next_ = reconcile::VersionPlace{bucket_, after, {}};
         if (!after.empty()) return;
         // A place without a key is the end of a bucket: so take a name just before this one.
@@ -79,6 +80,16 @@ class UnreadableVersions {
     std::set<std::pair<std::string, std::string>> found_;  // key, and id as it is listed
 };
 
+ComparisonTerms terms_of_comparison(ImportRun* run, const std::string& bucket) {
+    const proto::Import& job = run->row();
+    const auto is_only = is_only_source(run->context().metadata->here(), job.url(), bucket);
+    return {.lists_removals = job.is_dry_run(),
+            .takes_unmarked = job.takes_unmarked() || is_only.value_or(false),
+            .keeps_deleted = run->accepts(difference::kDeleted),
+            .is_copy = run->reads_copy_of(bucket),
+            .fetches_back = job.fetches_back()};
+}
+
 class ListingMerge {
   public:
     ListingMerge(ImportRun* run, ImportLedger* ledger, const base::BucketId& id)
@@ -88,7 +99,8 @@ class ListingMerge {
           own_(run, ledger->bucket(), id, ledger->progress().done_to()),
           unreadable_(run, ledger->bucket().name(), ledger->progress().done_to()),
           digests_{.source = ledger->bucket().source_digest(),
-                   .own = ledger->bucket().own_digest()} {}
+                   .own = ledger->bucket().own_digest()},
+          terms_(terms_of_comparison(run, ledger->bucket().name())) {}
 
     // Whether it has come to the end.
     Task<bool> run() {
@@ -113,6 +125,16 @@ class ListingMerge {
     // Not Options::page_size: what is found must not depend on it.
     static constexpr std::size_t kWindow = 10'000;
 
+    Task<void> mend(ComparedVersion* lost, ImportTally* tally) {
+        const auto back = co_await fetch_lost_bytes(run_, ledger_->bucket(), lost->listed);
+        if (back) {
+            tally->find(proto::Finding::NOTE, lost->listed,
+                        "its bytes were lost here, and are back");
+        } else {
+            lost->unreadable = back.error().context.empty() ? "try again" : back.error().context;
+        }
+    }
+
     Task<void> compare_key(std::string key) {
         ComparedSide there;
         ComparedSide here;
@@ -133,9 +155,11 @@ class ListingMerge {
                 if (!here.has_more || here.versions.size() >= kWindow) break;
                 digests_.own = chained(digests_.own, next->listed);
                 here.versions.push_back(own_.pop());
-                here.versions.back().is_unreadable = unreadable_.has(here.versions.back().listed);
+                if (unreadable_.has(here.versions.back().listed)) {
+                    co_await mend(&here.versions.back(), &tally);
+                }
             }
-            compare_sides(&there, &here, &tally);
+            compare_sides(&there, &here, &tally, terms_);
         } while (there.has_more || here.has_more);
         if (!source_.has_given_up())
             co_await ledger_->pass(std::move(key), std::move(tally), digests_);
@@ -147,6 +171,7 @@ class ListingMerge {
     OwnWalk own_;
     UnreadableVersions unreadable_;
     ImportLedger::Digests digests_;
+    const ComparisonTerms terms_;
 };
 
 Task<void> wake_lifecycle(ImportRun* run, base::BucketId bucket) {
@@ -164,11 +189,12 @@ Task<void> wake_lifecycle(ImportRun* run, base::BucketId bucket) {
 }  // namespace
 
 Task<void> compare_bucket(ImportRun* run, ImportLedger* ledger) {
+    if (run->row().is_dry_run() && !ledger->bucket().was_here()) co_return;
     const auto id = co_await made_bucket_id(run, ledger->bucket().name());
     if (!id) co_return;
     ListingMerge merge(run, ledger, *id);
     const bool is_compared = co_await merge.run();
-    if (!is_compared) co_return;
+    if (!is_compared || run->row().is_dry_run()) co_return;
     if (has_faults(ledger->bucket().counts())) {
         std::string text = fmt::format(
             "the bucket is not complete, so no lifecycle rule acts on it. Import it again, or let "

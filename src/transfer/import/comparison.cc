@@ -31,60 +31,109 @@ void judge_namesakes(const s3client::ListedVersion& there, const ComparedVersion
     VersionComparison found = compare_versions(seen_by_import(there), seen_by_import(here.listed));
     const bool is_overwritten = here.is_written_here && !found.is_equal();
     if (!is_in_order) found.add_wrong_order();
-    if (found.is_equal() && here.is_unreadable) {
+    if (found.is_equal() && !here.unreadable.empty()) {
         tally->find(proto::Finding::DIFFERENT, there,
-                    "its bytes cannot be read here: see `hamster objects -lost`. Put them back "
-                    "from a file, or delete this version here and import again");
+                    "its bytes cannot be read here: see `hamster objects -lost`. They have not "
+                    "come back: " +
+                        here.unreadable);
     } else if (found.is_equal()) {
         proto::ImportCounts& counts = tally->counts;
         counts.set_equal(counts.equal() + 1);
         counts.set_equal_bytes(counts.equal_bytes() + (there.is_marker ? 0 : there.size));
     } else if (is_overwritten) {
         tally->find(proto::Finding::WRITTEN_HERE, there,
-                    "a client has written it here, and it stays: " + found.text());
+                    "a client has written it here, and it stays: " + found.text(),
+                    difference::kWrittenHere);
     } else {
         tally->find(proto::Finding::DIFFERENT, there, found.text());
     }
 }
 
-void judge_only_here(const ComparedVersion& here, bool is_live_there, ImportTally* tally) {
-    const bool covers = is_live_there && here.listed.is_latest;
-    const auto differs = [&](std::string_view why) {
-        tally->find(proto::Finding::DIFFERENT, here.listed, why);
-    };
-    if (covers && here.expires_only_here) {
-        differs(
-            "this delete marker of a lifecycle rule hides the object here. At the source no such "
-            "rule expires it. Give the bucket the rules of the source, and delete this version "
-            "here");
-    } else if (here.is_written_here) {
-        tally->find(
-            proto::Finding::WRITTEN_HERE, here.listed,
-            fmt::format("{}{}",
-                        here.is_of_lifecycle ? "a lifecycle rule has made this delete marker here"
-                                             : "a client has written it here",
-                        covers ? ". It covers the current version of the source" : ""));
-    } else if (covers && here.listed.is_marker) {
-        differs(
-            "the source has removed this delete marker. Here it still hides the object: delete "
-            "this version here");
-    } else if (covers) {
-        differs(
-            "the source has removed this version, and serves an older one. Here it is still the "
-            "current one: delete this version here");
-    } else if (here.listed.is_latest && !here.listed.is_marker) {
-        differs(
-            "the source has removed this object, but here it is still served. If it was "
-            "deleted on purpose, delete it here too");
+// Why mirroring leaves it. Empty: it does not.
+std::string_view obstacle_to_removal(const ComparedVersion& here, const ComparisonTerms& terms) {
+    if (terms.is_copy) return "the source has only a copy of this bucket";
+    if (here.provenance == Provenance::kOther) return "no import from this address has brought it";
+    if (here.provenance == Provenance::kUnmarked && !terms.takes_unmarked) {
+        return "an earlier release has imported it, and it is not known from where. If it was this "
+               "store, add -unmarked";
+    }
+    return here.is_locked ? "it is locked here" : "";
+}
+
+void list_removal(const ComparedVersion& here, const ComparisonTerms& terms, ImportTally* tally) {
+    if (here.is_written_here) return;
+    const std::string_view obstacle = obstacle_to_removal(here, terms);
+    if (obstacle.empty()) {
+        tally->find(proto::Finding::TO_REMOVE, here.listed,
+                    here.listed.is_marker   ? "a delete marker"
+                    : here.listed.is_latest ? "the current version"
+                                            : "an older version");
     } else {
         tally->find(proto::Finding::DELETED_AT_SOURCE, here.listed,
-                    "the source does not have it any more; it stays here");
+                    fmt::format("it stays: {}", obstacle));
+    }
+}
+
+// Whether a client that names no version gets another answer because of it.
+bool changes_answer(const ComparedVersion& here, bool is_live_there) {
+    return here.listed.is_latest && (is_live_there || !here.listed.is_marker);
+}
+
+void judge_written_here(const ComparedVersion& here, bool is_live_there,
+                        const ComparisonTerms& terms, ImportTally* tally) {
+    const bool covers = is_live_there && here.listed.is_latest;
+    if (covers && here.expires_only_here && !terms.is_copy) {
+        return tally->find(proto::Finding::DIFFERENT, here.listed,
+                           "this delete marker of a lifecycle rule hides the object here. At the "
+                           "source no such rule expires it. Give the bucket the rules of the "
+                           "source, and delete this version here");
+    }
+    const std::string text =
+        fmt::format("{}{}",
+                    here.is_of_lifecycle ? "a lifecycle rule has made this delete marker here"
+                                         : "a client has written it here",
+                    covers ? ". It covers the current version of the source" : "");
+    const auto kind = here.is_of_lifecycle ? difference::kExpired : difference::kWrittenHere;
+    tally->find(proto::Finding::WRITTEN_HERE, here.listed, text,
+                changes_answer(here, is_live_there) ? kind : "");
+}
+
+void judge_only_here(const ComparedVersion& here, bool is_live_there, const ComparisonTerms& terms,
+                     ImportTally* tally) {
+    if (terms.lists_removals) return list_removal(here, terms, tally);
+    if (here.is_written_here) return judge_written_here(here, is_live_there, terms, tally);
+    if (!changes_answer(here, is_live_there)) {
+        return tally->find(proto::Finding::DELETED_AT_SOURCE, here.listed,
+                           "the source does not have it any more; it stays here");
+    }
+    std::string_view what = "this object, but here it is still served";
+    if (is_live_there) {
+        what = here.listed.is_marker
+                   ? "this delete marker. Here it still hides the object"
+                   : "this version, and serves an older one. Here it is still the current one";
+    }
+    const std::string_view obstacle = obstacle_to_removal(here, terms);
+    tally->find(terms.keeps_deleted ? proto::Finding::DELETED_AT_SOURCE : proto::Finding::DIFFERENT,
+                here.listed,
+                fmt::format("the source has removed {}. -mirror {}{}", what,
+                            obstacle.empty() ? "removes it" : "leaves it: ", obstacle),
+                difference::kDeleted);
+}
+
+void judge_only_there(const s3client::ListedVersion& there, const ComparisonTerms& terms,
+                      ImportTally* tally) {
+    if (terms.fetches_back && there.is_marker) {
+        tally->find(proto::Finding::NOTE, there, "this delete marker is not fetched back",
+                    difference::kDeleted);
+    } else {
+        tally->find(proto::Finding::MISSING, there, "only the source has it");
     }
 }
 
 }  // namespace
 
-void compare_sides(ComparedSide* source, ComparedSide* own, ImportTally* tally) {
+void compare_sides(ComparedSide* source, ComparedSide* own, ImportTally* tally,
+                   const ComparisonTerms& terms) {
     std::vector<ComparedVersion>& there = source->versions;
     std::vector<ComparedVersion>& here = own->versions;
     std::map<std::string_view, std::size_t> unmatched;
@@ -117,18 +166,21 @@ void compare_sides(ComparedSide* source, ComparedSide* own, ImportTally* tally) 
     }
 
     std::size_t rank = 0;
-    for (std::size_t i = 0; i < there_end; ++i) {
+    for (std::size_t i = 0; i < there_end && !terms.lists_removals; ++i) {
         if (const auto partner = partners.find(i); partner != partners.end()) {
-            const bool is_in_order = matched[rank++] == partner->second;
+            // The current version must be the first one, whatever order the source lists in.
+            const bool is_buried = there[i].listed.is_latest && !there.front().listed.is_latest;
+            const bool is_in_order = matched[rank++] == partner->second && !is_buried;
             judge_namesakes(there[i].listed, here[partner->second], is_in_order, tally);
         } else {
-            tally->find(proto::Finding::MISSING, there[i].listed, "only the source has it");
+            judge_only_there(there[i].listed, terms, tally);
         }
     }
     const bool is_live_there =
         !there.empty() && there.front().listed.is_latest && !there.front().listed.is_marker;
     for (std::size_t i = 0; i < here_end; ++i) {
-        if (!std::ranges::binary_search(matched, i)) judge_only_here(here[i], is_live_there, tally);
+        if (!std::ranges::binary_search(matched, i))
+            judge_only_here(here[i], is_live_there, terms, tally);
     }
     there.erase(there.begin(), there.begin() + static_cast<std::ptrdiff_t>(there_end));
     here.erase(here.begin(), here.begin() + static_cast<std::ptrdiff_t>(here_end));

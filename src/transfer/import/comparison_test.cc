@@ -76,6 +76,15 @@ TEST(ImportComparison, AnotherOrderIsADifference) {
     EXPECT_EQ(found_in(compare("dcba", "dbca", 10)), expected);
 }
 
+TEST(ImportComparison, ASourceThatListsItsCurrentVersionLastDiffers) {
+    ComparedSide source{.versions = {version('a'), version('b')}};
+    ComparedSide own = source;
+    source.versions.back().listed.is_latest = own.versions.front().listed.is_latest = true;
+    ImportTally tally;
+    compare_sides(&source, &own, &tally);
+    EXPECT_EQ(found_in(tally), (Found{{Finding::DIFFERENT, "b"}}));
+}
+
 TEST(ImportComparison, WhatIsADifferenceChangesTheChain) {
     std::vector<ComparedVersion> changed(4, version('a'));
     changed[0].listed.size = 4;
@@ -150,7 +159,7 @@ TEST(ImportCounters, EachFieldOfTheSchemaHasItsRowAndIsSummed) {
         EXPECT_EQ(counter.in(sum), 6U);
         if (has_faults(sum)) faults.append(counter.name).append(" ");
     }
-    EXPECT_EQ(faults, "left_out missing different ");
+    EXPECT_EQ(faults, "left_out missing different undecided ");
 }
 
 TEST(ImportTallies, FindingsBeyondTheLimitAreStillCounted) {

@@ -7,6 +7,8 @@
 
 #include "meta/schema/origin.h"
 #include "meta/view/named_versions.h"
+#include "transfer/import/provenance.h"
+#include "transfer/import/read_back.h"
 #include "transfer/import/walks.h"
 
 namespace hamster::transfer {
@@ -65,9 +67,6 @@ bool count_taken(const s3::ops::Taken& taken, const VersionFetch& fetch,
         tally->find(proto::Finding::LEFT_OUT, listed, kNamesakeStays);
         return false;
     }
-    for (const std::string& what : fetch.not_kept()) {
-        tally->find(proto::Finding::NOT_KEPT, listed, what);
-    }
     if (!fetch.left_out().empty()) tally->find(proto::Finding::LEFT_OUT, listed, fetch.left_out());
     if (!taken.note.empty()) tally->find(proto::Finding::NOTE, listed, taken.note);
     return true;
@@ -87,7 +86,10 @@ VersionCopier::VersionCopier(ImportRun* run, const proto::ImportBucket& bucket,
              .has_versions = lists_versions(bucket),
              .head_counts_tags = source_kind == "MinIO" || source_kind == "Garage",
              .get_counts_tags = source_kind == "MinIO" || source_kind == "Garage" ||
-                                source_kind == "Hamster" || source_kind == "AWS"} {
+                                source_kind == "Hamster" || source_kind == "AWS",
+             .has_lock = bucket.has_lock(),
+             .is_copy = run->reads_copy_of(bucket.name()),
+             .mark = run->has_level_of_sites() ? mark_of_source(run->row().url()) : 0} {
     intake_.hash_in_batches();
 }
 
@@ -121,7 +123,9 @@ Task<void> VersionCopier::copy(const KeyChunk* chunk, ImportTally* tally) {
     std::size_t oldest_index = 0;
     const std::vector<std::size_t> present = present_of(*chunk);
     const std::size_t newest_here = present.empty() ? chunk->versions.size() : present.front();
+    const std::size_t hiding = hiding_markers(*chunk);
     for (const std::size_t index : storing_order(*chunk, newest_here)) {
+        if (index < hiding) continue;
         s3client::ListedVersion listed = chunk->versions[index];
         proto::Foreign foreign = foreign_of_listed(listed);
         name_neighbours(*chunk, index, &foreign);
@@ -175,6 +179,58 @@ Task<void> VersionCopier::remove_stale_expiry(const s3client::ListedVersion* new
     }
 }
 
+std::size_t VersionCopier::hiding_markers(const KeyChunk& chunk) const {
+    if (!run_->row().fetches_back() || chunk.newer) return 0;
+    const auto newest = run_->context()
+                            .metadata->here()
+                            .newest(id_, chunk.versions.front().key)
+                            .value_or(std::nullopt);
+    if (!newest || newest->delete_marker()) return 0;
+    const auto object =
+        std::ranges::find(chunk.versions, false, &s3client::ListedVersion::is_marker);
+    return static_cast<std::size_t>(object - chunk.versions.begin());
+}
+
+std::optional<VersionCopier::Fate> VersionCopier::settle_here(const s3client::ListedVersion& listed,
+                                                              std::optional<proto::Version>* here,
+                                                              ImportTally* tally) const {
+    if (!here->has_value()) return std::nullopt;
+    const proto::Version& own = **here;
+    const bool fetches_back = run_->row().fetches_back();
+    if (meta::is_same_version(own, foreign_of_listed(listed), listed.is_marker ? 0 : listed.size)) {
+        if (!fetches_back) return std::nullopt;
+        tally->counts.set_unchanged(tally->counts.unchanged() + 1);
+        return Fate::kHere;
+    }
+    if (listed.id.empty() && own.has_origin() && !fetches_back) {
+        here->reset();
+        return std::nullopt;
+    }
+    if (own.has_origin() || !run_->accepts(difference::kWrittenHere)) {
+        tally->find(proto::Finding::LEFT_OUT, listed, kNamesakeStays);
+    }
+    return Fate::kNotHere;
+}
+
+void VersionCopier::name_losses(const VersionFetch& fetch, const s3client::ListedVersion& listed,
+                                ImportTally* tally) {
+    for (const NotKept& lost : fetch.not_kept()) {
+        if (lost.difference == difference::kAcls && !std::exchange(place_.reads_acls, false))
+            continue;
+        tally->find(proto::Finding::NOT_KEPT, listed, lost.text, lost.difference);
+    }
+    if (listed.is_marker || !fetch.left_out().empty()) return;
+    meta::Group* const metadata = run_->context().metadata;
+    const auto here =
+        meta::named_version(metadata->here(), id_, listed.key, meta::name_of_origin(listed.id))
+            .value_or(std::nullopt);
+    // The comparison names a version that has been deleted or replaced since.
+    if (!here || !meta::is_same_version(*here, fetch.version().foreign, listed.size)) return;
+    for (const NotKept& lost : read_back(fetch.version().version, *here, metadata->stamp_now())) {
+        tally->find(proto::Finding::NOT_KEPT, listed, lost.text, lost.difference);
+    }
+}
+
 Task<VersionCopier::Fate> VersionCopier::copy_version(const s3client::ListedVersion* listed,
                                                       proto::Foreign foreign, ImportTally* tally) {
     if (const std::string obstacle = obstacle_of(*listed); !obstacle.empty()) {
@@ -185,13 +241,7 @@ Task<VersionCopier::Fate> VersionCopier::copy_version(const s3client::ListedVers
     auto here = meta::named_version(run_->context().metadata->here(), id_, listed->key,
                                     meta::name_of_origin(listed->id))
                     .value_or(std::nullopt);
-    if (here && !meta::is_same_version(*here, foreign, listed->is_marker ? 0 : listed->size)) {
-        if (!listed->id.empty() || !here->has_origin()) {
-            tally->find(proto::Finding::LEFT_OUT, *listed, kNamesakeStays);
-            co_return Fate::kNotHere;
-        }
-        here.reset();
-    }
+    if (const auto fate = settle_here(*listed, &here, tally)) co_return *fate;
     VersionFetch fetch(&place_, *listed, std::move(foreign));
     std::uint32_t strikes = 0;
     for (std::uint32_t failures = 1; !run_->is_over(); ++failures) {
@@ -200,7 +250,9 @@ Task<VersionCopier::Fate> VersionCopier::copy_version(const s3client::ListedVers
         if (taken) {
             run_->note_success();
             if (auto proven = fetch.proven_call()) proven_ = std::move(proven);
-            co_return count_taken(*taken, fetch, *listed, tally) ? Fate::kHere : Fate::kNotHere;
+            if (!count_taken(*taken, fetch, *listed, tally)) break;
+            name_losses(fetch, *listed, tally);
+            co_return Fate::kHere;
         }
         if (run_->is_over()) break;
         const s3client::Failure& there = taken.error().there;
@@ -253,7 +305,7 @@ Task<std::string> VersionCopier::verdict_on(FetchFault fault, std::uint32_t* str
     const bool works = co_await source_works();
     *strikes = works ? *strikes + 1 : 0;
     const std::uint32_t if_broken = proven_ ? kStrikesIfBroken : kStrikesIfUnproven;
-    const bool may_pass = there.is_passing() || is_key_refused(there);
+    const bool may_pass = there.is_passing() || there.is_key_refused();
     co_return *strikes < (may_pass ? if_broken : kStrikesIfRefused) ? ""
                                                                     : text_of_fetch_fault(fault);
 }
@@ -263,7 +315,7 @@ Task<bool> VersionCopier::source_works() {
         const auto answer = co_await run_->source()->open(*proven_);
         if (answer) co_return true;
         const unsigned status = answer.error().status;
-        if (answer.error().is_passing() || is_key_refused(answer.error()) || status == 403) {
+        if (answer.error().is_passing() || answer.error().is_key_refused() || status == 403) {
             co_return false;
         }
         proven_.reset();  // that version has been deleted or overwritten

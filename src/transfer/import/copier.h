@@ -22,6 +22,8 @@ class VersionCopier {
     VersionCopier(const VersionCopier&) = delete;
     VersionCopier& operator=(const VersionCopier&) = delete;
 
+    // Of each version, until one is found that grants something.
+    void read_acls() { place_.reads_acls = true; }
     // The tally means nothing if the run is over afterwards.
     runtime::Task<void> copy(const KeyChunk* chunk, ImportTally* tally);
 
@@ -35,6 +37,14 @@ class VersionCopier {
     runtime::Task<void> remove_stale_expiry(const s3client::ListedVersion* newest);
     runtime::Task<Fate> copy_version(const s3client::ListedVersion* listed, proto::Foreign foreign,
                                      ImportTally* tally);
+    // Its fate, if the source need not be asked. Resets `here` if that is to be replaced.
+    std::optional<Fate> settle_here(const s3client::ListedVersion& listed,
+                                    std::optional<proto::Version>* here, ImportTally* tally) const;
+    // Names what it has at the source, and not here.
+    void name_losses(const VersionFetch& fetch, const s3client::ListedVersion& listed,
+                     ImportTally* tally);
+    // So many of the newest versions are delete markers that fetching back leaves out.
+    [[nodiscard]] std::size_t hiding_markers(const KeyChunk& chunk) const;
     // Why the version is to be left out; empty: it is tried again. `strikes`: how often in a row it
     // has failed while the source worked.
     runtime::Task<std::string> verdict_on(FetchFault fault, std::uint32_t* strikes);

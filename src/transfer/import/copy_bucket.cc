@@ -6,6 +6,7 @@
 #include "runtime/sync.h"
 #include "transfer/import/bucket_settings.h"
 #include "transfer/import/copier.h"
+#include "transfer/import/source_acls.h"
 #include "transfer/import/stages.h"
 #include "transfer/import/walks.h"
 
@@ -25,6 +26,11 @@ class KeyPipeline {
           copier_(run, ledger->bucket(), id, ledger->progress().source_kind()) {}
 
     Task<void> run() {
+        if (!run_->accepts(difference::kAcls)) {
+            const bool has_acls = co_await may_have_acls(run_, ledger_->bucket().name(),
+                                                         ledger_->progress().source_kind());
+            if (has_acls) copier_.read_acls();
+        }
         runtime::spawn(run_->context().world->executor, gate_, "list keys to import", list());
         co_await hand_over();
         changed_.notify_all();
@@ -140,6 +146,7 @@ Task<void> prepare_import_bucket(ImportRun* run, ImportLedger* ledger) {
             co_await ledger->enter(std::move(row));
             if (run->is_over()) co_return;
         }
+        source->is_copy = run->reads_copy_of(name);
         const auto plan = co_await make_bucket(&run->context(), std::move(*source), run->caller());
         if (!plan) {
             const Code code = plan.error().code;

@@ -5,8 +5,12 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "meta/schema/limits.h"
+#include "meta/view/links.h"
 #include "s3/ops/foreign/judging.h"
+#include "s3/ops/tags.h"
 #include "transfer/import/listed.h"
+#include "transfer/import/source_acls.h"
 #include "transfer/import/source_body.h"
 
 namespace hamster::transfer {
@@ -27,8 +31,21 @@ bool outlasts_compliance(const proto::Version& here, const proto::Version& there
 // The store does not know the request, but does not say so in the words of S3.
 bool is_misunderstood(const s3client::Failure& failure) {
     if (failure.is_unusable) return true;
-    if (failure.is_passing() || is_key_refused(failure)) return false;
+    if (failure.is_passing() || failure.is_key_refused()) return false;
     return failure.status == 200 || failure.status == 400 || failure.status == 405;
+}
+
+// Of a line of Described::not_kept.
+std::string_view difference_of_property(std::string_view text) {
+    if (text.starts_with("the storage class")) return {};
+    return text.starts_with("a part of its lock") ? difference::kLocks : difference::kMetadata;
+}
+
+// Google says so, and Cloudflare makes the ETag weak.
+bool looks_unpacked(const http::Head& head) {
+    if (head.find("content-encoding")) return false;
+    return head.find("x-goog-stored-content-encoding") == "gzip" ||
+           (head.find("etag").value_or("").starts_with("W/") && !head.find("content-length"));
 }
 
 }  // namespace
@@ -46,13 +63,14 @@ bool is_rewritten(const proto::Version& here, const s3::ops::ForeignVersion& the
     return ours.SerializeAsString() != judged.version.headers().SerializeAsString();
 }
 
-VersionFetch::VersionFetch(const FetchPlace* place, const s3client::ListedVersion& listed,
+VersionFetch::VersionFetch(FetchPlace* place, const s3client::ListedVersion& listed,
                            proto::Foreign foreign)
     : place_(place),
       name_{.bucket = place->bucket,
             .key = listed.key,
             .id = listed.id.empty() && place->has_versions ? "null" : listed.id},
       version_{.key = listed.key, .foreign = std::move(foreign)} {
+    version_.foreign.mutable_origin()->set_source(place->mark);
     version_.version.set_delete_marker(listed.is_marker);
     version_.version.set_size(listed.is_marker ? 0 : listed.size);
 }
@@ -73,6 +91,7 @@ std::optional<s3client::Call> VersionFetch::proven_call() const {
 
 s3client::Call VersionFetch::call(std::string method) const {
     s3client::Call request = s3client::call_for(std::move(method), name_);
+    request.accepts_gzip = is_unpacked_;
     // Only a null version can be overwritten. If the key has others, SeaweedFS holds the condition
     // against the newest one: then only described() looks.
     if (name_.id.empty()) {
@@ -81,7 +100,10 @@ s3client::Call VersionFetch::call(std::string method) const {
     return request;
 }
 
-Fetched<s3client::Described> VersionFetch::described(const http::Head& head) const {
+Fetched<s3client::Described> VersionFetch::described(const http::Head& head) {
+    if (looks_unpacked(head) && !std::exchange(is_unpacked_, true)) {
+        return std::unexpected(FetchFault{.there = {.message = "the source has unpacked it"}});
+    }
     auto source = s3client::described_in(head);
     if (!source) return std::unexpected(FetchFault{.there = std::move(source.error())});
     // Not every store heeds if-match.
@@ -94,9 +116,20 @@ Fetched<s3client::Described> VersionFetch::described(const http::Head& head) con
     return std::move(*source);
 }
 
-bool VersionFetch::etag_is_md5() const {
-    return version_.version.encryption().kind() == proto::Encryption::NONE &&
-           !md5_in_etag(version_.foreign.etag()).empty();
+bool VersionFetch::is_sealed() const {
+    return version_.version.encryption().kind() != proto::Encryption::NONE;
+}
+
+bool VersionFetch::etag_may_be_md5() const {
+    constexpr std::uint64_t kTried = 3;
+    if (md5_in_etag(version_.foreign.etag()).empty()) return false;
+    if (!is_sealed()) return true;
+    return version_.version.encryption().kind() == proto::Encryption::AES256 &&
+           (place_->sealed_without_md5 < kTried + place_->sealed_with_md5 || !odd_digest_.empty());
+}
+
+void VersionFetch::note_etag(bool was_md5) {
+    if (is_sealed()) ++(was_md5 ? place_->sealed_with_md5 : place_->sealed_without_md5);
 }
 
 Task<Fetched<s3client::Described>> VersionFetch::head(s3client::Call request) {
@@ -111,7 +144,10 @@ Task<Fetched<>> VersionFetch::adopt(s3client::Described source, bool asks_for_ta
         co_return std::unexpected(
             FetchFault{.there = {.status = 412, .message = "its size is not as listed"}});
     }
-    not_kept_ = std::move(source.not_kept);
+    not_kept_.clear();
+    for (const std::string& text : source.not_kept) {
+        not_kept_.push_back({text, difference_of_property(text)});
+    }
     left_out_.clear();
     version_.version = std::move(source.version);
     version_.foreign.clear_checksum();
@@ -120,9 +156,19 @@ Task<Fetched<>> VersionFetch::adopt(s3client::Described source, bool asks_for_ta
     }
     if (source.has_event_hold) {
         version_.version.set_legal_hold(proto::LEGAL_HOLD_ON);
-        not_kept_.emplace_back(
-            "its event hold. A legal hold takes its place: when the event comes, extend the "
-            "retention, then lift that hold");
+        not_kept_.push_back(
+            {"its event hold. A legal hold takes its place: when the event comes, extend the "
+             "retention, then lift that hold",
+             difference::kLocks});
+    }
+    if (place_->has_lock) {
+        auto asked = co_await ask_for_locks();
+        CO_TRY(asked);
+    }
+    if (place_->reads_acls) {
+        const auto loss = co_await loss_of_acl(place_->run, name_);
+        if (!loss) co_return std::unexpected(FetchFault{.there = loss.error()});
+        if (!loss->empty()) not_kept_.push_back({*loss, difference::kAcls});
     }
     if (source.tags == 0 && !asks_for_tags) co_return Fetched<>();
     co_return co_await adopt_tags(source.tags > 0, std::move(tags_here));
@@ -131,11 +177,12 @@ Task<Fetched<>> VersionFetch::adopt(s3client::Described source, bool asks_for_ta
 Task<Fetched<>> VersionFetch::adopt_tags(bool are_counted, std::vector<proto::Pair> tags_here) {
     const auto tags = co_await s3client::tags_of(place_->run->source(), name_);
     if (!tags && !are_counted && tags_here.empty() && is_misunderstood(tags.error())) {
-        not_kept_.push_back("its tags, if it has any: " + tags.error().text());
+        not_kept_.push_back({"its tags, if it has any: " + tags.error().text(), difference::kTags});
         co_return Fetched<>();
     }
     if (tags && tags->empty() && are_counted && !place_->get_counts_tags) {
-        not_kept_.emplace_back("its tags: the source counts some, but shows none");
+        not_kept_.push_back(
+            {"its tags: the source counts some, but shows none", difference::kTags});
     }
     if (!tags) {
         if (tags.error().code != "AccessDenied") {
@@ -145,12 +192,13 @@ Task<Fetched<>> VersionFetch::adopt_tags(bool are_counted, std::vector<proto::Pa
             "its tags cannot be read: the key of the source needs s3:GetObjectTagging, or "
             "s3:GetObjectVersionTagging";
     }
+    s3::ops::Tags& kept = *version_.version.mutable_headers()->mutable_tags();
     for (const proto::Pair& tag : tags ? *tags : tags_here) {
-        if (tag.name().starts_with("aws:")) {
-            not_kept_.push_back("AWS's own tag " + s3client::one_line(tag.name()));
-        } else {
-            *version_.version.mutable_headers()->add_tags() = tag;
-        }
+        *kept.Add() = tag;
+        if (!tag.name().starts_with("aws:") && s3::ops::check_tags(kept, meta::kMaxTags)) continue;
+        kept.RemoveLast();
+        not_kept_.push_back({"a tag that is not allowed here: " + s3client::one_line(tag.name()),
+                             difference::kTags});
     }
     co_return Fetched<>();
 }
@@ -181,23 +229,22 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::attempt(std::optional<proto::Version
     co_return co_await fetch_whole();
 }
 
-Task<Fetched<>> VersionFetch::keep_hidden_locks(const proto::Version* here) {
-    proto::Version& there = version_.version;
-    if (here->has_retention() && !there.has_retention()) {
-        const auto hidden = co_await s3client::is_hidden(place_->run->source(), name_, "retention");
+Task<Fetched<>> VersionFetch::ask_for_locks() {
+    proto::Version* const there = &version_.version;
+    if (!there->has_retention()) {
+        const auto hidden =
+            co_await s3client::ask_for_lock(place_->run->source(), name_, "retention", there);
         if (!hidden) co_return std::unexpected(FetchFault{.there = hidden.error()});
         if (*hidden) {
-            *there.mutable_retention() = here->retention();
             left_out_ =
                 "its retention cannot be read: the key of the source needs s3:GetObjectRetention";
         }
     }
-    if (here->legal_hold() == proto::LEGAL_HOLD_ON && there.legal_hold() != proto::LEGAL_HOLD_ON) {
+    if (there->legal_hold() == proto::LEGAL_HOLD_NEVER) {
         const auto hidden =
-            co_await s3client::is_hidden(place_->run->source(), name_, "legal-hold");
+            co_await s3client::ask_for_lock(place_->run->source(), name_, "legal-hold", there);
         if (!hidden) co_return std::unexpected(FetchFault{.there = hidden.error()});
         if (*hidden) {
-            there.set_legal_hold(proto::LEGAL_HOLD_ON);
             left_out_ =
                 "its legal hold cannot be read: the key of the source needs s3:GetObjectLegalHold";
         }
@@ -205,15 +252,26 @@ Task<Fetched<>> VersionFetch::keep_hidden_locks(const proto::Version* here) {
     co_return Fetched<>();
 }
 
+bool VersionFetch::is_owed(const proto::Version& here) const {
+    if (!place_->is_copy) return false;
+    const meta::View view = place_->run->context().metadata->here();
+    const auto bucket = view.bucket(place_->bucket).value_or(std::nullopt);
+    if (!bucket) return false;
+    const auto status = meta::replication_status(view, *bucket, version_.key, here);
+    return status == meta::ReplicationStatus::kPending ||
+           status == meta::ReplicationStatus::kFailed;
+}
+
 Task<Fetched<s3::ops::Taken>> VersionFetch::follow(proto::Version here) {
+    const bool was_owed = is_owed(here);
     auto source = co_await head(call("HEAD"));
     CO_TRY(source);
     std::vector<proto::Pair> tags(here.headers().tags().begin(), here.headers().tags().end());
     const bool asks_for_tags = !place_->head_counts_tags || !tags.empty();
     auto adopted = co_await adopt(std::move(*source), asks_for_tags, std::move(tags));
     CO_TRY(adopted);
-    auto kept = co_await keep_hidden_locks(&here);
-    CO_TRY(kept);
+    if (was_owed || is_owed(here))
+        co_return s3::ops::Taken{.result = s3::ops::Taken::Result::kUnchanged};
     if (outlasts_compliance(here, version_.version, place_->run->context().metadata->stamp_now())) {
         left_out_ = fmt::format(
             "its retention is COMPLIANCE until {} at the source. Here it is GOVERNANCE until a "
@@ -236,16 +294,35 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_whole() {
     auto response = co_await place_->run->source()->open(call("GET"));
     if (!response) co_return std::unexpected(FetchFault{.there = response.error()});
     CO_TRY_ASSIGN(s3client::Described source, described(response->head()));
+    const auto digests = std::exchange(source.more_digests, {});
     auto adopted = co_await adopt(std::move(source), !place_->get_counts_tags);
     CO_TRY(adopted);
     ImportedBody bytes(place_->run, std::move(*response), version_.version.size());
     s3::ops::ForeignBody body{.source = &bytes, .size = version_.version.size()};
-    if (etag_is_md5()) body.md5 = md5_in_etag(version_.foreign.etag());
+    for (const auto& digest : digests) bytes.expect(digest.kind, digest.value);
+    // Not every ETag is an MD5. Then bytes are kept that come the same way twice.
+    const bool may_be_odd = is_sealed() || version_.foreign.has_checksum() || !digests.empty() ||
+                            place_->run->accepts(difference::kEtags);
+    const std::string in_etag = etag_may_be_md5() ? md5_in_etag(version_.foreign.etag()) : "";
+    const std::string md5 = odd_digest_.empty() ? in_etag : odd_digest_;
+    body.md5 = md5;
+    if (has_bad_digest_ && may_be_odd) bytes.find_md5(&odd_digest_);
     if (version_.foreign.checksum().type() != proto::CHECKSUM_TYPE_COMPOSITE) {
         body.checksum = version_.foreign.checksum();
     }
     auto taken = co_await place_->intake->put(version_, std::move(body));
-    if (!taken) co_return std::unexpected(bytes.fault_for(std::move(taken.error())));
+    if (!taken) {
+        const bool is_bad = taken.error().code == s3::ErrorCode::kBadDigest;
+        has_bad_digest_ = has_bad_digest_ || is_bad;
+        FetchFault fault = bytes.fault_for(std::move(taken.error()));
+        if (is_bad && !may_be_odd) fault.there.message += ". To take it as it is: -accept etags";
+        co_return std::unexpected(std::move(fault));
+    }
+    if (!in_etag.empty()) note_etag(md5 == in_etag);
+    if (md5 != in_etag) {
+        s3::ops::add_to_note(&taken->note,
+                             "its ETag is not its MD5; it was read twice, with equal bytes");
+    }
     proven_method_ = "GET";
     co_return std::move(*taken);
 }

@@ -14,6 +14,7 @@
 #include "s3client/listings.h"
 #include "s3client/objects.h"
 #include "transfer/import/run.h"
+#include "transfer/import/tally.h"
 
 namespace hamster::transfer {
 
@@ -32,6 +33,13 @@ struct FetchPlace {
     bool has_versions = false;
     bool head_counts_tags = false;  // else a HEAD does not show whether there are any
     bool get_counts_tags = false;   // the same of a GET
+    bool has_lock = false;
+    bool is_copy = false;  // of the bucket here
+    bool reads_acls = false;
+    std::uint64_t mark = 0;  // for Origin.source
+    // Encrypted objects whose ETag was their MD5, and the others. That depends on the store.
+    std::uint64_t sealed_with_md5 = 0;
+    std::uint64_t sealed_without_md5 = 0;
 };
 
 // Within one second, a null version with the same bytes counts as the same one. Whether the source
@@ -40,8 +48,7 @@ bool is_rewritten(const proto::Version& here, const s3::ops::ForeignVersion& the
 
 class VersionFetch {
   public:
-    VersionFetch(const FetchPlace* place, const s3client::ListedVersion& listed,
-                 proto::Foreign foreign);
+    VersionFetch(FetchPlace* place, const s3client::ListedVersion& listed, proto::Foreign foreign);
 
     // `here`: this very version, if it is here. Never kMissing.
     runtime::Task<Fetched<s3::ops::Taken>> attempt(std::optional<proto::Version> here);
@@ -49,7 +56,8 @@ class VersionFetch {
     runtime::Task<void> abandon();
 
     // These of the last attempt.
-    [[nodiscard]] const std::vector<std::string>& not_kept() const { return not_kept_; }
+    [[nodiscard]] const std::vector<NotKept>& not_kept() const { return not_kept_; }
+    [[nodiscard]] const s3::ops::ForeignVersion& version() const { return version_; }
     // For people: tags or a lock that have not come with it, and why. Empty: none.
     [[nodiscard]] const std::string& left_out() const { return left_out_; }
     [[nodiscard]] bool is_locked() const;
@@ -73,15 +81,19 @@ class VersionFetch {
     };
 
     [[nodiscard]] s3client::Call call(std::string method) const;
-    [[nodiscard]] Fetched<s3client::Described> described(const http::Head& head) const;
-    [[nodiscard]] bool etag_is_md5() const;
+    [[nodiscard]] Fetched<s3client::Described> described(const http::Head& head);
+    [[nodiscard]] bool etag_may_be_md5() const;
+    [[nodiscard]] bool is_sealed() const;
+    void note_etag(bool was_md5);
     runtime::Task<Fetched<s3client::Described>> head(s3client::Call request);
     // Fills in the version, with its tags. `tags_here` stay if those cannot be read.
     runtime::Task<Fetched<>> adopt(s3client::Described source, bool asks_for_tags,
                                    std::vector<proto::Pair> tags_here = {});
     runtime::Task<Fetched<>> adopt_tags(bool are_counted, std::vector<proto::Pair> tags_here);
-    // A lock here must not go only because the source hides it.
-    runtime::Task<Fetched<>> keep_hidden_locks(const proto::Version* here);
+    // A store leaves a lock out of the headers if the key pair may not read it.
+    runtime::Task<Fetched<>> ask_for_locks();
+    // Replication has still to tell the source of its tags and locks.
+    [[nodiscard]] bool is_owed(const proto::Version& here) const;
     runtime::Task<Fetched<s3::ops::Taken>> follow(proto::Version here);
     runtime::Task<Fetched<s3::ops::Taken>> fetch_whole();
     // These in fetch_parts.cc.
@@ -95,17 +107,19 @@ class VersionFetch {
     runtime::Task<Fetched<s3::ops::Taken>> complete(std::vector<proto::Part> parts,
                                                     bool are_parts_of_source);
 
-    const FetchPlace* place_;
+    FetchPlace* place_;
     s3client::VersionName name_;
     s3::ops::ForeignVersion version_;
-    std::vector<std::string> not_kept_;
+    std::vector<NotKept> not_kept_;
     std::string left_out_;
     std::string upload_;
     std::map<std::uint32_t, std::uint64_t> offsets_;  // of its parts, as the source has said them
-    std::string odd_digest_;                          // of parts that did not fit the ETag
+    std::string odd_digest_;                          // of bytes that did not fit the ETag
     std::string proven_method_;
     bool has_got_further_ = false;
     bool has_refused_a_part_ = false;
+    bool has_bad_digest_ = false;
+    bool is_unpacked_ = false;  // by the source, on its way
 };
 
 }  // namespace hamster::transfer

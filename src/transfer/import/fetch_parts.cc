@@ -41,18 +41,17 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_in_parts() {
     const std::uint64_t size = version_.version.size();
     const std::uint32_t in_etag = parts_in_etag(version_.foreign.etag());
     const bool is_one_part = in_etag == 1 && size <= kLargestPart;
-    const std::uint64_t range =
-        is_one_part ? size : std::max(kSmallestRange, size / meta::kMaxParts + 1);
+    // The ETag shows afterwards whether the guess was right.
+    std::uint64_t range = is_one_part ? size : likely_part_size(size, in_etag);
+    if (range == 0) range = std::max(kSmallestRange, size / meta::kMaxParts + 1);
     const bool are_parts_of_source = *gives_parts || is_one_part;
     const std::uint64_t count =
         are_parts_of_source ? in_etag : std::max<std::uint64_t>((size + range - 1) / range, 1);
     version_.foreign.set_is_one_piece(in_etag == 0);
-    if (in_etag > 0 && !are_parts_of_source) {
-        not_kept_.emplace_back("the source does not tell where its parts end: it has others here");
-        if (version_.foreign.checksum().type() == proto::CHECKSUM_TYPE_COMPOSITE) {
-            not_kept_.emplace_back("its checksum, which is made of those of its parts");
-            version_.foreign.clear_checksum();
-        }
+    if (!are_parts_of_source &&
+        version_.foreign.checksum().type() == proto::CHECKSUM_TYPE_COMPOSITE) {
+        not_kept_.push_back({"its checksum, which is made of those of its parts"});
+        version_.foreign.clear_checksum();
     }
 
     auto upload = co_await place_->intake->begin(version_);
@@ -166,9 +165,12 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::complete(std::vector<proto::Part> pa
     // Some stores hash the ETags of the parts as text.
     const std::string as_text = base::hex_encode(base::as_bytes(md5s));
     const std::string wanted = md5_in_etag(version_.foreign.etag());
-    const bool is_odd = are_parts_of_source && etag_is_md5() && wanted != digest &&
-                        wanted != crypto::md5(base::as_bytes(as_text));
-    // And some make one up. So bytes that come the same way twice are kept.
+    const bool fits = wanted == digest || wanted == crypto::md5(base::as_bytes(as_text));
+    const bool is_odd = !fits && etag_may_be_md5();
+    if (!fits && !are_parts_of_source && !version_.foreign.is_one_piece()) {
+        not_kept_.push_back({"the source does not tell where its parts end: it has others here"});
+    }
+    // And some make one up, or have other parts. So bytes that come the same way twice are kept.
     if (is_odd && odd_digest_ != digest) {
         odd_digest_ = digest;
         co_await abandon();
@@ -184,6 +186,7 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::complete(std::vector<proto::Part> pa
     }
     if (!taken) co_return std::unexpected(FetchFault{.here = std::move(taken.error())});
     upload_.clear();
+    if (fits || is_odd) note_etag(fits);
     if (is_odd) {
         taken->note += taken->note.empty() ? "" : "; ";
         taken->note += "its ETag is not the MD5 of its parts; it was read twice, with equal bytes";

@@ -282,6 +282,40 @@ json::object wider_denial(const Draft& draft) {
     return wide;
 }
 
+// Where a statement allows another way to share, although it does not allow setting the policy.
+Texts shared_only_here(const Draft& draft) {
+    if (draft.kept.contains("NotResource")) return {std::string(kEverything)};
+    const Texts all = texts_in(draft.kept.if_contains("Resource"));
+    Texts wider = all;
+    if (!covers(draft.actions, "s3:PutBucketPolicy")) return wider;
+    std::erase_if(wider, [&all](const std::string& name) {
+        return all.contains(name.substr(0, name.find('/')));
+    });
+    return wider;
+}
+
+// One Deny is shorter than the list of all else that s3:* means. It takes away nothing that another
+// policy could allow in MinIO.
+void deny_other_ways_to_share(const std::vector<Draft>& drafts, json::array* kept) {
+    Texts actions;
+    Texts resources;
+    for (const Draft& draft : drafts) {
+        if (!draft.allows || !draft.obstacle.empty()) continue;
+        const Texts wider = shared_only_here(draft);
+        for (const std::string_view way : kOtherWaysToShare) {
+            if (wider.empty() || !covers(draft.actions, way)) continue;
+            actions.emplace(way);
+            resources.insert(wider.begin(), wider.end());
+        }
+    }
+    if (actions.empty()) return;
+    json::object denial;
+    denial["Effect"] = "Deny";
+    denial["Action"] = list_of(actions);
+    denial["Resource"] = list_of(resources);
+    kept->emplace_back(std::move(denial));
+}
+
 NarrowedPolicy narrow(std::string_view text, std::string_view bucket) {
     std::vector<Draft> drafts;
     for (const json::value& one : statements_in(text)) drafts.push_back(draft_of(one, bucket));
@@ -318,6 +352,7 @@ NarrowedPolicy narrow(std::string_view text, std::string_view bucket) {
             kept.emplace_back(wider_denial(draft));
         }
     }
+    if (bucket.empty()) deny_other_ways_to_share(drafts, &kept);
     out.document = document_with(std::move(kept));
     if (out.document.empty()) return out;
     const PolicyKind kind = bucket.empty() ? PolicyKind::kIdentity : PolicyKind::kBucket;

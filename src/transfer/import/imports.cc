@@ -33,6 +33,11 @@ Result<std::unique_ptr<s3client::Client>> import_source_in(const Context& contex
     return client_for(context, *remote);
 }
 
+std::string sealed_keys_in(const meta::View& view) {
+    const auto remote = meta::remote_named(view, meta::kImportSource).value_or(std::nullopt);
+    return remote ? remote->sealed_secret() : "";
+}
+
 // The one where the stage stands, or else the one behind it.
 Result<std::optional<proto::ImportBucket>> import_bucket_from(const meta::View& view,
                                                               std::uint64_t number,
@@ -63,16 +68,25 @@ Task<void> pass_import_stages(ImportRun* run, ImportLedger* ledger) {
     using Progress = proto::ImportProgress;
     if (ledger->progress().stage() == Progress::SURVEY) {
         co_await survey_source(run, ledger);
-        if (!run->row().is_dry_run()) co_await ledger->begin_stage(Progress::COPY);
+        if (!run->row().is_dry_run()) {
+            co_await ledger->begin_stage(Progress::COPY);
+        } else if (run->row().mirrors()) {
+            co_await ledger->begin_stage(Progress::COMPARE);
+        }
     }
     if (ledger->progress().stage() == Progress::COPY) {
         co_await pass_buckets_through(run, ledger, copy_bucket);
+        const auto next = run->row().mirrors() ? Progress::REMOVE : Progress::COMPARE;
+        co_await ledger->begin_stage(next);
+    }
+    if (ledger->progress().stage() == Progress::REMOVE) {
+        co_await remove_shown(run, ledger);
         co_await ledger->begin_stage(Progress::COMPARE);
     }
     if (ledger->progress().stage() == Progress::COMPARE) {
         co_await pass_buckets_through(run, ledger, compare_bucket);
     }
-    co_await ledger->step(proto::Import::DONE);
+    co_await compare_stores(run, ledger);
     run->end();
 }
 
@@ -84,8 +98,9 @@ class Importer {
     jobs::Step step(jobs::Job* job) {
         if (running_ != nullptr && running_->run.is_over()) co_await end_run();
         CO_TRY_ASSIGN(const auto row, running_import_in(context_->metadata->here()));
-        const bool is_same =
-            row && running_ != nullptr && row->number() == running_->run.row().number();
+        const bool is_same = row && running_ != nullptr &&
+                             row->number() == running_->run.row().number() &&
+                             sealed_keys_in(context_->metadata->here()) == running_->sealed_keys;
         if (!is_same) co_await end_run();
         if (!row) co_return jobs::Next::idle();
         if (running_ == nullptr) co_return co_await start_run(job);
@@ -116,6 +131,7 @@ class Importer {
         ImportLedger ledger{&run};
         runtime::Gate tasks;
         std::uint64_t work_reported = 0;
+        std::string sealed_keys;  // with new ones, a new run goes on
     };
 
     jobs::Step start_run(jobs::Job* job) {
@@ -126,6 +142,7 @@ class Importer {
         auto source = import_source_in(*context_, *view);
         running_ = std::make_unique<Running>(context_, job, std::move(*row),
                                              source ? std::move(*source) : nullptr);
+        running_->sealed_keys = sealed_keys_in(*view);
         if (!source) running_->run.fail("cannot use the source: " + source.error().context);
         const runtime::Executor& loop = context_->world->executor;
         runtime::spawn(loop, running_->tasks, "note an import", running_->ledger.step_regularly());

@@ -25,6 +25,9 @@ jobs::Progress ImportLedger::stage_progress() const {
     if (progress_.stage() == proto::ImportProgress::COMPARE) {
         return of(counts.versions(), versions_left_, "versions compared");
     }
+    if (progress_.stage() == proto::ImportProgress::REMOVE) {
+        return {.done = counts.removed(), .unit = "versions removed"};
+    }
     // A repeated import has few new bytes, and still looks at each version.
     return bytes_left_ > 0 ? of(counts.new_bytes(), bytes_left_, "bytes")
                            : of(counts.versions(), versions_left_, "versions");
@@ -73,10 +76,12 @@ Task<void> ImportLedger::leave_out_bucket(std::string why) {
     co_await find_of_bucket(proto::Finding::LEFT_OUT, std::move(why));
 }
 
-Task<void> ImportLedger::find_of_bucket(proto::Finding::Kind kind, std::string text) {
+Task<void> ImportLedger::find_of_bucket(proto::Finding::Kind kind, std::string text,
+                                        std::string_view difference) {
     if (run_->is_over()) co_return;
     proto::Finding finding;
     finding.set_kind(kind);
+    finding.set_difference(std::string(difference));
     finding.set_text(std::move(text));
     ImportTally tally;
     tally.find_of_bucket(std::move(finding));
@@ -84,7 +89,33 @@ Task<void> ImportLedger::find_of_bucket(proto::Finding::Kind kind, std::string t
     co_await step();
 }
 
+Task<void> ImportLedger::finish(ImportTally tally) {
+    if (!tally.findings.empty()) {
+        co_await step();
+        if (run_->is_over()) co_return;
+        bucket_.Clear();
+        book({}, std::move(tally));
+    }
+    co_await step(proto::Import::DONE);
+}
+
+// Counts each difference as accepted or not.
+void ImportLedger::decide(ImportTally* tally) {
+    proto::ImportCounts& counts = tally->counts;
+    for (const auto& [kind, count] : tally->differences) {
+        if (!run_->has_level_of_sites()) {
+            counts.set_different(std::max(counts.different(), count));
+        } else if (run_->accepts(kind)) {
+            counts.set_accepted(counts.accepted() + count);
+        } else {
+            counts.set_undecided(counts.undecided() + count);
+            if (std::ranges::count(progress_.undecided(), kind) == 0) progress_.add_undecided(kind);
+        }
+    }
+}
+
 void ImportLedger::book(const std::string& key, ImportTally tally) {
+    decide(&tally);
     add_counts(tally.counts, progress_.mutable_counts());
     add_counts(tally.counts, bucket_.mutable_counts());
     if (tally.unnamed > 0) {
@@ -94,7 +125,8 @@ void ImportLedger::book(const std::string& key, ImportTally tally) {
         rest.set_text(fmt::format("{} more findings are counted, but not listed", tally.unnamed));
     }
     for (proto::Finding& finding : tally.findings) {
-        finding.set_bucket(bucket_.name());
+        if (!bucket_.name().empty()) finding.set_bucket(bucket_.name());
+        if (!run_->has_level_of_sites()) finding.clear_difference();
         findings_bytes_ += finding.ByteSizeLong();
         findings_.push_back(std::move(finding));
     }

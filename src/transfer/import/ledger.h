@@ -26,7 +26,7 @@ class ImportLedger {
     [[nodiscard]] jobs::Progress stage_progress() const;
     void set_source(std::string kind, std::uint64_t buckets);
 
-    // One caller at a time for these five. Once the run is over they do nothing.
+    // One caller at a time for these six. Once the run is over they do nothing.
     runtime::Task<void> begin_stage(proto::ImportProgress::Stage stage);
     // Goes on where it was, if that is in this bucket.
     runtime::Task<void> enter(proto::ImportBucket bucket, ImportTally tally = {});
@@ -38,7 +38,10 @@ class ImportLedger {
     runtime::Task<void> pass(std::string key, ImportTally tally,
                              std::optional<Digests> digests = {});
     runtime::Task<void> leave_out_bucket(std::string why);
-    runtime::Task<void> find_of_bucket(proto::Finding::Kind kind, std::string text);
+    runtime::Task<void> find_of_bucket(proto::Finding::Kind kind, std::string text,
+                                       std::string_view difference = {});
+    // Ends the import as done. The findings name their buckets themselves, if they have any.
+    runtime::Task<void> finish(ImportTally tally);
 
     // Until the run is over.
     runtime::Task<void> step_regularly();
@@ -47,6 +50,7 @@ class ImportLedger {
 
   private:
     void book(const std::string& key, ImportTally tally);
+    void decide(ImportTally* tally);
     void start_measuring();
     void measure();
 

@@ -41,6 +41,16 @@ std::uint32_t parts_in_etag(std::string_view etag) {
     return parts <= meta::kMaxParts ? static_cast<std::uint32_t>(parts) : 0;
 }
 
+std::uint64_t likely_part_size(std::uint64_t size, std::uint32_t parts) {
+    if (parts < 2) return 0;
+    // The defaults of the aws CLI, of rclone and the SDKs, of mc, and of s3cmd come first.
+    for (const std::uint64_t mib : {8U, 5U, 16U, 15U, 10U, 32U, 50U, 64U, 100U, 128U, 256U, 512U}) {
+        const std::uint64_t part = mib << 20U;
+        if ((size + part - 1) / part == parts) return part;
+    }
+    return 0;
+}
+
 std::string md5_in_etag(std::string_view etag) {
     if (parts_in_etag(etag) > 0) etag = etag.substr(0, etag.rfind('-'));
     return etag.size() == 32 ? base::hex_decode(etag).value_or("") : "";

@@ -18,6 +18,8 @@ proto::Foreign foreign_of_listed(const s3client::ListedVersion& version);
 std::string obstacle_of(const s3client::ListedVersion& version);
 // The N of an ETag that ends in -N; 0: it was no multipart upload.
 std::uint32_t parts_in_etag(std::string_view etag);
+// The size of part with which a usual client makes so many parts; 0: none does.
+std::uint64_t likely_part_size(std::uint64_t size, std::uint32_t parts);
 // The 16 bytes that the ETag spells, in front of any -N; empty: it has another form.
 std::string md5_in_etag(std::string_view etag);
 

@@ -5,20 +5,18 @@
 #include <algorithm>
 #include <utility>
 
-#include "transfer/import/source_settings.h"
+#include "transfer/import/source_acls.h"
 #include "transfer/import/walks.h"
 
 namespace hamster::transfer {
 
 using runtime::Task;
 
-RightsProbe::RightsProbe(ImportRun* run, const proto::ImportBucket& bucket,
-                         const std::string& source_kind)
+RightsProbe::RightsProbe(ImportRun* run, const proto::ImportBucket& bucket, bool looks_for_acls)
     : run_(run),
       bucket_(bucket.name()),
       has_versions_(lists_versions(bucket)),
-      looks_for_acls_(source_kind != "MinIO" && source_kind != "Garage" &&
-                      source_kind != "Hamster") {
+      looks_for_acls_(looks_for_acls) {
     rights_.push_back({"tagging", "tags",
                        has_versions_ ? "s3:GetObjectTagging and s3:GetObjectVersionTagging"
                                      : "s3:GetObjectTagging"});
@@ -59,27 +57,11 @@ Task<void> RightsProbe::look_at(const KeyChunk* chunk, ImportTally* tally) {
 
 Task<void> RightsProbe::look_at_acl(s3client::VersionName name,
                                     const s3client::ListedVersion* version, ImportTally* tally) {
-    s3client::Call call{.bucket = name.bucket, .key = name.key, .max_answer_bytes = 256U << 10U};
-    call.query.push_back({"acl", "", false});
-    if (!name.id.empty()) call.query.push_back({"versionId", name.id, true});
-    const auto answer = co_await run_->source()->ask(std::move(call));
-    if (answer) {
-        if (!acl_grants_to_others(answer->body)) co_return;
-        looks_for_acls_ = false;
-        tally->find(proto::Finding::NOT_KEPT, *version,
-                    "ACL: grants to others than the owner. More objects may have them. Write a "
-                    "bucket policy for them");
-        co_return;
-    }
-    const s3client::Failure& failure = answer.error();
-    if (failure.is_unsupported() || failure.is_unusable) {
-        looks_for_acls_ = false;
-        co_return;
-    }
-    if (failure.is_passing() || failure.status == 404) folder_.reset();  // the next key is asked
-    if (failure.status == 404 || std::exchange(has_named_hidden_acl_, true)) co_return;
-    tally->find(proto::Finding::NOTE, *version,
-                "ACL: it cannot be read, and what it may grant is not kept: " + failure.text());
+    const auto loss = co_await loss_of_acl(run_, std::move(name));
+    if (!loss) folder_.reset();  // the next key is asked
+    if (!loss || loss->empty()) co_return;
+    looks_for_acls_ = false;
+    tally->find(proto::Finding::NOT_KEPT, *version, *loss, difference::kAcls);
 }
 
 Task<bool> RightsProbe::is_denied(s3client::VersionName name, std::string subresource) {
@@ -99,7 +81,7 @@ Task<bool> RightsProbe::is_denied(s3client::VersionName name, std::string subres
         const auto page = co_await s3client::list_versions(run_->source(), listing);
         if (page || page.error().code == "NoSuchBucket") {
             const bool is_refused =
-                hidden || (hidden.error().status == 403 && !is_key_refused(hidden.error()));
+                hidden || (hidden.error().status == 403 && !hidden.error().is_key_refused());
             if (is_refused && was_refused) co_return true;
             was_refused = is_refused;
             ++strikes;

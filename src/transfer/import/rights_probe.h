@@ -18,7 +18,7 @@ namespace hamster::transfer {
 class RightsProbe {
   public:
     // `run` outlives it.
-    RightsProbe(ImportRun* run, const proto::ImportBucket& bucket, const std::string& source_kind);
+    RightsProbe(ImportRun* run, const proto::ImportBucket& bucket, bool looks_for_acls);
 
     // For each chunk of the listing. Rights can differ by prefix, so it asks about the first key of
     // each of the first folders, and about one key in a thousand. It names a missing right once.
@@ -40,7 +40,6 @@ class RightsProbe {
     std::string bucket_;
     bool has_versions_;
     bool looks_for_acls_;
-    bool has_named_hidden_acl_ = false;
     std::vector<Right> rights_;
     std::optional<std::string> folder_;  // of the key that was asked about last
     std::uint32_t folders_ = 0;

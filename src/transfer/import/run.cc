@@ -4,18 +4,14 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "meta/schema/level.h"
 #include "meta/schema/replication.h"
 #include "s3client/listings.h"
+#include "transfer/import/provenance.h"
 
 namespace hamster::transfer {
 
 using runtime::Task;
-
-bool is_key_refused(const s3client::Failure& failure) {
-    return failure.status == 401 || failure.code == "InvalidAccessKeyId" ||
-           failure.code == "SignatureDoesNotMatch" || failure.code == "RequestTimeTooSkewed" ||
-           failure.code == "ExpiredToken" || failure.code == "InvalidToken";
-}
 
 ImportRun::ImportRun(const Context* context, jobs::Job* job, proto::Import row,
                      std::unique_ptr<s3client::Client> source)
@@ -28,12 +24,24 @@ ImportRun::ImportRun(const Context* context, jobs::Job* job, proto::Import row,
       full_width_(row_.parallel() > 0 ? row_.parallel() : context->options.parallel),
       width_(full_width_) {
     set_rate(row_.bytes_per_s());
+    const auto level = context->metadata->here().level();
+    has_level_of_sites_ = level && level->level() >= meta::kHasSitesFrom;
+}
+
+bool ImportRun::accepts(std::string_view difference) const {
+    return std::ranges::count(row_.accepted(), difference) > 0;
 }
 
 proto::Caller ImportRun::caller() const {
     proto::Caller caller = row_.caller();
     caller.set_cause(proto::CAUSE_IMPORT);
     return caller;
+}
+
+bool ImportRun::reads_copy_of(const std::string& bucket) {
+    const auto is_copy = source_has_copy_of(context_->metadata->here(), row_, bucket);
+    if (!is_copy) fail("cannot read the links here: " + is_copy.error().context);
+    return is_copy.value_or(true);
 }
 
 bool ImportRun::is_over() {
@@ -109,7 +117,7 @@ void ImportRun::note_failure(const s3client::Failure& failure) {
 Task<bool> ImportRun::is_hopeless(s3client::Failure failure, std::uint32_t* strikes) {
     constexpr std::uint32_t kMostStrikes = 6;
     bool counts = failure.is_unusable ||
-                  (!failure.is_passing() && !is_key_refused(failure) && failure.status != 403);
+                  (!failure.is_passing() && !failure.is_key_refused() && failure.status != 403);
     if (counts) {
         const auto listed = co_await s3client::list_buckets(source());
         counts = listed || listed.error().code == "AccessDenied";

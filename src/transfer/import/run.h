@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "jobs/job.h"
 #include "proto/transfer.pb.h"
@@ -16,9 +17,6 @@
 #include "transfer/throttle.h"
 
 namespace hamster::transfer {
-
-// The store does not accept the key pair, whatever it is asked.
-bool is_key_refused(const s3client::Failure& failure);
 
 class ImportRun {
   public:
@@ -30,6 +28,12 @@ class ImportRun {
     // As it was when this run began.
     [[nodiscard]] const proto::Import& row() const { return row_; }
     [[nodiscard]] proto::Caller caller() const;
+    // Whether the operator has chosen this kind of difference.
+    [[nodiscard]] bool accepts(std::string_view difference) const;
+    // As source_has_copy_of(). If that cannot be read, the run fails.
+    bool reads_copy_of(const std::string& bucket);
+    // Whether the cluster can store choices, and the source of a version.
+    [[nodiscard]] bool has_level_of_sites() const { return has_level_of_sites_; }
     s3client::Client* source() { return source_.get(); }
     Throttle& throttle() { return throttle_; }
 
@@ -95,6 +99,7 @@ class ImportRun {
     std::size_t full_width_;
     std::size_t width_;
     std::size_t successes_ = 0;  // since the width has changed
+    bool has_level_of_sites_ = false;
 };
 
 }  // namespace hamster::transfer

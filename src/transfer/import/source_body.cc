@@ -7,6 +7,26 @@ namespace hamster::transfer {
 
 using runtime::Task;
 
+void ImportedBody::expect(crypto::DigestKind kind, std::string value) {
+    hashings_.push_back({.digest = crypto::Digest(kind), .expected = std::move(value)});
+}
+
+void ImportedBody::find_md5(std::string* md5) {
+    hashings_.push_back({.digest = crypto::Digest(crypto::DigestKind::kMd5), .found = md5});
+}
+
+Result<void> ImportedBody::finish_digests() {
+    for (Hashing& one : hashings_) {
+        if (one.found != nullptr) {
+            *one.found = one.digest.finish();
+        } else if (one.digest.finish() != one.expected) {
+            return fail(Code::kCorrupt,
+                        "its bytes do not fit a digest that the source has of them");
+        }
+    }
+    return {};
+}
+
 Task<Result<std::size_t>> ImportedBody::read(base::MutableBytes out) {
     std::size_t filled = 0;
     while (!error_ && !is_at_end_) {
@@ -34,7 +54,8 @@ Task<Result<void>> ImportedBody::receive() {
     if (piece->size() > left_ || (is_at_end_ && left_ > 0)) {
         co_return fail(Code::kClosed, "it has another size than the source has said");
     }
-    if (is_at_end_) co_return Result<void>();
+    if (is_at_end_) co_return finish_digests();
+    for (Hashing& one : hashings_) one.digest.update(*piece);
     left_ -= piece->size();
     piece_ = *piece;
     co_await run_->throttle().take(piece_.size());
@@ -44,6 +65,7 @@ Task<Result<void>> ImportedBody::receive() {
 }
 
 FetchFault ImportedBody::fault_for(s3::S3Error error) const {
+    if (error_ && error_->code == Code::kCorrupt) return {.there = {.message = error_->context}};
     if (error_) return {.there = {.message = "its body breaks off: " + error_->context}};
     if (error.code == s3::ErrorCode::kBadDigest) {
         return {.there = {.message = "its bytes do not fit its ETag or its checksum"}};

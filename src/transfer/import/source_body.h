@@ -3,8 +3,11 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
+#include "crypto/digest.h"
 #include "objects/service.h"
 #include "transfer/import/fetch.h"
 
@@ -16,11 +19,23 @@ class ImportedBody final : public objects::BodySource {
     ImportedBody(ImportRun* run, http::Response response, std::uint64_t size)
         : run_(run), response_(std::move(response)), left_(size) {}
 
+    // These two before the first read. It is an error if the body has another digest.
+    void expect(crypto::DigestKind kind, std::string value);
+    // `md5` outlives it, and is set at the end of the body.
+    void find_md5(std::string* md5);
+
     runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override;
     // Whose fault it is that the intake has not taken this body.
     [[nodiscard]] FetchFault fault_for(s3::S3Error error) const;
 
   private:
+    struct Hashing {
+        crypto::Digest digest;
+        std::string expected = {};
+        std::string* found = nullptr;  // instead
+    };
+
+    Result<void> finish_digests();
     runtime::Task<Result<void>> receive();
 
     ImportRun* run_;
@@ -29,6 +44,7 @@ class ImportedBody final : public objects::BodySource {
     base::Bytes piece_;
     bool is_at_end_ = false;
     std::optional<Error> error_;
+    std::vector<Hashing> hashings_;
 };
 
 }  // namespace hamster::transfer

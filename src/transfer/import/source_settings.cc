@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <initializer_list>
 #include <pugixml.hpp>
 #include <sstream>
@@ -18,11 +19,31 @@
 #include "s3/ops/encryption.h"
 #include "s3/ops/lock_headers.h"
 #include "s3/ops/tags.h"
+#include "transfer/import/differences.h"
 #include "transfer/import/foreign_policy.h"
 
 namespace hamster::transfer {
 
 namespace {
+
+// By the name with which the text begins. The other settings change nothing that a reader gets.
+std::string_view difference_of_setting(std::string_view text) {
+    constexpr auto kKinds = std::to_array<std::pair<std::string_view, std::string_view>>({
+        {"acl", difference::kAcls},
+        {"ACL", difference::kAcls},
+        {"cors", difference::kWeb},
+        {"default retention", difference::kLocks},
+        {"encryption: BlockedEncryptionTypes", ""},  // AWS gives that to every bucket
+        {"encryption", difference::kEncryption},
+        {"object lock", difference::kLocks},
+        {"policy", difference::kPolicy},
+        {"website", difference::kWeb},
+    });
+    for (const auto& [name, kind] : kKinds) {
+        if (text.starts_with(name)) return kind;
+    }
+    return {};
+}
 
 class SourceSettingsReader {
   public:
@@ -75,10 +96,12 @@ class SourceSettingsReader {
         }
     }
 
-    // Whatever is not understood, the bucket encrypts.
+    // Whatever cannot be read or understood, the bucket encrypts.
     void encryption() {
         const pugi::xml_node root = setting_of("encryption", "ServerSideEncryptionConfiguration");
-        if (!root.first_child()) return;
+        const bool is_unknown =
+            documents_->refused.contains("encryption") || (!root && body("encryption") != nullptr);
+        if (!root.first_child() && !is_unknown) return;
         proto::Encryption& kept = *add().mutable_encryption();
         kept.set_kind(proto::Encryption::AES256);
         lose_all_but(root, {"Rule"}, "encryption");
@@ -252,7 +275,7 @@ class SourceSettingsReader {
     void take_algorithm(const pugi::xml_node& by_default, proto::Encryption* kept) {
         lose_all_but(by_default, {"SSEAlgorithm", "KMSMasterKeyID"}, "encryption");
         const std::string_view algorithm = by_default.child_value("SSEAlgorithm");
-        const std::string key = by_default.child_value("KMSMasterKeyID");
+        const std::string key = s3client::key_id_in(by_default.child_value("KMSMasterKeyID"));
         const bool is_kms = algorithm.starts_with("aws:kms");
         const std::string_view nearest = is_kms ? "aws:kms" : "AES256";
         if (algorithm != nearest) {
@@ -337,11 +360,12 @@ bool acl_grants_to_others(std::string_view xml) {
     pugi::xml_document document;
     if (!document.load_buffer(xml.data(), xml.size())) return false;
     const pugi::xml_node acl = document.child("AccessControlPolicy");
-    const std::string_view owner = acl.child("Owner").child_value("ID");
+    std::string_view owner = acl.child("Owner").child_value("ID");
     for (const pugi::xml_node grant : acl.child("AccessControlList").children("Grant")) {
         const pugi::xml_node who = grant.child("Grantee");
         const std::string_view id = who.child_value("ID");
         if (!who.child("URI").empty() || !who.child("EmailAddress").empty()) return true;
+        if (!acl.child("Owner") && owner.empty()) owner = id;  // Garage names only the caller
         if (!id.empty() && id != owner) return true;
     }
     return false;
@@ -350,6 +374,8 @@ bool acl_grants_to_others(std::string_view xml) {
 proto::Finding finding_about_bucket(proto::Finding::Kind kind, const std::string& bucket,
                                     std::string text) {
     proto::Finding finding;
+    if (kind == proto::Finding::NOT_KEPT)
+        finding.set_difference(std::string(difference_of_setting(text)));
     finding.set_kind(kind);
     finding.set_bucket(bucket);
     finding.set_text(std::move(text));

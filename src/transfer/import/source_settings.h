@@ -25,6 +25,7 @@ s3client::Outcome<> take_source_lock(const std::string& xml, SourceBucket* bucke
 // Whether the ACL of a bucket or a version names anybody but its owner.
 bool acl_grants_to_others(std::string_view xml);
 
+// If it is NOT_KEPT, the text begins with the name of the setting.
 proto::Finding finding_about_bucket(proto::Finding::Kind kind, const std::string& bucket,
                                     std::string text);
 

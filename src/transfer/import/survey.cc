@@ -8,6 +8,7 @@
 #include "meta/view/named_versions.h"
 #include "transfer/import/bucket_settings.h"
 #include "transfer/import/rights_probe.h"
+#include "transfer/import/source_acls.h"
 #include "transfer/import/stages.h"
 #include "transfer/import/verdicts.h"
 #include "transfer/import/walks.h"
@@ -103,7 +104,7 @@ class SourceSurvey {
     // Else the source or the key pair is at fault, and all other buckets would fail too.
     Task<bool> is_fault_of_bucket(s3client::Failure failure) {
         if (failure.code == "NoSuchBucket") co_return true;
-        if (failure.is_passing() || is_key_refused(failure) || !takes_all()) co_return false;
+        if (failure.is_passing() || failure.is_key_refused() || !takes_all()) co_return false;
         const auto listed = co_await s3client::list_buckets(run_->source());
         co_return listed.has_value();
     }
@@ -142,6 +143,8 @@ class SourceSurvey {
     Task<void> enter_planned(SourceBucket source) {
         const auto view = co_await run_->view();
         if (!view) co_return;
+        source.is_copy = run_->reads_copy_of(source.name);
+        if (source.is_copy) source.findings.clear();
         const auto plan = plan_bucket(run_->context(), *view, source);
         if (!plan) {
             co_return run_->fail(
@@ -164,7 +167,13 @@ class SourceSurvey {
         const auto id = own_bucket_id(run_->context().metadata->here(), ledger_->bucket().name());
         if (!id) co_return run_->fail("cannot read the bucket here: " + id.error().context);
         SourceWalk walk(run_, ledger_->bucket(), ledger_->progress().done_to());
-        RightsProbe rights(run_, ledger_->bucket(), ledger_->progress().source_kind());
+        // Otherwise the copy stage reads them all.
+        bool samples_acls = run_->row().is_dry_run() || run_->accepts(difference::kAcls);
+        if (samples_acls) {
+            samples_acls = co_await may_have_acls(run_, ledger_->bucket().name(),
+                                                  ledger_->progress().source_kind());
+        }
+        RightsProbe rights(run_, ledger_->bucket(), samples_acls);
         ImportTally tally;
         for (;;) {
             const KeyChunk chunk = co_await walk.next_chunk();
@@ -198,7 +207,9 @@ class SourceSurvey {
             const Error& error = stranger ? excess.error() : stranger.error();
             co_return run_->fail("cannot read the bucket here: " + error.context);
         }
-        if (*stranger) co_return co_await ledger_->leave_out_bucket(**stranger);
+        if (*stranger && !run_->reads_copy_of(bucket.name())) {
+            co_return co_await ledger_->leave_out_bucket(**stranger);
+        }
         // If there is a copy stage, that names what it leaves out.
         if (*excess && run_->row().is_dry_run()) {
             co_await ledger_->find_of_bucket(proto::Finding::LEFT_OUT,
@@ -206,7 +217,8 @@ class SourceSurvey {
         }
         const auto doubt = doubt_of_listing(ledger_->progress().source_kind(), bucket,
                                             run_->context().options.page_size);
-        if (doubt) co_await ledger_->find_of_bucket(proto::Finding::NOTE, *doubt);
+        if (doubt)
+            co_await ledger_->find_of_bucket(proto::Finding::NOTE, *doubt, difference::kUnlisted);
     }
 
     void count(const std::optional<base::BucketId>& bucket, const s3client::ListedVersion& version,

@@ -10,12 +10,14 @@
 namespace hamster::transfer {
 
 void ImportTally::find(proto::Finding::Kind kind, const s3client::ListedVersion& of,
-                       std::string_view text) {
+                       std::string_view text, std::string_view difference) {
     for (const ImportCounter& counter : import_counters()) {
         if (counter.finding == kind) counter.add(1, &counts);
     }
     proto::Finding finding;
     finding.set_kind(kind);
+    finding.set_difference(std::string(difference));
+    if (!difference.empty()) ++differences[finding.difference()];
     finding.set_key(of.key.substr(0, 2 * meta::kMaxKeyBytes));
     finding.set_version(of.id.empty() ? "null" : of.id.substr(0, meta::kMaxOriginVersionBytes));
     finding.set_text(base::as_valid_utf8(text.substr(0, meta::kMaxFailureBytes)));
@@ -24,6 +26,7 @@ void ImportTally::find(proto::Finding::Kind kind, const s3client::ListedVersion&
 
 void ImportTally::find_of_bucket(proto::Finding finding) {
     if (finding.kind() == proto::Finding::NOT_KEPT) counts.set_not_kept(counts.not_kept() + 1);
+    if (!finding.difference().empty()) ++differences[finding.difference()];
     finding.set_text(base::as_valid_utf8(finding.text().substr(0, 2 * meta::kMaxFailureBytes)));
     name(std::move(finding));
 }
@@ -31,6 +34,7 @@ void ImportTally::find_of_bucket(proto::Finding finding) {
 void ImportTally::add(ImportTally other) {
     add_counts(other.counts, &counts);
     unnamed += other.unnamed;
+    for (const auto& [kind, count] : other.differences) differences[kind] += count;
     for (proto::Finding& finding : other.findings) name(std::move(finding));
 }
 

@@ -8,6 +8,7 @@
 #include "meta/schema/replication.h"
 #include "meta/view/imports.h"
 #include "meta/view/usage.h"
+#include "transfer/import/provenance.h"
 #include "transfer/import/walks.h"
 
 namespace hamster::transfer {
@@ -28,6 +29,28 @@ Result<bool> has_imported_null(const meta::View& view, const base::BucketId& buc
         return entry.version.has_origin() && origin.way() == proto::Origin::IMPORT &&
                origin.version().empty();
     });
+}
+
+// For imports whose reports are gone. It looks at the first versions of each bucket.
+Result<std::set<std::string>> marked_but_unlisted(const meta::View& view, std::uint64_t mark,
+                                                  const std::vector<std::string>& names) {
+    const auto is_marked = [mark](const meta::VersionEntry& entry) {
+        return provenance_of(entry.version, mark) == Provenance::kThisSource;
+    };
+    std::set<std::string> found;
+    meta::ListQuery query;
+    query.limit = 1000;
+    for (std::string after;;) {
+        TRY_ASSIGN(const auto buckets, view.buckets(std::nullopt, "", after, query.limit));
+        if (buckets.empty()) return found;
+        after = buckets.back().name();
+        for (const proto::Bucket& bucket : buckets) {
+            const auto id = base::BucketId::from_bytes(bucket.bucket_id());
+            if (!id || std::ranges::binary_search(names, bucket.name())) continue;
+            TRY_ASSIGN(const auto page, view.list_versions(*id, query, std::nullopt));
+            if (std::ranges::any_of(page.entries, is_marked)) found.insert(bucket.name());
+        }
+    }
 }
 
 }  // namespace
@@ -115,7 +138,7 @@ Result<std::optional<std::string>> beyond_quota(const meta::View& view,
 Result<std::set<std::string>> gone_at_source(const meta::View& view, const std::string& url,
                                              const std::vector<std::string>& names) {
     constexpr std::size_t kPage = 1000;
-    std::set<std::string> gone;
+    TRY_ASSIGN(auto gone, marked_but_unlisted(view, mark_of_source(url), names));
     TRY_ASSIGN(const auto imports, meta::imports(view, meta::kKeptImports));
     for (const proto::Import& earlier : imports) {
         if (earlier.is_dry_run() || earlier.url() != url) continue;
@@ -139,7 +162,8 @@ std::optional<std::string> doubt_of_listing(const std::string& source_kind,
     const bool has_pages = lists_versions(bucket) && bucket.counts().versions() >= page_size;
     if (source_kind != "SeaweedFS" || !has_pages) return std::nullopt;
     return "SeaweedFS can skip keys between the pages of a listing of versions, and the import "
-           "cannot notice that. Compare both sides with an S3 client, such as `rclone check`";
+           "cannot always notice that. Compare both sides with an S3 client, such as `rclone "
+           "check`";
 }
 
 }  // namespace hamster::transfer

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "meta/schema/lifecycle.h"
+#include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 
 namespace hamster::transfer {
@@ -53,14 +54,19 @@ SourceWalk::SourceWalk(ImportRun* run, const proto::ImportBucket& bucket, std::s
                .limit = run->context().options.page_size,
                .has_versions = lists_versions(bucket)} {}
 
-Task<void> SourceWalk::find_expected_key() {
+Task<s3client::Outcome<>> SourceWalk::find_expected_key() {
     // Two, because some stores begin with the key that they are to list behind.
     const s3client::Listing current{
         .bucket = listing_.bucket, .after = {.key = last_.key}, .limit = 2, .has_versions = false};
     const auto page = co_await s3client::list_versions(run_->source(), current);
-    // A failure stops nothing: a key pair may be allowed to list versions only.
+    if (!page && !page.error().is_unusable &&
+        (page.error().is_passing() || page.error().is_key_refused())) {
+        co_return std::unexpected(page.error());
+    }
+    // A refusal stops nothing: a key pair may be allowed to list versions only.
     expected_key_ = page && !page->versions.empty() ? page->versions.front().key : "";
     expects_keys_ = !page || page->is_truncated || !expected_key_.empty();
+    co_return s3client::Outcome<>();
 }
 
 bool SourceWalk::skips_expected_key(const s3client::VersionPage& page) const {
@@ -73,18 +79,35 @@ bool SourceWalk::skips_expected_key(const s3client::VersionPage& page) const {
 Task<s3client::Outcome<s3client::VersionPage>> SourceWalk::checked_page() {
     auto page = co_await s3client::list_versions(run_->source(), listing_);
     if (!page || last_.key.empty()) co_return page;
-    if (expects_keys_ && expected_key_ <= last_.key) co_await find_expected_key();
+    if (expects_keys_ && expected_key_ <= last_.key) {
+        const auto found = co_await find_expected_key();
+        CO_TRY(found);
+    }
     if (!skips_expected_key(*page)) co_return page;
     // The marker of the store is wrong, or the key is new.
     listing_.after = last_;
     page = co_await s3client::list_versions(run_->source(), listing_);
     if (!page || !skips_expected_key(*page)) co_return page;
     const std::string skipped = expected_key_;
-    co_await find_expected_key();
+    const auto found = co_await find_expected_key();
+    CO_TRY(found);
     const bool is_deleted = !expects_keys_ || expected_key_ > skipped;
     if (is_deleted) co_return page;
     co_return std::unexpected(s3client::Failure{
         .message = "its listing skips keys between two pages", .is_unusable = true});
+}
+
+void SourceWalk::take(s3client::VersionPage page) {
+    for (auto& version : page.versions) page_.push_back(std::move(version));
+    if (!page_.empty()) {
+        last_.key = page_.back().key;
+        if (listing_.has_versions)
+            last_.version = page_.back().id.empty() ? "null" : page_.back().id;
+    }
+    // A full page is not believed to be the last one.
+    has_more_ = page.is_truncated || page_.size() == listing_.limit;
+    listing_.after =
+        page.is_truncated ? std::move(page.next) : s3client::ListPosition{.key = last_.key};
 }
 
 Task<const s3client::ListedVersion*> SourceWalk::peek() {
@@ -96,14 +119,7 @@ Task<const s3client::ListedVersion*> SourceWalk::peek() {
         if (page) {
             failures = strikes = 0;
             run_->note_success();
-            for (auto& version : page->versions) page_.push_back(std::move(version));
-            if (!page_.empty()) {
-                last_.key = page_.back().key;
-                if (listing_.has_versions)
-                    last_.version = page_.back().id.empty() ? "null" : page_.back().id;
-            }
-            has_more_ = page->is_truncated;
-            listing_.after = std::move(page->next);
+            take(std::move(*page));
         } else if (page.error().code == "NoSuchBucket") {
             obstacle_ = kSourceBucketIsGone;
             has_more_ = false;
@@ -150,7 +166,8 @@ OwnWalk::OwnWalk(ImportRun* run, const proto::ImportBucket& bucket, const base::
                  std::string after)
     : run_(run),
       bucket_(id),
-      has_rules_of_source_(std::ranges::count(bucket.settings(), "lifecycle") > 0) {
+      has_rules_of_source_(std::ranges::count(bucket.settings(), "lifecycle") > 0),
+      mark_(mark_of_source(run->row().url())) {
     query_.after = std::move(after);
     query_.limit = run->context().options.page_size;
 }
@@ -165,8 +182,11 @@ Task<const ComparedVersion*> OwnWalk::peek() {
             break;
         }
         run_->note_success();
+        const std::uint64_t now_ms = run_->context().metadata->stamp_now();
         for (const meta::VersionEntry& entry : page->entries) {
             ComparedVersion& version = page_.emplace_back(compared_of(entry));
+            version.provenance = provenance_of(entry.version, mark_);
+            version.is_locked = meta::is_locked(entry.version, now_ms, false);
             if (!version.is_of_lifecycle || !entry.is_latest) continue;
             version.expires_only_here =
                 !has_rules_of_source_ || !is_marker_due(*view, bucket_, entry).value_or(false);

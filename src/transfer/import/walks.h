@@ -7,6 +7,7 @@
 #include <string>
 
 #include "s3client/listings.h"
+#include "s3client/objects.h"
 #include "transfer/import/comparison.h"
 #include "transfer/import/listed.h"
 #include "transfer/import/run.h"
@@ -18,6 +19,13 @@ inline constexpr const char* kSourceBucketIsGone = "the source has deleted the b
 // Whether its versions are listed, and asked for by their ids.
 inline bool lists_versions(const proto::ImportBucket& bucket) {
     return bucket.versioning() != proto::VERSIONING_NEVER;
+}
+
+inline s3client::VersionName name_at_source(const proto::ImportBucket& bucket,
+                                            const s3client::ListedVersion& version) {
+    return {.bucket = bucket.name(),
+            .key = version.key,
+            .id = version.id.empty() && lists_versions(bucket) ? "null" : version.id};
 }
 
 class SourceWalk {
@@ -38,7 +46,8 @@ class SourceWalk {
     // The next page. A second listing, which needs no marker of the store, shows whether keys were
     // skipped in front of it.
     runtime::Task<s3client::Outcome<s3client::VersionPage>> checked_page();
-    runtime::Task<void> find_expected_key();
+    runtime::Task<s3client::Outcome<>> find_expected_key();
+    void take(s3client::VersionPage page);
     [[nodiscard]] bool skips_expected_key(const s3client::VersionPage& page) const;
 
     ImportRun* run_;
@@ -65,6 +74,7 @@ class OwnWalk {
     ImportRun* run_;
     base::BucketId bucket_;
     bool has_rules_of_source_;
+    std::uint64_t mark_;  // of the source
     meta::ListQuery query_;
     std::optional<base::VersionId> after_version_;
     std::deque<ComparedVersion> page_;

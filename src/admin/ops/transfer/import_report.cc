@@ -11,6 +11,7 @@
 #include "base/shown_text.h"
 #include "base/units.h"
 #include "transfer/import/counters.h"
+#include "transfer/import/differences.h"
 
 namespace hamster::admin {
 
@@ -45,10 +46,10 @@ std::string import_count_rows(const ImportJob& job, const ImportCounts& counts) 
                                import_amount(counts.versions(), counts.bytes()), counts.markers()));
     text += import_row(job.dry_run ? "to copy" : "new",
                        import_amount(counts.new_versions(), counts.new_bytes()));
-    if (job.stage != "survey") {
+    if (job.stage != "survey" && !job.dry_run) {
         text += import_row("copied", import_amount(counts.copied(), counts.copied_bytes()));
     }
-    const bool compares = job.stage == "compare";
+    const bool compares = job.stage == "compare" && !job.dry_run;
     if (compares) text += import_row("equal", import_amount(counts.equal(), counts.equal_bytes()));
     for (const transfer::ImportCounter& counter : transfer::import_counters()) {
         const std::uint64_t count = counter.in(counts);
@@ -71,6 +72,16 @@ std::string import_bucket_text(const ImportJob& job, const ImportedBucket& bucke
     text += import_count_rows(job, bucket.counts);
     text += import_row("digest at source", bucket.source_digest);
     return text + import_row("digest here", bucket.own_digest);
+}
+
+// It follows another sentence.
+std::string advice_on_differences(const ImportJob& job) {
+    if (job.undecided.empty()) return {};
+    const bool may_mirror = !job.mirror && job.counts.different() > 0 &&
+                            std::ranges::count(job.undecided, transfer::difference::kDeleted) > 0;
+    return fmt::format("{} If clients may get something else here, choose that: -accept {}",
+                       may_mirror ? " -mirror removes what the source has deleted." : "",
+                       fmt::join(job.undecided, ","));
 }
 
 std::string report_json_line(const boost::json::value& element, bool is_first) {
@@ -126,19 +137,31 @@ ReportVerdict import_verdict(const ImportJob& job, const std::optional<ImportRoo
     if (job.state == "stopped") return {"neutral", "It was stopped", rest};
     if (job.state != "done") return {"danger", "It has failed: " + job.error, rest};
     if (job.dry_run) {
-        const std::string text =
-            rest + (job.findings > 0 ? " Read the findings before you start." : "");
+        const std::string text = rest +
+                                 (job.findings > 0 ? " Read the findings before you start." : "") +
+                                 advice_on_differences(job);
         std::vector<std::string_view> lacks;
-        if (!job.complete) lacks.emplace_back("Something would be left out");
+        if (!job.complete) {
+            lacks.emplace_back(job.undecided.empty() ? "Something would be left out"
+                                                     : "Something would be left out or differ");
+        }
         if (room && !room->fits) lacks.emplace_back("This cluster has too little room for it");
         if (lacks.empty()) return {"info", "The dry run is done", text};
         return {"warning", fmt::format("{}", fmt::join(lacks, ". ")), text};
     }
     if (!job.complete) {
         return {"warning", "NOT complete: something is left out, missing or different",
-                "Mend what the findings name, and run it again."};
+                "Mend what the findings name, and run it again." + advice_on_differences(job)};
     }
-    return {"ok", "Complete: every version of the source is here",
+    const std::string title = job.counts.accepted() == 0
+                                  ? "Complete: every version of the source is here"
+                                  : "Complete, but for the differences that you have accepted";
+    if (job.fetch_back) {
+        return {"ok", title,
+                "What has come back has its old place. `hamster restore` makes older versions "
+                "current again."};
+    }
+    return {"ok", title,
             "If applications still write to the other store, stop them and run the import again. "
             "Keep that store until you have a backup."};
 }
@@ -170,7 +193,9 @@ std::string import_progress_text(const ImportJob& job) {
             base::bytes_text(counts.copied_bytes()),
             base::bytes_text(std::max(counts.new_bytes(), counts.copied_bytes())),
             base::bytes_text(job.bytes_per_s));
-    } else if (job.stage == "compare") {
+    } else if (job.stage == "remove") {
+        text = "removing: " + base::count_text(counts.removed(), "version");
+    } else if (job.stage == "compare" && !job.dry_run) {
         const std::uint64_t seen = counts.equal() + counts.missing() + counts.different();
         text = fmt::format("comparing: {} of {}", seen,
                            base::count_text(std::max(counts.versions(), seen), "version"));
@@ -199,6 +224,7 @@ std::string import_summary_text(const ImportJob& job) {
         import_row("buckets", job.buckets.empty()
                                   ? fmt::format("all ({})", job.bucket_count)
                                   : shown_text(fmt::format("{}", fmt::join(job.buckets, ", "))));
+    text += import_row("accepts", shown_text(fmt::format("{}", fmt::join(job.accept, ", "))));
     return text + import_count_rows(job, job.counts);
 }
 
@@ -214,8 +240,9 @@ std::string import_finding_line(const ImportFinding& finding) {
     if (!finding.key.empty()) what += "/" + shown_text(finding.key);
     if (!finding.version_id.empty()) what += " (version " + shown_text(finding.version_id) + ")";
     if (!what.empty() && !finding.text.empty()) what += ": ";
-    return fmt::format("  {:<18} {}{}\n", import_word(finding.kind), what,
-                       shown_text(finding.text));
+    return fmt::format(
+        "  {:<18} {}{}{}\n", import_word(finding.kind), what, shown_text(finding.text),
+        finding.difference.empty() ? "" : " [" + shown_text(finding.difference) + "]");
 }
 
 std::string import_list_line(const ImportJob& job) {

@@ -1,6 +1,7 @@
 #include "admin/ops/transfer/imports.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <limits>
@@ -11,17 +12,20 @@
 #include "admin/ops/cluster_status.h"
 #include "admin/ops/metadata_calls.h"
 #include "admin/ops/transfer/import_report.h"
+#include "admin/ops/transfer/remotes.h"
 #include "base/letters.h"
 #include "crypto/certificate_pem.h"
+#include "crypto/digest.h"
 #include "meta/replica/sealed_proposal.h"
 #include "meta/schema/level.h"
 #include "meta/schema/replication.h"
 #include "meta/view/imports.h"
+#include "meta/view/links.h"
 #include "placement/profile.h"
 #include "s3client/listings.h"
 #include "shards/kept_free.h"
 #include "transfer/import/counters.h"
-#include "transfer/import/verdicts.h"
+#include "transfer/import/differences.h"
 #include "transfer/jobs.h"
 #include "transfer/remotes.h"
 
@@ -80,7 +84,11 @@ Result<ImportJob> job_of_import(const meta::View& view, const proto::Import& row
                   .error = text_from_source(progress.error()),
                   .failing_since = time_if_set(progress.failing_since_ms()),
                   .bytes_per_s = progress.bytes_per_s(),
-                  .versions_per_s = progress.versions_per_s()};
+                  .versions_per_s = progress.versions_per_s(),
+                  .accept = {row.accepted().begin(), row.accepted().end()},
+                  .undecided = {progress.undecided().begin(), progress.undecided().end()},
+                  .mirror = row.mirrors(),
+                  .fetch_back = row.fetches_back()};
     if (job.is_running() && progress.seconds_left() > 0) job.seconds_left = progress.seconds_left();
     if (row.state() == proto::Import::DONE && !transfer::has_faults(job.counts)) {
         TRY_ASSIGN(const bool lacks_bucket, import_left_a_bucket_out(view, row.number()));
@@ -135,12 +143,40 @@ Result<proto::Remote> source_of_import(const BeginImportRequest& request) {
         if (!certificates) return fail(certificates.error(), "the CA");
         source.set_ca(std::move(*certificates));
     }
+    TRY(transfer::check_session_token(request.session_token));
+    source.set_token_bytes(static_cast<std::uint32_t>(request.session_token.size()));
     source.set_url(std::move(url));
     source.set_access_key_id(id);
     source.set_region(request.region);
     source.set_is_virtual_hosted(request.is_virtual_hosted);
     source.set_is_named_on_node(request.caller == nullptr);
     return source;
+}
+
+Result<void> take_choices_of_import(const BeginImportRequest& request, proto::Import* job) {
+    namespace difference = transfer::difference;
+    std::set<std::string_view> accepted(request.accept.begin(), request.accept.end());
+    if (request.fetch_back) {
+        if (request.buckets.empty()) return fail(Code::kInvalid, "name the buckets to fetch back");
+        if (request.mirror)
+            return fail(Code::kInvalid, "fetching back removes nothing: it cannot mirror");
+        accepted.insert({difference::kDeleted, difference::kExpired, difference::kWrittenHere});
+    }
+    for (const std::string_view kind : accepted) {
+        if (std::ranges::count(difference::kAll, kind) == 0) {
+            return fail(Code::kInvalid, fmt::format("only these differences can be accepted: {}",
+                                                    fmt::join(difference::kAll, ", ")));
+        }
+        job->add_accepted(std::string(kind));
+    }
+    if (!request.mirror && (request.unmarked || request.shown_by != 0)) {
+        return fail(Code::kInvalid, R"("unmarked" and "shown_by" need "mirror")");
+    }
+    job->set_mirrors(request.mirror);
+    job->set_shown_by(request.shown_by);
+    job->set_takes_unmarked(request.unmarked);
+    job->set_fetches_back(request.fetch_back);
+    return {};
 }
 
 Result<proto::Import> plan_of_import(const BeginImportRequest& request) {
@@ -169,6 +205,7 @@ Result<proto::Import> plan_of_import(const BeginImportRequest& request) {
     job.set_is_dry_run(request.dry_run);
     job.set_bytes_per_s(request.limit_bytes_per_s);
     job.set_parallel(request.parallel);
+    TRY(take_choices_of_import(request, &job));
     return job;
 }
 
@@ -203,6 +240,25 @@ std::vector<proto::Finding> findings_of_iam(const std::vector<IamItem>& items) {
     return findings;
 }
 
+bool is_same_import(const proto::Import& one, const proto::Import& other) {
+    return one.url() == other.url() && one.is_dry_run() == other.is_dry_run() &&
+           one.mirrors() == other.mirrors() && one.fetches_back() == other.fetches_back() &&
+           std::ranges::equal(one.buckets(), other.buckets()) &&
+           std::ranges::equal(one.accepted(), other.accepted());
+}
+
+// Nothing is removed that has not been shown.
+Result<void> check_shown_removals(const proto::Import& wanted, const proto::Import& last) {
+    if (!wanted.mirrors() || wanted.is_dry_run()) return {};
+    if (last.number() == wanted.shown_by() && last.is_dry_run() && last.mirrors() &&
+        last.state() == proto::Import::DONE && last.url() == wanted.url()) {
+        return {};
+    }
+    return fail(Code::kConflict,
+                "an import removes only what a dry run has shown just before it. Begin a dry run "
+                "that mirrors this source, and give its number as \"shown_by\"");
+}
+
 // The running import, if it is the wanted one. nullopt: none is running.
 Result<std::optional<ImportJob>> import_to_join(const meta::View& view,
                                                 const proto::Import& wanted) {
@@ -213,9 +269,15 @@ Result<std::optional<ImportJob>> import_to_join(const meta::View& view,
                     "release, and its level is not held. `hamster status` shows what it waits for");
     }
     TRY_ASSIGN(const auto last, import_asked_for(view, 0));
-    if (!last || last->state() != proto::Import::RUNNING) return std::nullopt;
-    if (last->url() == wanted.url() && last->is_dry_run() == wanted.is_dry_run() &&
-        std::ranges::equal(last->buckets(), wanted.buckets())) {
+    if (wanted.mirrors() || !wanted.accepted().empty()) {
+        TRY(needs_level_of_sites(view,
+                                 "an import that mirrors, fetches back or accepts a difference"));
+    }
+    if (!last || last->state() != proto::Import::RUNNING) {
+        TRY(check_shown_removals(wanted, last.value_or(proto::Import())));
+        return std::nullopt;
+    }
+    if (is_same_import(*last, wanted)) {
         TRY_ASSIGN(ImportJob job, job_of_import(view, *last));
         return job;
     }
@@ -234,8 +296,9 @@ Task<Result<std::optional<ImportJob>>> look_for_import_to_join(TransferCall* nod
 
 Error refusal_of_source(const std::string& what, const s3client::Failure& failure) {
     std::string_view advice;
-    if (failure.code == "InvalidAccessKeyId" || failure.code == "SignatureDoesNotMatch") {
-        advice = " Check the key pair of the source.";
+    if (failure.code == "InvalidAccessKeyId" || failure.code == "SignatureDoesNotMatch" ||
+        failure.code == "InvalidToken") {
+        advice = " Check the key pair of the source. Temporary keys need their session token.";
     } else if (failure.status == 403) {
         advice = " Use a key pair that may read it. If it may not list all buckets, name them.";
     } else if (failure.status == 0) {
@@ -245,9 +308,8 @@ Error refusal_of_source(const std::string& what, const s3client::Failure& failur
             fmt::format("{}: {}{} Nothing was begun", what, failure.sentence(), advice)};
 }
 
-// Answers the buckets here that came from this source, and that it does not list any more.
-Task<Result<std::set<std::string>>> try_source_of_import(TransferCall* node, proto::Remote source,
-                                                         proto::Import job) {
+Task<Result<void>> try_source_of_import(TransferCall* node, proto::Remote source,
+                                        proto::Import job) {
     transfer::Context context = node->transfers->context_for_admin();
     context.options.answer_within_ms =
         std::min(context.options.answer_within_ms, kSourceAnswersWithinMs);
@@ -258,11 +320,6 @@ Task<Result<std::set<std::string>>> try_source_of_import(TransferCall* node, pro
             co_return std::unexpected(
                 refusal_of_source("cannot list the buckets of " + source.url(), listed.error()));
         }
-        auto read = [&](const meta::View& view) {
-            return transfer::gone_at_source(view, source.url(), listed->names);
-        };
-        auto gone = co_await read_on_pool<std::set<std::string>>(node, read);
-        co_return gone;
     }
     std::size_t tried = 0;
     for (const std::string& bucket : job.buckets()) {
@@ -273,7 +330,39 @@ Task<Result<std::set<std::string>>> try_source_of_import(TransferCall* node, pro
         co_return std::unexpected(refusal_of_source(
             fmt::format("cannot list bucket {} of {}", bucket, source.url()), page.error()));
     }
-    co_return std::set<std::string>();
+    co_return Result<void>();
+}
+
+// The import that runs gets the keys of `given`, if they are others and work.
+Task<Result<void>> renew_keys_of_import(TransferCall* node, proto::Import job, proto::Remote given,
+                                        std::string secret) {
+    const transfer::Context* const context = &node->transfers->context_for_admin();
+    CO_TRY_ASSIGN(const auto stored,
+                  meta::remote_named(node->metadata->here(), meta::kImportSource));
+    if (!stored || stored->url() != given.url()) co_return Result<void>();  // it has just ended
+    CO_TRY_ASSIGN(const std::string old, transfer::open_remote_secret(*context, *stored));
+    const bool is_same = stored->access_key_id() == given.access_key_id() &&
+                         crypto::equal_constant_time(base::as_bytes(old), base::as_bytes(secret));
+    if (is_same || !needs_level_of_sites(node->metadata->here(), "")) co_return Result<void>();
+    proto::Remote source = *stored;
+    source.set_access_key_id(given.access_key_id());
+    source.set_token_bytes(given.token_bytes());
+    source.set_is_named_on_node(given.is_named_on_node());
+    transfer::seal_remote_secret(*context, secret, &source);
+    const auto tried = co_await try_source_of_import(node, source, job);
+    CO_TRY(tried);
+    std::function<proto::Command()> make = [&] {
+        transfer::seal_remote_secret(*context, secret, &source);
+        proto::Command command;
+        command.mutable_steer_import()->set_number(job.number());
+        *command.mutable_steer_import()->mutable_source() = source;
+        return command;
+    };
+    const auto answer = co_await meta::propose_sealed(node->changes(), std::move(make));
+    CO_TRY(answer);
+    if (answer->status() == proto::Answer::OK || answer->status() == proto::Answer::IMPORT_CHANGED)
+        co_return Result<void>();
+    co_return fail(Code::kConflict, answer->detail());
 }
 
 // A store does not say who it is, so this is no proof.
@@ -387,7 +476,8 @@ Result<ImportFindingPage> page_of_import_findings(const meta::View& view, std::u
                                  .bucket = text_from_source(row.bucket()),
                                  .key = text_from_source(row.key()),
                                  .version_id = text_from_source(row.version()),
-                                 .text = text_from_source(row.text())});
+                                 .text = text_from_source(row.text()),
+                                 .difference = row.difference()});
     }
     if (rows.size() == kImportPageRows) page.next = after + rows.size();
     return page;
@@ -433,19 +523,21 @@ Task<Result<ImportJob>> begin_import(TransferCall* node, BeginImportRequest requ
     job.set_url(source.url());
     auto looked = co_await look_for_import_to_join(node, job);
     CO_TRY_ASSIGN(const std::optional<ImportJob> running, std::move(looked));
-    if (running) co_return *running;
-    const transfer::Context* const context = &node->transfers->context_for_admin();
-    transfer::seal_remote_secret(*context, request.secret_access_key, &source);
-    auto tried = co_await try_source_of_import(node, source, job);
-    CO_TRY_ASSIGN(const std::set<std::string> gone, std::move(tried));
-    std::vector<proto::Finding> findings = findings_of_iam(request.iam);
-    for (const std::string& bucket : gone) {
-        if (std::ssize(findings) + 1 >= meta::kMaxRowsOfStep) break;
-        proto::Finding& finding = findings.emplace_back();
-        finding.set_kind(proto::Finding::DELETED_AT_SOURCE);
-        finding.set_bucket(bucket);
-        finding.set_text("the source does not list this bucket any more; it stays here");
+    if (source.token_bytes() > 0) {
+        CO_TRY(needs_level_of_sites(node->metadata->here(), "a session token"));
     }
+    const std::string secret = request.secret_access_key + request.session_token;
+    if (running) {
+        job.set_number(running->number);
+        const auto renewed = co_await renew_keys_of_import(node, job, source, secret);
+        CO_TRY(renewed);
+        co_return *running;
+    }
+    const transfer::Context* const context = &node->transfers->context_for_admin();
+    transfer::seal_remote_secret(*context, secret, &source);
+    auto tried = co_await try_source_of_import(node, source, job);
+    CO_TRY(tried);
+    std::vector<proto::Finding> findings = findings_of_iam(request.iam);
     const bool is_itself = co_await source_looks_like_this_cluster(node, source);
     if (is_itself) {
         findings.emplace_back().set_kind(proto::Finding::NOTE);
@@ -459,7 +551,7 @@ Task<Result<ImportJob>> begin_import(TransferCall* node, BeginImportRequest requ
         *begin.mutable_job() = job;
         *begin.mutable_source() = source;
         for (const proto::Finding& one : findings) *begin.add_findings() = one;
-        transfer::seal_remote_secret(*context, request.secret_access_key, begin.mutable_source());
+        transfer::seal_remote_secret(*context, secret, begin.mutable_source());
         return command;
     };
     auto proposed = co_await meta::propose_sealed(node->changes(), std::move(make));

@@ -100,7 +100,7 @@ Result<void> draft_remote_url(const RemoteRequest& request, proto::Remote* remot
 
 Result<void> draft_remote_keys(const transfer::Context& context, const RemoteRequest& request,
                                RemoteDraft* draft) {
-    if (!request.access_key_id && !request.secret_access_key &&
+    if (!request.access_key_id && !request.secret_access_key && !request.session_token &&
         !draft->remote.sealed_secret().empty()) {
         TRY_ASSIGN(draft->secret, transfer::open_remote_secret(context, draft->remote));
         return {};
@@ -119,6 +119,10 @@ Result<void> draft_remote_keys(const transfer::Context& context, const RemoteReq
                                 kMaxRemoteKeyBytes));
     }
     draft->remote.set_access_key_id(id);
+    const std::string token = request.session_token.value_or("");
+    TRY(transfer::check_session_token(token));
+    draft->secret += token;
+    draft->remote.set_token_bytes(static_cast<std::uint32_t>(token.size()));
     return {};
 }
 
@@ -165,6 +169,9 @@ Task<Result<RemoteDraft>> draft_remote(TransferCall* node, const RemoteRequest* 
     CO_TRY(draft_remote_keys(node->transfers->context_for_admin(), *request, &draft));
     CO_TRY(draft_remote_form(*request, &draft.remote));
     CO_TRY(draft_accepted(request->accept.value_or(std::vector<std::string>()), &draft.remote));
+    if (draft.remote.token_bytes() > 0) {
+        CO_TRY(needs_level_of_sites(*viewed, "a session token"));
+    }
     co_return draft;
 }
 
@@ -224,6 +231,14 @@ Result<void> needs_replication_level(const meta::View& view) {
                 fmt::format("replication needs level {}, and the cluster has level {}: upgrade all "
                             "nodes, and see `hamster status`",
                             meta::kTransfersFrom, level.level()));
+}
+
+Result<void> needs_level_of_sites(const meta::View& view, std::string_view what) {
+    TRY_ASSIGN(const proto::Level level, view.level());
+    if (level.level() >= meta::kHasSitesFrom) return {};
+    return fail(Code::kConflict, fmt::format("{} needs level {}, and the cluster has level {}: "
+                                             "upgrade all nodes, and see `hamster status`",
+                                             what, meta::kHasSitesFrom, level.level()));
 }
 
 Result<proto::Remote> find_remote(const meta::View& view, std::string_view name) {

@@ -23,6 +23,7 @@ namespace hamster::admin {
 Result<void> check_remote_name(std::string_view name);
 // kConflict until the cluster has the level.
 Result<void> needs_replication_level(const meta::View& view);
+Result<void> needs_level_of_sites(const meta::View& view, std::string_view what);
 // kNotFound
 Result<proto::Remote> find_remote(const meta::View& view, std::string_view name);
 

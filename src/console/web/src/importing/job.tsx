@@ -47,6 +47,7 @@ const roomText = (room: ImportRoom) =>
 
 function Figures({ job, room }: { job: ImportJob; room: ImportRoom | null }) {
   const { counts } = job;
+  const stage = job.dry_run ? "survey" : job.stage;
   const figure = (label: string, versions: number, bytes: number, more?: string) => (
     <Stat label={label} value={formatBytes(bytes)}>
       <span>{t.imports.versions(versions)}</span>
@@ -59,11 +60,11 @@ function Figures({ job, room }: { job: ImportJob; room: ImportRoom | null }) {
   return (
     <div class="grid">
       {figure(t.imports.atSource, counts.versions, counts.bytes, contents)}
-      {job.stage === "survey"
+      {stage === "survey"
         ? figure(t.imports.toCopy, counts.new_versions, counts.new_bytes)
         : figure(t.imports.copied, counts.copied, counts.copied_bytes)}
-      {job.stage === "compare" && figure(t.imports.equal, counts.equal, counts.equal_bytes)}
-      {room && job.stage !== "compare" && (isCounted || !room.fits) && (
+      {stage === "compare" && figure(t.imports.equal, counts.equal, counts.equal_bytes)}
+      {room && stage !== "compare" && (isCounted || !room.fits) && (
         <Stat
           label={t.imports.room}
           value={
@@ -186,7 +187,7 @@ function Findings({ job: { number, findings }, labels }: Told) {
             columns={[
               {
                 title: t.imports.finding,
-                cell: ({ bucket, key, version_id: version, text }) => (
+                cell: ({ bucket, key, version_id: version, text, difference }) => (
                   <>
                     <Name wrap text={key ? `${bucket}/${key}` : bucket} />
                     {version && (
@@ -195,6 +196,9 @@ function Findings({ job: { number, findings }, labels }: Told) {
                       </div>
                     )}
                     <div class="importing-text">{sentenceOf(text)}</div>
+                    {difference && (
+                      <div class="muted small">{t.imports.difference(difference)}</div>
+                    )}
                   </>
                 ),
               },

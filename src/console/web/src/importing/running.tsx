@@ -22,6 +22,7 @@ import {
   visible,
 } from "../ui";
 import { amountOf, titleOf } from "./facts";
+import { KeysDialog } from "./source_form";
 import { LimitField, limitText } from "./store_fields";
 
 export const EVERY_MS = 1000;
@@ -29,7 +30,10 @@ export const EVERY_MS = 1000;
 const shareOf = (done: number, all: number) => (done < all ? done / all : 1);
 
 /** The source may grow meanwhile. `share` is unknown until it is counted. */
-function progressOf({ stage, counts }: ImportJob): { text: string; share?: number } {
+function progressOf({ stage, counts, dry_run: isDryRun }: ImportJob): {
+  text: string;
+  share?: number;
+} {
   if (stage === "copy") {
     const versions = Math.max(counts.new_versions, counts.copied);
     const bytes = Math.max(counts.new_bytes, counts.copied_bytes);
@@ -39,7 +43,8 @@ function progressOf({ stage, counts }: ImportJob): { text: string; share?: numbe
       share: Math.min(shareOf(counts.copied, versions), shareOf(counts.copied_bytes, bytes)),
     };
   }
-  if (stage !== "compare") return { text: amountOf(counts.versions, counts.bytes) };
+  if (stage === "remove") return { text: t.imports.versions(counts.removed) };
+  if (stage !== "compare" || isDryRun) return { text: amountOf(counts.versions, counts.bytes) };
   const seen = counts.equal + counts.missing + counts.different;
   return {
     text: t.imports.ofVersions(seen, Math.max(seen, counts.versions)),
@@ -60,6 +65,7 @@ function LimitDialog({ job, onClose }: { job: ImportJob; onClose: () => void }) 
 
 function Steering({ job }: { job: ImportJob }) {
   const limit = () => openDialog((close) => <LimitDialog job={job} onClose={close} />);
+  const keys = () => openDialog((close) => <KeysDialog job={job} onClose={close} />);
   const stop = () =>
     confirm({
       title: t.imports.askStop,
@@ -70,6 +76,7 @@ function Steering({ job }: { job: ImportJob }) {
     });
   return (
     <>
+      {job.error !== "" && <Button onClick={() => void keys()}>{t.imports.newKeys}</Button>}
       {!job.dry_run && <Button onClick={() => void limit()}>{t.imports.changeLimit}</Button>}
       <Button kind="danger" onClick={() => void stop()}>
         {t.imports.stop}

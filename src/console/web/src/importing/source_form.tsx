@@ -9,6 +9,7 @@ import { t } from "../texts";
 import {
   Button,
   Card,
+  Dialog,
   Disclosure,
   ErrorBox,
   Field,
@@ -18,12 +19,23 @@ import {
   confirm,
   useAction,
 } from "../ui";
-import { AddressAndKeys, LimitField, NO_STORE, type OtherStore, RareFields } from "./store_fields";
+import { ChoiceFields, type Choices, NO_CHOICES, RareChoices } from "./choices";
+import {
+  AddressAndKeys,
+  LimitField,
+  NO_STORE,
+  type OtherStore,
+  RareFields,
+  TokenField,
+} from "./store_fields";
 
 interface Source {
   store: OtherStore;
   buckets: string[];
   parallel: number;
+  choices: Choices;
+  /** The dry run that has listed what to remove. */
+  shown?: ImportJob;
 }
 
 /** Of the run that this page has begun last. */
@@ -33,11 +45,13 @@ let typed: { number: number; source: Source } | undefined;
 export function sourceOf(job: ImportJob): Source {
   const known = typed?.number === job.number ? typed.source.store : NO_STORE;
   const store = { ...known, url: job.url, limit: job.limit_bytes_per_s };
-  return { store, buckets: job.buckets, parallel: job.parallel };
+  const unmarked = typed?.number === job.number && typed.source.choices.unmarked;
+  const choices = { accept: job.accept, mirror: job.mirror, unmarked, fetchBack: job.fetch_back };
+  return { store, buckets: job.buckets, parallel: job.parallel, choices, shown: job };
 }
 
 async function begin(source: Source, isDryRun: boolean): Promise<void> {
-  const { store, buckets, parallel } = source;
+  const { store, buckets, parallel, choices } = source;
   const { number } = await change("POST /v1/imports/begin", {
     url: store.url.trim(),
     access_key_id: store.accessKey.trim(),
@@ -49,18 +63,33 @@ async function begin(source: Source, isDryRun: boolean): Promise<void> {
     buckets,
     parallel,
     dry_run: isDryRun,
+    session_token: store.sessionToken.trim(),
+    accept: choices.accept,
+    mirror: choices.mirror,
+    shown_by: choices.mirror ? source.shown?.number : undefined,
+    unmarked: choices.mirror && choices.unmarked,
+    fetch_back: choices.fetchBack,
   });
-  typed = { number, source: isDryRun ? source : { ...source, store: { ...store, secretKey: "" } } };
+  typed = {
+    number,
+    source: isDryRun ? source : { ...source, store: { ...store, secretKey: "", sessionToken: "" } },
+  };
   go(links.imports(String(number)));
 }
 
 export function askStart(source: Source, warning?: string): Promise<boolean> {
+  const removals = source.choices.mirror ? (source.shown?.counts.to_remove ?? 0) : 0;
   return confirm({
     title: t.imports.askStart,
     body: (
       <div class="stack tight">
         <p>{t.imports.startMeans}</p>
         <p>{t.imports.locksAreReal}</p>
+        {removals > 0 && (
+          <Notice tone="danger" title={t.imports.removes(removals)}>
+            {t.imports.removesHint}
+          </Notice>
+        )}
         {warning && (
           <Notice tone="warning" title={t.imports.fitsNot}>
             {warning}
@@ -69,8 +98,21 @@ export function askStart(source: Source, warning?: string): Promise<boolean> {
       </div>
     ),
     action: t.imports.start,
+    danger: removals > 0,
     run: () => begin(source, false),
   });
+}
+
+/** The import that runs takes the keys with which it is begun again. */
+export function KeysDialog({ job, onClose }: { job: ImportJob; onClose: () => void }) {
+  const [store, setStore] = useState({ ...NO_STORE, url: job.url });
+  const submit = () => begin({ ...sourceOf(job), store }, job.dry_run);
+  return (
+    <Dialog title={t.imports.newKeys} submit={t.owner.save} onSubmit={submit} onClose={onClose}>
+      <AddressAndKeys needsKeys store={store} onChange={setStore} keysHint={t.imports.keyHint} />
+      <TokenField store={store} onChange={setStore} />
+    </Dialog>
+  );
 }
 
 const namesIn = (text: string) => text.split(/[\s,]+/).filter(Boolean);
@@ -79,10 +121,13 @@ const namesIn = (text: string) => text.split(/[\s,]+/).filter(Boolean);
 export function SourceForm({ before }: { before?: ImportJob }) {
   const [store, setStore] = useState(before ? sourceOf(before).store : NO_STORE);
   const [names, setNames] = useState(before?.buckets.join(", ") ?? "");
-  const source = { store, buckets: namesIn(names), parallel: before?.parallel ?? 0 };
+  const [choices, setChoices] = useState(before ? sourceOf(before).choices : NO_CHOICES);
+  const parallel = before?.parallel ?? 0;
+  const source = { store, buckets: namesIn(names), parallel, choices, shown: before };
   const isKnown =
     before?.url === store.url.trim() &&
     before.buckets.join() === source.buckets.join() &&
+    (!choices.mirror || (before.dry_run && before.mirror)) &&
     (!before.dry_run || before.state === "done");
   const check = useAction(() => begin(source, true));
   const checkAnyway = ({ currentTarget }: Event) => {
@@ -98,9 +143,11 @@ export function SourceForm({ before }: { before?: ImportJob }) {
         <Field optional label={t.frame.buckets} hint={t.imports.bucketsHint}>
           <Input value={names} onChange={setNames} />
         </Field>
+        <ChoiceFields choices={choices} onChange={setChoices} before={before} />
         <Disclosure title={t.store.advanced}>
           <LimitField limit={store.limit} onChange={(limit) => setStore({ ...store, limit })} />
           <RareFields store={store} onChange={setStore} />
+          <RareChoices choices={choices} onChange={setChoices} />
         </Disclosure>
         <ErrorBox error={check.error} />
         <div class="row">

@@ -9,6 +9,7 @@ export interface OtherStore {
   url: string;
   accessKey: string;
   secretKey: string;
+  sessionToken: string;
   region: string;
   ca: string;
   isVirtualHosted: boolean;
@@ -20,6 +21,7 @@ export const NO_STORE: OtherStore = {
   url: "",
   accessKey: "",
   secretKey: "",
+  sessionToken: "",
   region: "",
   ca: "",
   isVirtualHosted: false,
@@ -83,11 +85,25 @@ export function AddressAndKeys(props: FieldsProps & { keysHint: string; needsKey
   );
 }
 
+export function TokenField({ store, onChange }: FieldsProps) {
+  return (
+    <Field optional label={t.store.token} hint={t.store.tokenHint}>
+      <Input
+        type="password"
+        autocomplete="new-password"
+        value={store.sessionToken}
+        onChange={(sessionToken) => onChange({ ...store, sessionToken })}
+      />
+    </Field>
+  );
+}
+
 /** `children` follow the field of the CA. */
 export function RareFields(props: FieldsProps & { caHint?: string; children?: ComponentChildren }) {
   const { store, onChange, caHint = t.store.caHint } = props;
   return (
     <>
+      <TokenField store={store} onChange={onChange} />
       <Field optional label={t.store.region} hint={t.store.regionHint}>
         <Input value={store.region} onChange={(region) => onChange({ ...store, region })} />
       </Field>

@@ -52,6 +52,7 @@ function RemoteForm({ before, onClose }: { before?: RemoteInfo; onClose: () => v
       url: isNewUrl ? store.url.trim() : undefined,
       access_key_id: store.accessKey.trim() || undefined,
       secret_access_key: store.secretKey.trim() || undefined,
+      session_token: store.sessionToken.trim() || undefined,
       region: store.region.trim(),
       ca: store.ca.trim() || (dropsCa ? "" : undefined),
       virtual_hosted: store.isVirtualHosted,

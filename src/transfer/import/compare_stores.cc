@@ -1,0 +1,77 @@
+// What is to be said of the source as a whole, when all its buckets are done.
+#include <algorithm>
+#include <utility>
+
+#include "meta/view/imports.h"
+#include "transfer/import/source_settings.h"
+#include "transfer/import/stages.h"
+#include "transfer/import/verdicts.h"
+
+namespace hamster::transfer {
+
+using runtime::Task;
+
+namespace {
+
+// `names`: the buckets of the source, sorted. Not for a loop.
+Result<ImportTally> compare_bucket_names(const meta::View& view, const proto::Import& job,
+                                         const std::vector<std::string>& names) {
+    ImportTally tally;
+    TRY_ASSIGN(const auto gone, gone_at_source(view, job.url(), names));
+    for (const std::string& name : gone) {
+        proto::Finding finding =
+            finding_about_bucket(proto::Finding::DELETED_AT_SOURCE, name,
+                                 "the source does not list this bucket any more. No import removes "
+                                 "a bucket: if it was deleted on purpose, delete it here too");
+        finding.set_difference(std::string(difference::kDeleted));
+        tally.find_of_bucket(std::move(finding));
+    }
+    if (job.is_dry_run()) return tally;
+    for (const std::string& name : names) {
+        TRY_ASSIGN(const auto row, meta::import_bucket(view, job.number(), name));
+        if (row) continue;
+        tally.counts.set_missing(tally.counts.missing() + 1);
+        tally.find_of_bucket(finding_about_bucket(
+            proto::Finding::MISSING, name, "the source has made this bucket while the import ran"));
+    }
+    return tally;
+}
+
+Task<ImportTally> compare_bucket_lists(ImportRun* run) {
+    for (std::uint32_t failures = 1; !run->is_over(); ++failures) {
+        const auto listed = co_await s3client::list_buckets(run->source());
+        if (!listed) {
+            co_await run->back_off(
+                failures, "cannot list the buckets of the source: " + listed.error().text());
+            continue;
+        }
+        const auto viewed = co_await run->view();
+        if (!viewed) break;
+        const meta::View& view = *viewed;
+        auto work = [&] { return compare_bucket_names(view, run->row(), listed->names); };
+        auto tally = co_await runtime::run_blocking(&run->context().world->pool, work,
+                                                    runtime::WorkKind::kBackground);
+        if (tally) co_return std::move(*tally);
+        run->fail("cannot read the buckets here: " + tally.error().context);
+    }
+    co_return ImportTally();
+}
+
+}  // namespace
+
+Task<void> compare_stores(ImportRun* run, ImportLedger* ledger) {
+    ImportTally tally;
+    if (run->row().buckets().empty()) tally = co_await compare_bucket_lists(run);
+    if (ledger->progress().source_kind() == "MinIO") {
+        for (const char* const habit :
+             {"MinIO lets every web page call every bucket. Here a bucket that browsers use needs "
+              "CORS rules",
+              "MinIO hides a/b from all listings while an object a exists. If you have such keys, "
+              "copy them by name with an S3 client"}) {
+            tally.find_of_bucket(finding_about_bucket(proto::Finding::NOTE, "", habit));
+        }
+    }
+    co_await ledger->finish(std::move(tally));
+}
+
+}  // namespace hamster::transfer
