@@ -9,6 +9,7 @@ import threading
 
 import pytest
 from botocore.exceptions import ClientError
+from cluster import Cluster
 from console_client import Console
 from hamster_process import Hamster, wait_for
 from paired_sites import client_at, pair_sites, paired_sites, site_call, versioned_bucket, wait_site
@@ -98,6 +99,9 @@ def test_a_lost_site_comes_back_and_takes_over_again():
         put(first, "a", ada)
         wait_site(first, ready=True)
         assert keys_at(second, ada) == ["a"]
+        link = {"bucket": "records", "remote": "(site)"}
+        compared = Console(first.admin).sign_in().call("v1/replication/verify", **link).ok()
+        assert compared["equal"] == 1
         first.kill()
         asked = site_call(second, "promote")
         assert not asked["done"] and "last heard" in asked["missing"][0]
@@ -255,3 +259,23 @@ def test_going_back_to_before_a_promotion_and_two_promotions():
         site_call(first, "pair", token=token, force=True)
         wait_site(second, is_sweeping=False, is_comparing=False, owed=0, only_here=1)
         assert keys_at(first) == ["a", "b"]
+
+
+@pytest.mark.full
+def test_a_hand_over_outlasts_both_leaders(tmp_path):
+    with Cluster(tmp_path / "first") as here, Cluster(tmp_path / "second") as there:
+        first, second = here.followers()[0], there.followers()[0]
+        pair_sites(first, second)
+        versioned_bucket(client_at(first), "records")
+        wait_site(second, ready=True)
+        leaders = here.leader(), there.leader()
+        put(first, "a")
+        ada = first.json("user", "create", "ada")
+        site_call(first, "hand-over")
+        for leader in leaders:
+            leader.kill()
+        wait_site(first, nothing_missing=True)
+        assert site_call(second, "promote")["nothing_missing"]
+        assert keys_at(second) == ["a"]
+        client_at(second, ada).list_buckets()
+        wait_site(first, role="replaced")

@@ -36,9 +36,11 @@ const transfer::Context* context_of(const TransferCall* node) {
 
 Result<void> check_may_pair(Caller caller) {
     if (iam::has_all_admin_actions(caller)) return {};
-    return fail(Code::kDenied,
-                "a pairing gives away all data and all secrets. It needs root, or admin:* and "
-                "admin:CreateJoinToken without a condition");
+    const iam::Fault fault(
+        iam::kAccessDenied,
+        "a pairing gives away all data and all secrets. It needs root, or admin:* and "
+        "admin:CreateJoinToken without a condition");
+    return std::unexpected(fault.as_error());
 }
 
 Task<Result<SiteStanding>> standing_of(TransferCall* node) {
