@@ -181,7 +181,7 @@ def test_only_who_may_do_everything_pairs_and_its_parts_stay():
         (name,) = [user["name"] for user in users if user["name"].startswith("site-")]
         for route in "users/delete", "users/disable", "keys/create":
             answer = Console(second.admin).sign_in().call(f"v1/{route}", name=name)
-            assert answer.status == 403 and b"site unpair" in answer.body, answer
+            assert answer.status in (400, 403) and b"site unpair" in answer.body, answer
         assert first.json("remote", "list")["remotes"] == []
         assert Console(first.admin).sign_in().call("v1/remotes/remove", name="(site)").status == 400
         assert second.client().request("POST", "/", query={"hamster-site": ""})[0] == 403

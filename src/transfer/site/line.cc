@@ -25,7 +25,8 @@ std::unexpected<Error> failure_of_line(const std::string& url, const s3client::F
                     has_met ? "the second site does not know this pairing any more. If it was "
                               "wiped or set back, run `hamster site pair URL` here again"
                             : "the second site does not have the token yet: run `hamster site pair "
-                              "-token TOKEN` there. `hamster site pair URL` here makes a new one");
+                              "-token TOKEN` there, with Hamster 0.14.0 or later. `hamster site "
+                              "pair URL` here makes a new one");
     }
     std::string text = failure.text();
     if (text.ends_with('.')) text.pop_back();

@@ -15,6 +15,8 @@ namespace site_standing {
 namespace {
 
 constexpr int kNamesTold = 20;
+// A new link fails until the second site has made its bucket. That is no error yet.
+constexpr std::uint64_t kBucketFollowsWithinMs = 10'000;
 
 std::uint64_t age_ms(std::uint64_t since_ms, std::uint64_t now_ms) {
     return since_ms == 0 ? 0 : now_ms - std::min(since_ms, now_ms);
@@ -40,6 +42,7 @@ Result<void> add_link(const meta::View& view, const proto::Link& link, std::uint
     TRY_ASSIGN(const std::uint64_t since_ms, meta::waiting_since_ms(view, link));
     sum->set_lag_ms(std::max(sum->lag_ms(), age_ms(since_ms, now_ms)));
     const std::uint64_t failing_ms = age_ms(link.failing_since_ms(), now_ms);
+    if (link.epoch().empty() && failing_ms < kBucketFollowsWithinMs) return {};
     if (!link.error().empty() && failing_ms >= sum->link_failing_ms()) {
         sum->set_link_error("bucket " + link.bucket() + ": " + link.error());
         sum->set_link_failing_ms(failing_ms);
