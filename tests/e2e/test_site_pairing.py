@@ -9,10 +9,11 @@ import threading
 
 import pytest
 from botocore.exceptions import ClientError
-from cluster import Cluster
 from console_client import Console
 from hamster_process import Hamster, wait_for
 from paired_sites import client_at, pair_sites, paired_sites, site_call, versioned_bucket, wait_site
+
+from cluster import Cluster
 
 
 def refusal(node, route, **fields):
