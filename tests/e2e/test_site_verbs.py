@@ -79,7 +79,7 @@ def test_consent_counts_only_for_what_was_shown(sites):
     def proposed(days):
         expire_after(client_at(first), "photos", days)
         pattern = re.compile(
-            rf"waiting +bucket photos.*proposed.*\b{days}\b.*  id +(\w+)", re.DOTALL
+            rf"waiting +bucket photos.*proposed.*after {days}d.*  id +(\w+)", re.DOTALL
         )
         return wait_for(pattern, lambda: pattern.search(said(second, "site consent")))[1]
 
