@@ -19,6 +19,10 @@ namespace {
 
 using runtime::Task;
 
+// Then it plans anew: a revocation must not wait behind thousands of new users.
+constexpr std::uint64_t kStepsOfPass = 1000;
+constexpr std::chrono::milliseconds kRestAfterPass{10};
+
 Result<FollowPlan> plan_from(const Context& context, const meta::View& view, std::uint64_t now_ms) {
     TRY_ASSIGN(const crypto::Key256 key, pairing_key(context, view));
     TRY_ASSIGN(Situation at, read_situation(view, *context.secrets, key));
@@ -56,11 +60,16 @@ class Pass {
         std::map<std::string, std::string> failures;  // by item
         std::uint64_t done = 0;
         for (DescriptionStep& step : plan_.steps) {
+            if (done == kStepsOfPass) break;
             if (failures.contains(step.item)) continue;
             const auto taken = co_await take(std::move(step.command));
             if (!taken && taken.error().code != Code::kInvalid) co_return taken;
-            if (!taken) failures[step.item] = step.item + ": " + taken.error().context;
-            if (taken) job_->report({++done, plan_.steps.size(), "changes"});
+            if (taken) {
+                ++done;
+                job_->advance();
+            } else {
+                failures[step.item] = step.item + ": " + taken.error().context;
+            }
         }
         if (done > 0) co_return Result<void>{};  // the next plan finds what is left
         const auto closed = co_await commit_all(closing_of(plan_, revision_, failures));
@@ -177,7 +186,7 @@ jobs::Step follow_some(const Context* context, jobs::Job* job) {
     const auto passed = co_await pass.run();
     if (!passed && passed.error().code != Code::kConflict)
         co_return std::unexpected(passed.error());
-    co_return jobs::Next::more();
+    co_return jobs::Next::more().after(kRestAfterPass);
 }
 
 }  // namespace

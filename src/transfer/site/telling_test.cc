@@ -56,10 +56,19 @@ TEST_F(Telling, HalfADescriptionIsNotFollowedAndMessagesMayBeLostOrRepeated) {
     EXPECT_TRUE(second->rights("a") && second->rights("b") && second->rights("c"));
 }
 
-TEST_F(Telling, MoreThanAPageIsSentAndListed) {
-    for (int i = 0; i < 1100; ++i) first->put(named(Entity::USER, "u" + std::to_string(i)));
+TEST_F(Telling, ManyUsersComeInPagesAndHoldUpNoRevocation) {
+    first->add_user("alice");
     sync();
-    EXPECT_EQ(second->here().users()->size(), 1101U);
+    for (int i = 0; i < 2100; ++i) first->put(named(Entity::USER, "u" + std::to_string(i)));
+    tell();
+    EXPECT_TRUE(one_step(second));
+    first->revoke("alice");
+    tell();
+    EXPECT_TRUE(one_step(second));
+    EXPECT_FALSE(second->rights("alice"));
+    EXPECT_LT(second->here().users()->size(), 2100U);
+    sync();
+    EXPECT_EQ(second->here().users()->size(), 2102U);
     const std::uint64_t index = second->rows.index();
     teller = Teller(&first->context);
     sync();
@@ -95,6 +104,44 @@ TEST_F(Telling, WhatCannotBeReadIsNamedAndTheRestFollows) {
     EXPECT_TRUE(second->rights("alice"));
     sync();
     EXPECT_EQ(conflicts(), Names{});
+}
+
+TEST_F(Telling, NoDamagedItemKeepsTheJobBusyOrChangesWhatIsOwn) {
+    second->add_user("alicf");
+    second->add_bucket("datb");
+    first->add_user("alice");
+    first->put(named(Entity::GROUP, "staff"));
+    first->must(mt::set_user_quota(id_of("alice"), 9));
+    first->add_bucket("data", id_of("alice"));
+    first->must(mt::set_object_lock(first->bucket_id("data"), 3));
+    first->must(mt::put_ownership(first->bucket_id("data"), proto::Ownership::WRITER));
+    const auto own = [this] {
+        Description all = second->described();
+        return all.entities[id_of("alicf")].DebugString() + all.keys["alicf"].DebugString() +
+               all.buckets["datb"].DebugString();
+    };
+    const std::string before = own();
+    mt::Dice dice(1);
+    for (int round = 0; round < 300; ++round) {
+        sync();
+        const auto items = meta::heard_items(second->here(), "", SIZE_MAX).value();
+        proto::DescriptionOffer offer;
+        proto::HeardChanges& changes = *offer.mutable_changes();
+        proto::HeardItem& item = *changes.add_items() = items[dice.below(items.size())];
+        char& byte = (*item.mutable_item())[dice.below(item.item().size())];
+        byte = static_cast<char>(byte ^ (1 << dice.below(8)));
+        changes.set_base(meta::following(second->here())->sum());
+        changes.set_whole(changes.base());
+        meta::toggle_digest(item.mutable_digest(), "x");
+        meta::toggle_digest(changes.mutable_whole(), "x");
+        ASSERT_TRUE(wait(hear_description(second, offer))->is_whole());
+        auto next = one_step(second);
+        for (int i = 0; i < 3; ++i) next = one_step(second);
+        ASSERT_TRUE(next ? next->kind == jobs::Next::Kind::kIdle
+                         : meta::following(second->here())->state().conflicts() > 0)
+            << item.DebugString();
+        ASSERT_EQ(own(), before) << item.DebugString();
+    }
 }
 
 TEST_F(Telling, NothingFollowsAfterAPromotionAndWhatWasHeardGoes) {

@@ -190,7 +190,7 @@ class TwoSites : public ::testing::Test {
         return wait(spec.step(&job));
     }
     void settle() {
-        for (int i = 0; i < 4; ++i) {
+        for (int i = 0; i < 6; ++i) {
             const auto next = one_step(second);
             ASSERT_TRUE(next) << next.error().context;
         }
