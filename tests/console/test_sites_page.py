@@ -85,6 +85,7 @@ def test_from_pairing_to_a_planned_switch(fresh, second, open_console):
     expect(box(far, "The other site")).to_contain_text("20 MiB/s")
 
 
+@pytest.mark.full
 def test_a_failover_asks_and_the_old_site_lists_what_only_it_has(fresh, second, open_console):
     s3 = client_at(fresh)
     versioned_bucket(s3, "photos")

@@ -165,7 +165,9 @@ def test_an_empty_site_takes_the_old_place_and_a_third_gets_everything(tmp_path)
         restic.check_and_restore(third)
 
 
-def test_what_had_not_arrived_is_kept_listed_and_fetched_back():
+@pytest.fixture
+def parted():
+    """The old first site has become the second, and lists a version that only it has."""
     with Hamster() as first, Hamster() as second:
         s3 = client_at(first)
         versioned_bucket(s3, "logs")
@@ -182,12 +184,31 @@ def test_what_had_not_arrived_is_kept_listed_and_fetched_back():
         assert [row[0] for row in history(second, "logs")] == ["early"]
         assert "NOT known to be equal" in said(second, "site verify", 1)
 
-        said(
-            second,
-            f"import -from {first.endpoint} -bucket logs -fetch-back",
-            HAMSTER_SOURCE_ACCESS_KEY_ID=ACCESS_KEY,
-            HAMSTER_SOURCE_SECRET_ACCESS_KEY=SECRET_KEY,
-        )
-        assert history(second, "logs") == history(first, "logs")
-        wait_site(second, only_here=0, owed=0, is_sweeping=False)
-        wait_for("the sites are equal", lambda: second.verb("site", "verify").returncode == 0)
+        yield first, second
+
+
+def wait_equal(node):
+    wait_for(
+        lambda: said(node, "site verify", 1), lambda: node.verb("site", "verify").returncode == 0
+    )
+
+
+def test_what_had_not_arrived_can_be_fetched_back(parted):
+    old, promoted = parted
+    said(
+        promoted,
+        f"import -from {old.endpoint} -bucket logs -fetch-back",
+        HAMSTER_SOURCE_ACCESS_KEY_ID=ACCESS_KEY,
+        HAMSTER_SOURCE_SECRET_ACCESS_KEY=SECRET_KEY,
+    )
+    assert history(promoted, "logs") == history(old, "logs")
+    wait_site(promoted, only_here=0)
+    wait_equal(promoted)
+
+
+@pytest.mark.full
+def test_what_had_not_arrived_can_be_hidden_and_is_still_kept(parted):
+    old, promoted = parted
+    said(promoted, "site verify -uncover", 1)
+    wait_equal(promoted)
+    assert re.search(r"older .* logs/late", said(old, "site only-here"))

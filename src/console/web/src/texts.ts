@@ -3031,7 +3031,7 @@ export const t = {
     now: "Here now",
     onlyHere: "Only at this site",
     onlyHereAbout: (number: number) =>
-      `${versions(number)} that the first site has not sent. They are kept. To bring them over, import them at the first site.`,
+      `This site keeps ${versions(number)} that the first site has not sent. An import there can fetch back what it lacks.`,
     otherSite: "The other site",
     past: "What had not followed",
     pastAbout: "From the time when this was a second site. Set by hand what you need of it.",

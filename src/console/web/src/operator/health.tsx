@@ -93,7 +93,9 @@ function Overview() {
         <>
           <Verdict status={status} isOld={isOld} />
           <Alarms status={status} />
-          {status.objects === 0 && status.ready && <FirstSteps primary />}
+          {status.objects === 0 && status.ready && !status.site?.read_only && (
+            <FirstSteps primary />
+          )}
           <Upgrade status={status} />
           <Work status={status} />
           <Figures status={status} />
