@@ -202,7 +202,8 @@ Difference LinkTerms::weigh(Difference found, const std::string& key, const prot
     const bool is_unsent = copy == nullptr || copy->state() == proto::Copy::STALE;
     const bool is_swept =
         link_.sweep() == proto::Link::ALL || (link_.sweep() == proto::Link::NEW && is_unsent);
-    if (is_owed || (is_swept && key >= link_.swept_key() && wants(key, version)))
+    if (is_owed ||
+        (is_swept && found.is_mendable && key >= link_.swept_key() && wants(key, version)))
         return Difference::owed();
     const std::string_view why = why_left_out(key, version);
     if (why.empty() || found.kind == Kind::kKept) return found;

@@ -90,8 +90,6 @@ struct ImportGlance {
 // So many are in the status of a node, and so in the metrics and the alarms.
 inline constexpr std::size_t kLinksInStatus = 100;
 
-// As in LinkStatus.
-bool link_may_differ(const meta::View& view, const proto::Link& link);
 bool has_only_disabled_rules(const meta::View& view, const proto::Link& link);
 // Not for a loop. `now_ms`: cluster time.
 LinkStatus link_status(const meta::View& view, const proto::Link& link, std::uint64_t now_ms);
