@@ -28,6 +28,7 @@
 #include "meta/transfer/owed.h"
 #include "meta/transfer/site.h"
 #include "meta/transfer/site_expiry.h"
+#include "meta/transfer/withheld.h"
 #include "meta/view/version_walk.h"
 
 namespace hamster::meta {
@@ -243,7 +244,12 @@ Result<Expirer::Page> Expirer::read_page(const DueRow& due, const VersionId& aft
 }
 
 Result<void> Expirer::look_at_versions(Scene scene) {
-    if (has_stepped_down(site_)) {
+    bool rests = has_stepped_down(site_);
+    if (is_second_site(site_)) {  // the first site's markers may be about to come
+        TRY_ASSIGN(const auto state, load_site_bucket(scene.txn, scene.due.bucket));
+        rests = state.is_in_review();
+    }
+    if (rests) {
         scene.put_off();
         return {};
     }

@@ -1,0 +1,361 @@
+#include "meta/schema/site_versions.h"
+
+#include <gtest/gtest.h>
+
+#include "meta/schema/lifecycle.h"
+#include "meta/schema/replication.h"
+#include "meta/testing/feed_scene.h"
+#include "meta/testing/row_rules.h"
+#include "meta/testing/transfer_commands.h"
+#include "meta/view/following.h"
+#include "meta/view/site.h"
+#include "meta/view/site_buckets.h"
+#include "meta/view/site_links.h"
+
+namespace hamster::meta::site_version_tests {
+namespace {
+
+using namespace testing;
+using proto::ChangeSite;
+
+proto::Lifecycle rule_of(std::uint32_t days, std::uint32_t noncurrent_days) {
+    proto::Lifecycle rules;
+    proto::Lifecycle::Rule& rule = *rules.add_rules();
+    rule.set_is_enabled(true);
+    if (days > 0) rule.set_days(days);
+    if (noncurrent_days > 0) rule.set_noncurrent_days(noncurrent_days);
+    return rules;
+}
+
+class SiteVersions : public FeedScene {
+  public:
+    SiteVersions() {
+        ok(raise_level(kHasSitesFrom));
+        ok(set_versioning(kBucket));
+        ok(set_object_lock(kBucket));
+    }
+    void TearDown() override {
+        EXPECT_EQ(flaw_of_rows(replica.store()), "");
+        EXPECT_EQ(replica.view().contradictions()->count, 0U);
+    }
+
+    void step(ChangeSite::Step what) {
+        Command command;
+        ChangeSite& change = *command.mutable_change_site();
+        change.set_step(what);
+        change.set_revision(site_of(replica.view())->revision());
+        change.set_pairing(pairing);
+        change.set_peer(id16('c', 1));
+        if (what == ChangeSite::LEAD) {
+            *change.mutable_remote() = put_remote(std::string(kSiteRemote)).put_remote().remote();
+        }
+        *change.mutable_key() =
+            put_credential(pairing, pairing_key_id(pairing), "x").put_credential().credential();
+        ok(command);
+        keep_up();
+    }
+    void keep_up() {
+        for (int round = 0; round < 20; ++round) {
+            const auto commands = site_upkeep(replica.view()).value();
+            if (commands.empty()) return;
+            for (const Command& command : commands) ok(command);
+        }
+        ADD_FAILURE() << "it goes on for ever";
+    }
+    void become_first() {
+        pairing = id16(++pairings, 1);
+        step(ChangeSite::LEAD);
+        step(ChangeSite::MEET);
+    }
+    void become_second() {
+        pairing = id16(++pairings, 1);
+        step(ChangeSite::FOLLOW);
+        Command command;
+        command.mutable_note_following()->add_marks()->set_id(kBucket);
+        command.mutable_note_following()->mutable_marks(0)->set_pairing(pairing);
+        follow(command);
+        follow(take_replicas(kBucket, true));
+    }
+    void follow(Command command) {
+        command.set_follows_at(following(replica.view())->revision());
+        ok(command);
+        keep_up();
+    }
+
+    static proto::Foreign& foreign_in(Command& command) {
+        return command.has_put_object() ? *command.mutable_put_object()->mutable_foreign()
+                                        : *command.mutable_follow_foreign()->mutable_foreign();
+    }
+    [[nodiscard]] Command from_first(Command command) const {
+        command.mutable_caller()->set_cause(proto::CAUSE_REPLICATION);
+        command.mutable_caller()->set_user_id(pairing);
+        foreign_in(command).mutable_site()->set_pairing(mark_of_pairing(pairing));
+        return as_replica(std::move(command));
+    }
+    // Its date is long ago.
+    Command version(const std::string& id, const std::string& key = "k") {
+        return from_first(put_foreign(kBucket, key, id, ++date_ms));
+    }
+    Command expiry(const proto::Lifecycle& rules, const std::string& key = "k") {
+        Command command = version("marker", key);
+        command.mutable_put_object()->mutable_version()->Clear();
+        command.mutable_put_object()->mutable_version()->set_delete_marker(true);
+        foreign_in(command).clear_etag();
+        foreign_in(command).set_older(name_bytes("v"));
+        foreign_in(command).mutable_site()->set_rules(hash_of_expiries(rules));
+        return command;
+    }
+    [[nodiscard]] Command change(proto::LegalHold hold, const std::string& key = "k") const {
+        Command command = from_first(follow_foreign(kBucket, key, "v"));
+        command.mutable_follow_foreign()->set_legal_hold(hold);
+        return command;
+    }
+    void hold_and_lift(const std::string& key) {
+        ok(version("v", key));
+        ok(change(proto::LEGAL_HOLD_ON, key));
+        ok(change(proto::LEGAL_HOLD_OFF, key));
+    }
+    Command decision(bool accepts) {
+        return plan_withheld_decision(withheld_changes(replica.view())->at(0), accepts);
+    }
+    void allow_all() {
+        Command command;
+        command.mutable_steer_site_bucket()->set_bucket_id(kBucket);
+        command.mutable_steer_site_bucket()->mutable_allowance()->set_unlocks(true);
+        command.mutable_steer_site_bucket()->mutable_allowance()->set_deletes(true);
+        ok(command);
+    }
+    void let_pass(int days) {
+        for (int i = 0; i < 4 * days; ++i) {
+            if (i % 4 == 0) replica.now += meta::kDayMs;
+            ok(expire(100));
+        }
+    }
+
+    proto::Version newest(const std::string& key = "k") {
+        return replica.view().newest(bucket, key)->value_or(proto::Version());
+    }
+    std::uint64_t versions() { return replica.view().counters(bucket)->versions(); }
+    std::uint64_t waiting() { return withheld_counts(replica.view())->waiting; }
+    proto::Link link() { return site_links(replica.view())->links.at(0); }
+
+    const BucketId bucket = as_id<BucketId>(kBucket);
+    std::string pairing;
+    char pairings = 'A';
+    std::uint64_t date_ms = 1000;
+};
+
+TEST_F(SiteVersions, EveryBucketGetsALinkBeyondTheLimitOfOrdinaryOnes) {
+    ok(put_user(id16('u', 1), "ada"));
+    for (std::uint64_t i = 0; i < kMaxLinks; ++i) {
+        Command command = create_bucket("q" + std::to_string(i), id16('q', i), id16('u', 1));
+        command.mutable_create_bucket()->set_object_lock(true);
+        ok(command);
+    }
+    become_first();
+    EXPECT_EQ(site_links(replica.view())->links.size(), kMaxLinks + 1);
+    ok(put_remote("far"));
+    ok(replicate(kBucket, "far"));
+    ok(delete_bucket(id16('q', 0)));
+    step(ChangeSite::UNPAIR);
+    EXPECT_EQ(all_links(replica.view())->size(), 1U);
+}
+
+TEST_F(SiteVersions, TheLinkOutlastsTheRulesOfClientsAndWantsReplicasAndAcls) {
+    become_first();
+    ok(put_remote("far"));
+    ok(replicate(kBucket, "far"));
+    ok(replicate(kBucket, ""));
+    ok(take_replicas(kBucket, false));
+    Command held = as_replica(follow_foreign(kBucket, "k", "v"));
+    held.mutable_follow_foreign()->set_legal_hold(proto::LEGAL_HOLD_ON);
+    for (const Command& command :
+         {as_replica(put_foreign(kBucket, "k", "v", 1)), held, put_object_acl(kBucket, "k")}) {
+        ok(command);
+        const auto owed = owed_in_turn(replica.view(), link(), Lane::kWaiting, 0, 9).value();
+        EXPECT_EQ(owed.size(), 1U);
+        ok(settle_copies(link().number(), owed));
+    }
+    become_first();
+    ok(sweep_link(link().number(), 9));
+    EXPECT_EQ(link().owed(), 1U) << "a new pairing gets everything";
+}
+
+TEST_F(SiteVersions, AWriteThatWasUnderWayAtTheHandOverIsRefusedAndNothingExpires) {
+    ok(put_lifecycle(kBucket, rule_of(1, 0)));
+    become_first();
+    put("k");
+    ok(settle_copies(link().number(),
+                     owed_in_turn(replica.view(), link(), Lane::kWaiting, 0, 9).value()));
+    ok(create_upload(kBucket, "u", kUpload));
+    step(ChangeSite::BEGIN_HAND_OVER);
+    Command restore;
+    restore.mutable_begin_restore()->set_bucket_id(kBucket);
+    for (const Command& command :
+         {put_object(kBucket, "k", "", 0), put_part(kBucket, "u", kUpload, 1, kBlob1, 5),
+          complete_upload(kBucket, "u", kUpload, {}), delete_object(kBucket, "k"),
+          put_legal_hold(kBucket, "k", true), put_foreign(kBucket, "k", "v", 1),
+          create_bucket("new", id16('b', 2)), put_bucket_tags(kBucket, "t"), restore}) {
+        EXPECT_EQ(replica.status(command), Answer::SITE_READ_ONLY) << command.body_case();
+    }
+    let_pass(4);
+    EXPECT_FALSE(newest().delete_marker());
+    step(ChangeSite::BEGIN_TAKE_BACK);
+    let_pass(1);
+    EXPECT_TRUE(newest().delete_marker());
+    EXPECT_EQ(link().owed(), 1U);
+}
+
+TEST_F(SiteVersions, APromotionEndsReplicasAndAllThatWaitedOrWasAllowed) {
+    become_second();
+    hold_and_lift("k");
+    step(ChangeSite::PROMOTE);
+    EXPECT_EQ(replica.status(version("late")), Answer::SITE_READ_ONLY);
+    EXPECT_EQ(newest().legal_hold(), proto::LEGAL_HOLD_ON);
+    EXPECT_TRUE(rows_of(replica.store(), Table::kWithheld).empty());
+    become_second();
+    allow_all();
+    ok(delete_object(kBucket, "k"));
+    become_second();
+    EXPECT_EQ(replica.status(delete_object(kBucket, "k")), Answer::SITE_READ_ONLY);
+}
+
+TEST_F(SiteVersions, ConsentCoversOnlyWhatWasShown) {
+    become_second();
+    hold_and_lift("k");
+    const Command outdated = decision(true);
+    for (int i = 0; i < 450; ++i) hold_and_lift("k" + std::to_string(i));
+    EXPECT_EQ(replica.status(outdated), Answer::SETTING_CHANGED);
+    EXPECT_EQ(newest().legal_hold(), proto::LEGAL_HOLD_ON);
+    ok(decision(true));
+    hold_and_lift("later");
+    keep_up();
+    EXPECT_EQ(newest("k99").legal_hold(), proto::LEGAL_HOLD_OFF);
+    EXPECT_EQ(newest("later").legal_hold(), proto::LEGAL_HOLD_ON);
+    EXPECT_EQ(site_buckets(replica.view())->at(0).waiting(), 1U);
+}
+
+TEST_F(SiteVersions, ARefusalHoldsUntilItIsTakenBack) {
+    become_second();
+    hold_and_lift("k");
+    ok(decision(false));
+    ok(change(proto::LEGAL_HOLD_OFF));
+    EXPECT_EQ(waiting(), 0U);
+    hold_and_lift("other");
+    ok(decision(true));
+    EXPECT_EQ(newest().legal_hold(), proto::LEGAL_HOLD_ON);
+    ok(decision(true));
+    EXPECT_EQ(newest().legal_hold(), proto::LEGAL_HOLD_OFF);
+    EXPECT_TRUE(site_buckets(replica.view())->empty());
+}
+
+TEST_F(SiteVersions, NoAllowanceCoversWhatTheFirstSiteHasForgotten) {
+    become_second();
+    allow_all();
+    hold_and_lift("k");
+    EXPECT_EQ(newest().legal_hold(), proto::LEGAL_HOLD_OFF);
+    Command locked = change(proto::LEGAL_HOLD_ON);
+    *locked.mutable_follow_foreign()->mutable_retention() = retention(kStart + meta::kDayMs);
+    ok(locked);
+    Command forgotten = change(proto::LEGAL_HOLD_OFF);
+    foreign_in(forgotten).set_recovered_ms(kStart);
+    ok(forgotten);
+    EXPECT_EQ(newest().legal_hold(), proto::LEGAL_HOLD_ON);
+    ok(decision(true));
+    EXPECT_EQ(newest().legal_hold(), proto::LEGAL_HOLD_OFF);
+    EXPECT_TRUE(newest().has_retention()) << "no consent ends COMPLIANCE";
+}
+
+TEST_F(SiteVersions, ATagThatMeetsARuleWaitsWithItsMarkerAndALockDoesNot) {
+    proto::Lifecycle rules = rule_of(1, 0);
+    rules.mutable_rules(0)->add_tags()->set_name("brief");
+    become_second();
+    follow(put_lifecycle(kBucket, rules));
+    ok(version("v"));
+    Command tagged = change(proto::LEGAL_HOLD_ON);
+    tagged.mutable_follow_foreign()->add_tags()->set_name("brief");
+    ok(tagged);
+    ok(expiry(rules));
+    let_pass(5);
+    EXPECT_EQ(newest().legal_hold(), proto::LEGAL_HOLD_ON);
+    EXPECT_TRUE(newest().headers().tags().empty());
+    ok(decision(true));
+    keep_up();
+    EXPECT_EQ(shown_id_of(newest()), "marker");
+    EXPECT_EQ(waiting(), 0U);
+}
+
+TEST_F(SiteVersions, MarkersOfLifecycleFollowWithTheirRules) {
+    become_second();
+    for (const char* key : {"k", "later", "no rule left"}) ok(version("v", key));
+    ok(expiry({}, "no rule left"));
+    EXPECT_TRUE(newest("no rule left").delete_marker());
+    ok(expiry(rule_of(1, 0)));
+    ok(decision(false));
+    ok(expiry(rule_of(1, 0), "later"));
+    EXPECT_EQ(waiting(), 0U);
+    EXPECT_EQ(versions(), 4U);
+    follow(put_lifecycle(kBucket, rule_of(1, 0)));
+    EXPECT_TRUE(newest().delete_marker());
+    EXPECT_TRUE(newest("later").delete_marker());
+}
+
+TEST_F(SiteVersions, ARuleThatGetsConsentLateAddsNoSecondMarker) {
+    become_second();
+    ok(version("v"));
+    ok(expiry(rule_of(1, 0)));
+    Command rules = put_lifecycle(kBucket, rule_of(1, 0));
+    rules.set_follows_at(following(replica.view())->revision());
+    ok(rules);
+    let_pass(5);
+    keep_up();
+    let_pass(1);
+    EXPECT_EQ(shown_id_of(newest()), "marker");
+    EXPECT_EQ(versions(), 2U);
+}
+
+TEST_F(SiteVersions, DaysCountFromTheArrival) {
+    become_second();
+    follow(put_lifecycle(kBucket, rule_of(5, 0)));
+    ok(version("v"));
+    let_pass(6);
+    EXPECT_FALSE(newest().delete_marker());
+    let_pass(2);
+    EXPECT_TRUE(newest().delete_marker());
+    EXPECT_TRUE(site_surplus(replica.view())->empty());
+}
+
+TEST_F(SiteVersions, AFloodEndsNothingEarlyAlsoAfterAPromotion) {
+    proto::Lifecycle rules = rule_of(0, 10);
+    rules.mutable_rules(0)->set_newer_versions(2);
+    become_second();
+    follow(put_lifecycle(kBucket, rules));
+    for (const char* id : {"a", "b", "c"}) ok(version(id));
+    let_pass(20);
+    for (const char* id : {"x", "y", "z"}) ok(version(id));
+    let_pass(4);
+    step(ChangeSite::PROMOTE);
+    let_pass(5);
+    EXPECT_EQ(versions(), 6U);
+    let_pass(3);
+    EXPECT_EQ(versions(), 3U);
+}
+
+TEST_F(SiteVersions, WhatOnlyTheOldFirstSiteHasStaysWithTheVersionBelow) {
+    ok(put_lifecycle(kBucket, rule_of(0, 1)));
+    become_first();
+    for (const char* id : {"v", "unsent"}) ok(put_foreign(kBucket, "k", id, ++date_ms));
+    become_second();
+    ok(change(proto::LEGAL_HOLD_NEVER));
+    ok(version("new"));
+    let_pass(5);
+    EXPECT_EQ(versions(), 3U);
+    EXPECT_EQ(site_surplus(replica.view())->at(0).versions, 1U);
+    ok(from_first(follow_foreign(kBucket, "k", "unsent")));
+    let_pass(1);
+    EXPECT_EQ(versions(), 1U);
+    EXPECT_TRUE(site_surplus(replica.view())->empty());
+}
+
+}  // namespace
+}  // namespace hamster::meta::site_version_tests
