@@ -161,8 +161,11 @@ def test_real_requests_and_answers_fit_their_schemas(node):
         for name, request in CHANGES.items():
             call(name, request)
         move_data(call, old)
+        # Only a second site answers all reads.
+        call("PairSite", {"token": old.json("site", "pair", node.endpoint)["token"]})
         for name, request in (reads | ARGUMENTS_OF_READS).items():
             call(name, request)
+        call("PromoteSite", {"agreed": True})
     of_moving = "/v1/imports", "/v1/remotes", "/v1/replication"
     assert {name for name, one in operations.items() if one[1].startswith(of_moving)} <= called
     status, answer = ask(node, "POST", "/v1/users/create", {})
