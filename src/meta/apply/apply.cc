@@ -222,7 +222,7 @@ Answered dispatch_at_level(Txn& txn, const Command& command) {
     }
     TRY_ASSIGN(const auto barred, judge_at_site(txn, command));
     if (barred) return *barred;
-    TRY_ASSIGN(const auto refusal, note_change_for_site(txn, command));
+    TRY_ASSIGN(const auto refusal, judge_change_by_role(txn, command));
     if (refusal) return *refusal;
     TRY_ASSIGN(Answer counted, count_revision(txn, command));
     if (counted.status() != Answer::OK) return counted;

@@ -19,6 +19,6 @@ bool may_change_description(const proto::Command& command);
 Result<proto::SiteNews> load_site_news(const Txn& txn);
 Answered apply_note_site(Txn& txn, const proto::NoteSite& command);
 // Before every command. It reads a row only if that may change settings or identities.
-Result<std::optional<proto::Answer>> note_change_for_site(Txn& txn, const proto::Command& command);
+Result<std::optional<proto::Answer>> judge_change_by_role(Txn& txn, const proto::Command& command);
 
 }  // namespace hamster::meta
