@@ -14,6 +14,7 @@ sys.path[:0] = [os.path.dirname(HERE), os.path.join(os.path.dirname(HERE), "e2e"
 
 import contents  # noqa: E402
 import feed_contents  # noqa: E402
+import site_contents  # noqa: E402
 import transfer_contents  # noqa: E402
 from cluster import Cluster, Node  # noqa: E402
 
@@ -40,6 +41,7 @@ def pack(home: str, names: list[str], archive: str) -> None:
     """Log files and segments are mostly holes."""
     for name in names:
         os.remove(os.path.join(home, name, "admin.sock"))
+        os.remove(os.path.join(home, name, "disk.birth"))  # else it would unpack as a copy
     tar = ["tar", "-C", home, "--sparse", "--hole-detection=raw", "--owner=0", "--group=0", "-cf", "-"]
     with open(archive, "wb") as out:
         packed = subprocess.run([*tar, *names], check=True, capture_output=True).stdout
@@ -53,6 +55,8 @@ def make(size: int, archive: str) -> None:
         with FixedCluster(home, size) as cluster:
             if size > 1:
                 cluster.wait_profile("2+1")
+            with tempfile.TemporaryDirectory() as elsewhere, Cluster(elsewhere, 1) as first:
+                site_contents.fill(cluster.nodes[0], first.nodes[0])
             contents.fill(cluster.nodes[0].client(60))
             contents.fill_records(cluster.nodes[0].client(60))
             made = cluster.nodes[0].verb("kms", "key", "create", contents.KMS_KEY)
