@@ -11,7 +11,7 @@ hamster_room(admin
         ops/feed/audit_reads.cc
         ops/site/consent.cc
         ops/access.cc ops/backup.cc ops/chosen_pairs.cc ops/cluster_status.cc ops/disk.cc ops/durability.cc
-        ops/feed/audit_export.cc
+        ops/feed/audit_export.cc ops/copies.cc
         ops/transfer/imports.cc
         ops/encryption.cc ops/feed/events.cc ops/feed/feed_settings.cc ops/layout.cc ops/locks.cc ops/feed/restore.cc
         ops/losses.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/sign_on.cc ops/status.cc

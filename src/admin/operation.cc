@@ -12,6 +12,7 @@
 #include "admin/ops/access.h"
 #include "admin/ops/backup.h"
 #include "admin/ops/chosen_pairs.h"
+#include "admin/ops/copies.h"
 #include "admin/ops/disk.h"
 #include "admin/ops/encryption.h"
 #include "admin/ops/feed/audit_export.h"
@@ -136,6 +137,9 @@ const Operation kOperations[] = {
         "Show the alarms, the cluster and this node"),
     row("StartScrub", "POST /v1/scrub", "admin:StartScrub", kNode, kChanges | kAfterStart,
         start_scrub, "Begin to verify everything that is stored on this node"),
+    row("ConfirmMove", "POST /v1/confirm-move", "admin:ConfirmMove", kCluster,
+        kChanges | kAfterStart, confirm_move,
+        "Say that this store takes the place of the one that it was copied from"),
     row("AcceptDisk", "POST /v1/disk/accept", "admin:AcceptDisk", kNode, kChanges | kAfterStart,
         accept_disk, "Take the disk of this node as healthy, as it is now"),
     row("StartBackup", "POST /v1/metadata/backup", "admin:BackUpMetadata", kNode,

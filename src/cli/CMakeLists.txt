@@ -20,6 +20,7 @@ hamster_room(cli
         verbs/minio_server.cc
         verbs/audit_export.cc verbs/audit_reads.cc verbs/audit_verify.cc
         verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/accept_disk.cc
+        verbs/confirm_move.cc
         verbs/import.cc
         verbs/serve.cc
         verbs/remotes.cc verbs/replication.cc text/link_text.cc

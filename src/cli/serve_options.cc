@@ -258,6 +258,7 @@ Result<node::Options> serve_options(const Args& args, const Terminal& terminal) 
     TRY_ASSIGN(const admin::RootCredentials pairs, root_keys(args));
     options.root = pairs.front();
     if (pairs.size() > 1) options.second_root = pairs.back();
+    options.is_isolated = args.is_on("isolated");
     options.allows_weak_root = args.is_on("allow-weak-keys");
     if (const std::string region = args.value("region").value_or(""); !region.empty()) {
         options.s3.region = region;

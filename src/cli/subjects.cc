@@ -65,6 +65,7 @@ constexpr Example kUndoExamples[] = {
     {"restore photos -watch", "See how far the restore is"},
     {"restore photos -stop", "Stop it"},
     {"backup-metadata metadata.backup"},
+    {"confirm-move"},
 };
 
 constexpr Example kSiteExamples[] = {

@@ -12,7 +12,7 @@ hamster_room(cluster
         membership/spread.cc membership/state_keeper.cc membership/state_policy.cc membership/survey.cc
         membership/topology.cc membership/voter_policy.cc membership/wrong_cluster.cc
         membership/witness.cc membership/witness_file.cc membership/witness_return.cc membership/own_runs.cc
-        membership/chain_keeper.cc
+        membership/chain_keeper.cc membership/copy_files.cc membership/copy_guard.cc
         membership/remaining.cc transport/link_watch.cc
         transport/links.cc transport/port.cc transport/roster.cc transport/sightings.cc
         trust/root_keys.cc trust/rotation_keeper.cc trust/rotation_part.cc trust/rotation_policy.cc
@@ -27,7 +27,7 @@ hamster_test(cluster
         membership/epoch_test.cc membership/labels_test.cc membership/level_policy_test.cc
         membership/mixup_keeper_test.cc membership/state_policy_test.cc membership/topology_test.cc
         membership/voter_policy_test.cc membership/witness_file_test.cc
-        membership/remaining_test.cc transport/sightings_test.cc
+        membership/copy_guard_test.cc membership/remaining_test.cc transport/sightings_test.cc
         trust/rotation_policy_test.cc trust/secrets_test.cc
         forming/forming_test.cc  # last: it sees found_trust(), which other tests have of their own
     DEPS ext_rapidcheck)

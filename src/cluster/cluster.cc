@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "cluster/membership/copy_guard.h"
 
 namespace hamster::cluster {
 
@@ -30,6 +31,12 @@ proto::Acquaintances acquainted(proto::Acquaintances before, const Roster& roste
         known.set_capacity_bytes(node.capacity_bytes());
     }
     return before;
+}
+
+Task<Result<std::string>> answer_confirm_move(CopyGuard* guard) {
+    const auto confirmed = co_await guard->confirm_move();
+    CO_TRY(confirmed);
+    co_return std::string();
 }
 
 }  // namespace
@@ -139,6 +146,12 @@ Result<void> Cluster::open(proto::Node self, const std::string& listen, Host hos
     address_ = self.address();
     join_server_ = std::make_unique<JoinServer>(control_, keys_, replica_, secrets_->ring(),
                                                 &homecoming_.epoch());
+    if (CopyGuard* const guard = links_.copy_guard()) {
+        join_server_->pass_on(guard);
+        links_.answer(kConfirmMove,
+                      [guard](NodeId, const std::string&) { return answer_confirm_move(guard); });
+        jobs_.add(guard->chore());
+    }
     links_.set_mark(host.seeker_mark);
     homecoming_.watch(
         [this, call = host.on_superseded] {

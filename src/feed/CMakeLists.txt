@@ -1,6 +1,6 @@
 hamster_room(feed
     SOURCES
-        export/audit_file.cc export/backlog.cc export/destination.cc export/exporter.cc
+        export/audit_file.cc export/backlog.cc export/destination.cc export/exporter.cc export/held_back.cc
         export/file_check.cc export/next_file.cc export/own_bucket.cc
         export/stream_export.cc export/verifier.cc
         node_stream.cc readers.cc target_secrets.cc

@@ -185,6 +185,7 @@ std::vector<Verb> basic_verbs() {
         {"/v1/cluster/optimize", R"({"do":"start"})"},
         {"/v1/cluster/profile", R"({"profile":"auto"})"},
         {"/v1/scrub", "{}"},
+        {"/v1/confirm-move", "{}"},
         {"/v1/disk/accept", "{}"},
         {"/v1/metadata/backup", "{}"},
         {"/v1/metadata/backup/look", "{}"},

@@ -11,6 +11,7 @@
 #include "base/dates.h"
 #include "base/encoding.h"
 #include "base/hash.h"
+#include "cluster/membership/copy_files.h"
 #include "cluster/membership/epoch.h"
 #include "cluster/membership/witness_file.h"
 #include "cluster/trust/trust.h"
@@ -66,6 +67,9 @@ bool is_ours(std::string_view name) {
                                cluster::kRenewalFile,
                                cluster::kAcquaintancesFile,
                                cluster::kEpochFile,
+                               cluster::kBirthFile,
+                               cluster::kCopyFile,
+                               cluster::kIsolatedFile,
                                cluster::kWitnessFile};
     return std::ranges::find(kOurs, name) != kOurs.end() || name.ends_with(".tmp") ||
            name.ends_with(".spare");

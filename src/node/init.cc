@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "cluster/membership/copy_files.h"
 #include "cluster/membership/epoch.h"
 #include "cluster/membership/join.h"
 #include "cluster/trust/secrets.h"
@@ -153,10 +154,21 @@ Task<Result<Identity>> init_data_dir(runtime::World* control, crypto::KeySource*
 
 namespace {
 
+Task<Result<void>> inherit_provenance(runtime::Disk* disk, std::uint32_t of_member) {
+    if (of_member == std::to_underlying(rpc::Provenance::kOriginal))
+        return cluster::mark_original(disk);
+    if (of_member == std::to_underlying(rpc::Provenance::kCopied))
+        return cluster::mark_copy(disk, "");
+    return cluster::mark_isolated(disk);
+}
+
 Task<Result<void>> keep_welcome(runtime::Disk* disk, cluster::Welcome welcome,
                                 crypto::SigningKey key) {
     auto secrets = co_await cluster::Secrets::store(disk, welcome.secret, welcome.other_secret);
     CO_TRY(secrets);
+    auto inherited = co_await inherit_provenance(disk, welcome.acquaintances.provenance());
+    CO_TRY(inherited);
+    welcome.acquaintances.clear_provenance();
     proto::Epoch epoch;
     epoch.mutable_steps()->Swap(welcome.acquaintances.mutable_epoch());
     if (!epoch.steps().empty()) {

@@ -14,6 +14,7 @@
 #include "admin/ops/report.h"
 #include "base/assert.h"
 #include "base/log.h"
+#include "cluster/membership/copy_guard.h"
 #include "cluster/membership/witness.h"
 #include "cluster/membership/witness_file.h"
 #include "feed/export/exporter.h"
@@ -103,6 +104,7 @@ class NodeImpl final : public Node {
     // In the order in which start() calls them.
     Task<Result<void>> open_admin();
     Task<Result<void>> open_metadata();
+    Task<Result<void>> examine_files(const proto::Acquaintances* known);
     Task<Result<void>> make_sure_it_has_credentials();
     Task<Result<void>> begin_epoch();
     Task<void> attach_metadata();
@@ -138,6 +140,7 @@ class NodeImpl final : public Node {
     std::shared_ptr<s3::NodeLimits> limits_;
     admin::Backend backend_;
     StopCheck stop_check_{&backend_};
+    cluster::CopyGuard copy_guard_{control_};
     std::unique_ptr<Reserve> reserve_;
     std::unique_ptr<cluster::Secrets> secrets_;
     std::unique_ptr<cluster::Cluster> cluster_;
@@ -249,6 +252,19 @@ Task<Result<void>> NodeImpl::make_sure_it_has_credentials() {
     co_return founded;
 }
 
+Task<Result<void>> NodeImpl::examine_files(const proto::Acquaintances* known) {
+    const auto verdict = co_await meta::read_verdict(&control_->disk, std::string(kMetaDir));
+    cluster::CopyGuard::Start start{.self = identity_.node,
+                                    .is_isolated = options_.is_isolated,
+                                    .address = told_address(options_),
+                                    .is_recovered = verdict && verdict->has_value()};
+    for (const proto::Node& node : known->nodes()) {
+        const bool is_self = node.node_id() == identity_.node.view();
+        if (is_self && known->nodes_size() > 1) start.former_address = node.address();
+    }
+    co_return co_await copy_guard_.examine(std::move(start));
+}
+
 Task<Result<void>> NodeImpl::open_metadata() {
     if (options_.fit_to_disk) {
         CO_TRY_ASSIGN(const runtime::DiskSpace space, control_->disk.space());
@@ -262,6 +278,8 @@ Task<Result<void>> NodeImpl::open_metadata() {
     CO_TRY_ASSIGN(secrets_, secrets);
     auto acquaintances = co_await cluster::load_acquaintances(&control_->disk);
     CO_TRY(acquaintances);
+    auto examined = co_await examine_files(&*acquaintances);
+    CO_TRY(examined);
     auto rejoined = co_await rejoin_if_vote_is_lost(control_, &options_, &identity_);
     CO_TRY(rejoined);
     auto epoch =
@@ -280,6 +298,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
     cluster_ = std::make_unique<cluster::Cluster>(control_, &runner_, loops, keys_, secrets_.get(),
                                                   identity_.node, std::move(*loaded),
                                                   std::move(*acquaintances), std::move(*epoch));
+    cluster_->links().attach(&copy_guard_);
     metrics_.gauge_fn("hamster_body_connections",
                       "Connections of the I/O loops with other nodes, for slices",
                       [this] { return static_cast<double>(cluster_->links().body_connections()); });
@@ -458,7 +477,8 @@ void NodeImpl::open_feed() {
                                                                 .cluster = identity_.cluster,
                                                                 .node = identity_.node,
                                                                 .node_name = backend_.facts.name,
-                                                                .options = options_.feed});
+                                                                .options = options_.feed,
+                                                                .outlet = copy_guard_.outlet()});
     backend_.feed = feed_.get();
 }
 
@@ -485,6 +505,7 @@ void NodeImpl::open_transfers() {
                           .options = options_.transfer,
                           .is_overloaded = options_.objects.is_overloaded,
                           .survey_risks = survey_risks,
+                          .outlet = copy_guard_.outlet(),
                           .is_root_key = is_root_key});
     backend_.transfers = transfers_.get();
 }

@@ -27,6 +27,7 @@ Hello hello_of(const Endpoint& endpoint, Lane lane, const std::optional<base::No
     Hello hello{endpoint.versions, endpoint.cluster, endpoint.node, lane};
     if (sought && endpoint.describe) hello.sought = endpoint.describe(*sought);
     if (endpoint.epoch) hello.epoch = endpoint.epoch();
+    if (endpoint.provenance) hello.provenance = endpoint.provenance();
     return hello;
 }
 

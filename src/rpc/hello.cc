@@ -19,6 +19,22 @@ constexpr std::size_t kSoughtBytes = 33;
 // Behind that: kEpochFollows 0 | number of steps 1 | steps 2. Each step: id 0 | time 8.
 constexpr char kEpochFollows = 1;
 constexpr std::size_t kStepBytes = 16;
+// Behind that: kProvenanceFollows 0 | provenance 1.
+constexpr char kProvenanceFollows = 2;
+// Set in both versions of an isolated node, so that releases which know no provenance refuse it.
+constexpr std::uint16_t kIsolatedVersions = 0x8000;
+
+// The same step sets the mark, and takes it away.
+VersionRange versions_with_mark(const Hello& hello) {
+    if (hello.provenance != Provenance::kIsolated) return hello.versions;
+    return {static_cast<std::uint16_t>(hello.versions.min ^ kIsolatedVersions),
+            static_cast<std::uint16_t>(hello.versions.max ^ kIsolatedVersions)};
+}
+
+Provenance decode_provenance(std::string_view rest) {
+    if (rest.size() < 2 || rest.front() != kProvenanceFollows) return Provenance::kOriginal;
+    return std::min(static_cast<Provenance>(rest[1]), Provenance::kIsolated);
+}
 
 // The place of a code is its number on the wire, counted from 1: only ever appended to.
 constexpr std::array kWireCodes{
@@ -59,8 +75,9 @@ bool is_same_epoch(const Epoch& a, const Epoch& b) {
 
 std::string encode_hello(const Hello& hello) {
     std::string out;
-    put_le16(out, hello.versions.min);
-    put_le16(out, hello.versions.max);
+    const VersionRange versions = versions_with_mark(hello);
+    put_le16(out, versions.min);
+    put_le16(out, versions.max);
     out += hello.cluster.view();
     out += hello.node.view();
     out.push_back(static_cast<char>(hello.lane));
@@ -72,7 +89,8 @@ std::string encode_hello(const Hello& hello) {
         out.push_back(static_cast<char>(hello.sought->name.size()));
         out += hello.sought->name;
     }
-    if (hello.epoch.empty()) return out;
+    const bool is_original = hello.provenance == Provenance::kOriginal;
+    if (hello.epoch.empty() && is_original) return out;
     HAMSTER_ASSERT(hello.epoch.size() <= kMaxEpochSteps);
     if (!hello.sought) out.append(kSoughtBytes, '\0');
     out.push_back(kEpochFollows);
@@ -83,6 +101,7 @@ std::string encode_hello(const Hello& hello) {
         base::store_le64(bytes.data() + 8, step.at_ms);
         out += base::as_text(bytes);
     }
+    if (!is_original) out += {kProvenanceFollows, static_cast<char>(hello.provenance)};
     return out;
 }
 
@@ -130,6 +149,11 @@ Result<Hello> decode_hello(std::string_view payload) {
     if (!hello.sought) return hello;
     const std::size_t before_epoch = kHelloBytes + kSoughtBytes + hello.sought->name.size();
     TRY_ASSIGN(hello.epoch, decode_epoch(payload.substr(before_epoch)));
+    if (payload.substr(before_epoch).starts_with(kEpochFollows)) {
+        const std::size_t behind_epoch = before_epoch + 2 + (hello.epoch.size() * kStepBytes);
+        hello.provenance = decode_provenance(payload.substr(behind_epoch));
+        hello.versions = versions_with_mark(hello);
+    }
     if (hello.sought->node.is_zero()) hello.sought.reset();  // it only holds the place
     return hello;
 }
@@ -147,6 +171,12 @@ Result<std::uint16_t> agree(const Hello& ours, const Hello& theirs) {
         return fail(Code::kDenied,
                     fmt::format("node {} belongs to cluster {}, node {} to {}", ours.node.hex(),
                                 ours.cluster.hex(), theirs.node.hex(), theirs.cluster.hex()));
+    }
+    const bool is_isolated = ours.provenance == Provenance::kIsolated;
+    if (is_isolated != (theirs.provenance == Provenance::kIsolated)) {
+        return fail(Code::kDenied,
+                    fmt::format("an isolated copy of node {} takes no part in the cluster",
+                                (is_isolated ? ours : theirs).node.hex()));
     }
     return version;
 }

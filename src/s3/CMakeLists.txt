@@ -18,7 +18,7 @@ hamster_room(s3
         ops/owner.cc ops/put_acl.cc ops/quotas.cc ops/range.cc ops/stored.cc ops/tags.cc ops/version_ids.cc
         ops/sharing_errors.cc
         ops/foreign/open_access.cc ops/foreign/replica_health.cc
-        ops/foreign/intake.cc ops/foreign/judging.cc ops/foreign/replicas.cc
+        ops/foreign/batons.cc ops/foreign/intake.cc ops/foreign/judging.cc ops/foreign/replicas.cc
         ops/foreign/publishing_tags.cc ops/foreign/site_replicas.cc
         ops/foreign/site_messages.cc
         ops/bucket/bucket_cors.cc ops/bucket/bucket_encryption.cc ops/bucket/bucket_lifecycle.cc

@@ -1,6 +1,6 @@
 hamster_room(transfer
     SOURCES
-        context.cc jobs.cc remotes.cc throttle.cc
+        baton_carrier.cc context.cc jobs.cc remotes.cc throttle.cc
         # import: the job
         import/compare_bucket.cc import/comparison.cc import/copier.cc import/copy_bucket.cc
         import/fetch.cc import/fetch_parts.cc import/imports.cc import/ledger.cc import/listed.cc
@@ -45,7 +45,7 @@ hamster_room(transfer
     DEPS hamster_feed hamster_iam ext_boost_json ext_zlib ext_pugixml)
 hamster_test(transfer
     SOURCES
-        import/imports_test.cc throttle_test.cc
+        import/imports_test.cc throttle_test.cc baton_carrier_test.cc
         site/sealing_test.cc
         # import: the job
         import/comparison_test.cc seen_version_test.cc

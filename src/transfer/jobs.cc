@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "transfer/baton_carrier.h"
 #include "transfer/import/imports.h"
 #include "transfer/replication/links.h"
 #include "transfer/site/follower.h"
@@ -14,6 +15,8 @@ Jobs::Jobs(runtime::World* control, jobs::Runner* runner, Context context)
     context_.is_stopping = [this] { return group_.is_ending(); };
     on_control_ = context_;
     on_control_.world = control;
+    batons_ = std::make_shared<BatonCarrier>(&context_);
+    context_.batons = batons_.get();
 }
 
 void Jobs::start() {

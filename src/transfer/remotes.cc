@@ -62,6 +62,7 @@ Result<std::string> remote_url(std::string_view typed) {
 
 Result<std::unique_ptr<s3client::Client>> client_for(const Context& context,
                                                      const proto::Remote& remote) {
+    TRY(jobs::pass_outlet(context.outlet));
     TRY_ASSIGN(const http::Url url, http::parse_url(remote.url()));
     s3client::Store store{.origin = url.origin,
                           .is_virtual_hosted = remote.is_virtual_hosted(),

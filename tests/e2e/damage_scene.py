@@ -9,7 +9,7 @@ from every_kind import ask
 from cluster import wait_for
 
 SPARED = ["hamster.format", "node.key", "node.crt", "ca.crt", "node.told"]
-DISPENSABLE = ["scrub", "disk.probe", "reserve", "shards/segments/segments.here"]
+DISPENSABLE = ["scrub", "disk.birth", "disk.probe", "reserve", "shards/segments/segments.here"]
 OF_INDEX = [
     f"shards/index/{name}" for name in ("*.sst", "MANIFEST-*", "CURRENT", "OPTIONS-*", "IDENTITY")
 ]

@@ -117,6 +117,7 @@ SCRIPT = {
     "set-profile auto": 0,
     "optimize": 0,
     "scrub": 0,
+    "confirm-move -force": 0,
     "accept-disk": 0,
     "encrypt": 0,
     "kms key create k": 0,

@@ -39,6 +39,7 @@ CHANGES = {
     "CreateJoinToken": {},
     "SetAuditReads": {"bucket": "records", "do": "on"},
     "StartScrub": {},
+    "ConfirmMove": {},
     "AcceptDisk": {},
     "StartBackup": {},
 }

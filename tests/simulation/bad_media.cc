@@ -36,7 +36,7 @@ std::vector<std::string> replaceable_files(const runtime::sim::Machine& machine)
                machine.durable_content("spare/" + name).value_or("");
     });
     if (!have_spares) names.clear();
-    names.insert(names.end(), {"scrub", "disk.probe", "reserve", "damaged"});
+    names.insert(names.end(), {"scrub", "disk.birth", "disk.probe", "reserve", "damaged"});
     return names;
 }
 

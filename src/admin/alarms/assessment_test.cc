@@ -332,6 +332,15 @@ const Case kCasesOfTheCluster[] = {
                           .remote_bucket = "b",
                           .lag_seconds = is ? 3600U : 3599U}};
      }},
+    {"store_is_copy:",
+     [](Scene& s, bool is) {
+         s.here.copy.emplace();
+         if (is) s.here.copy->held_back = {"events"};
+     }},
+    {"second_sender:ab12",
+     [](Scene& s, bool is) {
+         if (is) s.here.second_senders = {{.peer = "ab12"}};
+     }},
     {"buckets_held:",
      [](Scene& s, bool is) {
          if (is) s.here.held_buckets = {1, {"records"}};

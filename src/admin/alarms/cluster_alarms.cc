@@ -229,6 +229,28 @@ void raise_for_durability(const LeaderView& cluster, const DurabilityCounts& cou
     }
 }
 
+void raise_for_copies(const NodeStatus& here, Alarms* alarms) {
+    if (here.copy && !here.copy->held_back.empty()) {
+        alarms->raise(AlarmId::kStoreIsCopy, "",
+                      fmt::format("this store runs from a copy of its files, and holds back: {}",
+                                  fmt::join(here.copy->held_back, ", ")));
+    }
+    if (here.copy && here.copy->isolated && !here.ready) {
+        alarms->raise(AlarmId::kStoreIsCopy, "",
+                      here.node + " is an isolated copy, and talks only to other ones");
+    }
+    for (const SecondSender& one : here.second_senders) {
+        alarms->raise(
+            AlarmId::kSecondSender, one.peer,
+            one.is_this_store
+                ? fmt::format("the cluster {} refuses the replicas of this store: it has heard "
+                              "from another one with the same id",
+                              one.peer)
+                : fmt::format("two stores send replicas as the cluster {}, and one is refused",
+                              one.peer));
+    }
+}
+
 void raise_for_backup(const BackupStatus& backup, Alarms* alarms) {
     std::vector<std::string> flaws;
     if (backup.objects_rewritten) {
@@ -368,6 +390,7 @@ void keep_while_uncounted(const LeaderView& cluster, const std::vector<Alarm>& s
 }
 
 void raise_for_metadata(const NodeStatus& here, Alarms* alarms) {
+    raise_for_copies(here, alarms);
     if (here.lock_seconds_behind >= kLeapAlarmS) {
         alarms->raise(
             AlarmId::kClockLeapt, "",

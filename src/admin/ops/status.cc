@@ -6,6 +6,7 @@
 #include "admin/alarms/assessment.h"
 #include "admin/alarms/own_health.h"
 #include "admin/backend.h"
+#include "admin/ops/copies.h"
 #include "admin/ops/wire_text.h"
 #include "base/node_names.h"
 #include "meta/schema/held_buckets.h"
@@ -160,6 +161,7 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
         TRY_ASSIGN(status.restores, restores_for_status(view));
         TRY_ASSIGN(usage,
                    counting == Counting::kAll ? survey_usage(view) : survey_only_quotas(view));
+        TRY_ASSIGN(status.second_senders, second_senders(view, now_ms));
         TRY_ASSIGN(status.targets, target_statuses(view, now_ms));
         TRY_ASSIGN(SiteStatus site, site_status(view, now_ms));
         if (site.role != "alone") status.site = std::move(site);
@@ -175,6 +177,7 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
             {std::string(use.of), use.name, std::string(use.resource), use.used, use.limit});
     }
     if (counted && counting == Counting::kAll) node->usage = std::move(usage);
+    status.copy = copy_status(*node, status);
     status.contradictions = contradictions_of(*node, counted);
     co_return status;
 }

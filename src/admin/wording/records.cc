@@ -48,6 +48,7 @@ constexpr NamedWords kSettingWords[] = {
 constexpr NamedWords kOperationWords[] = {
     {"AddWebhook", "added the webhook {}"},
     {"ChangeWebhook", "changed the webhook {}"},
+    {"ConfirmMove", "confirmed that this store takes the place of the original"},
     {"ClearQuota", "removed the quota of {}"},
     {"CreateJoinToken", "made a token with which a node can join"},
     {"CreateMasterKey", "created the master key {}"},

@@ -252,6 +252,11 @@ constexpr Flag kServeFlags[] = {
     heading("Tests and emergencies",
             {"allow-weak-keys", "",
              "for tests only: take a key pair of root that is short or well known", ""}),
+    {"isolated", "",
+     "to test a backup or a clone: send nothing out, and talk only to isolated nodes. It lasts "
+     "until "
+     "`hamster confirm-move`",
+     ""},
     only_flag({"lifecycle-day", "TIME",
                "for tests only: a day of lifecycle rules takes so long, as 10s. Give it to all "
                "nodes, and "

@@ -141,6 +141,10 @@ void show_node(const admin::NodeStatus& s, Terminal& terminal) {
         terminal.out << "link      " << link_lines(link, "          ");
     }
     if (s.running_import) line("import", import_glance_text(*s.running_import));
+    if (s.copy) {
+        line("copy", std::string(s.copy->isolated ? "isolated; " : "") +
+                         "sends nothing out until `hamster confirm-move`");
+    }
     line("s3", s.s3);
     line("admin", s.admin.empty() ? "none" : s.admin);
 }

@@ -7,6 +7,7 @@
 
 #include "base/address.h"
 #include "base/log.h"
+#include "cluster/membership/copy_guard.h"
 #include "cluster/trust/trust.h"
 #include "meta/schema/node_rules.h"
 #include "rpc/hello.h"
@@ -295,6 +296,10 @@ Task<Result<proto::JoinReply>> JoinServer::admit(meta::View view, proto::JoinReq
     CO_TRY_ASSIGN(const proto::Level level, after.level());
     reply.mutable_acquaintances()->set_level(level.level());
     *reply.mutable_acquaintances()->mutable_epoch() = epoch_->steps();
+    if (copy_guard_ != nullptr) {
+        reply.mutable_acquaintances()->set_provenance(
+            std::to_underlying(copy_guard_->provenance()));
+    }
     for (const proto::Node& member : nodes) *reply.mutable_acquaintances()->add_nodes() = member;
     LOG_INFO("cluster", "admitted node {} ({}) at {}", request.node().name(), node->hex(),
              request.node().address());

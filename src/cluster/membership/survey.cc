@@ -3,6 +3,8 @@
 #include <set>
 #include <utility>
 
+#include "cluster/membership/copy_files.h"
+#include "cluster/membership/copy_guard.h"
 #include "cluster/transport/links.h"
 #include "cluster/transport/roster.h"
 #include "runtime/sync.h"
@@ -27,7 +29,10 @@ Task<std::vector<Surveyed>> survey(runtime::World* control, NodeId self, Credent
     roster.know(known);
     const Homecoming homecoming(control, std::move(epoch));
     const Links::Loops no_bodies{{control}, 0};
+    const auto facts = co_await read_copy_facts(&control->disk);
+    CopyGuard guard(control, facts ? facts->provenance : rpc::Provenance::kCopied);
     Links links(control, no_bodies, self, std::move(credentials), &roster, &homecoming);
+    links.attach(&guard);
     std::set<NodeId> gone_on;
     links.on_meeting([&](NodeId node, const rpc::Epoch& theirs) {
         const rpc::Epoch ours = steps_of(homecoming.epoch());

@@ -9,6 +9,7 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
+#include "cluster/membership/copy_guard.h"
 #include "objects/peers/shard_server.h"
 #include "rpc/frame.h"
 #include "wal/wal.h"
@@ -93,6 +94,9 @@ Links::Links(runtime::World* control, const Loops& loops, NodeId self, Credentia
     endpoint.verify = [this](runtime::Stream& stream, const rpc::Hello&) { return verify(stream); };
     endpoint.describe = [this](const NodeId& node) { return describe(node); };
     endpoint.epoch = [this] { return steps_of(homecoming_->epoch()); };
+    endpoint.provenance = [this] {
+        return copy_guard_ != nullptr ? copy_guard_->provenance() : rpc::Provenance::kOriginal;
+    };
     peers_ = std::make_unique<rpc::Peers>(std::move(endpoint),
                                           [this](NodeId to, rpc::Lane) { return dial(to); });
     bodies_ = std::make_unique<rpc::BodyLinks>(
@@ -153,6 +157,7 @@ std::optional<rpc::Sought> Links::describe(const NodeId& node) const {
 }
 
 void Links::on_greeting(const rpc::Hello& hello) {
+    if (copy_guard_ != nullptr) copy_guard_->meet(hello.provenance);
     if (base::planted(base::Bug::kOldEpochAdmitted)) return;
     if (on_meeting_) on_meeting_(hello.node, hello.epoch);
 }

@@ -9,6 +9,7 @@
 #include "base/encoding.h"
 #include "base/log.h"
 #include "feed/export/backlog.h"
+#include "feed/export/held_back.h"
 #include "feed/export/next_file.h"
 #include "meta/schema/feed.h"
 
@@ -189,6 +190,7 @@ jobs::Step Exporter::write_if_due(jobs::Job* job) {
     std::optional<meta::View> view = context_->metadata->here();
     CO_TRY_ASSIGN(proto::FeedTarget target, export_that_is_on(*view));
     if (!target.has_audit_export()) co_return jobs::Next::idle();
+    if (is_export_held_back(*context_)) co_return jobs::waits_for_outlet();
     if (std::exchange(tried_secrets_, target.sealed_secrets()) != target.sealed_secrets()) {
         next_round_at_ = {};
     }

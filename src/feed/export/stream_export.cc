@@ -5,6 +5,7 @@
 
 #include "base/encoding.h"
 #include "base/log.h"
+#include "feed/export/held_back.h"
 #include "meta/schema/feed.h"
 #include "meta/view/feed_targets.h"
 
@@ -50,6 +51,9 @@ Task<Result<void>> StreamExport::follow_target() {
     if (!run_) {
         run_ = std::make_unique<Run>(
             Run{nullptr, StreamRun(context_->cluster, context_->node_name, new_run_name())});
+        auto unsent = co_await read_unsent(&context_->control->disk);
+        run_->has_unsent = !unsent.empty();
+        run_->records.add(std::move(unsent));
     }
     run_->destination = std::move(destination);
     next_file_at_ = {};
@@ -73,7 +77,8 @@ Task<Result<void>> StreamExport::write_batch(runtime::Micros patience, jobs::Job
         run->records.note_written(file);
         counters_.files->add();
     }
-    co_return Result<void>();
+    if (!std::exchange(run->has_unsent, false)) co_return Result<void>();
+    co_return co_await forget_unsent(&context_->control->disk);
 }
 
 Task<Result<void>> StreamExport::write_all() {
@@ -85,14 +90,20 @@ Task<Result<void>> StreamExport::write_all() {
 
 Task<void> StreamExport::flush() {
     co_await turn_.acquire(1);
-    auto written = co_await follow_target();  // the export may be newer than the last look
-    if (written && run_) written = co_await write_all();
+    Result<void> written;
+    if (is_export_held_back(*context_)) {
+        written = co_await keep_unsent(&context_->control->disk, context_->node_stream->take());
+    } else {
+        written = co_await follow_target();  // the export may be newer than the last look
+        if (written && run_) written = co_await write_all();
+    }
     if (!written)
         LOG_WARN("feed", "this node's last records are lost: {}", written.error().context);
     turn_.release(1);
 }
 
 jobs::Step StreamExport::write_if_due(jobs::Job* job) {
+    if (is_export_held_back(*context_)) co_return jobs::waits_for_outlet();
     const auto followed = co_await follow_target();
     CO_TRY(followed);
     if (!run_ || !has_records()) co_return jobs::Next::idle();

@@ -91,6 +91,7 @@ bool has_known_end(const http::Head& head) {
 Result<std::unique_ptr<WebhookReceiver>> WebhookReceiver::open(const Context* context,
                                                                const proto::FeedTarget& target,
                                                                std::uint64_t begun) {
+    TRY(jobs::pass_outlet(context->outlet));
     TRY_ASSIGN(const proto::TargetSecrets secrets, open_secrets(*context->secrets, target));
     TRY_ASSIGN(const WebhookAddress address, parse_webhook_url(secrets.url()));
     http::ClientOptions options;

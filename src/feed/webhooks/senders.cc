@@ -25,6 +25,10 @@ class WebhookJob {
         : context_(context), counters_(counters), name_(std::move(name)), takes_over_(takes_over) {}
 
     jobs::Step step(jobs::Job* job) {
+        if (jobs::is_shut(context_->outlet)) {
+            CO_TRY_ASSIGN(const auto target, meta::feed_target(context_->metadata->here(), name_));
+            co_return target ? jobs::waits_for_outlet() : jobs::Next::done();
+        }
         const Result<bool> exists = follow_metadata(job);
         if (!exists.value_or(true)) co_return jobs::Next::done();
         if (sender_) sender_->advance();  // also while the rows cannot be read

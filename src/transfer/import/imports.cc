@@ -139,6 +139,7 @@ class Importer {
         CO_TRY(view);
         CO_TRY_ASSIGN(auto row, running_import_in(*view));
         if (!row) co_return jobs::Next::idle();
+        if (jobs::is_shut(context_->outlet)) co_return jobs::waits_for_outlet();
         auto source = import_source_in(*context_, *view);
         running_ = std::make_unique<Running>(context_, job, std::move(*row),
                                              source ? std::move(*source) : nullptr);

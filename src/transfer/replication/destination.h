@@ -27,6 +27,7 @@ struct LinkParts {
     base::BucketId bucket = {};
     std::string remote_bucket = {};
     const jobs::Job* job = nullptr;  // null like `throttle`
+    std::string baton = {};          // its name; set by open_hamster(), if the remote takes one
 };
 
 // Is in the answer of a Hamster whose bucket does not take our replicas.

@@ -7,6 +7,7 @@
 #include "meta/schema/origin.h"
 #include "s3/ops/encryption.h"
 #include "s3/ops/foreign/replica_wire.h"
+#include "transfer/baton_carrier.h"
 #include "transfer/replication/destination.h"
 #include "transfer/replication/hamster_wire.h"
 #include "transfer/replication/local_body.h"
@@ -96,6 +97,26 @@ Outcome<> judge_greeting(const LinkParts& parts, const proto::ReplicaGreeting& g
                         parts.remote_bucket));
     }
     return {};
+}
+
+Task<Outcome<proto::BatonAnswer>> offer_baton(const LinkParts* parts, proto::BatonOffer offer) {
+    proto::ReplicaQuery query;
+    *query.mutable_offer() = std::move(offer);
+    proto::ReplicaPage page;
+    auto asked =
+        co_await ask_hamster(parts, replica_call(*parts, "", query.SerializeAsString()), &page);
+    CO_TRY(asked);
+    if (!page.has_baton()) co_return failure_of("it does not say whether it takes the baton");
+    co_return page.baton();
+}
+
+Task<Outcome<>> pass_baton(LinkParts* parts, const proto::ReplicaGreeting* greeting) {
+    BatonCarrier* const carrier = parts->context->batons;
+    if (carrier == nullptr || greeting->baton_user().empty()) co_return Outcome<>();
+    parts->baton =
+        meta::baton_name(meta::kBatonSent, greeting->cluster_id(), greeting->baton_user());
+    BatonReceiver receiver{parts->baton, std::bind_front(offer_baton, parts)};
+    co_return co_await carrier->pass(std::move(receiver));
 }
 
 bool goes_in_parts(const proto::Version& version) {
@@ -194,6 +215,9 @@ class Delivery {
             auto sealed = co_await describe_sealed(*parts_, shipment_, range, &unreadable_);
             if (!sealed) co_return failure_of(sealed.error().context);
             *request.mutable_sealed() = std::move(*sealed);
+        }
+        if (!parts_->baton.empty()) {
+            *request.mutable_baton() = shown_baton(*parts_->context, parts_->baton);
         }
         s3client::Call call = replica_call(*parts_, shipment_->key, request.SerializeAsString());
         std::unique_ptr<LocalBody> body;
@@ -320,6 +344,9 @@ class HamsterDestination final : public Destination {
   private:
     // The version is to blame only if the link is well.
     Task<Outcome<Arrival>> blame(Failure failure) {
+        if (failure.code == "PreconditionFailed" && !parts_.baton.empty()) {
+            parts_.context->batons->doubt(parts_.baton);
+        }
         if (!may_be_of_version(failure)) co_return std::unexpected(std::move(failure));
         auto greeted = co_await greet(&parts_);
         CO_TRY_ASSIGN(const proto::ReplicaGreeting& greeting, greeted);
@@ -342,6 +369,8 @@ runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_hamster(Link
         co_return std::unique_ptr<Destination>();
     }
     CO_TRY(to_hamster::judge_greeting(parts, *greeting));
+    const auto passed = co_await to_hamster::pass_baton(&parts, &*greeting);
+    CO_TRY(passed);
     co_return std::make_unique<to_hamster::HamsterDestination>(std::move(parts), greeting->epoch());
 }
 

@@ -30,6 +30,7 @@ struct LinkJob {
         const meta::View view = context->metadata->here();
         CO_TRY_ASSIGN(const auto link, meta::link_numbered(view, number));
         if (!link) co_return jobs::Next::done();
+        if (jobs::is_shut(context->outlet)) co_return jobs::waits_for_outlet();
         if (sender == nullptr) {
             sender = std::make_unique<LinkSender>(context, job, *link, remote, pace.get(), open);
         }

@@ -1569,6 +1569,18 @@ export const t = {
     takesPlaceOf: (node: string) => `Takes the place of ${node}`,
 
     // One node
+    isCopy: "This store runs from a copy",
+    isCopyHint: "It sends no replicas, events or audit files, and imports nothing.",
+    isRefused: "Another site takes this store for a copy",
+    isRefusedHint: "If this is the real one, stop the other one first.",
+    confirmMove: "Confirm the move",
+    moveQuestion: "Let this store act as the original?",
+    moveWarning:
+      "It will send all that has waited, also what was written in a test. Every other store from the same files must be stopped for good.",
+    moveConfirmed: (notTold: readonly string[]) =>
+      notTold.length === 0
+        ? "This store is the original now."
+        : `This store is the original now. Not told: ${notTold.join("; ")}.`,
     acceptDisk: "Accept the disk",
     acceptDiskHint:
       "The node forgets the errors of its disk, and learns anew how fast it is. Do this if you have moved its data to a slower disk on purpose, or have repaired the cause. Do not do it for a disk that is dying: replace the node.",

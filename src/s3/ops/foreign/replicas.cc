@@ -15,6 +15,7 @@
 #include "s3/front/operations.h"
 #include "s3/ops/access.h"
 #include "s3/ops/encryption.h"
+#include "s3/ops/foreign/batons.h"
 #include "s3/ops/foreign/intake.h"
 #include "s3/ops/foreign/replica_health.h"
 #include "s3/ops/foreign/replica_wire.h"
@@ -71,6 +72,10 @@ S3Result<proto::ReplicaGreeting> greeting_of(const BucketAccess& access) {
         "{}{} {} {} {} {}", greeting.cluster_id(), greeting.bucket_id(), greeting.recoveries(),
         last, static_cast<int>(greeting.versioning()), greeting.has_lock());
     greeting.set_epoch(sha256_hex(all).substr(0, 32));
+    TRY_ASSIGN(const proto::Level level, for_s3(access.view.level()));
+    if (level.level() >= meta::kHasSitesFrom) {
+        greeting.set_baton_user(std::string(access.request->identity().user.view()));
+    }
     return greeting;
 }
 
@@ -85,6 +90,21 @@ Reply reply_with(std::string message) {
     reply.header("Content-Type", kReplicaContentType);
     reply.body = std::move(message);
     return reply;
+}
+
+S3Result<> check_baton(const BucketAccess& access, const proto::Baton& shown) {
+    const std::string_view user = access.request->identity().user.view();
+    TRY_ASSIGN(const bool is_outdated, for_s3(is_baton_outdated(access.view, user, shown)));
+    if (!is_outdated) return {};
+    return refuse(ErrorCode::kPreconditionFailed, "The sender's baton is not the present one.");
+}
+
+Task<S3Result<Reply>> answer_offer(const BucketAccess* access, proto::BatonOffer offer) {
+    std::string user(access->request->identity().user.view());
+    auto taken = co_await take_baton(access->context->metadata, std::move(user), std::move(offer));
+    proto::ReplicaPage page;
+    CO_TRY_ASSIGN(*page.mutable_baton(), for_s3(std::move(taken)));
+    co_return reply_with(page.SerializeAsString());
 }
 
 S3Error error_of_body(const RequestBody& body, const Error& error) {
@@ -214,6 +234,7 @@ Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const Replic
                                         RequestBody* body) {
     CO_TRY(authorize_step(*access, *asked));
     CO_TRY(check_epoch(*access, asked->epoch()));
+    CO_TRY(check_baton(*access, asked->baton()));
     const VerifiedRequest& request = *access->request;
     proto::Caller caller = caller_of(*access->context, request);
     caller.set_cause(proto::CAUSE_REPLICATION);
@@ -358,6 +379,7 @@ runtime::Task<S3Result<Reply>> list_replicas(Context* context, const VerifiedReq
     auto read = co_await replica_ops::read_message(request, body, &query);
     CO_TRY(read);
     co_await replica_ops::skip_rest(body);
+    if (query.has_offer()) co_return co_await replica_ops::answer_offer(&access, query.offer());
     CO_TRY(replica_ops::check_epoch(access, query.epoch()));
     auto made = query.names().empty() ? replica_ops::page_of_all(access, query)
                                       : replica_ops::page_by_names(access, query);

@@ -10,6 +10,7 @@ import { SitesGlance } from "../sites";
 import { t } from "../texts";
 import { Meter, NotFound, Page, Stat, Tabs, formatBytes, formatCount, formatPercent } from "../ui";
 import { Alarms } from "./alarms";
+import { CopyNotice } from "./copy_notice";
 import {
   type Disk,
   diskOf,
@@ -92,6 +93,7 @@ function Overview() {
       {(status, isOld) => (
         <>
           <Verdict status={status} isOld={isOld} />
+          <CopyNotice status={status} />
           <Alarms status={status} />
           {status.objects === 0 && status.ready && !status.site?.read_only && (
             <FirstSteps primary />

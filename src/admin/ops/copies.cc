@@ -1,0 +1,108 @@
+#include "admin/ops/copies.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "admin/backend.h"
+#include "base/node_names.h"
+#include "cluster/membership/copy_guard.h"
+#include "feed/export/held_back.h"
+#include "meta/schema/feed.h"
+#include "meta/view/batons.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace {
+
+// After the last refusal.
+constexpr std::uint64_t kSecondSenderAlarmMs = 10 * meta::kBatonRefusalEveryMs;
+constexpr runtime::Micros kMemberConfirmsWithin = std::chrono::seconds(5);
+
+// Each receiver then takes this cluster instead of the one that it has heard last.
+Task<Result<void>> commit_move(ClusterCall* node) {
+    if (node->metadata->level() < meta::kHasSitesFrom) co_return Result<void>{};
+    const auto view = co_await node->metadata->view();
+    CO_TRY(view);
+    CO_TRY_ASSIGN(const proto::Baton last, meta::baton_named(*view, meta::kBatonOfMove));
+    proto::Baton move;
+    move.set_value(node->control->random.next() | 1U);
+    // Not through changes(): this command leaves no record, so the operation must get its own. A
+    // refusal means that somebody else has just done the same.
+    const auto put =
+        co_await node->metadata->propose(meta::put_baton(meta::kBatonOfMove, move, last));
+    CO_TRY(put);
+    co_return Result<void>{};
+}
+
+Task<std::vector<std::string>> tell_members_of_move(cluster::Cluster* cluster) {
+    const std::vector<base::NodeId> others = cluster->links().others();
+    std::vector<Task<Result<std::string>>> calls;
+    calls.reserve(others.size());
+    for (const base::NodeId& other : others) {
+        calls.push_back(
+            cluster->links().call(other, cluster::kConfirmMove, "", kMemberConfirmsWithin));
+    }
+    const auto answers = co_await runtime::when_all(std::move(calls));
+    std::vector<std::string> not_told;
+    for (std::size_t at = 0; at < others.size(); ++at) {
+        if (answers[at]) continue;
+        const Error& error = answers[at].error();
+        not_told.push_back(cluster->roster().name_of(others[at]) + ": " +
+                           (error.code == Code::kUnavailable
+                                ? "it was not reached"
+                                : base::with_node_names(error.context)));
+    }
+    co_return not_told;
+}
+
+}  // namespace
+
+std::optional<CopyStatus> copy_status(const Backend& node, const NodeStatus& status) {
+    const rpc::Provenance provenance = node.cluster->links().copy_guard()->provenance();
+    if (provenance == rpc::Provenance::kOriginal) return std::nullopt;
+    CopyStatus copy{.isolated = provenance == rpc::Provenance::kIsolated};
+    const auto is_webhook = [](const TargetStatus& target) {
+        return target.name != meta::kAuditExport;
+    };
+    const bool has_second_site = status.site && !status.site->peer_url.empty();
+    if (!status.links.empty() || has_second_site) copy.held_back.emplace_back("replicas");
+    if (std::ranges::any_of(status.targets, is_webhook)) copy.held_back.emplace_back("events");
+    if (feed::exports_elsewhere(node.metadata->here()).value_or(false))
+        copy.held_back.emplace_back("audit files");
+    if (status.running_import) copy.held_back.emplace_back("an import");
+    return copy;
+}
+
+Result<std::vector<SecondSender>> second_senders(const meta::View& view, std::uint64_t now_ms) {
+    std::vector<SecondSender> found;
+    for (const std::string_view kind : {meta::kBatonSent, meta::kBatonReceived}) {
+        TRY_ASSIGN(const auto batons, meta::batons_of_kind(view, kind));
+        for (const proto::Baton& baton : batons) {
+            if (baton.refused_ms() == 0 || baton.refused_ms() + kSecondSenderAlarmMs < now_ms)
+                continue;
+            found.push_back({.is_this_store = kind == meta::kBatonSent, .peer = baton.peer()});
+        }
+    }
+    return found;
+}
+
+Task<Result<ConfirmedMove>> confirm_move(ClusterCall* node, Nothing /*request*/) {
+    cluster::CopyGuard* const guard = node->cluster->links().copy_guard();
+    CO_TRY(guard->may_confirm());
+    const rpc::Provenance before = guard->provenance();
+    const auto committed = co_await commit_move(node);
+    // An isolated member may have no leader until it is let in again.
+    if (before != rpc::Provenance::kIsolated || !node->cluster->links().has_others()) {
+        CO_TRY(committed);
+    }
+    ConfirmedMove answer{.was_copy = before != rpc::Provenance::kOriginal};
+    // The others first: isolated ones would not listen to this node afterwards.
+    if (answer.was_copy) answer.not_told = co_await tell_members_of_move(node->cluster);
+    const auto confirmed = co_await guard->confirm_move();
+    CO_TRY(confirmed);
+    co_return answer;
+}
+
+}  // namespace hamster::admin

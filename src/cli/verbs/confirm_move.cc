@@ -1,0 +1,46 @@
+// confirm-move: the store that is asked takes the place of the one that it was copied from.
+#include <string>
+
+#include "admin/ops/copies.h"
+#include "cli/control_client.h"
+#include "cli/question.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli {
+
+namespace {
+
+std::string confirmed_move_text(const admin::ConfirmedMove& answer) {
+    std::string text = "This store is the original from now on, and sends what has waited.";
+    if (answer.not_told.empty()) return text;
+    text += "\nThese members were not told. If one was isolated, run the command there too:";
+    for (const std::string& member : answer.not_told) text += "\n  " + member;
+    return text;
+}
+
+int run_confirm_move(const Args& args, Terminal& terminal) {
+    const std::string question =
+        "This store will send replicas, events and audit files, also of all that was written to it "
+        "in a test.\nIs every other store from the same files stopped for good? [y/N] ";
+    if (!args.is_on("force") && !agrees(question, "-force", terminal)) return kExitFailed;
+    return ask_and_show(args, terminal, admin::confirm_move, {}, confirmed_move_text);
+}
+
+constexpr Flag kConfirmMoveFlags[] = {kAskedNode, {"force", "", "do not ask", ""}, kJson};
+constexpr std::string_view kConfirmMoveLesson =
+    "A store that runs from a copy of its data directory sends no replicas, events or audit files, "
+    "and imports nothing.\nUse this command after you have moved or restored the directory, on any "
+    "one node. Use it also on the real store\nif a second site refuses it because of a clone. "
+    "Never "
+    "use it on a copy that you only test.\n";
+
+constexpr Verb kConfirmMoveVerbs[] = {
+    {"confirm-move", "", "Let a moved or restored store act as the original", kConfirmMoveFlags,
+     run_confirm_move, kConfirmMoveLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> confirm_move_verbs() { return kConfirmMoveVerbs; }
+
+}  // namespace hamster::cli

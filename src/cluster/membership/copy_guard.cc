@@ -1,0 +1,130 @@
+#include "cluster/membership/copy_guard.h"
+
+#include <utility>
+#include <vector>
+
+#include "base/log.h"
+#include "cluster/membership/copy_files.h"
+
+namespace hamster::cluster {
+
+using rpc::Provenance;
+using runtime::Task;
+
+namespace {
+
+constexpr runtime::Micros kOriginalAnswersWithin = std::chrono::seconds(3);
+
+// Only TLS is spoken, so whoever is there hears of no second node.
+Task<bool> original_answers(runtime::World* control, base::NodeId self, std::string address) {
+    const auto credentials = co_await load_credentials(&control->disk);
+    if (!credentials) co_return false;  // the start fails soon, and says why
+    const runtime::Time deadline = control->clock.now() + kOriginalAnswersWithin;
+    const auto stream =
+        co_await control->network.connect_node(std::move(address), to_tls(*credentials), deadline);
+    if (!stream) co_return false;
+    const std::vector<std::string> shown = (*stream)->peer_certificates();
+    (*stream)->close();
+    if (shown.empty()) co_return false;
+    const auto certificate = crypto::Certificate::from_der(base::as_bytes(shown.front()));
+    if (!certificate) co_return false;
+    const auto vouched = vouched_by(*credentials, *certificate);
+    if (!vouched) co_return false;
+    const auto identity = vouched->at(0);
+    co_return identity.has_value() && identity->node == self;
+}
+
+}  // namespace
+
+Task<Result<void>> CopyGuard::examine(Start start) {
+    auto read = co_await read_copy_facts(&control_->disk);
+    CO_TRY_ASSIGN(const CopyFacts facts, read);
+    provenance_ = facts.provenance;
+    has_flag_ = start.is_isolated;
+    bool isolates = has_flag_;
+    if (!isolates && provenance_ == Provenance::kCopied) {
+        isolates = co_await must_keep_apart(std::move(start), facts.original_address);
+    }
+    if (isolates) {
+        const auto marked = co_await mark_isolated(&control_->disk);
+        CO_TRY(marked);
+        provenance_ = Provenance::kIsolated;
+    }
+    if (provenance_ != Provenance::kOriginal) {
+        LOG_WARN("cluster",
+                 "this data directory is {} copy: the node sends nothing out. If it takes the "
+                 "place of the original, run `hamster confirm-move`",
+                 provenance_ == Provenance::kIsolated ? "an isolated" : "a");
+        co_return Result<void>{};
+    }
+    outlet_.open();
+    is_noted_ = !facts.lacks_birth;
+    (void)co_await note_original();  // a full disk stops no start: the chore tries again
+    co_return Result<void>{};
+}
+
+Task<bool> CopyGuard::must_keep_apart(Start start, std::string original_address) {
+    if (start.former_address.empty()) co_return false;
+    if (original_address.empty()) {
+        // The node may soon be known at another one. It is a copy also without this file.
+        original_address = start.former_address;
+        (void)co_await mark_copy(&control_->disk, original_address);
+    }
+    // Each member that it greets would set its own metadata aside.
+    const bool is_elsewhere = !start.address.empty() && start.address != original_address;
+    if (start.is_recovered && is_elsewhere) co_return true;
+    const bool runs = co_await original_answers(control_, start.self, original_address);
+    if (runs) LOG_WARN("cluster", "the original of this node runs at {}", original_address);
+    co_return runs;
+}
+
+void CopyGuard::meet(Provenance theirs) {
+    if (provenance_ == Provenance::kCopied && theirs == Provenance::kOriginal) become_original();
+}
+
+Result<void> CopyGuard::may_confirm() const {
+    if (!has_flag_) return {};
+    return fail(Code::kPrecondition, "the node runs with -isolated: start it without that first");
+}
+
+Task<Result<void>> CopyGuard::confirm_move() {
+    CO_TRY(may_confirm());
+    const auto noted = co_await note_original();
+    CO_TRY(noted);
+    become_original();
+    co_return Result<void>{};
+}
+
+void CopyGuard::become_original() {
+    provenance_ = Provenance::kOriginal;
+    outlet_.open();
+}
+
+Task<Result<void>> CopyGuard::note_original() {
+    co_await turn_.acquire(1);
+    Result<void> marked;
+    if (!is_noted_) marked = co_await mark_original(&control_->disk);
+    is_noted_ = marked.has_value();
+    turn_.release(1);
+    co_return marked;
+}
+
+jobs::Spec CopyGuard::chore() {
+    return {.name = "note-original",
+            .is_chore = true,
+            .has_own_alarm = true,  // that of the disk
+            .every = std::chrono::milliseconds(250),
+            .retry = jobs::Backoff{std::chrono::seconds(1), std::chrono::minutes(1)},
+            .step = [this](jobs::Job*) { return step(); }};
+}
+
+jobs::Step CopyGuard::step() {
+    if (provenance_ != Provenance::kOriginal) co_return jobs::Next::idle();
+    if (is_noted_) co_return jobs::Next::done();
+    const auto noted = co_await note_original();
+    CO_TRY(noted);
+    LOG_INFO("cluster", "this data directory counts as the original from now on");
+    co_return jobs::Next::done();
+}
+
+}  // namespace hamster::cluster

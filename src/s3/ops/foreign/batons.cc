@@ -1,0 +1,77 @@
+#include "s3/ops/foreign/batons.h"
+
+#include <optional>
+#include <utility>
+
+#include "base/encoding.h"
+#include "meta/view/batons.h"
+
+namespace hamster::s3::ops {
+
+namespace {
+
+// So often the baton may go on while a request is on its way.
+constexpr std::uint64_t kBatonGrace = 2;
+// Leaves room for every later leap.
+constexpr std::uint64_t kMaxBatonCount = 1ULL << 62U;
+
+// A gap means that the sender takes over, or that this side has gone back.
+bool baton_follows(const proto::Baton& known, const proto::Baton& offered) {
+    if (offered.value() == 0 || offered.count() <= known.count()) return false;
+    return offered.count() > known.count() + 1 || offered.previous() == known.value();
+}
+
+// Nullopt: the row stays as it is.
+std::optional<proto::Baton> baton_after(proto::Baton known, const proto::BatonOffer& offer,
+                                        std::uint64_t now_ms) {
+    const proto::Baton& offered = offer.baton();
+    if (baton_follows(known, offered)) {
+        if (offered.count() > known.count() + 1) known.clear_refused_ms();
+        known.set_count(offered.count());
+        known.set_value(offered.value());
+        return known;
+    }
+    // A first refusal can be of a message that was late.
+    const bool is_second =
+        offer.insists() && known.value() != 0 && known.value() != offered.value();
+    if (!is_second || now_ms < known.refused_ms() + meta::kBatonRefusalEveryMs) return std::nullopt;
+    known.set_refused_ms(now_ms);
+    known.set_peer(base::hex_encode(base::as_bytes(offered.cluster_id())));
+    return known;
+}
+
+}  // namespace
+
+runtime::Task<Result<proto::BatonAnswer>> take_baton(meta::Group* metadata, std::string user,
+                                                     proto::BatonOffer offer) {
+    const proto::Baton& offered = offer.baton();
+    if (!base::ClusterId::from_bytes(offered.cluster_id()) || offered.count() > kMaxBatonCount) {
+        co_return fail(Code::kInvalid, "the baton is malformed");
+    }
+    const std::string name = meta::baton_name(meta::kBatonReceived, offered.cluster_id(), user);
+    const auto view = co_await metadata->view();
+    CO_TRY(view);
+    CO_TRY_ASSIGN(proto::Baton known, meta::baton_named(*view, name));
+    if (const auto next = baton_after(known, offer, metadata->stamp_now())) {
+        proto::Command command = meta::put_baton(name, *next, known);
+        known = *next;
+        const auto put = co_await metadata->propose(std::move(command));
+        CO_TRY(put);
+        if (put->status() != proto::Answer::OK) co_return fail(Code::kUnavailable, put->detail());
+    }
+    proto::BatonAnswer answer;
+    answer.set_is_taken(known.value() != 0 && known.value() == offered.value());
+    answer.set_count(known.count());
+    co_return answer;
+}
+
+Result<bool> is_baton_outdated(const meta::View& view, std::string_view user,
+                               const proto::Baton& shown) {
+    if (shown.value() == 0) return false;
+    const std::string name = meta::baton_name(meta::kBatonReceived, shown.cluster_id(), user);
+    TRY_ASSIGN(const proto::Baton known, meta::baton_named(view, name));
+    if (shown.count() == known.count()) return shown.value() != known.value();
+    return shown.count() + kBatonGrace < known.count();
+}
+
+}  // namespace hamster::s3::ops

@@ -1,0 +1,262 @@
+"""A copy of a data directory does not act as the original."""
+
+import contextlib
+import os
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+from hamster_process import ACCESS_KEY, MORE_ENVIRONMENT, SECRET_KEY
+from marks import only_full
+from s3_client import Client
+from test_replication import ROOT_PAIR, Site, connect
+from webhook_receiver import Receiver
+
+from cluster import Cluster, Node, all_there, wait_for
+
+TOOLS = {
+    "cp": 'cp -a "$1" "$2"',
+    "tar": 'mkdir "$2" && tar -C "$1" --xattrs -Scf - . | tar -C "$2" --xattrs -xf -',
+    "restic": 'export RESTIC_PASSWORD=x RESTIC_REPOSITORY="$2.repo" RESTIC_CACHE_DIR="$2.cache" && '
+    'cd "$1" && restic init && restic backup . && restic restore latest --target "$2"',
+    # As a clone of the volume: nothing in it tells.
+    "blocks": 'cp -a "$1" "$2" && rm "$2/disk.birth"',
+}
+
+
+def copy_of(node, to, tool="cp"):
+    subprocess.run(["sh", "-c", TOOLS[tool], "sh", node.data_dir, to], check=True)
+    return str(to)
+
+
+def move(node):
+    """To other files under the same path."""
+    moved = copy_of(node, node.data_dir + ".moved")
+    shutil.rmtree(node.data_dir)
+    os.rename(moved, node.data_dir)
+
+
+def alarms(node):
+    return {one["name"] for one in node.status()["alarms"] if one["severity"] == "critical"}
+
+
+def keys(site):
+    return [row[0] for row in site.listing()]
+
+
+def wait_until_held(site, *names):
+    def held():
+        return set(re.findall(r"\n(\S+).*\n.*confirm-move", site.run("jobs"))) == set(names)
+
+    wait_for(lambda: site.run("jobs"), held)
+
+
+def audit_log(site):
+    listed = site.s3.list_objects_v2(Bucket="audit")["Contents"]
+    files = (site.s3.get_object(Bucket="audit", Key=one["Key"]) for one in listed)
+    return b"".join(file["Body"].read() for file in files)
+
+
+@pytest.fixture
+def linked():
+    with Site() as first, Site() as second:
+        for site in first, second:
+            site.s3.create_bucket(Bucket="data", ObjectLockEnabledForBucket=True)
+        connect(first, second)
+        first.put("before")
+        first.catch_up()
+        yield first, second
+
+
+@pytest.mark.parametrize("tool", ["cp", "tar", *only_full("restic")])
+def test_a_copy_is_known_and_the_original_never_is_one(tmp_path, tool):
+    with Site() as original:
+        original.kill()
+        with Site(copy_of(original, tmp_path / "copy", tool)) as copy:
+            assert copy.status()["copy"] == {"isolated": False, "held_back": []}
+            assert not alarms(copy)
+            assert "confirm-move" in copy.run("status")
+        for file in Path(original.data_dir).rglob("*"):
+            os.chown(file, os.getuid(), os.getgid())
+            os.utime(file)
+        original.data_dir = shutil.move(original.data_dir, original.data_dir + ".renamed")
+        assert original.start().status()["copy"] is None
+
+
+def test_all_waits_until_the_move_is_confirmed(linked, tmp_path, monkeypatch):
+    first, second = linked
+    second.s3.create_bucket(Bucket="audit", ObjectLockEnabledForBucket=True)
+    monkeypatch.setitem(MORE_ENVIRONMENT, "HAMSTER_EXPORT_SECRET_KEY", SECRET_KEY)
+    first.run(f"audit export set audit -url {second.endpoint} -access-key {ACCESS_KEY} -retain 1y")
+    with Receiver() as receiver:
+        first.run(f"webhook add hook {receiver.url}")
+        rule = {"QueueArn": "arn:hamster:sqs::hook:webhook", "Events": ["s3:ObjectCreated:*"]}
+        first.s3.put_bucket_notification_configuration(
+            Bucket="data", NotificationConfiguration={"QueueConfigurations": [rule]}
+        )
+        assert first.stop() == 0
+        backup = copy_of(first, tmp_path / "backup")
+        first.start().put("later")
+        first.catch_up()
+        assert first.stop() == 0
+        heard, logged = len(receiver.heard), audit_log(second)
+
+        with Site(backup) as copy:
+            copy.put("restored")
+            assert Client(copy.port, secret_key="wrong").request("GET", "/data/denied")[0] == 403
+            assert copy.stop() == 0
+            wait_until_held(copy.start(), "replication", "webhook", "audit-export")
+            assert copy.status()["copy"]["held_back"] == ["replicas", "events", "audit files"]
+            assert alarms(copy) == {"store_is_copy"}
+            assert "confirm-move" in copy.run("webhook test hook", 1)
+            told = copy.run(f"import -from {second.endpoint}", 1, ROOT_PAIR, "SOURCE")
+            assert "confirm-move" in told
+            assert "-force" in copy.run("confirm-move", 1)
+            assert (len(receiver.heard), audit_log(second)) == (heard, logged)
+            assert keys(second) == ["before", "later"]
+
+            copy.run("confirm-move -force")
+            copy.catch_up()
+            assert keys(second) == ["before", "later", "restored"]
+            wait_for("the event", lambda: any("restored" in one.keys for one in receiver.taken))
+            for word in b"restored", b"denied", b"ConfirmMove":
+                wait_for(f"{word} in the audit log", lambda w=word: w in audit_log(second))
+            copy.kill()
+            assert copy.start().status()["copy"] is None
+            assert not alarms(copy) | alarms(second)
+
+
+def test_isolation_outlasts_its_flag(linked):
+    first, second = linked
+    assert first.stop() == 0
+    first.extra = ["-isolated"]
+    first.start().put("test")
+    assert "-isolated" in first.run("confirm-move -force", 1)
+    first.kill()
+    first.extra = []
+    wait_until_held(first.start(), "replication")
+    assert keys(second) == ["before"]
+    first.run("confirm-move -force")
+    first.catch_up()
+
+
+def test_a_receiver_refuses_a_clone_until_the_operator_chooses_it(linked, tmp_path):
+    first, second = linked
+    first.kill()
+    cloned = copy_of(first, tmp_path / "clone", "blocks")
+    first.start().put("first")
+    first.catch_up()
+    with Site(cloned) as clone:
+        clone.put("clone")
+        wait_for("both alarms", lambda: alarms(clone) == alarms(second) == {"second_sender"})
+        first.put("goes on")
+        first.catch_up()
+        assert keys(second) == ["before", "first", "goes on"]
+        assert not alarms(first)
+
+        clone.run("confirm-move -force")
+        clone.catch_up()
+        first.put("too late")
+        wait_for("its alarm", lambda: alarms(first) == {"second_sender"})
+        assert keys(second) == ["before", "clone", "first", "goes on"]
+        assert not alarms(clone)
+
+
+@pytest.mark.parametrize("side", [0, 1], ids=["sender", "receiver"])
+def test_a_recovery_makes_neither_a_copy_nor_a_second_sender(linked, tmp_path, side):
+    first, second = linked
+    hurt = linked[side]
+    hurt.run(f"backup-metadata {tmp_path}/backup")
+    first.kill()
+    first.start().put("later")
+    first.catch_up()
+    hurt.kill()
+    for folder in "meta", "checkpoints":
+        shutil.rmtree(Path(hurt.data_dir, folder), ignore_errors=True)
+    hurt.run(f"recover -from {tmp_path}/backup -force")
+    hurt.start()
+    first.put("recovered")
+    wait_for(first.link, lambda: "recovered" in keys(second))
+    for site in linked:
+        assert (site.status()["copy"], site.status()["second_senders"]) == (None, [])
+
+
+def start_all(nodes, *flags):
+    for node in nodes:
+        node.start(*flags, wait=False)
+    for node in nodes:
+        node.wait_ready()
+
+
+def stop_all(nodes):
+    for node in nodes:
+        assert node.stop() == 0
+
+
+def test_members_move_one_by_one_but_a_whole_cluster_needs_the_operator(tmp_path):
+    with Cluster(tmp_path) as cluster:
+        nodes = cluster.nodes
+        for node in nodes:
+            assert node.stop() == 0
+            move(node)
+            assert node.start().status()["copy"] is None
+            wait_for("its files say so", lambda n=node: "counts as the original" in n.log())
+        stop_all(nodes)
+        for node in nodes:
+            move(node)
+        start_all(nodes)
+        cluster.grow()  # its files are new, but it is a part of the copy
+        assert all(node.status()["copy"] for node in nodes)
+        assert nodes[3].stop() == 0
+        assert nodes[1].json("confirm-move", "-force")["not_told"] == ["n4: it was not reached"]
+        nodes[3].start()
+        assert not any(node.status()["copy"] for node in nodes)
+
+
+@pytest.mark.full
+def test_isolated_members_form_a_cluster_and_one_command_ends_that(tmp_path):
+    with Cluster(tmp_path) as cluster:
+        nodes = cluster.nodes
+        for flags in ["-isolated"], []:
+            stop_all(nodes)
+            start_all(nodes, *flags)
+            assert all(node.status()["copy"]["isolated"] for node in nodes)
+        cluster.wait_voters(3)
+        assert cluster.leader().json("confirm-move", "-force")["not_told"] == []
+        assert not any(node.status()["copy"] for node in nodes)
+
+        for flags in ["-isolated"], []:  # one member, by mistake
+            assert nodes[0].stop() == 0
+            nodes[0].start(*flags, wait=False)
+            wait_for("its status", nodes[0].status)
+            wait_for("its alarm", lambda: "store_is_copy" in alarms(nodes[0]))
+        nodes[0].json("confirm-move", "-force")
+        cluster.wait_voters(3)
+
+
+def test_copies_beside_their_cluster_do_not_disturb_it(tmp_path):
+    with Cluster(tmp_path) as cluster, contextlib.ExitStack() as stack:
+        nodes = cluster.nodes
+        assert nodes[0].client().request("PUT", "/data")[0] == 200
+        stop_all(nodes)
+        copies = [Node(tmp_path, node.name + "-copy") for node in nodes]
+        for node, copy in zip(nodes, copies, strict=True):
+            stack.callback(copy.close)
+            copy_of(node, copy.data_dir)
+        # Its later epoch would make each member set its metadata aside.
+        assert copies[0].verb("recover", "-force").returncode == 0
+        copies[0].start("-listen", copies[0].listen)
+        start_all(nodes)
+        assert nodes[0].client().request("PUT", "/data/key", body=b"real")[0] == 200
+        for copy in copies[1:]:
+            copy.start("-listen", copy.listen, wait=False)
+        for copy in copies:
+            refusal = "an isolated copy of node " + wait_for("its status", copy.status)["node_id"]
+            names = refusal, "an isolated copy of node " + copy.name.removesuffix("-copy")
+            wait_for(refusal, lambda t=names: any(one in node.log() for node in nodes for one in t))
+        for node in nodes:
+            all_there(node, {"/data/key": b"real"})
+            assert not alarms(node)
+            assert cluster.members()[node.name]["address"] == node.listen
