@@ -128,7 +128,8 @@ runtime::Task<s3client::Outcome<>> BatonCarrier::pass(BatonReceiver receiver) {
     CO_TRY(is_taken);
     if (*is_taken) co_return s3client::Outcome<>();
     co_return baton_steps::failure(
-        "it has heard from another store that claims to be this cluster, or this one was set back "
+        "the receiver has heard from another store that claims to be this cluster, or this one was "
+        "set back "
         "in time. If this is the real one, stop the other one and run `hamster confirm-move` here");
 }
 

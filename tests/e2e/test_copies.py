@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from hamster_process import ACCESS_KEY, MORE_ENVIRONMENT, SECRET_KEY
 from marks import only_full
+from paired_sites import pair_sites, site_call, wait_site
 from s3_client import Client
 from test_replication import ROOT_PAIR, Site, connect
 from webhook_receiver import Receiver
@@ -162,6 +163,30 @@ def test_a_receiver_refuses_a_clone_until_the_operator_chooses_it(linked, tmp_pa
         wait_for("its alarm", lambda: alarms(first) == {"second_sender"})
         assert keys(second) == ["before", "clone", "first", "goes on"]
         assert not alarms(clone)
+
+
+@pytest.mark.parametrize(("tool", "alarm"), [("cp", "store_is_copy"), ("blocks", "second_sender")])
+def test_a_copy_of_a_first_site_changes_nothing_at_the_second(tmp_path, tool, alarm):
+    with Site() as first, Site() as second:
+        pair_sites(first, second)
+        wait_site(first, ready=True)
+        first.kill()
+        copies = [copy_of(first, tmp_path / name, tool) for name in ("test", "restored")]
+        first.start().run("user create real")
+        wait_for("the user", lambda: "real" in second.run("user list"))
+        with Site(copies[0]) as copy:
+            copy.run("user create tester")
+            wait_for("its alarm", lambda: alarm in alarms(copy))
+            assert "could not be told" in str(site_call(copy, "unpair"))
+        wait_site(second, ready=True)
+        assert "tester" not in second.run("user list")
+        first.kill()
+        with Site(copies[1]) as copy:
+            copy.run("confirm-move -force")
+            copy.s3.create_bucket(Bucket="data", ObjectLockEnabledForBucket=True)
+            copy.put("restored")
+            wait_for("the bucket", lambda: second.s3.list_buckets()["Buckets"])
+            wait_for("the version", lambda: keys(second) == ["restored"])
 
 
 @pytest.mark.parametrize("side", [0, 1], ids=["sender", "receiver"])

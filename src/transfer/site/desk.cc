@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "base/encoding.h"
+#include "s3/ops/foreign/batons.h"
 #include "transfer/site/envelope.h"
 #include "transfer/site/pairing.h"
 #include "transfer/site/standing.h"
@@ -64,16 +65,33 @@ Task<Result<std::string>> take(const Context* context, const SiteStanding* here,
     co_return reply->SerializeAsString();
 }
 
+// Nullopt: the message offers none, and the one that it shows will do.
+Task<Result<std::optional<proto::BatonAnswer>>> judge_baton(const Context* context,
+                                                            std::string pairing,
+                                                            const proto::SiteMessage* message) {
+    if (message->has_offer()) {
+        co_return co_await s3::ops::take_baton(context->metadata, std::move(pairing),
+                                               message->offer());
+    }
+    CO_TRY_ASSIGN(const bool is_outdated,
+                  s3::ops::is_baton_outdated(context->metadata->here(), pairing, message->baton()));
+    co_return is_outdated ? std::optional(proto::BatonAnswer()) : std::nullopt;
+}
+
 Task<Result<SiteAnswer>> answer_to(const Context* context, std::string pairing,
                                    proto::SiteMessage message) {
     const auto before = co_await read_standing(context);
     CO_TRY(before);
     SiteAnswer answer = state_for(*before, pairing);
-    if (answer.result() != SiteAnswer::STALE || !message.has_report() ||
-        message.from() != before->site.peer() || message.to() != context->cluster.view() ||
-        message.challenge() != answer.challenge()) {
+    if (answer.result() != SiteAnswer::STALE || message.from() != before->site.peer() ||
+        message.to() != context->cluster.view()) {
         co_return answer;
     }
+    auto judged = co_await judge_baton(context, pairing, &message);
+    CO_TRY_ASSIGN(const auto baton, judged);
+    if (baton) *answer.mutable_baton() = *baton;
+    if (baton || !message.has_report() || message.challenge() != answer.challenge())
+        co_return answer;
     auto reply = co_await take(context, &*before, &message);
     if (!reply && reply.error().code != Code::kConflict) co_return std::unexpected(reply.error());
     const auto after = co_await read_standing(context);

@@ -5,6 +5,7 @@
 
 #include "transfer/site/line.h"
 #include "transfer/site/pairing.h"
+#include "transfer/site/site_baton.h"
 
 namespace hamster::transfer {
 
@@ -71,6 +72,7 @@ Task<Result<void>> say_farewell(const Context* context, SiteStanding before, pro
     *message.mutable_report() = before.report;
     message.mutable_report()->clear_second();
     message.mutable_report()->mutable_first()->set_role(proto::Site::ALONE);
+    CO_TRY_ASSIGN(*message.mutable_baton(), shown_site_baton(*context, before.site));
     std::string peer = before.site.peer();
     constexpr int kTries = 4;  // the first fetches the challenge, which the job may still use up
     for (int i = 0; i < kTries; ++i) {

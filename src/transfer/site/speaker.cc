@@ -5,6 +5,7 @@
 
 #include "meta/view/links.h"
 #include "transfer/site/pairing.h"
+#include "transfer/site/site_baton.h"
 
 namespace hamster::transfer {
 
@@ -23,6 +24,9 @@ Task<Result<SiteSpeaker::Again>> SiteSpeaker::speak() {
         CO_TRY_ASSIGN(message, composed);
     }
     challenge_.clear();  // after a failure it only asks
+    if (message.has_report()) {
+        CO_TRY_ASSIGN(*message.mutable_baton(), shown_site_baton(*context_, here.site));
+    }
     auto answer =
         co_await line_.exchange(here.site.peer(), std::move(message), runtime::Time::never());
     CO_TRY(answer);
@@ -53,6 +57,8 @@ Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear(SiteStanding here, proto::Sit
         auto again = co_await hear_end(std::move(here), std::move(answer));
         co_return again;
     }
+    const auto passed = co_await pass_site_baton(context_, &line_, here.site, answer.has_baton());
+    CO_TRY(passed);
     challenge_ = answer.challenge();
     const bool is_asked = std::exchange(asked_, answer.asked()) != answer.asked();
     if (here.site.peer().empty()) {
