@@ -8,9 +8,10 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from botocore.exceptions import ClientError
 from hamster_process import ACCESS_KEY, MORE_ENVIRONMENT, SECRET_KEY
 from marks import only_full
-from paired_sites import pair_sites, site_call, wait_site
+from paired_sites import client_at, pair_sites, site_call, wait_site
 from s3_client import Client
 from test_replication import ROOT_PAIR, Site, connect
 from webhook_receiver import Receiver
@@ -187,6 +188,25 @@ def test_a_copy_of_a_first_site_changes_nothing_at_the_second(tmp_path, tool, al
             copy.put("restored")
             wait_for("the bucket", lambda: second.s3.list_buckets()["Buckets"])
             wait_for("the version", lambda: keys(second) == ["restored"])
+
+
+def test_a_restored_first_site_brings_no_revoked_key_back(tmp_path):
+    with Site() as first, Site() as second:
+        pair_sites(first, second)
+        leaked = first.json("user", "create", "alice")
+        wait_site(first, ready=True)
+        first.kill()
+        backup = copy_of(first, tmp_path / "backup")
+        first.start().json("key", "revoke", leaked["access_key_id"])
+        wait_site(first, ready=True)
+        first.kill()
+        with Site(backup) as restored:
+            restored.run("confirm-move -force")
+            restored.run("user create later")
+            wait_for("the user", lambda: "later" in second.run("user list"))
+            wait_site(second, waiting=1)
+            with pytest.raises(ClientError, match="InvalidAccessKeyId"):
+                client_at(second, leaked).list_buckets()
 
 
 @pytest.mark.parametrize("side", [0, 1], ids=["sender", "receiver"])

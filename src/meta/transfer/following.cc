@@ -8,6 +8,7 @@
 #include "meta/apply/usage_counts.h"
 #include "meta/schema/following.h"
 #include "meta/transfer/site.h"
+#include "meta/view/batons.h"
 
 namespace hamster::meta {
 
@@ -36,6 +37,7 @@ bool changes_pairing(const proto::Command& command) {
 }
 
 bool counts(const proto::Command& command) {
+    if (command.has_put_baton()) return command.put_baton().name() == kBatonOfMove;
     return command.follows_at() != 0 || may_change_description(command) ||
            changes_pairing(command) || command.has_note_following() ||
            command.has_set_encryption() || command.has_put_remote() ||

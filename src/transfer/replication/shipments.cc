@@ -4,6 +4,7 @@
 
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
+#include "meta/view/batons.h"
 
 namespace hamster::transfer {
 
@@ -100,6 +101,8 @@ Result<std::optional<Shipment>> shipment_for(const meta::View& view, const proto
     TRY_ASSIGN(shipment.as_of, as_of_view(view, cluster));
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
     if (!recoveries.all().empty()) shipment.recovered_ms = recoveries.all().rbegin()->at_ms();
+    TRY_ASSIGN(const proto::Baton move, meta::baton_named(view, meta::kBatonOfMove));
+    shipment.recovered_ms = std::max(shipment.recovered_ms, move.noted_ms());
     // Without them it is placed by its date.
     const Result<void> named = name_neighbours(view, *bucket, rules, link.number(), &shipment);
     if (!named && named.error().code != Code::kCorrupt &&

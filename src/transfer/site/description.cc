@@ -8,6 +8,7 @@
 #include "base/encoding.h"
 #include "base/letters.h"
 #include "crypto/sealed_for.h"
+#include "meta/view/batons.h"
 #include "meta/view/feed_targets.h"
 #include "meta/view/following.h"
 #include "meta/view/links.h"
@@ -31,6 +32,10 @@ Result<void> add_cluster(const meta::View& view, Description* out) {
         cluster.set_recovered_ms(
             std::max({cluster.recovered_ms() + 1, one.at_ms(), one.state_ms()}));
     }
+    // What was moved may be an old backup.
+    TRY_ASSIGN(const proto::Baton move, meta::baton_named(view, meta::kBatonOfMove));
+    if (move.value() != 0)
+        cluster.set_recovered_ms(std::max(cluster.recovered_ms() + 1, move.noted_ms()));
     TRY_ASSIGN(const auto remotes, meta::remotes(view));
     for (const proto::Remote& remote : remotes) {
         // Those in brackets belong to an import or a pairing.

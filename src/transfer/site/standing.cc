@@ -4,6 +4,7 @@
 #include <ranges>
 #include <utility>
 
+#include "meta/view/batons.h"
 #include "meta/view/following.h"
 #include "meta/view/links.h"
 #include "meta/view/site_buckets.h"
@@ -22,9 +23,11 @@ std::uint64_t age_ms(std::uint64_t since_ms, std::uint64_t now_ms) {
     return since_ms == 0 ? 0 : now_ms - std::min(since_ms, now_ms);
 }
 
+// A confirmed move counts as one.
 Result<std::uint64_t> last_recovery(const meta::View& view) {
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
-    return recoveries.all().empty() ? 0 : recoveries.all().rbegin()->id();
+    TRY_ASSIGN(const proto::Baton move, meta::baton_named(view, meta::kBatonOfMove));
+    return (recoveries.all().empty() ? 0 : recoveries.all().rbegin()->id()) ^ move.value();
 }
 
 Result<void> add_link(const meta::View& view, const proto::Link& link, std::uint64_t now_ms,
