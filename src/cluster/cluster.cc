@@ -146,7 +146,7 @@ Result<void> Cluster::open(proto::Node self, const std::string& listen, Host hos
     address_ = self.address();
     join_server_ = std::make_unique<JoinServer>(control_, keys_, replica_, secrets_->ring(),
                                                 &homecoming_.epoch());
-    if (CopyGuard* const guard = links_.copy_guard()) {
+    if (CopyGuard* const guard = copy_guard_) {
         join_server_->pass_on(guard);
         links_.answer(kConfirmMove,
                       [guard](NodeId, const std::string&) { return answer_confirm_move(guard); });

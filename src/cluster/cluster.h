@@ -33,6 +33,11 @@ class Cluster {
     // From here on the roster follows the metadata.
     void attach(meta::Replica* replica);
     void attach(objects::ShardServer* server) { links_.attach(server); }
+    void attach(CopyGuard* guard) {
+        copy_guard_ = guard;
+        links_.attach(guard);
+    }
+    [[nodiscard]] CopyGuard* copy_guard() const { return copy_guard_; }
     // Whether this node has the secret under which the metadata here is sealed.
     [[nodiscard]] bool has_secret() const { return has_secret_; }
 
@@ -84,6 +89,7 @@ class Cluster {
     Roster roster_;
     Homecoming homecoming_;
     Links links_;
+    CopyGuard* copy_guard_ = nullptr;
     meta::Replica* replica_ = nullptr;
     std::unique_ptr<JoinServer> join_server_;
     std::unique_ptr<PeerDesk> peer_desk_;

@@ -298,7 +298,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
     cluster_ = std::make_unique<cluster::Cluster>(control_, &runner_, loops, keys_, secrets_.get(),
                                                   identity_.node, std::move(*loaded),
                                                   std::move(*acquaintances), std::move(*epoch));
-    cluster_->links().attach(&copy_guard_);
+    cluster_->attach(&copy_guard_);
     metrics_.gauge_fn("hamster_body_connections",
                       "Connections of the I/O loops with other nodes, for slices",
                       [this] { return static_cast<double>(cluster_->links().body_connections()); });

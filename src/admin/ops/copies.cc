@@ -60,7 +60,7 @@ Task<std::vector<std::string>> tell_members_of_move(cluster::Cluster* cluster) {
 }  // namespace
 
 std::optional<CopyStatus> copy_status(const Backend& node, const NodeStatus& status) {
-    const rpc::Provenance provenance = node.cluster->links().copy_guard()->provenance();
+    const rpc::Provenance provenance = node.cluster->copy_guard()->provenance();
     if (provenance == rpc::Provenance::kOriginal) return std::nullopt;
     CopyStatus copy{.isolated = provenance == rpc::Provenance::kIsolated};
     const auto is_webhook = [](const TargetStatus& target) {
@@ -89,7 +89,7 @@ Result<std::vector<SecondSender>> second_senders(const meta::View& view, std::ui
 }
 
 Task<Result<ConfirmedMove>> confirm_move(ClusterCall* node, Nothing /*request*/) {
-    cluster::CopyGuard* const guard = node->cluster->links().copy_guard();
+    cluster::CopyGuard* const guard = node->cluster->copy_guard();
     CO_TRY(guard->may_confirm());
     const rpc::Provenance before = guard->provenance();
     const auto committed = co_await commit_move(node);

@@ -91,7 +91,6 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     void attach(objects::ShardServer* server) { shard_server_ = server; }
     void attach(RaftScreen* screen) { screen_ = screen; }
     void attach(CopyGuard* guard) { copy_guard_ = guard; }  // before the first connection
-    [[nodiscard]] CopyGuard* copy_guard() const { return copy_guard_; }
     void answer(rpc::Method method, Answerer answerer);
 
     // meta::Wire
