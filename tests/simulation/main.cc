@@ -34,7 +34,7 @@ constexpr std::string_view kUsage =
     "       a seed with a planted bug: --seed N --planted NAME\n"
     "Each of them with --cluster: clusters of one to seven nodes.\n"
     "With --forming: identical nodes that form a cluster by themselves.\n"
-    "With --sites: two clusters, with replication or an import between them.\n";
+    "With --sites: two clusters, paired, or with replication or an import between them.\n";
 
 // What is simulated.
 struct Subject {

@@ -31,7 +31,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kDeleteForgotten, 5},
         {Bug::kScanTrusted, 236},
     }};
-    constexpr std::array<std::pair<Bug, std::uint64_t>, 36> kClusters{{
+    constexpr std::array<std::pair<Bug, std::uint64_t>, 40> kClusters{{
         {Bug::kRaftVoteLost, 470},       {Bug::kRaftAckBeforeSync, 30},
         {Bug::kRaftStaleReads, 759},     {Bug::kRaftKeepConflict, 82},
         {Bug::kRaftVoteForShorter, 111}, {Bug::kPreconditionTooEarly, 4},
@@ -50,6 +50,8 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kReaderJoinsLate, 10},     {Bug::kEventLostAtNewLeader, 25},
         {Bug::kLastShardRemoved, 10},    {Bug::kStopIgnoresLinks, 69},
         {Bug::kWellIgnoresLinks, 69},    {Bug::kDownCounted, 71},
+        {Bug::kChangeUnsent, 41},        {Bug::kLocksUncompared, 23},
+        {Bug::kCoverUnseen, 2},          {Bug::kUnlockFollows, 18},
     }};
     const auto seed_in = [bug](const auto& seeds) {
         const auto found =

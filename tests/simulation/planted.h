@@ -70,6 +70,9 @@ inline constexpr std::array kFormingBugs = {
 inline constexpr std::array kSitesBugs = {
     base::PlantedBug{base::Bug::kCopySkipped, "copy-skipped"},
     base::PlantedBug{base::Bug::kChangeUnsent, "change-unsent"},
+    base::PlantedBug{base::Bug::kLocksUncompared, "locks-uncompared"},
+    base::PlantedBug{base::Bug::kCoverUnseen, "cover-unseen"},
+    base::PlantedBug{base::Bug::kUnlockFollows, "unlock-follows"},
 };
 
 // The seed of a cluster that found the bug when this was written: tried before all others.

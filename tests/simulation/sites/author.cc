@@ -17,13 +17,6 @@ bool is_clear(const S3Reply& reply) {
     return !reply.sent || (reply.status > 0 && reply.status < 500);
 }
 
-S3Request change_of(const Written& written, std::string subresource, std::string body) {
-    S3Request request = put_request(std::string(kSharedBucket), written.key, std::move(subresource),
-                                    std::move(body));
-    request.query.emplace_back("versionId", written.id);
-    return request;
-}
-
 }  // namespace
 
 Written* Author::note_new(std::string key, bool is_marker) {
@@ -53,6 +46,11 @@ S3Request Author::first_request(const Written& written, std::string method) {
     if (stage_->chance(20)) headers.emplace_back("cache-control", "max-age=60");
     if (stage_->chance(30)) headers.emplace_back("x-amz-tagging", fmt::format("t={}", ++values_));
     if (stage_->chance(10)) headers.emplace_back("x-amz-server-side-encryption", "AES256");
+    if (stage_->plan.drill.has_named_key && headers.back().second != "AES256" &&
+        stage_->chance(35)) {
+        headers.emplace_back("x-amz-server-side-encryption", "aws:kms");
+        headers.emplace_back("x-amz-server-side-encryption-aws-kms-key-id", kNamedKey);
+    }
     return request;
 }
 
@@ -116,28 +114,58 @@ Task<void> Author::mark(Written* written) {
     if (reply.ok()) written->id = reply.header("x-amz-version-id");
 }
 
+// A copy of an older version on top.
+Task<void> Author::undelete(const Written* old) {
+    if (old->id.empty() || old->is_marker) co_return;
+    Written* const written = note_new(old->key, false);
+    written->content = old->content;
+    S3Request request = request_of("PUT", old->key);
+    request.headers.emplace_back("x-amz-copy-source",
+                                 fmt::format("{}/{}?versionId={}", kSharedBucket,
+                                             base::uri_encode(old->key, true), old->id));
+    const S3Reply reply = co_await stage_->ask(site_, std::move(request));
+    if (!reply.ok() || !reply.code().empty()) co_return;
+    written->id = reply.header("x-amz-version-id");
+    stage_->report.reached("drill.undelete");
+}
+
+S3Request Author::harmful_change(const Name& name) {
+    if (!stage_->plan.has_locks || stage_->chance(35)) {
+        return change_of(
+            name, "tagging",
+            fmt::format("<Tagging><TagSet><Tag>{}</Tag></TagSet></Tagging>", kEndingTag));
+    }
+
+    site_->unlocked.insert(name);
+    return stage_->chance(50) ? lifting_hold(name) : lifting_retention(name);
+}
+
 Task<void> Author::change(Written* written) {
     if (written->id.empty() || written->is_marker) co_return;
+    const Name name{written->key, written->id};
     S3Request request;
-    if (stage_->plan.has_locks && stage_->chance(30)) {
-        request = change_of(*written, "legal-hold",
+    if (stage_->plan.is_drill() && stage_->chance(25)) {
+        request = harmful_change(name);
+    } else if (stage_->plan.has_locks && stage_->chance(30)) {
+        request = change_of(name, "legal-hold",
                             fmt::format("<LegalHold><Status>{}</Status></LegalHold>",
                                         stage_->chance(50) ? "ON" : "OFF"));
     } else if (stage_->plan.has_locks && stage_->chance(30)) {
         const std::string date = later_date();
         request = change_of(
-            *written, "retention",
+            name, "retention",
             fmt::format(
                 "<Retention><Mode>{}</Mode><RetainUntilDate>{}</RetainUntilDate></Retention>",
                 stage_->chance(70) ? "GOVERNANCE" : "COMPLIANCE", date));
     } else if (stage_->chance(15)) {
         request = request_of("DELETE", written->key, "tagging", written->id);
     } else {
-        request = change_of(*written, "tagging",
+        request = change_of(name, "tagging",
                             fmt::format("<Tagging><TagSet><Tag><Key>t</Key><Value>{}</Value></Tag>"
                                         "</TagSet></Tagging>",
                                         ++values_));
     }
+    if (request.body.contains(">OFF<")) site_->unlocked.insert(name);
     ++written->changes_sent;
     const S3Reply reply = co_await stage_->ask(site_, std::move(request));
     if (is_clear(reply)) ++written->changes_answered;
@@ -158,6 +186,12 @@ Task<void> Author::remove(Written* written) {
 Task<void> Author::do_something() {
     const std::uint64_t dice = stage_->below(100);
     const std::size_t count = site_->written.size();
+    if (stage_->plan.is_drill() && count > 0 && stage_->chance(30)) {
+        Written* const old = &site_->written[stage_->below(count)];
+        auto task = dice < 30 ? undelete(old) : change(old);
+        co_await std::move(task);
+        co_return;
+    }
     if (dice < 35 && count > 0) {
         // Often a new one, which may be on its way.
         const std::size_t among = stage_->chance(60) ? std::min<std::size_t>(count, 3) : count;

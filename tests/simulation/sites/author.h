@@ -1,5 +1,5 @@
-// What the clients of one site do. They change only versions that were made at this site, and note
-// each request in Site::written before they send it.
+// What the clients of one site do. They change only versions of Site::written, and note
+// each request there before they send it.
 #pragma once
 
 #include <cstdint>
@@ -26,6 +26,8 @@ class Author {
     Task<void> put(Written* written);
     Task<void> upload(Written* written);
     Task<void> mark(Written* written);
+    Task<void> undelete(const Written* old);
+    S3Request harmful_change(const Name& name);
     Task<void> change(Written* written);
     Task<void> remove(Written* written);
 

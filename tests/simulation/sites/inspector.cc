@@ -18,23 +18,6 @@ constexpr std::array<std::string_view, 6> kHeadersOfTheSite = {
     "connection", "date", "x-amz-expiration", "x-amz-id-2", "x-amz-request-id", kStatusHeader};
 constexpr int kLooksAtPending = 20;
 
-// In their order, versions and markers mixed.
-Entries entries_of(const S3Reply& listing) {
-    const std::string_view xml = listing.body;
-    HAMSTER_ASSERT(xml_text(xml, "IsTruncated") != "true");
-    Entries entries;
-    for (std::size_t at = 0;;) {
-        const std::size_t marker = xml.find("<DeleteMarker>", at);
-        const std::size_t begin = std::min(marker, xml.find("<Version>", at));
-        if (begin == std::string_view::npos) return entries;
-        at = xml.find(begin == marker ? "</DeleteMarker>" : "</Version>", begin);
-        const std::string_view one = xml.substr(begin, at - begin);
-        entries.push_back({xml_text(one, "Key"), xml_text(one, "VersionId"), begin == marker,
-                           fmt::format("{} {} {}", xml_text(one, "LastModified"),
-                                       xml_text(one, "ETag"), xml_text(one, "Size"))});
-    }
-}
-
 Entry entry_of(const Written& written) { return {written.key, written.id, written.is_marker}; }
 
 const Entry* find_in(const Entries& entries, const Entry& wanted) {
@@ -68,6 +51,30 @@ std::string lines_of(const Entries& entries, const std::string& key) {
 
 }  // namespace
 
+Entries entries_of(const S3Reply& listing) {
+    const std::string_view xml = listing.body;
+    HAMSTER_ASSERT(xml_text(xml, "IsTruncated") != "true");
+    Entries entries;
+    for (std::size_t at = 0;;) {
+        const std::size_t marker = xml.find("<DeleteMarker>", at);
+        const std::size_t begin = std::min(marker, xml.find("<Version>", at));
+        if (begin == std::string_view::npos) return entries;
+        at = xml.find(begin == marker ? "</DeleteMarker>" : "</Version>", begin);
+        const std::string_view one = xml.substr(begin, at - begin);
+        entries.push_back({xml_text(one, "Key"), xml_text(one, "VersionId"), begin == marker,
+                           fmt::format("{} {} {}", xml_text(one, "LastModified"),
+                                       xml_text(one, "ETag"), xml_text(one, "Size"))});
+    }
+}
+
+std::map<std::string, std::string> properties_of(const S3Reply& reply) {
+    std::map<std::string, std::string> properties;
+    for (const auto& [name, value] : reply.headers) {
+        if (std::ranges::count(kHeadersOfTheSite, name) == 0) properties[name] = value;
+    }
+    return properties;
+}
+
 std::string Entry::text() const {
     return fmt::format("{} {} of {}", is_marker ? "marker" : "version", id, key);
 }
@@ -90,9 +97,7 @@ Task<Shown> Inspector::show(const Site* site, Entry entry, bool insists) {
     Shown shown{.status = reply.status, .replication = reply.header(kStatusHeader)};
     if (!reply.ok()) co_return shown;
     shown.bytes = std::move(reply.body);
-    for (const auto& [name, value] : reply.headers) {
-        if (std::ranges::count(kHeadersOfTheSite, name) == 0) shown.properties[name] = value;
-    }
+    shown.properties = properties_of(reply);
     if (!shown.properties.contains("x-amz-tagging-count")) co_return shown;
     reply = co_await (stage_->*send)(site, request_of("GET", entry.key, "tagging", entry.id));
     shown.status = reply.status;

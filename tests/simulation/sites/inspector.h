@@ -21,6 +21,10 @@ struct Entry {
     [[nodiscard]] std::string text() const;
 };
 using Entries = std::vector<Entry>;
+// In their order, versions and markers mixed.
+Entries entries_of(const S3Reply& listing);
+// The headers of a version that a copy must have too.
+std::map<std::string, std::string> properties_of(const S3Reply& reply);
 
 // A version as GetObject and GetObjectTagging show it.
 struct Shown {

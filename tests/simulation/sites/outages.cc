@@ -26,7 +26,7 @@ void Outages::tick() {
     stage_->report.reached(point);
     if (outage < Outage::kCut) {
         strike_site(outage, site);
-    } else {
+    } else if (!are_apart_) {
         strike_link(outage, site);
     }
 }
@@ -37,6 +37,15 @@ void Outages::end_all() {
     for (const Site& site : stage_->sites) {
         for (const auto& node : site.nodes) node->machine().disarm_crash();
     }
+}
+
+void Outages::keep_apart(bool are_apart) {
+    if (std::exchange(are_apart_, are_apart) == are_apart) return;
+    stage_->say(are_apart ? "the sites are apart" : "the sites meet again");
+    reset_link();
+    runtime::sim::LinkFaults faults;
+    faults.cut = are_apart;
+    for (const Site& site : stage_->sites) set_way(site, faults);
 }
 
 void Outages::after(runtime::Micros time, std::function<void()> end) {
@@ -75,6 +84,7 @@ void Outages::strike_link(Outage outage, const Site& from) {
     if (outage == Outage::kCut || outage == Outage::kStall) set_way(*from.other, faults);
     const bool loses = outage == Outage::kCut || outage == Outage::kAnswersLost;
     after(stage_->some(100, stage_->chance(60) ? 1500 : 8000), [this, loses] {
+        if (are_apart_) return;
         stage_->say("the link is whole");
         if (loses) reset_link();
         stage_->sim.heal_links();

@@ -16,6 +16,8 @@ class Outages {
     // Called every few milliseconds.
     void tick();
     void end_all();
+    // A cut between the sites that outlasts the other faults.
+    void keep_apart(bool are_apart);
 
   private:
     void strike_site(Outage outage, const Site& site);
@@ -25,6 +27,7 @@ class Outages {
     void after(runtime::Micros time, std::function<void()> end);
 
     Stage* stage_;
+    bool are_apart_ = false;
     bool is_on_ = false;
     runtime::Time next_at_{};
     std::multimap<runtime::Time, std::function<void()>> ends_;

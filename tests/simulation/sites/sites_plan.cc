@@ -45,6 +45,59 @@ void draw_rules(runtime::Prng& random, SitesPlan& plan) {
     plan.ends_current = plan.ends_noncurrent && happens(random, 40);
 }
 
+Expiry draw_expiry(runtime::Prng& random) {
+    if (happens(random, 60)) return {};
+    return {.days = pick(random, 1, 4),
+            .prefix = happens(random, 50) ? "in/" : "",
+            .needs_tag = happens(random, 35),
+            .ends_current = happens(random, 50)};
+}
+
+Turn draw_turn(runtime::Prng& random, bool is_paired) {
+    if (happens(random, 35))
+        return happens(random, 75) ? Turn::kRecoverFirst : Turn::kRecoverSecond;
+    if (!is_paired || happens(random, 15)) return Turn::kNone;
+    return happens(random, 50) ? Turn::kHandOver : Turn::kPromotion;
+}
+
+void make_drill(runtime::Prng& random, SitesPlan& plan) {
+    DrillPlan& drill = plan.drill;
+    drill.is_paired = !plan.imports && happens(random, 60);
+    plan.rules.resize(1);
+    if (drill.is_paired) plan.rules = {Rule{}};
+    plan.has_errands = plan.ends_noncurrent = plan.ends_current = plan.has_two_parts = false;
+    plan.has_locks = happens(random, 65);
+    plan.early_requests /= 2;
+    plan.lasts_ms /= 3;
+    plan.options.transfer.site_every_ms = happens(random, 70) ? 250 : 1000;
+    drill.rounds = {Turn::kNone, draw_turn(random, drill.is_paired)};
+    if (happens(random, 50)) drill.rounds.push_back(draw_turn(random, drill.is_paired));
+    drill.expiries[0] = draw_expiry(random);
+    if (!drill.is_paired && !plan.imports) drill.expiries[1] = draw_expiry(random);
+    drill.has_named_key = happens(random, 50);
+    drill.second_lacks_key = drill.has_named_key && !drill.is_paired && happens(random, 20);
+    drill.has_quotas = happens(random, 35);
+    drill.has_restores = happens(random, 50);
+    drill.has_settings = happens(random, 50);
+    drill.decides_early = happens(random, 30);
+}
+
+std::string drill_text(const DrillPlan& drill) {
+    std::string out = drill.is_paired ? " drill paired" : " drill";
+    for (std::size_t i = 0; i < drill.expiries.size(); ++i) {
+        const Expiry& rule = drill.expiries[i];
+        if (rule.days == 0) continue;
+        out +=
+            fmt::format(" lifecycle({} {}* {}d{}{})", i == 0 ? "first" : "second", rule.prefix,
+                        rule.days, rule.needs_tag ? " tag" : "", rule.ends_current ? " all" : "");
+    }
+    if (drill.has_named_key) out += drill.second_lacks_key ? " key(first)" : " key";
+    if (drill.has_quotas) out += " quotas";
+    if (drill.has_restores) out += " restores";
+    if (drill.has_settings) out += " settings";
+    return out;
+}
+
 }  // namespace
 
 std::string SitesPlan::text() const {
@@ -55,6 +108,7 @@ std::string SitesPlan::text() const {
                    ? " import"
                    : fmt::format(" rule({}*{})", rule.prefix, rule.has_markers ? " markers" : "");
     }
+    if (is_drill()) out += drill_text(drill);
     if (has_errands) out += " errands";
     if (has_locks) out += follows_unlocks ? " locks unlocks" : " locks";
     if (ends_noncurrent) out += ends_current ? " lifecycle(all)" : " lifecycle(noncurrent)";
@@ -96,6 +150,7 @@ SitesPlan draw_sites_plan(std::uint64_t seed) {
         if (happens(random, share)) plan.outages.push_back(static_cast<Outage>(i));
     }
     plan.gap_ms = happens(random, 50) ? 1000 : 3000;
+    if (seed % 4 >= 2) make_drill(random, plan);
     return plan;
 }
 

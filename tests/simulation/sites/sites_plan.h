@@ -35,6 +35,31 @@ struct Rule {
     bool has_markers = true;
 };
 
+// A lifecycle rule. It always ends noncurrent versions.
+struct Expiry {
+    std::uint64_t days = 0;  // 0: there is none
+    std::string prefix = {};
+    bool needs_tag = false;  // kEndingTag
+    bool ends_current = false;
+};
+inline constexpr std::string_view kEndingTag = "<Key>end</Key><Value>yes</Value>";
+inline constexpr std::string_view kNamedKey = "project";
+
+// How a round of a drill ends.
+enum class Turn { kNone, kRecoverFirst, kRecoverSecond, kHandOver, kPromotion };
+
+struct DrillPlan {
+    std::vector<Turn> rounds = {};  // none: this seed is no drill
+    bool is_paired = false;
+    std::array<Expiry, 2> expiries = {};  // of the first site, and the second one's own
+    bool has_named_key = false;
+    bool second_lacks_key = false;
+    bool has_quotas = false;
+    bool has_restores = false;
+    bool has_settings = false;   // a public policy and a default retention come and go
+    bool decides_early = false;  // about what waits for consent, while the faults last
+};
+
 struct SitesPlan {
     std::uint64_t seed = 0;
     std::array<std::size_t, 2> nodes = {};
@@ -61,6 +86,9 @@ struct SitesPlan {
     std::vector<Outage> outages = {};  // the kinds
     std::int64_t gap_ms = 0;           // between two of them, at most
 
+    DrillPlan drill = {};
+
+    [[nodiscard]] bool is_drill() const { return !drill.rounds.empty(); }
     [[nodiscard]] std::string text() const;
 };
 

@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "sites/author.h"
+#include "sites/drill/rounds.h"
 #include "sites/inspector.h"
 #include "sites/outages.h"
 #include "sites/steward.h"
@@ -118,10 +119,14 @@ Task<void> SitesScenario::judge() {
 RunResult SitesScenario::run() {
     stage_.say(stage_.plan.text());
     wait_until_whole();
-    spawn(set_up());
-    wait_for_clients();
-    work();
-    spawn(judge());
+    if (stage_.plan.is_drill()) {
+        spawn(run_drill(&stage_, &outages_));
+    } else {
+        spawn(set_up());
+        wait_for_clients();
+        work();
+        spawn(judge());
+    }
     wait_for_clients();
     for (const Site& site : stage_.sites) {
         for (const auto& node : site.nodes) stage_.power_off(*node, runtime::Micros(0));
@@ -160,6 +165,7 @@ const std::set<std::string, std::less<>>& expected_sites_points() {
             all.insert(fmt::format("fault.{}.a", name));
             all.insert(fmt::format("fault.{}.b", name));
         }
+        all.merge(sites::expected_drill_points());
         return all;
     }();
     return points;

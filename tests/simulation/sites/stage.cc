@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "events/calls.h"
+
 namespace hamster::simulation::sites {
 
 namespace {
@@ -17,6 +19,7 @@ std::string control_address_of(const Peer& node) { return node.name() + ":9100";
 std::string request_text(const S3Request& request) {
     std::string text = fmt::format("{} {}/{}", request.method, request.bucket, request.key);
     for (const auto& [name, value] : request.query) text += fmt::format(" {}={}", name, value);
+    if (request.body.starts_with('{') || request.body.starts_with('<')) text += " " + request.body;
     return text;
 }
 
@@ -32,9 +35,34 @@ S3Request request_of(std::string method, std::string key, std::string subresourc
     return request;
 }
 
+S3Request setting_of(std::string subresource, std::string body) {
+    return put_request(std::string(kSharedBucket), "", std::move(subresource), std::move(body));
+}
+
+S3Request change_of(const Name& version, std::string subresource, std::string body) {
+    S3Request request = setting_of(std::move(subresource), std::move(body));
+    request.key = version.first;
+    request.query.emplace_back("versionId", version.second);
+    return request;
+}
+
+S3Request lifting_hold(const Name& version) {
+    return change_of(version, "legal-hold", "<LegalHold><Status>OFF</Status></LegalHold>");
+}
+
+S3Request lifting_retention(const Name& version) {
+    S3Request request = change_of(version, "retention", "<Retention></Retention>");
+    request.headers.emplace_back("x-amz-bypass-governance-retention", "true");
+    return request;
+}
+
+S3Request link_operation(std::string_view path, std::string_view more) {
+    return operation(path, fmt::format(R"({{"bucket":"{}"{}}})", kSharedBucket, more));
+}
+
 S3Request operation(std::string_view path, std::string json) {
     S3Request request;
-    request.method = "POST";
+    request.method = json.empty() ? "GET" : "POST";
     request.bucket = fmt::format("{}{}", kOperationsAt, path);
     request.body = std::move(json);
     return request;
@@ -72,7 +100,13 @@ Task<void> Stage::rest(std::int64_t low_ms, std::int64_t high_ms) {
     co_await sim.harness().clock.sleep(some(low_ms, high_ms));
 }
 
+Task<void> Stage::between_steps(std::function<void()> deed) {
+    deed_ = std::move(deed);
+    while (deed_ && !report.failed()) co_await rest(5, 5);
+}
+
 void Stage::tend() {
+    if (deed_) std::exchange(deed_, {})();
     for (const Site& site : sites) {
         for (const auto& node : site.nodes) tend(site, *node);
     }
@@ -90,11 +124,14 @@ void Stage::tend(const Site& site, Peer& node) {
         options.hostname = options.host = node.name();
         options.s3_address = node.s3_address();
         options.control_address = control_address_of(node);
+        options.on_superseded = [this, &node] { superseded_.insert(node.name()); };
         node.start(std::move(options));
     } else if (process->error && !process->is_stop_asked) {
         report.violation("I10", node.name() + " does not start: " + process->error->context);
     } else if (process->is_ended) {
         power_off(node, some(50, 1000));
+    } else if (node.node() != nullptr && superseded_.erase(node.name()) > 0) {
+        stop(node);
     } else if (process->is_stop_asked && now() > node.stop_by) {
         report.violation("I10", node.name() + " does not stop");
     }
@@ -139,14 +176,16 @@ Task<S3Reply> Stage::ask(const Site* site, S3Request request) {
                     node->clock_offset_ms());
     client.set_patience(std::chrono::seconds(30));
     const std::string what = request_text(request);
+    const bool reads_bytes = request.method == "GET" && !request.key.empty();
     auto reply = co_await client.call(std::move(request));
     ++requests;
     if (verbose_ || reply.status == 500) {
-        const std::string text =
-            fmt::format("{} at {}: {} {}{}", what, node->name(), reply.status,
-                        reply.header("x-amz-version-id"), reply.ok() ? "" : reply.body);
+        const std::string text = fmt::format("{} at {}: {} {}{}", what, node->name(), reply.status,
+                                             reply.header("x-amz-version-id"),
+                                             reply.ok() && !is_admin ? "" : reply.body);
         say(text);
-        if (reply.status == 500) report.violation("I10", text);
+        if (reply.status == 500 && !(reads_bytes && site->recoveries > 0))
+            report.violation("I10", text);
     }
     co_return reply;
 }

@@ -5,10 +5,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "content.h"
@@ -34,19 +37,29 @@ struct Written {
     int changes_answered = 0;
 };
 
+using Name = std::pair<std::string, std::string>;  // of a version: key and id
+
 struct Site {
     std::string name = {};
     std::vector<std::unique_ptr<Peer>> nodes = {};
     Site* other = nullptr;
     const Rule* rule = nullptr;  // by which the other site gets what is written here
     std::deque<Written> written = {};
+    std::set<Name> unlocked = {};  // a client has asked for a weaker lock
+    int recoveries = 0;            // after one, it may list versions whose bytes have gone
 };
 
 // Of the one bucket that both sites have. `id` names a version.
 S3Request request_of(std::string method, std::string key, std::string subresource = {},
                      std::string id = {});
-// An admin operation, by its path behind "/v1/".
+S3Request setting_of(std::string subresource, std::string body);
+S3Request change_of(const Name& version, std::string subresource, std::string body);
+S3Request lifting_hold(const Name& version);
+S3Request lifting_retention(const Name& version);
+// An admin operation, by its path behind "/v1/". Without JSON it is a GET.
 S3Request operation(std::string_view path, std::string json);
+// One that names the bucket. `more`: further fields, each behind a comma.
+S3Request link_operation(std::string_view path, std::string_view more = {});
 inline constexpr std::string_view kSharedBucket = "data";
 
 class Stage {
@@ -57,6 +70,8 @@ class Stage {
     void tend();
     void power_off(Peer& node, runtime::Micros for_time);
     void stop(Peer& node);
+    // For what no coroutine may do, such as a power cut.
+    Task<void> between_steps(std::function<void()> deed);
     // All nodes serve, at the newest level.
     [[nodiscard]] bool is_whole() const;
     // The leader in half of the cases, if there is one.
@@ -89,6 +104,8 @@ class Stage {
 
     const bool verbose_;
     runtime::Prng random_;
+    std::function<void()> deed_;
+    std::set<std::string> superseded_;  // nodes that must restart after a recovery
 };
 
 }  // namespace hamster::simulation::sites

@@ -13,9 +13,8 @@ namespace {
 
 constexpr auto kCatchUpLimit = std::chrono::seconds(90);
 
-S3Request setting_of(std::string subresource, std::string body) {
-    return put_request(std::string(kSharedBucket), "", std::move(subresource), std::move(body));
-}
+// The bucket of the second site.
+bool is_made_for_it(const SitesPlan& plan) { return plan.imports || plan.drill.is_paired; }
 
 S3Request lifecycle_of(const SitesPlan& plan) {
     return setting_of(
@@ -24,10 +23,6 @@ S3Request lifecycle_of(const SitesPlan& plan) {
                     "<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays>"
                     "</NoncurrentVersionExpiration></Rule></LifecycleConfiguration>",
                     plan.ends_current ? "<Expiration><Days>1</Days></Expiration>" : ""));
-}
-
-S3Request link_operation(std::string_view path, std::string_view more = {}) {
-    return operation(path, fmt::format(R"({{"bucket":"{}"{}}})", kSharedBucket, more));
 }
 
 // An import follows no deletion. Where that leaves a version on top, it says that the key differs.
@@ -48,7 +43,7 @@ bool lacks_only_deletions(const std::string& job, const std::string& findings) {
 
 Task<void> Steward::make_buckets() {
     for (const Site& site : stage_->sites) {
-        if (stage_->plan.imports && &site != from_) continue;
+        if (is_made_for_it(stage_->plan) && &site != from_) continue;
         (void)co_await stage_->insist(&site, setting_of("", ""));
     }
 }
@@ -70,7 +65,7 @@ Task<void> Steward::enable_versioning() {
                                       "<ObjectLockConfiguration><ObjectLockEnabled>Enabled"
                                       "</ObjectLockEnabled></ObjectLockConfiguration>");
     for (const Site& site : stage_->sites) {
-        if (stage_->plan.imports && &site != from_) continue;
+        if (is_made_for_it(stage_->plan) && &site != from_) continue;
         (void)co_await stage_->demand(&site, versioning);
         if (stage_->plan.has_locks) (void)co_await stage_->demand(&site, lock);
     }

@@ -17,6 +17,7 @@ class Steward {
     Task<void> set_logs_apart();
     Task<void> enable_versioning();
     Task<void> name_remote();
+    [[nodiscard]] S3Request add_rule() const;
     // Adds the rule or imports, and does errands, until the work is over.
     Task<void> work();
     // After healing: until the product says that all has arrived.
@@ -24,7 +25,6 @@ class Steward {
 
   private:
     [[nodiscard]] std::string remote_json() const;
-    [[nodiscard]] S3Request add_rule() const;
     [[nodiscard]] S3Request begin_import() const;
     Task<void> keep_asking(const Site* site, S3Request request);
     Task<void> do_errand();
