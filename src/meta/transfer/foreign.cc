@@ -77,6 +77,13 @@ bool is_later_than(const proto::Version& replica, const proto::Foreign& foreign)
            std::tuple(foreign.modified_ms(), std::string_view(foreign.origin().version()));
 }
 
+// For a version that was deleted here and comes back, among those of its own millisecond.
+bool was_made_just_after(const proto::Version& here, const proto::Foreign& foreign) {
+    const auto id = VersionId::from_hex(foreign.origin().version());
+    return id && !here.has_origin() && here.modified_ms() == foreign.modified_ms() &&
+           here.version_id() > id->view();
+}
+
 // A sweep sends newer versions before older ones, and the neighbours may come last. If the sender's
 // clock is ahead, each has the place of its arrival: so replicas with a later date can lie below
 // the wished place. Then the wish moves below them.
@@ -85,6 +92,7 @@ Result<PlaceWish> below_later_replicas(const Txn& txn, const ForeignKey& at,
     const std::string end = after_prefix(version_prefix(at.bucket, at.key));
     std::string from = version_row(at.bucket, at.key, place_for(wish));
     const std::optional<VersionId> neighbour = wish.older;
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
     bool lacks_floor = false;
     for (std::size_t passed = 0; passed < kMostVersionsPassed; ++passed) {
         TRY_ASSIGN(const auto rows, txn.scan(from, end, 1));
@@ -94,7 +102,8 @@ Result<PlaceWish> below_later_replicas(const Txn& txn, const ForeignKey& at,
         const auto place = VersionId::from_bytes(below.version_id());
         if (!is_read || !place) return Txn::contradiction(rows.front().key);
         if (place->is_zero() || (neighbour && place->view() <= neighbour->view())) break;
-        if (is_replica(below) && is_later_than(below, foreign)) {
+        if (is_replica(below) ? is_later_than(below, foreign)
+                              : level >= kHasSitesFrom && was_made_just_after(below, foreign)) {
             // A millisecond earlier leaves room for all that come between the two.
             const std::uint64_t place_ms = base::get_be64(place->view().data()) >> 16U;
             wish.by_date = commit_order_id(std::max<std::uint64_t>(place_ms, 1) - 1, txn.index());
@@ -108,6 +117,22 @@ Result<PlaceWish> below_later_replicas(const Txn& txn, const ForeignKey& at,
         from = rows.front().key + '\0';
     }
     return wish;
+}
+
+// An import that fetches what an earlier run has left out may not know the next older version that
+// is here. It lies directly below `newer`.
+Result<std::optional<VersionId>> floor_below(const Txn& txn, const ForeignKey& at,
+                                             const proto::Foreign& foreign,
+                                             const VersionId& newer) {
+    TRY_ASSIGN(const auto rows, txn.scan(version_row(at.bucket, at.key, newer) + '\0',
+                                         after_prefix(version_prefix(at.bucket, at.key)), 1));
+    if (rows.empty()) return std::nullopt;
+    proto::Version below;
+    if (!below.ParseFromString(rows.front().value)) return Txn::contradiction(rows.front().key);
+    const auto place = VersionId::from_bytes(below.version_id());
+    const bool is_older =
+        place && !place->is_zero() && below.has_origin() && !is_later_than(below, foreign);
+    return is_older ? place : std::nullopt;
 }
 
 // A Hamster lists whole seconds, but its ids have the millisecond. A restore goes by that.
@@ -129,6 +154,8 @@ Result<std::optional<VersionId>> free_place(const Txn& txn, const ForeignKey& at
     TRY_ASSIGN(wish.newer, place_of_neighbour(txn, at, foreign.newer()));
     if (!comes_by_import(foreign)) {
         TRY_ASSIGN(wish, below_later_replicas(txn, at, foreign, wish));
+    } else if (level >= kHasSitesFrom && wish.newer && !wish.older) {
+        TRY_ASSIGN(wish.older, floor_below(txn, at, foreign, *wish.newer));
     }
     TRY_ASSIGN(const auto null, txn.load<proto::Version>(version_row(at.bucket, at.key, {})));
     VersionId place = place_for(wish);
