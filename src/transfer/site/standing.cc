@@ -138,8 +138,8 @@ bool has_all_arrived(const proto::SiteReport& report) {
     const proto::SiteBacklog& first = report.first();
     return knows_what_is_owed(report) && has_description_followed(report) && first.owed() == 0 &&
            first.link_error().empty() && first.unversioned_buckets() == 0 &&
-           first.differences() == 0 && report.second().waiting() == 0 &&
-           report.second().conflicts() == 0;
+           first.differences() == 0 && first.doubted_buckets() == 0 &&
+           report.second().waiting() == 0 && report.second().conflicts() == 0;
 }
 
 bool is_worth_noting(const Context& context, const proto::SiteNews& news,

@@ -145,11 +145,13 @@ void add_faults(const SiteStatus& status, const proto::SiteBacklog& first, Texts
         out->push_back(fmt::format("`hamster site verify` at the first site has found {}.",
                                    count_text(first.differences(), "difference")));
     }
-    if (first.doubted_buckets() > 0) {
-        out->push_back(fmt::format(
-            "In {}, the second site may serve versions that the first has deleted or forgotten. "
-            "Run `hamster site verify` at the first site.",
-            count_text(first.doubted_buckets(), "bucket")));
+    // Until all is offered, what both sites have counts as only at the second.
+    const bool is_too_early = status.only_here > 0 && (status.is_sweeping || status.owed > 0);
+    if (first.doubted_buckets() > 0 && !is_too_early) {
+        out->push_back(
+            fmt::format("In {}, the second site may serve versions that the first does not have. "
+                        "Run `hamster site verify` at the first site.",
+                        count_text(first.doubted_buckets(), "bucket")));
     }
 }
 

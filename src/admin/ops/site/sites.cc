@@ -206,7 +206,8 @@ Task<Result<PromotedSite>> try_promotion(TransferCall* node, proto::Remote next,
 Result<void> judge_hand_over(const SiteStanding& here, std::uint64_t now_ms) {
     const SiteStatus status = judge_sites(here, now_ms);
     if (status.last_heard && !status.ended && !status.is_silent && status.unversioned == 0 &&
-        status.conflicts == 0 && here.report.first().differences() == 0) {
+        status.conflicts == 0 && here.report.first().differences() == 0 &&
+        here.report.first().doubted_buckets() == 0) {
         return {};
     }
     return fail(Code::kConflict, fmt::format("the second site cannot take over. {}",
