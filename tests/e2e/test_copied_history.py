@@ -61,6 +61,14 @@ def test_a_purged_version_that_has_come_back_is_restored(sites):  # noqa: F811
     assert served(first) == b"good"
 
 
+def recover(first, tmp_path):
+    first.stop()
+    for folder in ("meta", "checkpoints"):
+        shutil.rmtree(Path(first.data_dir, folder))
+    first.run(f"recover -from {tmp_path}/backup -force")
+    first.start()
+
+
 def test_a_recovery_lifts_no_lock_at_the_second_site(sites, tmp_path):  # noqa: F811
     first, second = sites
     connect(first, second)
@@ -74,14 +82,34 @@ def test_a_recovery_lifts_no_lock_at_the_second_site(sites, tmp_path):  # noqa: 
     first.catch_up()
     locked = first.descriptions()
 
-    first.stop()
-    for folder in ("meta", "checkpoints"):
-        shutil.rmtree(Path(first.data_dir, folder))
-    first.run(f"recover -from {tmp_path}/backup -force")
-    first.start()
+    recover(first, tmp_path)
     wait_for(first.link, lambda: first.link()["copied"] + first.link()["failed"] > 1)
     assert second.descriptions() == locked
 
     first.hold("k", "OFF")
     wait_for(first.link, lambda: second.head("k")["ObjectLockLegalHoldStatus"] == "OFF")
     assert second.head("k")["ObjectLockRetainUntilDate"] == LATER
+
+
+def test_a_recovery_repeats_no_shortening_that_was_overtaken(sites, tmp_path):  # noqa: F811
+    first, second = sites
+
+    def retain(year):
+        lock = {"Mode": "GOVERNANCE", "RetainUntilDate": f"{year}-01-01"}
+        first.s3.put_object_retention(**KEY, Retention=lock, BypassGovernanceRetention=True)
+
+    connect(first, second)
+    second.accept("-unlocks")
+    first.put("k", ObjectLockMode="GOVERNANCE", ObjectLockRetainUntilDate=LATER)
+    first.catch_up()
+    second.stop()
+    retain(2050)
+    first.run(f"backup-metadata {tmp_path}/backup")
+    retain(2080)
+    first.stop()  # so that nothing is on its way
+    second.start()
+    first.start()
+    first.catch_up()
+    recover(first, tmp_path)
+    wait_for(first.link, lambda: first.link()["copied"] + first.link()["failed"] > 1)
+    assert second.head("k")["ObjectLockRetainUntilDate"].year == 2080

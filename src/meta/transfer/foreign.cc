@@ -252,6 +252,9 @@ class ForeignFollower {
             present.until_ms() > txn_->lock_ms() ? present.since_ms() : 0;
         TRY(change(FeedRecord::RETENTION, [&](proto::Version& version) {
             version.clear_retention();
+            // Now a shorter one is no news any more, and neither is any before it.
+            if (!command_->foreign().as_of().empty())
+                note_news(command_->foreign(), command_->retention(), &version);
             if (wanted == nullptr) return;
             *version.mutable_retention() = *wanted;
             version.mutable_retention()->set_since_ms(since_ms);
