@@ -3,11 +3,13 @@
 import base64
 import gzip
 import hashlib
+import json
 import re
 import urllib.parse
 
 import boto3
 import pytest
+from botocore.exceptions import ClientError
 from console_client import Console
 from hamster_process import ACCESS_KEY, SECRET_KEY, wait_for
 from import_command import findings_of, importing, is_complete_only_with, job_of, s3_of
@@ -85,6 +87,29 @@ def test_a_bucket_encrypts_if_that_setting_cannot_be_read(old, fresh, answer):
     old.instead = {"/files?encryption": answer}.get
     assert is_complete_only_with(fresh, "encryption", *old.source)
     assert s3_of(fresh).put_object(**A)["ServerSideEncryption"] == "AES256"
+
+
+def publish(s3):
+    s3.create_bucket(**FILES)
+    s3.delete_public_access_block(**FILES)
+    public = {"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject"}
+    public["Resource"] = "arn:aws:s3:::files/*"
+    s3.put_bucket_policy(**FILES, Policy=json.dumps({"Statement": [public]}))
+
+
+def test_a_public_policy_that_an_account_of_aws_may_block(old, fresh):
+    publish(old.s3)
+    old.alter = lambda _, headers, body: ([("Server", "AmazonS3"), *headers], body)
+    assert "whole account" in importing(fresh, *old.source, "-dry-run", codes=[4]).stdout
+    assert is_complete_only_with(fresh, "policy", *old.source)
+
+
+def test_a_public_policy_that_a_whole_hamster_blocks_publishes_nothing(old, fresh):
+    publish(old.s3)
+    old.node.json("settings", "set", "block-public-access", "on")
+    assert is_complete_only_with(fresh, "policy", *old.source)
+    with pytest.raises(ClientError, match="NoSuchBucketPolicy"):
+        s3_of(fresh).get_bucket_policy(**FILES)
 
 
 def test_a_bucket_that_is_made_during_the_import_is_missing(old, fresh):

@@ -14,6 +14,7 @@ from paired_sites import client_at, paired_sites, versioned_bucket
 from store_front import document, fronted_node
 
 MIRROR = "-mirror", "-force"
+FETCH_BACK = "-bucket", "files", "-fetch-back"
 PAIR = {"access_key_id": ACCESS_KEY, "secret_access_key": SECRET_KEY}
 FILES = {"Bucket": "files"}
 
@@ -128,6 +129,60 @@ def test_purged_versions_come_back_into_the_bucket_of_a_user(old, fresh, replica
     assert "Expiration" not in here.head_object(**FILES, Key="a")
 
 
+def test_fetching_back_again_brings_a_lock_that_could_not_be_read(old, fresh):
+    here, at = s3_of(fresh), FILES | {"Key": "a"}
+    fill(old.s3, "a", has_versions=True)
+    fill(here, "", has_versions=True)
+    old.s3.put_object_legal_hold(**at, LegalHold={"Status": "ON"})
+    old.hides = ("x-amz-object-lock-",)
+    old.deny("legal-hold")
+    importing(fresh, *old.source, *FETCH_BACK, codes=[4])
+    old.instead = lambda _: None
+    for expected in "ON", "OFF":
+        importing(fresh, *old.source, *FETCH_BACK)
+        assert here.head_object(**at).get("ObjectLockLegalHoldStatus") == expected
+        here.put_object_legal_hold(**at, LegalHold={"Status": "OFF"})
+
+
+@pytest.mark.full
+def test_fetching_back_leaves_an_expired_object_hidden(old):
+    fill(old.s3, "abb", has_versions=True)
+    rules = {"Rules": [{"Status": "Enabled", "Filter": {}, "Expiration": {"Days": 1}}]}
+    with Hamster(extra=["-lifecycle-day", "1s"]) as node:
+        here = s3_of(node)
+        importing(node, *old.source)
+        here.put_bucket_lifecycle_configuration(**FILES, LifecycleConfiguration=rules)
+        wait_for("both expire", lambda: not keys_at(node))
+        here.delete_bucket_lifecycle(**FILES)
+        before = versions_in(here, "files")
+        for one in here.list_object_versions(**FILES)["Versions"]:
+            here.delete_object(**FILES, Key=one["Key"], VersionId=one["VersionId"])
+        importing(node, *old.source, *FETCH_BACK)
+        assert (keys_at(node), versions_in(here, "files")) == ("", before)
+
+
+@pytest.mark.full
+def test_fetching_back_names_lost_bytes_that_the_copy_lacks(old, fresh):
+    fill(s3_of(fresh), "ab")
+    fill(old.s3, "")
+    old.s3.put_object(**FILES, Key="b", Body=b"2")
+    fresh.stop()
+    for segment in Path(fresh.data_dir, "shards", "segments").iterdir():
+        segment.unlink()
+    with Hamster(fresh.data_dir, extra=["-accept-lost-segments"]) as node:
+        importing(node, *old.source, *FETCH_BACK, codes=[4])
+        assert findings_of(node, "different").count("have not come back") == 2
+
+
+@pytest.mark.full
+def test_mirroring_does_not_take_over_a_list_of_unmarked_versions(old, fresh):
+    fill(old.s3, "a")
+    old.instead = {"/files?cors": (429, b"")}.get
+    words = *old.source, "-mirror", "-dry-run", "-no-wait"
+    importing(fresh, *words, "-unmarked")
+    importing(fresh, *words, codes=[1])
+
+
 @pytest.mark.full
 def test_a_purged_version_comes_back_from_a_paired_site():
     with paired_sites() as (first, second):
@@ -156,7 +211,7 @@ def test_lost_bytes_come_back_under_a_lock_unless_the_source_has_others(old, fre
         importing(node, *old.source, codes=[4])
         assert "have not come back" in findings_of(node, "different")
         old.alter = usual
-        importing(node, *old.source, "-bucket", "files", "-fetch-back")
+        importing(node, *old.source, *FETCH_BACK)
         assert versions_in(s3_of(node), "files") == versions_in(old.s3, "files")
 
 

@@ -243,6 +243,29 @@ s3client::Failure naming_bucket_right(s3client::Failure failure, std::string_vie
     return failure;
 }
 
+void keep_source_document(const std::string& setting, const http::Head& head, std::string body,
+                          SourceDocuments* documents) {
+    // The block of a whole Hamster overrules what the bucket says.
+    if (head.find("x-hamster-blocks-public-access")) documents->refused.insert("publicAccessBlock");
+    if (head.find("x-hamster-unset") || documents->refused.contains(setting)) return;
+    // A store that does not know the sub-resource may list the bucket instead.
+    if (!body.empty() && !body.contains("<ListBucketResult"))
+        documents->bodies[setting] = std::move(body);
+}
+
+// Only another API of AWS tells of the block for a whole account.
+void doubt_public_policy(const http::Head& head, const std::string& document,
+                         SourceBucket* bucket) {
+    if (head.find("server") != "AmazonS3") return;
+    const auto policy = access::parse_policy(narrow_bucket_policy(document, bucket->name).document,
+                                             access::PolicyKind::kBucket);
+    if (!policy || !access::is_public(*policy)) return;
+    bucket->findings.push_back(finding_about_bucket(
+        proto::Finding::NOT_KEPT, bucket->name,
+        "policy: it is PUBLIC, and AWS does not say if the whole account blocks that. If it does, "
+        "delete the policy on both sides"));
+}
+
 }  // namespace
 
 runtime::Task<s3client::Outcome<SourceBucket>> read_source_bucket(const Context* context,
@@ -262,10 +285,8 @@ runtime::Task<s3client::Outcome<SourceBucket>> read_source_bucket(const Context*
         call.query.push_back({.name = setting, .value = {}, .has_value = false});
         auto answer = co_await source->ask(std::move(call));
         if (answer) {
-            if (answer->head.find("x-hamster-unset")) continue;
-            // A store that does not know the sub-resource may list the bucket instead.
-            if (!answer->body.empty() && !answer->body.contains("<ListBucketResult"))
-                documents.bodies[setting] = std::move(answer->body);
+            if (setting == "policy") doubt_public_policy(answer->head, answer->body, &bucket);
+            keep_source_document(setting, answer->head, std::move(answer->body), &documents);
             continue;
         }
         const s3client::Failure& failure = answer.error();

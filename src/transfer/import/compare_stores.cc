@@ -19,10 +19,11 @@ Result<ImportTally> compare_bucket_names(const meta::View& view, const proto::Im
     ImportTally tally;
     TRY_ASSIGN(const auto gone, gone_at_source(view, job.url(), names));
     for (const std::string& name : gone) {
-        proto::Finding finding =
-            finding_about_bucket(proto::Finding::DELETED_AT_SOURCE, name,
-                                 "the source does not list this bucket any more. No import removes "
-                                 "a bucket: if it was deleted on purpose, delete it here too");
+        proto::Finding finding = finding_about_bucket(
+            proto::Finding::DELETED_AT_SOURCE, name,
+            "the source does not list this bucket any more. No import removes "
+            "a bucket: if it was deleted on purpose, delete it here too. "
+            "If only another key pair may see it, choose the others with -bucket");
         finding.set_difference(std::string(difference::kDeleted));
         tally.find_of_bucket(std::move(finding));
     }

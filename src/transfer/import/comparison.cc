@@ -26,16 +26,20 @@ SeenVersion seen_by_import(const s3client::ListedVersion& version) {
     return seen;
 }
 
+void name_unreadable(const ComparedVersion& here, ImportTally* tally) {
+    tally->find(proto::Finding::DIFFERENT, here.listed,
+                "its bytes cannot be read here: see `hamster objects -lost`. They have not come "
+                "back: " +
+                    here.unreadable);
+}
+
 void judge_namesakes(const s3client::ListedVersion& there, const ComparedVersion& here,
                      bool is_in_order, ImportTally* tally) {
     VersionComparison found = compare_versions(seen_by_import(there), seen_by_import(here.listed));
     const bool is_overwritten = here.is_written_here && !found.is_equal();
     if (!is_in_order) found.add_wrong_order();
-    if (found.is_equal() && !here.unreadable.empty()) {
-        tally->find(proto::Finding::DIFFERENT, there,
-                    "its bytes cannot be read here: see `hamster objects -lost`. They have not "
-                    "come back: " +
-                        here.unreadable);
+    if (!here.unreadable.empty()) {
+        name_unreadable(here, tally);
     } else if (found.is_equal()) {
         proto::ImportCounts& counts = tally->counts;
         counts.set_equal(counts.equal() + 1);
@@ -101,6 +105,7 @@ void judge_written_here(const ComparedVersion& here, bool is_live_there,
 void judge_only_here(const ComparedVersion& here, bool is_live_there, const ComparisonTerms& terms,
                      ImportTally* tally) {
     if (terms.lists_removals) return list_removal(here, terms, tally);
+    if (terms.is_copy && !here.unreadable.empty()) return name_unreadable(here, tally);
     if (here.is_written_here) return judge_written_here(here, is_live_there, terms, tally);
     if (!changes_answer(here, is_live_there)) {
         return tally->find(proto::Finding::DELETED_AT_SOURCE, here.listed,

@@ -50,6 +50,17 @@ std::optional<std::string> stale_expiry(const meta::View& view, const base::Buck
     return marker.version_id();
 }
 
+// Puts a version below the lifecycle marker that has hidden it here. As the source's current one,
+// it would take that marker away.
+void stay_below_expiry(const meta::View& view, const base::BucketId& bucket, const std::string& key,
+                       proto::Foreign* foreign) {
+    if (!foreign->newer().empty()) return;
+    const auto top = view.newest(bucket, key).value_or(std::nullopt);
+    if (top && top->is_of_lifecycle() && top->modified_ms() >= foreign->modified_ms()) {
+        foreign->set_newer(std::string(meta::name_of(*top).view()));
+    }
+}
+
 // Whether it is here now.
 bool count_taken(const s3::ops::Taken& taken, const VersionFetch& fetch,
                  const s3client::ListedVersion& listed, ImportTally* tally) {
@@ -112,7 +123,7 @@ std::vector<std::size_t> VersionCopier::present_of(const KeyChunk& chunk) const 
 
 Task<void> VersionCopier::copy(const KeyChunk* chunk, ImportTally* tally) {
     constexpr int kMostOverwrites = 5;
-    if (place_.has_versions && !chunk->newer)
+    if (place_.has_versions && !chunk->newer && !run_->row().fetches_back())
         co_await remove_stale_expiry(&chunk->versions.front());
     std::optional<std::string> last_here;  // a better neighbour than one that was left out
     const std::string& key = chunk->versions.front().key;
@@ -198,7 +209,10 @@ std::optional<VersionCopier::Fate> VersionCopier::settle_here(const s3client::Li
     const proto::Version& own = **here;
     const bool fetches_back = run_->row().fetches_back();
     if (meta::is_same_version(own, foreign_of_listed(listed), listed.is_marker ? 0 : listed.size)) {
-        if (!fetches_back) return std::nullopt;
+        // An earlier run may have brought it without its locks, or under another key.
+        const bool is_as_fetched =
+            provenance_of(own, place_.mark) == Provenance::kThisSource && !own.has_changed();
+        if (!fetches_back || is_as_fetched) return std::nullopt;
         tally->counts.set_unchanged(tally->counts.unchanged() + 1);
         return Fate::kHere;
     }
@@ -242,6 +256,8 @@ Task<VersionCopier::Fate> VersionCopier::copy_version(const s3client::ListedVers
                                     meta::name_of_origin(listed->id))
                     .value_or(std::nullopt);
     if (const auto fate = settle_here(*listed, &here, tally)) co_return *fate;
+    if (run_->row().fetches_back())
+        stay_below_expiry(run_->context().metadata->here(), id_, listed->key, &foreign);
     VersionFetch fetch(&place_, *listed, std::move(foreign));
     std::uint32_t strikes = 0;
     for (std::uint32_t failures = 1; !run_->is_over(); ++failures) {

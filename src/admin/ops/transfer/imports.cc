@@ -243,6 +243,7 @@ std::vector<proto::Finding> findings_of_iam(const std::vector<IamItem>& items) {
 bool is_same_import(const proto::Import& one, const proto::Import& other) {
     return one.url() == other.url() && one.is_dry_run() == other.is_dry_run() &&
            one.mirrors() == other.mirrors() && one.fetches_back() == other.fetches_back() &&
+           one.takes_unmarked() == other.takes_unmarked() &&
            std::ranges::equal(one.buckets(), other.buckets()) &&
            std::ranges::equal(one.accepted(), other.accepted());
 }
