@@ -68,3 +68,4 @@ hamster_test(transfer
     DEPS hamster_reconcile)
 hamster_fuzz(minio_iam SOURCE import/minio_iam_file_fuzz.cc DEPS hamster_transfer)
 hamster_fuzz(site_sealing SOURCE site/sealing_fuzz.cc DEPS hamster_transfer)
+hamster_fuzz(site_description SOURCE site/description_fuzz.cc DEPS hamster_transfer)

@@ -7,7 +7,16 @@ import pytest
 from botocore.exceptions import ClientError
 from console_client import Console
 from hamster_process import Hamster, wait_for
-from paired_sites import client_at, pair_sites, paired_sites, site_call, versioned_bucket, wait_site
+from openid_provider import Provider
+from paired_sites import (
+    client_at,
+    expire_after,
+    pair_sites,
+    paired_sites,
+    site_call,
+    versioned_bucket,
+    wait_site,
+)
 
 
 def refusal(call, **arguments):
@@ -35,6 +44,22 @@ def console_of(node, keys):
 def waiting(node):
     items = site_call(node, "consent")["items"]
     return {(one["name"], one["what"]): one for one in items if one["state"] == "waiting"}
+
+
+def decide(first, second, how):
+    """About the one thing that waits."""
+    wait_site(first, waiting=1)
+    (item,) = waiting(second).values()
+    site_call(second, "consent/decide", **{how: [item["digest"]]})
+    wait_site(first, ready=True)
+
+
+def recover(node, backup):
+    node.stop()
+    shutil.rmtree(f"{node.data_dir}/meta")
+    recovered = node.verb("recover", "-from", backup, "-force")
+    assert recovered.returncode == 0, recovered.stderr
+    node.start()
 
 
 def test_followed_identities_reach_only_what_follows():
@@ -115,11 +140,7 @@ def test_recover_at_the_first_site_brings_no_revoked_key_back(tmp_path):
         wait_site(first, ready=True)
         assert refusal(s3.list_buckets) == "InvalidAccessKeyId"
 
-        first.stop()
-        shutil.rmtree(f"{first.data_dir}/meta")
-        recovered = first.verb("recover", "-from", tmp_path / "backup", "-force")
-        assert recovered.returncode == 0, recovered.stderr
-        first.start()
+        recover(first, tmp_path / "backup")
         wait_site(second, waiting=1)
         assert refusal(s3.list_buckets) == "InvalidAccessKeyId"
 
@@ -129,3 +150,109 @@ def test_recover_at_the_first_site_brings_no_revoked_key_back(tmp_path):
         s3.list_buckets()
         # The temporary keys of the revoked key stay dead.
         assert "no such" in second.verb("key", "revoke", session["AccessKeyId"]).stderr
+
+
+def test_a_refused_rule_does_not_make_all_changes_wait_after_recover(tmp_path):
+    with paired_sites() as (first, second):
+        versioned_bucket(client_at(first), "data")
+        expire_after(client_at(first), "data", 30)
+        decide(first, second, "refuse")
+        first.json("backup-metadata", str(tmp_path / "backup"))
+        recover(first, tmp_path / "backup")
+        tags = [{"Key": "team", "Value": "a"}]
+
+        def wait_for_settings(name):
+            versioned_bucket(client_at(first), name)
+            wait_for(name, lambda: name in str(client_at(second).list_buckets()["Buckets"]))
+
+        wait_for_settings("recovered")
+        client_at(first).put_bucket_tagging(Bucket="data", Tagging={"TagSet": tags})
+        wait_for_settings("tagged")
+        assert client_at(second).get_bucket_tagging(Bucket="data")["TagSet"] == tags
+
+
+def test_pairing_anew_gives_followed_users_nothing():
+    with Hamster() as first, Hamster() as second:
+        client_at(second).create_bucket(Bucket="private")
+        versioned_bucket(client_at(first), "data")
+        alice = first.json("user", "create", "alice")
+        first.json("policy", "attach", "alice", "AdministratorAccess")
+        pair_sites(first, second)
+        wait_site(first, ready=True)
+        site_call(first, "unpair")
+        token = site_call(first, "pair", url=second.endpoint)["token"]
+        first.kill()
+        second.json("site", "pair", "-token", token, "-force")
+
+        s3, iam = client_at(second, alice), client_at(second, alice, "iam")
+        assert refusal(iam.create_user, UserName="mine") == "AccessDenied"
+        assert refusal(s3.list_objects_v2, Bucket="private") == "AccessDenied"
+        s3.list_objects_v2(Bucket="data")
+
+
+def test_who_is_taken_out_of_a_role_is_out_while_its_wider_trust_waits():
+    with paired_sites() as (first, second):
+        users = {name: first.json("user", "create", name) for name in ("alice", "bob")}
+        alice, bob = (client_at(second, keys, "sts") for keys in users.values())
+        role = reading_role(first, "reader")
+        anybody = {"Effect": "Allow", "Principal": {"AWS": "*"}, "Action": "sts:AssumeRole"}
+        with_id = anybody | {"Condition": {"StringEquals": {"sts:ExternalId": "known"}}}
+
+        def only(name):
+            return anybody | {"Principal": {"AWS": f"arn:aws:iam::000000000000:user/{name}"}}
+
+        def trust(*statements):
+            client_at(first, service="iam").update_assume_role_policy(
+                RoleName="reader", PolicyDocument=document(*statements)
+            )
+
+        trust(only("alice"))
+        wait_site(first, ready=True)
+        alice.assume_role(**role)
+        trust(with_id)
+        decide(first, second, "refuse")
+        assert refusal(alice.assume_role, **role, ExternalId="known") == "AccessDenied"
+        trust(with_id, only("bob"))
+        wait_site(first, waiting=1)
+        bob.assume_role(**role)
+        decide(first, second, "accept")
+        trust(with_id)
+        wait_site(first, ready=True)
+        assert refusal(bob.assume_role, **role) == "AccessDenied"
+        alice.assume_role(**role, ExternalId="known")
+
+
+def test_the_token_of_a_followed_provider(tmp_path):
+    with Provider(tmp_path) as idp, paired_sites("-oidc-ca", str(idp.ca)) as (first, second):
+        idp.start()
+        trust = {
+            "Effect": "Allow",
+            "Action": "sts:AssumeRoleWithWebIdentity",
+            "Principal": {"Federated": f"arn:aws:iam::000000000000:oidc-provider/{idp.name}"},
+            "Condition": {"StringEquals": {f"{idp.name}:sub": "builder"}},
+        }
+        for node, name in (first, "followed"), (second, "own"):
+            iam = client_at(node, service="iam")
+            iam.create_role(RoleName=name, AssumeRolePolicyDocument=document(trust))
+
+        def assume(role):
+            client_at(second, service="sts").assume_role_with_web_identity(
+                RoleArn=f"arn:aws:iam::000000000000:role/{role}",
+                RoleSessionName="job",
+                WebIdentityToken=idp.token(),
+            )
+
+        first.json("oidc", "add", idp.url, "-audience", "hamster")
+        decide(first, second, "accept")
+        assume("followed")
+        assert refusal(assume, role="own") == "AccessDenied"
+
+        # Single sign-on waits, but the audience goes.
+        sign_on = "-client-id", "console", "-roles", "followed"
+        first.json("oidc", "add", idp.url, "-audience", "other", *sign_on)
+        wait_site(first, waiting=1)
+        assert refusal(assume, role="followed") == "InvalidIdentityToken"
+        first.json("oidc", "add", idp.url, "-audience", "hamster", *sign_on)
+        wait_for("the audience", lambda: "audience: hamster" in str(waiting(second)))
+        site_call(second, "promote", agreed=True)
+        assume("followed")

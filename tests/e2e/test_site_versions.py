@@ -270,6 +270,76 @@ def test_what_would_unlock_expire_or_publish_a_version_waits():
         assert seen() == (False, True, [403, 403])
 
 
+def test_a_lifted_hold_is_refused_taken_back_and_accepted():
+    with paired_sites() as (first, second):
+        s3, copy = client_at(first), client_at(second)
+        s3.create_bucket(**DATA, ObjectLockEnabledForBucket=True)
+        s3.put_object(**K, ObjectLockLegalHoldStatus="ON")
+        wait_site(first, ready=True)
+        for is_taken_back in True, False:
+            s3.put_object_legal_hold(**K, LegalHold={"Status": "OFF"})
+            wait_site(first, waiting=1)
+            site_call(second, "consent/decide", refuse=[waiting(second)[0]["digest"]])
+            tag(s3, "k", str(is_taken_back))
+            wait_site(first, ready=True, refused=1)
+            assert copy.head_object(**K)["ObjectLockLegalHoldStatus"] == "ON"
+            if is_taken_back:
+                s3.put_object_legal_hold(**K, LegalHold={"Status": "ON"})
+            else:
+                accept(second, site_call(second, "consent")["items"])
+            wait_site(first, ready=True, refused=0)
+        assert copy.head_object(**K)["ObjectLockLegalHoldStatus"] == "OFF"
+
+
+def expire_by_tags(s3, **days):
+    rules = [
+        {
+            "Status": "Enabled",
+            "Filter": {"Tag": {"Key": name, "Value": "yes"}},
+            "Expiration": {"Days": count},
+            "NoncurrentVersionExpiration": {"NoncurrentDays": count},
+        }
+        for name, count in days.items()
+    ]
+    s3.put_bucket_lifecycle_configuration(**DATA, LifecycleConfiguration={"Rules": rules})
+
+
+def test_a_tag_that_lets_a_version_live_longer_follows_at_once():
+    with paired_sites() as (first, second):
+        s3 = client_at(first)
+        versioned_bucket(s3, "data")
+        expire_by_tags(s3, brief=7, long=365)
+        s3.put_object(**K, Tagging="brief=yes")
+        accept_until_ready(first, second)
+        tag(s3, "k", "long")
+        wait_site(first, ready=True)
+        tag(s3, "k", "brief")
+        wait_site(first, waiting=1)
+        assert client_at(second).get_object_tagging(**K)["TagSet"][0]["Key"] == "long"
+
+
+def test_no_version_expires_by_its_old_tag_while_the_new_one_waits():
+    with paired_sites("-lifecycle-day", "200ms") as (first, second):
+        s3 = client_at(first)
+        versioned_bucket(s3, "data")
+        expire_by_tags(s3, long=30000)
+        for _ in "noncurrent", "current":
+            s3.put_object(**K, Tagging="brief=yes")
+        s3.put_object(**DATA, Key="witness", Tagging="brief=yes")
+        accept_until_ready(first, second)
+        kept = listing(first)[:2]
+        for one in kept:
+            tags = {"TagSet": [{"Key": "long", "Value": "yes"}]}
+            s3.put_object_tagging(**K, VersionId=one["VersionId"], Tagging=tags)
+        wait_site(first, owed=0, waiting=1)
+        expire_by_tags(s3, long=30000, brief=1)
+        wait_site(first, waiting=2)
+        accept(second, [one for one in waiting(second) if one["what"] == "lifecycle"])
+        versions = client_at(second).list_object_versions
+        wait_for("the witness to go", lambda: "Versions" not in versions(**DATA, Prefix="witness"))
+        assert listing(second)[:2] == kept
+
+
 def test_markers_of_a_lifecycle_rule_come_with_the_consent_to_it():
     with paired_sites("-lifecycle-day", "1s") as (first, second):
         s3 = client_at(first)

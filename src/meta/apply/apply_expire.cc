@@ -108,6 +108,14 @@ class Expirer {
             if (!counters.has_replication()) return false;
             return is_still_owed(txn, due.bucket, due.key, version);
         }
+        // The first site may have taken away the tag by which the rule selects it.
+        [[nodiscard]] Result<bool> awaits_tags(const proto::Version& version,
+                                               const Expiry& expiry) const {
+            if (pairing == 0 || expiry.rule->tags().empty()) return false;
+            TRY_ASSIGN(const auto row, txn.load<proto::Withheld>(
+                                           withheld_row(due.bucket, due.key, name_of(version))));
+            return row && (row->kinds() & kWithheldTags) != 0;
+        }
         void note(std::uint64_t at_ms) const {
             note_due(txn, {at_ms, due.bucket, due.what, due.key});
         }
@@ -296,7 +304,8 @@ Result<void> Expirer::end_noncurrent(Scene& scene, std::span<const proto::Versio
         const auto expiry =
             expiry_of_noncurrent(scene.rules, scene.due.key, version, *newer_since_ms, newer);
         if (!expiry || expiry->at_ms > scene.now_ms()) continue;
-        if (at_site.keeps_noncurrent(*expiry->rule)) {
+        TRY_ASSIGN(const bool awaits_tags, scene.awaits_tags(version, *expiry));
+        if (awaits_tags || at_site.keeps_noncurrent(*expiry->rule)) {
             scene.put_off();
             continue;
         }
@@ -344,7 +353,8 @@ Result<void> Expirer::end_newest(const Scene& scene, std::span<const proto::Vers
         return {};
     }
     const SiteExpiry at_site(&scene.rules, scene.pairing, scene.now_ms());
-    if (at_site.keeps_newest(newest, *expiry->rule)) {
+    TRY_ASSIGN(const bool awaits_tags, scene.awaits_tags(newest, *expiry));
+    if (awaits_tags || at_site.keeps_newest(newest, *expiry->rule)) {
         scene.put_off();
         return {};
     }

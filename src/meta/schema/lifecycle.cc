@@ -40,6 +40,15 @@ bool ends_noncurrent(const Rule& rule) {
     return rule.has_noncurrent_days() || rule.has_newer_versions();
 }
 
+// `rule` ends no version sooner than `other` does.
+bool is_no_sooner(const Rule& rule, const Rule& other) {
+    return (!rule.has_days() || (other.has_days() && other.days() <= rule.days())) &&
+           (!rule.has_date_ms() || (other.has_date_ms() && other.date_ms() <= rule.date_ms())) &&
+           (!ends_noncurrent(rule) ||
+            (other.has_noncurrent_days() && other.noncurrent_days() <= rule.noncurrent_days() &&
+             other.newer_versions() <= rule.newer_versions()));
+}
+
 template <class When>  // std::optional<std::uint64_t>(const Rule&)
 std::optional<Expiry> first(const proto::Lifecycle& rules, When when) {
     std::optional<Expiry> out;
@@ -102,7 +111,14 @@ std::optional<Expiry> expiry_of_upload(const proto::Lifecycle& rules, const prot
 bool meets_another_rule(const proto::Lifecycle& rules, std::string_view key,
                         const proto::Version& before, const proto::Version& after) {
     return std::ranges::any_of(rules.rules(), [&](const Rule& rule) {
-        return rule.is_enabled() && selects(rule, key, after) && !selects(rule, key, before);
+        if (!rule.is_enabled() || !selects(rule, key, after) || selects(rule, key, before)) {
+            return false;
+        }
+        // One that only takes the place of a faster one makes the version live longer.
+        return std::ranges::none_of(rules.rules(), [&](const Rule& left) {
+            return left.is_enabled() && is_no_sooner(rule, left) && selects(left, key, before) &&
+                   !selects(left, key, after);
+        });
     });
 }
 

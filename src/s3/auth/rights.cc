@@ -4,7 +4,9 @@
 
 #include "base/encoding.h"
 #include "base/letters.h"
+#include "meta/schema/following.h"
 #include "meta/view/following.h"
+#include "meta/view/site.h"
 #include "meta/view/usage.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
@@ -96,6 +98,19 @@ std::string_view why_it_lacks_admin_actions(const proto::KeySession& session, co
     return {};
 }
 
+// A second site that pairs anew has the marks of the pairing before, until the first site has
+// described itself. It may never do that.
+Result<bool> is_of_first_site(const meta::View& view, std::string_view id) {
+    TRY_ASSIGN(const proto::Site site, meta::site_of(view));
+    if (!meta::is_second_site(site)) return false;
+    TRY_ASSIGN(const auto mark, meta::followed_mark(view, id));
+    if (!mark || mark->is_kept()) return false;
+    const proto::Site::Former* const former = meta::former_pairing(site, mark->pairing());
+    const bool has_stayed_second = site.role_ms() < site.paired_ms();
+    return meta::follows_by(*mark, site) ||
+           (has_stayed_second && former != nullptr && !former->was_promoted());
+}
+
 class RightsReader {
   public:
     RightsReader(PolicyCache* cache, const meta::View* view) : cache_(cache), view_(view) {}
@@ -149,13 +164,13 @@ class RightsReader {
   private:
     // False: a user or provider of the first site has assumed a role of the second site's own.
     Result<bool> read_site(const proto::Credential& key) {
-        TRY_ASSIGN(rights_.is_followed, meta::is_followed(*view_, identity_.user.view()));
+        TRY_ASSIGN(rights_.is_followed, is_of_first_site(*view_, identity_.user.view()));
         if (rights_.is_followed) {
             rights_.lacks_admin_actions = "who comes from the first site has no admin actions here";
         }
         if (rights_.is_followed || key.session().kind() != proto::KeySession::ROLE) return true;
-        TRY_ASSIGN(const bool by_user, meta::is_followed(*view_, key.user_id()));
-        TRY_ASSIGN(const bool by_token, meta::is_followed(*view_, key.session().provider_id()));
+        TRY_ASSIGN(const bool by_user, is_of_first_site(*view_, key.user_id()));
+        TRY_ASSIGN(const bool by_token, is_of_first_site(*view_, key.session().provider_id()));
         return !by_user && !by_token;
     }
 
@@ -282,7 +297,7 @@ bool Rights::has_policies() const {
 
 Result<bool> is_hidden_from(const Rights& who, const meta::View& view, std::string_view id) {
     if (!who.is_followed) return false;
-    TRY_ASSIGN(const bool follows, meta::is_followed(view, id));
+    TRY_ASSIGN(const bool follows, is_of_first_site(view, id));
     return !follows;
 }
 

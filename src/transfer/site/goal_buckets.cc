@@ -71,7 +71,7 @@ class Follower {
         next_.set_lifecycle_rests(wanted_.lifecycle_rests());
         *next_.mutable_quota() = wanted_.quota();
         for (const SettingKind kind : setting_kinds()) follow_setting(kind);
-        if (!has_asked_) goal_->end_doubt(id_);
+        if (!is_in_doubt_) goal_->end_doubt(id_);
         return is_safe_;
     }
 
@@ -137,8 +137,10 @@ class Follower {
         if (are_alike(setting_in(next_, kind), wanted)) return;
         BucketSetting part = harmless_setting(next_, kind, wanted, caution_);
         if (!are_alike(part, wanted)) {
-            has_asked_ = true;
-            const bool is_by_doubt = caution_.doubts && kind != BucketSetting::kLifecycle;
+            // What waits anyway, such as a refused lifecycle rule, keeps no doubt alive.
+            const Caution usual{false, caution_.own_names};
+            const bool is_by_doubt = !are_alike(part, harmless_setting(next_, kind, wanted, usual));
+            is_in_doubt_ = is_in_doubt_ || is_by_doubt;
             if (goal_->has_consent(
                     matter, is_by_doubt ? kWentBack : harm_of(kind),
                     {setting_text(part), setting_text(wanted), wanted.SerializeAsString()})) {
@@ -160,7 +162,7 @@ class Follower {
     DescribedBucket& next_;
     Matter matter_;
     Caution caution_;
-    bool has_asked_ = false;
+    bool is_in_doubt_ = false;
     bool is_safe_ = true;
 };
 

@@ -37,6 +37,16 @@ bool gains_trust(const Entity& old, const Entity& provider) {
                                       (provider.has_sign_in() && !old.has_sign_in()));
 }
 
+// The rest follows meanwhile: it may take away an audience or a signing key.
+void hold_back_trust(const Entity& old, Described* provider) {
+    Entity& entity = entity_of(*provider);
+    if (!old.has_sign_in()) {
+        entity.clear_sign_in();
+        provider->clear_secret();
+    }
+    if (gains_trust(old, entity)) entity.set_is_approved(false);
+}
+
 class Rules {
   public:
     explicit Rules(Goal* goal) : goal_(goal), at_(goal->at) {
@@ -147,17 +157,21 @@ class Rules {
         if (here == nullptr ? goal_->may_be_revoked(next.created_ms()) : goal_->doubts(next.id())) {
             return passes_doubt(here, *wanted);
         }
-        if (gains_trust(old, next)) {
-            return has_consent(here, *wanted,
-                               "This site would send requests to the provider's URL, and believe "
-                               "its tokens.");
+        if (gains_trust(old, next) &&
+            !has_consent(
+                here, *wanted,
+                "This site would send requests to the provider's URL, and believe its tokens.")) {
+            hold_back_trust(old, wanted);
+            return here != nullptr;
         }
-        if (old.trust_policy() == next.trust_policy() || !trusts_anybody(next.trust_policy()) ||
+        if (old.trust_policy() == next.trust_policy()) return true;
+        std::string trust = harmless_trust(old.trust_policy(), next.trust_policy());
+        if (trust == next.trust_policy() ||
             has_consent(here, *wanted,
                         "Any user, or anybody with an account at the provider, could assume it.")) {
             return true;
         }
-        entity_of(*wanted).set_trust_policy(old.trust_policy());
+        entity_of(*wanted).set_trust_policy(std::move(trust));
         return here != nullptr;
     }
 

@@ -23,6 +23,10 @@ constexpr std::string_view kAllowsNothing =
     R"({"Version":"2012-10-17","Statement":[{"Sid":"AdminActionsDoNotFollow","Effect":"Allow",)"
     R"("Action":"sts:GetCallerIdentity","Resource":"*"}]})";
 
+constexpr std::string_view kTrustsNobody =
+    R"({"Version":"2012-10-17","Statement":[{"Sid":"WaitsForConsent","Effect":"Deny",)"
+    R"("Principal":{"AWS":"*"},"Action":"sts:AssumeRole"}]})";
+
 bool allows(const Statement& statement) { return statement.effect == access::Effect::kAllow; }
 
 bool names(const Statement& statement, Principal::Kind kind) {
@@ -50,6 +54,24 @@ bool has_statement(const access::Policy& policy, Statement statement) {
     });
 }
 
+// Takes the new delicate statements out of `next`. False: it stays as it is.
+template <class IsDelicate>
+bool hold_back(const access::Policy& old, IsDelicate is_delicate, bool doubts,
+               access::Policy* next) {
+    std::size_t changes = std::erase_if(next->statements, [&](const Statement& one) {
+        return is_delicate(one) && !has_statement(old, one);
+    });
+    // Without a Deny, what was consented to would reach further.
+    const bool keeps_denials = doubts || std::ranges::any_of(next->statements, is_delicate);
+    for (const Statement& one : old.statements) {
+        if (!keeps_denials || allows(one) || has_statement(*next, one)) continue;
+        next->statements.emplace_back(one).sid.clear();
+        next->has_variables = next->has_variables || old.has_variables;
+        ++changes;
+    }
+    return changes > 0;
+}
+
 BucketSetting as_setting(const access::Policy& policy) {
     BucketSetting out;
     if (!policy.statements.empty()) out.mutable_policy()->set_document(access::to_json(policy));
@@ -65,18 +87,7 @@ BucketSetting of_policy(const BucketSetting& now, const BucketSetting& wanted,
     access::Policy next = read(wanted).value_or(old);
     if (!is_set(wanted)) next.statements.clear();
     const auto is_delicate = [&](const Statement& one) { return needs_consent(one, caution); };
-    std::size_t changes = std::erase_if(next.statements, [&](const Statement& one) {
-        return is_delicate(one) && !has_statement(old, one);
-    });
-    // Without a Deny, what was consented to would reach further.
-    const bool keeps_denials = caution.doubts || std::ranges::any_of(next.statements, is_delicate);
-    for (const Statement& one : old.statements) {
-        if (!keeps_denials || allows(one) || has_statement(next, one)) continue;
-        next.statements.emplace_back(one).sid.clear();
-        next.has_variables = next.has_variables || old.has_variables;
-        ++changes;
-    }
-    if (changes == 0) return wanted;
+    if (!hold_back(old, is_delicate, caution.doubts, &next)) return wanted;
     return next.statements == old.statements ? now : as_setting(next);
 }
 
@@ -182,6 +193,12 @@ bool chooses_people(const access::Condition& condition) {
            !condition.key.starts_with("sts:") && std::ranges::all_of(condition.values, is_narrow);
 }
 
+bool trusts_anybody(const Statement& one) {
+    return allows(one) && (one.not_principal || names(one, Principal::Kind::kEveryone) ||
+                           (names(one, Principal::Kind::kFederated) &&
+                            std::ranges::none_of(one.conditions, chooses_people)));
+}
+
 }  // namespace
 }  // namespace harmless
 
@@ -215,15 +232,14 @@ proto::Entity without_admin_grants(proto::Entity entity) {
     return entity;
 }
 
-bool trusts_anybody(const std::string& trust_policy) {
-    using Kind = access::Principal::Kind;
-    const auto policy = access::parse_policy(trust_policy, access::PolicyKind::kTrust);
-    return policy && std::ranges::any_of(policy->statements, [](const access::Statement& one) {
-               return harmless::allows(one) &&
-                      (one.not_principal || harmless::names(one, Kind::kEveryone) ||
-                       (harmless::names(one, Kind::kFederated) &&
-                        std::ranges::none_of(one.conditions, harmless::chooses_people)));
-           });
+std::string harmless_trust(const std::string& now, const std::string& wanted) {
+    const auto read = [](const std::string& document) {
+        return access::parse_policy(document, access::PolicyKind::kTrust)
+            .value_or(access::Policy());
+    };
+    access::Policy next = read(wanted);
+    if (!harmless::hold_back(read(now), harmless::trusts_anybody, false, &next)) return wanted;
+    return next.statements.empty() ? std::string(harmless::kTrustsNobody) : access::to_json(next);
 }
 
 }  // namespace hamster::transfer

@@ -23,7 +23,8 @@ proto::BucketSetting harmless_setting(const proto::DescribedBucket& bucket, Sett
 // Without what allows an admin action. A document without any stays as it is written.
 proto::Entity without_admin_grants(proto::Entity entity);
 
-// Everybody who can sign, or everybody who has an account with a provider, may assume the role.
-bool trusts_anybody(const std::string& trust_policy);
+// A trust policy without what newly lets in all who can sign, or who have an account with a
+// provider. `wanted` itself if it has nothing of that.
+std::string harmless_trust(const std::string& now, const std::string& wanted);
 
 }  // namespace hamster::transfer
