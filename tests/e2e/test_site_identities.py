@@ -93,6 +93,8 @@ def test_followed_identities_reach_only_what_follows():
         join = client_at(second, service="iam").add_user_to_group
         assert refusal(join, GroupName="staff", UserName="local") == "AccessDenied"
         assert "follows the first site" in second.verb("user", "disable", "alice").stderr
+        assert "site allow" in second.verb("replication", "accept", "data", "-unlocks").stderr
+        assert "replication" not in str(second.json("user", "list"))
 
         site_call(second, "promote", agreed=True)
         iam.list_users()
@@ -256,3 +258,26 @@ def test_the_token_of_a_followed_provider(tmp_path):
         wait_for("the audience", lambda: "audience: hamster" in str(waiting(second)))
         site_call(second, "promote", agreed=True)
         assume("followed")
+
+
+def test_what_the_old_first_site_has_switched_off_unheard_stays_off():
+    with paired_sites() as (old, new):
+        alice, bob = (old.json("user", "create", name) for name in ("alice", "bob"))
+        wait_site(old, ready=True)
+        new.stop()
+        old.json("user", "disable", "alice")
+        client_at(old, service="iam").update_access_key(
+            UserName="bob", AccessKeyId=bob["access_key_id"], Status="Inactive"
+        )
+        old.kill()
+        new.start()
+        token = site_call(new, "promote", agreed=True, url=old.endpoint)["token"]
+        old.start()
+        site_call(old, "pair", token=token)
+        wait_site(new, waiting=2)
+        new.json("user", "disable", "alice")
+        wait_site(new, waiting=1)
+        for keys in alice, bob:
+            assert refusal(client_at(old, keys).list_buckets) == "InvalidAccessKeyId"
+        decide(new, old, "accept")
+        client_at(old, bob).list_buckets()

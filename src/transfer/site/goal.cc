@@ -109,6 +109,15 @@ bool Goal::may_be_revoked(std::uint64_t created_ms) const {
     return recovered_ms != state.recovered_ms() && created_ms <= recovered_ms;
 }
 
+bool Goal::may_switch_on(const proto::Described& here) {
+    const Matter matter = matter_of(here).part("status");
+    const bool asks = at.head.was_first() || at.differences.contains(matter.subject());
+    return !asks || has_consent(matter,
+                                "It was switched off while this site was the first. The other "
+                                "site may never have heard of that.",
+                                {"off", "on"});
+}
+
 void Goal::end_doubt(const std::string& id) {
     if (!adopts()) marks.at(id).set_recovered_ms(at.wanted.cluster.recovered_ms());
 }

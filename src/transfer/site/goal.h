@@ -83,6 +83,8 @@ class Goal {
     // Something that is not here, and was made then, may have been revoked since.
     [[nodiscard]] bool may_be_revoked(std::uint64_t created_ms) const;
     void end_doubt(const std::string& id);
+    // A user or key that is off here, and on at the first site.
+    bool may_switch_on(const proto::Described& here);
 
   private:
     const proto::Difference& add(proto::Difference::Sort sort, const Matter& matter,

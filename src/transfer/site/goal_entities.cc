@@ -72,6 +72,9 @@ class Rules {
         if (own_ids_.contains(id) || meta::is_user_of_any_pairing(at_.site, id)) {
             return stop(wanted, kIdTaken);
         }
+        if (here != nullptr && here->entity().disabled() && !wanted.entity().disabled()) {
+            wanted.mutable_entity()->set_disabled(!goal_->may_switch_on(*here));
+        }
         if (!settle_consent(here, &wanted)) return;
         if (const std::string why = obstacle_to(entity_in(wanted)); !why.empty()) {
             return stop(wanted, why);

@@ -100,6 +100,9 @@ void follow(Goal* goal, Described wanted) {
     const bool is_old = goal->may_be_revoked(wanted.key().created_ms());
     if (here != nullptr) {
         wanted.mutable_key()->set_created_ms(here->key().created_ms());  // apply sets it
+        if (goal->follows(user) && here->key().is_inactive() && !wanted.key().is_inactive()) {
+            wanted.mutable_key()->set_is_inactive(!goal->may_switch_on(*here));
+        }
         if (are_alike(*here, wanted)) return;
     }
     if (goal->keeps(user)) {

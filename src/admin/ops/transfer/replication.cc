@@ -16,7 +16,10 @@
 #include "meta/schema/limits.h"
 #include "meta/schema/replication.h"
 #include "meta/schema/site.h"
+#include "meta/schema/site_versions.h"
+#include "meta/view/following.h"
 #include "meta/view/links.h"
+#include "meta/view/site.h"
 #include "transfer/jobs.h"
 #include "transfer/remotes.h"
 #include "transfer/replication/destination.h"
@@ -363,6 +366,20 @@ Task<Result<void>> set_replicas(UsersCall* node, const ReplicasRequest* request,
     co_return Result<void>();
 }
 
+// Apply refuses it too, but by then a user may have been made.
+Result<void> check_site_takes_replicas(const meta::View& view, const proto::Bucket& bucket) {
+    TRY_ASSIGN(const proto::Site site, meta::site_of(view));
+    if (meta::has_stepped_down(site)) {
+        return fail(Code::kPrecondition, std::string(meta::why_read_only(site)));
+    }
+    TRY_ASSIGN(const bool follows, meta::is_followed(view, bucket.bucket_id()));
+    if (!follows) return {};
+    return fail(Code::kPrecondition,
+                fmt::format("the bucket takes replicas only from the first site. To let unlocks "
+                            "follow, run `hamster site allow {} -unlocks`",
+                            bucket.name()));
+}
+
 }  // namespace
 
 Task<Result<AddedReplicationRule>> add_replication(TransferCall* node,
@@ -491,6 +508,7 @@ Task<Result<AcceptedReplicas>> accept_replicas(UsersCall* node, ReplicasRequest 
     const LinkChoice choice{.bucket = request.bucket};
     auto loaded = co_await load_replicated(node, choice);
     CO_TRY_ASSIGN(const ReplicatedBucket found, loaded);
+    CO_TRY(check_site_takes_replicas(node->metadata->here(), found.bucket));
     AcceptedReplicas accepted;
     std::string user_id;
     if (!request.off) {
