@@ -281,3 +281,16 @@ def test_what_the_old_first_site_has_switched_off_unheard_stays_off():
             assert refusal(client_at(old, keys).list_buckets) == "InvalidAccessKeyId"
         decide(new, old, "accept")
         client_at(old, bob).list_buckets()
+
+
+def test_a_promoted_site_is_no_admin_at_the_old_one_unasked():
+    with paired_sites() as (old, new):
+        boss = old.json("user", "create", "boss")
+        old.json("policy", "attach", "boss", "operator")
+        wait_site(old, ready=True)
+        site_call(new, "promote", agreed=True)
+        wait_site(old, role="replaced")
+        pair_sites(new, old)
+        decide(new, old, "accept")
+        assert refusal(client_at(old, boss).list_buckets) == "InvalidAccessKeyId"
+        client_at(new, boss).list_buckets()

@@ -40,6 +40,7 @@ std::optional<Expiry> expiry_of_noncurrent(const proto::Lifecycle& rules, std::s
 std::optional<Expiry> expiry_of_upload(const proto::Lifecycle& rules, const proto::Upload& upload);
 
 // Whether an enabled rule selects the version as it is `after` a change, and did not `before`.
+// One that takes the place of a faster one does not count.
 bool meets_another_rule(const proto::Lifecycle& rules, std::string_view key,
                         const proto::Version& before, const proto::Version& after);
 

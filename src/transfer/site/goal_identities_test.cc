@@ -223,7 +223,7 @@ TEST_F(FollowedIdentity, AnOldFirstSiteAdoptsWhatBothHaveAndKeepsItsAdmins) {
     first->must(mt::erase_entity(id_of("left")));
     pair();
     sync();
-    EXPECT_EQ(waiting(), Names{});
+    EXPECT_EQ(waiting(), Names{"key boss shared secret"});
     EXPECT_EQ(conflicts(), Names{});
     for (const char* key : {"leaked", "lost-laptop", "left"}) EXPECT_FALSE(second->rights(key));
     EXPECT_TRUE(second->rights("alice")->is_followed && second->rights("of-second")->is_followed);

@@ -56,6 +56,18 @@ void revoke(Goal* goal, const Described& here) {
     }
 }
 
+// With it, whoever holds the first site is an admin here. A later key has come by consent.
+void ask_about_shared(Goal* goal, const Described& here) {
+    if (here.key().is_inactive() || here.key().created_ms() > goal->at.site.paired_ms()) return;
+    constexpr std::string_view kWhy =
+        "The first site knows this key, and its user is an admin here. Accept to switch it off "
+        "here. Refuse to keep it, and to trust the first site with it.";
+    if (goal->has_consent(matter_of(here).part("shared secret"), kWhy,
+                          {identity_text(&here, goal->at.here), "inactive"})) {
+        deactivate(goal, here);
+    }
+}
+
 void judge_present(Goal* goal, const Described& here) {
     const std::string& id = here.key().access_key_id();
     const std::string& user = here.key().user_id();
@@ -71,6 +83,7 @@ void judge_present(Goal* goal, const Described& here) {
     }
     const bool stops = wanted->key().is_inactive() || !flaw_of(*wanted).empty();
     if (stops && (goal->follows(user) || goal->adopts())) deactivate(goal, here);
+    if (!stops && goal->keeps(user)) ask_about_shared(goal, here);
 }
 
 std::string obstacle_to(const Goal& goal, const Described* here, const Described& wanted) {
@@ -102,6 +115,9 @@ void follow(Goal* goal, Described wanted) {
         wanted.mutable_key()->set_created_ms(here->key().created_ms());  // apply sets it
         if (goal->follows(user) && here->key().is_inactive() && !wanted.key().is_inactive()) {
             wanted.mutable_key()->set_is_inactive(!goal->may_switch_on(*here));
+        }
+        if (goal->keeps(user) && here->key().is_inactive() && here->secret() == wanted.secret()) {
+            return;
         }
         if (are_alike(*here, wanted)) return;
     }
