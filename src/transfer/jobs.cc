@@ -1,5 +1,6 @@
 #include "transfer/jobs.h"
 
+#include <chrono>
 #include <utility>
 
 #include "transfer/baton_carrier.h"
@@ -9,6 +10,27 @@
 #include "transfer/site/site_jobs.h"
 
 namespace hamster::transfer {
+
+namespace {
+
+// A copy that takes replicas may be an old backup, and no alarm asks for `confirm-move` there. Its
+// senders must check at once what it has.
+jobs::Step note_copied_receiver(const Context* context) {
+    const auto view = co_await context->metadata->view();
+    CO_TRY(view);
+    CO_TRY_ASSIGN(const auto senders, meta::batons_of_kind(*view, meta::kBatonReceived));
+    if (senders.empty() || !jobs::is_shut(context->outlet)) co_return jobs::Next::done();
+    CO_TRY_ASSIGN(const proto::Baton last, meta::baton_named(*view, meta::kBatonOfMove));
+    proto::Baton move;
+    move.set_value(context->world->random.next() | 1U);
+    // A refusal means that somebody else has just done the same.
+    const auto put =
+        co_await context->metadata->propose(meta::put_baton(meta::kBatonOfMove, move, last));
+    CO_TRY(put);
+    co_return jobs::Next::done();
+}
+
+}  // namespace
 
 Jobs::Jobs(runtime::World* control, jobs::Runner* runner, Context context)
     : context_(std::move(context)), group_(runner, "transfer") {
@@ -20,6 +42,14 @@ Jobs::Jobs(runtime::World* control, jobs::Runner* runner, Context context)
 }
 
 void Jobs::start() {
+    if (jobs::is_shut(context_.outlet)) {
+        group_.add({.name = "note-copy",
+                    .who = jobs::Who::kLeader,
+                    .is_chore = true,
+                    .every = std::chrono::milliseconds(context_.options.look_every_ms),
+                    .loop = context_.world,
+                    .step = [this](jobs::Job*) { return note_copied_receiver(&context_); }});
+    }
     group_.add(site_spec(&context_));
     group_.add(site_upkeep_spec(&context_));
     group_.add(follower_spec(&context_));

@@ -228,6 +228,60 @@ def test_a_recovery_makes_neither_a_copy_nor_a_second_sender(linked, tmp_path, s
         assert (site.status()["copy"], site.status()["second_senders"]) == (None, [])
 
 
+def test_a_restored_sender_is_not_up_to_date_until_it_has_compared(linked, tmp_path):
+    first, _ = linked
+    first.kill()
+    backup = copy_of(first, tmp_path / "backup")
+    first.start().put("before", b"newer")
+    first.catch_up()
+    first.kill()
+    with Site(backup) as restored:
+        restored.run("confirm-move -force")
+        assert restored.link()["may_differ"]
+        restored.put("before", b"chosen")
+        wait_for(restored.link, lambda: restored.link()["copied"] > 1)
+        restored.catch_up()
+        restored.verify()
+        assert not restored.link()["may_differ"]
+
+
+@pytest.mark.parametrize(
+    ("is_site", "tool"),
+    [
+        (False, "cp"),
+        (True, "blocks"),
+        pytest.param(False, "blocks", marks=pytest.mark.full),
+        pytest.param(True, "cp", marks=pytest.mark.full),
+    ],
+)
+def test_a_restored_receiver_gets_again_what_it_has_lost(tmp_path, is_site, tool):
+    with Site() as first, Site() as second:
+
+        def send(key, restarts=False):
+            if restarts:  # the baton goes on, as after a minute
+                first.kill()
+                first.start()
+            first.put(key)
+            wait_site(first, ready=True) if is_site else first.catch_up()
+
+        for site in [first] if is_site else [first, second]:
+            site.s3.create_bucket(Bucket="data", ObjectLockEnabledForBucket=True)
+        (pair_sites if is_site else connect)(first, second)
+        send("a")
+        second.kill()
+        backup = copy_of(second, tmp_path / "backup", tool)
+        second.start()
+        for key in "bc":
+            send(key, restarts=tool == "blocks")
+        second.kill()
+        shutil.rmtree(second.data_dir)
+        shutil.move(backup, second.data_dir)
+        second.start()
+        send("d")
+        wait_for(lambda: keys(second), lambda: keys(second) == list("abcd"))
+        assert not alarms(first) | alarms(second)
+
+
 def start_all(nodes, *flags):
     for node in nodes:
         node.start(*flags, wait=False)

@@ -6,6 +6,7 @@
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
 #include "meta/schema/site.h"
+#include "meta/view/batons.h"
 #include "meta/view/site.h"
 #include "meta/view/view_rows.h"
 #include "proto/site.pb.h"
@@ -64,6 +65,9 @@ Result<std::optional<proto::Link>> link_numbered(const View& view, std::uint64_t
 
 bool is_in_doubt(const View& view, const proto::Link& link) {
     if (link.doubts() > link.doubts_cleared() || may_be_covered(view, link)) return true;
+    // What was moved may be an old backup.
+    const proto::Baton move = baton_named(view, kBatonOfMove).value_or(proto::Baton());
+    if (std::max(link.created_ms(), link.verified_ms()) < move.noted_ms()) return true;
     const proto::Recoveries recoveries = view.recoveries().value_or(proto::Recoveries());
     return !recoveries.all().empty() &&
            view.level().value_or(proto::Level()).level() >= kHasSitesFrom &&

@@ -110,13 +110,20 @@ Task<Outcome<proto::BatonAnswer>> offer_baton(const LinkParts* parts, proto::Bat
     co_return page.baton();
 }
 
-Task<Outcome<>> pass_baton(LinkParts* parts, const proto::ReplicaGreeting* greeting) {
+// A baton can show the receiver that it has gone back: then the greeting is another one.
+Task<Outcome<>> pass_baton(LinkParts* parts, proto::ReplicaGreeting* greeting) {
     BatonCarrier* const carrier = parts->context->batons;
     if (carrier == nullptr || greeting->baton_user().empty()) co_return Outcome<>();
     parts->baton =
         meta::baton_name(meta::kBatonSent, greeting->cluster_id(), greeting->baton_user());
     BatonReceiver receiver{parts->baton, std::bind_front(offer_baton, parts)};
-    co_return co_await carrier->pass(std::move(receiver));
+    const std::uint64_t before = shown_baton(*parts->context, parts->baton).value();
+    const auto passed = co_await carrier->pass(std::move(receiver));
+    CO_TRY(passed);
+    if (shown_baton(*parts->context, parts->baton).value() == before) co_return Outcome<>();
+    auto greeted = co_await greet(parts);
+    CO_TRY_ASSIGN(*greeting, std::move(greeted));
+    co_return judge_greeting(*parts, *greeting);
 }
 
 bool goes_in_parts(const proto::Version& version) {
@@ -362,7 +369,7 @@ class HamsterDestination final : public Destination {
 }  // namespace to_hamster
 
 runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_hamster(LinkParts parts) {
-    const auto greeting = co_await to_hamster::greet(&parts);
+    auto greeting = co_await to_hamster::greet(&parts);
     if (!greeting) {
         auto proven = co_await to_hamster::prove_other_store(&parts, greeting.error());
         CO_TRY(proven);

@@ -4,11 +4,11 @@
 #include <ranges>
 #include <utility>
 
-#include "meta/view/batons.h"
 #include "meta/view/following.h"
 #include "meta/view/links.h"
 #include "meta/view/site_buckets.h"
 #include "meta/view/site_links.h"
+#include "s3/ops/foreign/batons.h"
 
 namespace hamster::transfer {
 
@@ -23,11 +23,12 @@ std::uint64_t age_ms(std::uint64_t since_ms, std::uint64_t now_ms) {
     return since_ms == 0 ? 0 : now_ms - std::min(since_ms, now_ms);
 }
 
-// A confirmed move counts as one.
+// A move counts as one, and so does the return of a second site to a snapshot.
 Result<std::uint64_t> last_recovery(const meta::View& view) {
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
-    TRY_ASSIGN(const proto::Baton move, meta::baton_named(view, meta::kBatonOfMove));
-    return (recoveries.all().empty() ? 0 : recoveries.all().rbegin()->id()) ^ move.value();
+    TRY_ASSIGN(const proto::Site site, meta::site_of(view));
+    TRY_ASSIGN(const std::uint64_t setback, s3::ops::last_setback(view, site.pairing()));
+    return (recoveries.all().empty() ? 0 : recoveries.all().rbegin()->id()) ^ setback;
 }
 
 Result<void> add_link(const meta::View& view, const proto::Link& link, std::uint64_t now_ms,

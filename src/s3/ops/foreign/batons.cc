@@ -16,9 +16,13 @@ constexpr std::uint64_t kBatonGrace = 2;
 constexpr std::uint64_t kMaxBatonCount = 1ULL << 62U;
 
 // A gap means that the sender takes over, or that this side has gone back.
+bool leaves_baton_gap(const proto::Baton& known, const proto::Baton& offered) {
+    return offered.value() != 0 && offered.count() > known.count() + 1;
+}
+
 bool baton_follows(const proto::Baton& known, const proto::Baton& offered) {
     if (offered.value() == 0 || offered.count() <= known.count()) return false;
-    return offered.count() > known.count() + 1 || offered.previous() == known.value();
+    return leaves_baton_gap(known, offered) || offered.previous() == known.value();
 }
 
 // Nullopt: the row stays as it is.
@@ -26,7 +30,7 @@ std::optional<proto::Baton> baton_after(proto::Baton known, const proto::BatonOf
                                         std::uint64_t now_ms) {
     const proto::Baton& offered = offer.baton();
     if (baton_follows(known, offered)) {
-        if (offered.count() > known.count() + 1) known.clear_refused_ms();
+        if (leaves_baton_gap(known, offered)) known.clear_refused_ms();
         known.set_count(offered.count());
         known.set_value(offered.value());
         return known;
@@ -38,6 +42,18 @@ std::optional<proto::Baton> baton_after(proto::Baton known, const proto::BatonOf
     known.set_refused_ms(now_ms);
     known.set_peer(base::hex_encode(base::as_bytes(offered.cluster_id())));
     return known;
+}
+
+// Without the sender's cluster, which a greeting does not know.
+std::string name_of_baton_gap(std::string_view user) {
+    return meta::baton_name(meta::kBatonReceived, "", user);
+}
+
+runtime::Task<Result<void>> commit_baton(meta::Group* metadata, proto::Command command) {
+    const auto put = co_await metadata->propose(std::move(command));
+    CO_TRY(put);
+    if (put->status() != proto::Answer::OK) co_return fail(Code::kUnavailable, put->detail());
+    co_return Result<void>{};
 }
 
 }  // namespace
@@ -52,12 +68,19 @@ runtime::Task<Result<proto::BatonAnswer>> take_baton(meta::Group* metadata, std:
     const auto view = co_await metadata->view();
     CO_TRY(view);
     CO_TRY_ASSIGN(proto::Baton known, meta::baton_named(*view, name));
+    if (leaves_baton_gap(known, offered)) {  // first: the new baton closes the gap
+        CO_TRY_ASSIGN(const proto::Baton last, meta::baton_named(*view, name_of_baton_gap(user)));
+        proto::Baton gap;
+        gap.set_value(offered.value());
+        proto::Command command = meta::put_baton(name_of_baton_gap(user), gap, last);
+        const auto noted = co_await commit_baton(metadata, std::move(command));
+        CO_TRY(noted);
+    }
     if (const auto next = baton_after(known, offer, metadata->stamp_now())) {
         proto::Command command = meta::put_baton(name, *next, known);
         known = *next;
-        const auto put = co_await metadata->propose(std::move(command));
+        const auto put = co_await commit_baton(metadata, std::move(command));
         CO_TRY(put);
-        if (put->status() != proto::Answer::OK) co_return fail(Code::kUnavailable, put->detail());
     }
     proto::BatonAnswer answer;
     answer.set_is_taken(known.value() != 0 && known.value() == offered.value());
@@ -71,7 +94,13 @@ Result<bool> is_baton_outdated(const meta::View& view, std::string_view user,
     const std::string name = meta::baton_name(meta::kBatonReceived, shown.cluster_id(), user);
     TRY_ASSIGN(const proto::Baton known, meta::baton_named(view, name));
     if (shown.count() == known.count()) return shown.value() != known.value();
-    return shown.count() + kBatonGrace < known.count();
+    return shown.count() + kBatonGrace < known.count() || leaves_baton_gap(known, shown);
+}
+
+Result<std::uint64_t> last_setback(const meta::View& view, std::string_view user) {
+    TRY_ASSIGN(const proto::Baton move, meta::baton_named(view, meta::kBatonOfMove));
+    TRY_ASSIGN(const proto::Baton gap, meta::baton_named(view, name_of_baton_gap(user)));
+    return move.value() ^ gap.value();
 }
 
 }  // namespace hamster::s3::ops

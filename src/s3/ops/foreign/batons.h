@@ -2,6 +2,7 @@
 // docs/formats/replicas.md. `user` is the id of the user who sends. Any loop.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -15,5 +16,8 @@ runtime::Task<Result<proto::BatonAnswer>> take_baton(meta::Group* metadata, std:
 // Whether a request that shows this baton must be refused. Never one that shows none.
 Result<bool> is_baton_outdated(const meta::View& view, std::string_view user,
                                const proto::Baton& shown);
+
+// Changes whenever this store may have lost, without a recovery, what the user had sent. 0: never.
+Result<std::uint64_t> last_setback(const meta::View& view, std::string_view user);
 
 }  // namespace hamster::s3::ops

@@ -68,13 +68,15 @@ S3Result<proto::ReplicaGreeting> greeting_of(const BucketAccess& access) {
     greeting.set_has_lock(access.bucket.has_lock());
     // Two recoveries from the same backup have the same number, but not the same id.
     const std::uint64_t last = recoveries.all().empty() ? 0 : recoveries.all().rbegin()->id();
+    const std::string_view user = access.request->identity().user.view();
+    TRY_ASSIGN(const std::uint64_t setback, for_s3(last_setback(access.view, user)));
     const std::string all = fmt::format(
         "{}{} {} {} {} {}", greeting.cluster_id(), greeting.bucket_id(), greeting.recoveries(),
-        last, static_cast<int>(greeting.versioning()), greeting.has_lock());
+        last ^ setback, static_cast<int>(greeting.versioning()), greeting.has_lock());
     greeting.set_epoch(sha256_hex(all).substr(0, 32));
     TRY_ASSIGN(const proto::Level level, for_s3(access.view.level()));
     if (level.level() >= meta::kHasSitesFrom) {
-        greeting.set_baton_user(std::string(access.request->identity().user.view()));
+        greeting.set_baton_user(std::string(user));
     }
     return greeting;
 }
