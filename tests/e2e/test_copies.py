@@ -112,6 +112,7 @@ def test_all_waits_until_the_move_is_confirmed(linked, tmp_path, monkeypatch):
             wait_until_held(copy.start(), "replication", "webhook", "audit-export")
             assert copy.status()["copy"]["held_back"] == ["replicas", "events", "audit files"]
             assert alarms(copy) == {"store_is_copy"}
+            assert "confirm-move" in copy.run("replication status")
             assert "confirm-move" in copy.run("webhook test hook", 1)
             told = copy.run(f"import -from {second.endpoint}", 1, ROOT_PAIR, "SOURCE")
             assert "confirm-move" in told
@@ -178,8 +179,12 @@ def test_a_copy_of_a_first_site_changes_nothing_at_the_second(tmp_path, tool, al
         with Site(copies[0]) as copy:
             copy.run("user create tester")
             wait_for("its alarm", lambda: alarm in alarms(copy))
+            wait_for("the reason", lambda: "confirm-move" in copy.run("site status", 1))
+            if tool == "cp":
+                assert "confirm-move" in copy.run("site hand-over", 1)
             assert "could not be told" in str(site_call(copy, "unpair"))
-        wait_site(second, ready=True)
+        wait_site(first, ready=True)
+        assert ("two stores" in wait_site(second, ready=tool == "cp")["error"]) == (tool != "cp")
         assert "tester" not in second.run("user list")
         first.kill()
         with Site(copies[1]) as copy:

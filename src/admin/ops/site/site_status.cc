@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "admin/ops/copies.h"
 #include "admin/ops/site/site_verdict.h"
 #include "admin/ops/site/sites.h"
 #include "meta/view/links.h"
@@ -23,10 +24,27 @@ Result<SiteStatus> with_site_addresses(const meta::View& view, SiteStatus status
     return status;
 }
 
+// The second site cannot tell whether the sender that it hears is the real one.
+Result<void> name_second_sender(const meta::View& view, std::uint64_t now_ms,
+                                transfer::SiteStanding* here) {
+    if (!meta::is_second_site(here->site)) return {};
+    TRY_ASSIGN(const auto senders, second_senders(view, now_ms));
+    const std::string first = base::hex_encode(base::as_bytes(here->site.peer()));
+    for (const SecondSender& one : senders) {
+        if (one.is_this_store || one.peer != first) continue;
+        here->news.set_error(
+            "two stores have sent as the first site in the last ten minutes, and one was refused. "
+            "Ask the real one with `hamster site status`");
+        here->news.set_failing_since_ms(now_ms);
+    }
+    return {};
+}
+
 }  // namespace
 
 Result<SiteStatus> site_status(const meta::View& view, std::uint64_t now_ms) {
-    TRY_ASSIGN(const transfer::SiteStanding here, transfer::standing_in(view, now_ms));
+    TRY_ASSIGN(transfer::SiteStanding here, transfer::standing_in(view, now_ms));
+    TRY(name_second_sender(view, now_ms, &here));
     return with_site_addresses(view, judge_sites(here, now_ms));
 }
 
@@ -34,6 +52,12 @@ runtime::Task<Result<SiteStatus>> get_site(TransferCall* node, Nothing /*request
     const transfer::Context* const context = &node->transfers->context_for_admin();
     auto here = co_await transfer::read_standing(context);
     CO_TRY(here);
+    CO_TRY(name_second_sender(node->metadata->here(), node->metadata->stamp_now(), &*here));
+    const Result<void> may_send = jobs::pass_outlet(context->outlet);
+    if (!may_send && meta::is_first_site(here->site)) {
+        here->news.set_error(may_send.error().context);
+        here->news.set_failing_since_ms(node->metadata->stamp_now());
+    }
     if (judge_sites(*here, node->metadata->stamp_now()).ready) {
         here = co_await transfer::hear_afresh(context, std::move(*here));
         CO_TRY(here);

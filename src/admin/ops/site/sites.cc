@@ -296,6 +296,7 @@ Task<Result<Nothing>> hand_over_site(TransferCall* node, HandOverRequest request
     }
     const bool is_on = role == proto::Site::HANDING_OVER || role == proto::Site::HANDED_OVER;
     if (is_on != request.off) co_return Nothing{};
+    CO_TRY(jobs::pass_outlet(node->transfers->context_for_admin().outlet));
     if (!request.off) {
         CO_TRY(site_ops::judge_hand_over(*here, node->metadata->stamp_now()));
     }

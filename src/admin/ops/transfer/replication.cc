@@ -427,9 +427,15 @@ Task<Result<RemovedReplication>> remove_replication(TransferCall* node, LinkChoi
 }
 
 Task<Result<ReplicationReport>> get_replication(TransferCall* node, ReplicationQuery request) {
-    return read_on_pool<ReplicationReport>(
+    auto reading = read_on_pool<ReplicationReport>(
         node, [bucket = std::move(request.bucket), now_ms = node->metadata->stamp_now()](
                   const meta::View& view) { return replication_report(view, bucket, now_ms); });
+    auto report = co_await std::move(reading);
+    const Result<void> may_send = jobs::pass_outlet(node->transfers->context_for_admin().outlet);
+    if (report && !may_send) {
+        for (LinkReport& link : report->links) link.status.error = may_send.error().context;
+    }
+    co_return report;
 }
 
 Task<Result<LinkComparison>> verify_replication(TransferCall* node, LinkComparisonRequest request) {
