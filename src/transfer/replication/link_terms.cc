@@ -221,6 +221,7 @@ bool LinkTerms::is_extra(const std::string& key, const proto::Version& there) co
     if (there.delete_marker() || accepts(Acceptable::kExtraObjects) ||
         !meta::wants_markers(rules_, link_.number(), key))
         return false;
+    if (link_.pairing() != 0) return true;  // a second site gets the markers of lifecycle rules too
     const auto end = meta::expiry_of(lifecycle_, key, there);
     return !end || end->at_ms > now_ms_;
 }
