@@ -45,7 +45,8 @@ def test_imported_history_is_older_than_its_bucket():
         _, date = spoil(source)
         store.run(f"import -from {source.endpoint}", pair=ROOT_PAIR, of="SOURCE")
         assert "did not exist" in store.run("restore data -to 7d -force", code=1)
-        assert "does not tell" in store.run(f"restore data -to {date} -force", code=4)
+        told = store.run(f"restore data -to {date} -force", code=4)
+        assert "does not tell" in told and f"of {date}" in told
         assert served(store) == b"good"
 
 
@@ -113,3 +114,16 @@ def test_a_recovery_repeats_no_shortening_that_was_overtaken(sites, tmp_path):  
     recover(first, tmp_path)
     wait_for(first.link, lambda: first.link()["copied"] + first.link()["failed"] > 1)
     assert second.head("k")["ObjectLockRetainUntilDate"].year == 2080
+
+
+def test_a_hold_that_a_recovery_has_lost_is_fetched_back(sites, tmp_path):  # noqa: F811
+    first, second = sites
+    first.put("k")
+    first.run(f"backup-metadata {tmp_path}/backup")
+    first.hold("k", "ON")
+    connect(first, second)
+    first.catch_up()
+    recover(first, tmp_path)
+    line = f"import -from {second.endpoint} -bucket data -fetch-back"
+    first.run(line, pair=ROOT_PAIR, of="SOURCE")
+    assert first.head("k").get("ObjectLockLegalHoldStatus") == "ON"

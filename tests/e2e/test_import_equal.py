@@ -89,6 +89,16 @@ def test_a_bucket_encrypts_if_that_setting_cannot_be_read(old, fresh, answer):
     assert s3_of(fresh).put_object(**A)["ServerSideEncryption"] == "AES256"
 
 
+def test_a_version_whose_key_is_disabled_here_differs(old, fresh):
+    old.s3.create_bucket(**FILES)
+    for node in old.node, fresh:
+        node.json("kms", "key", "create", "pay")
+    old.s3.put_object(**A, Body=b"1", ServerSideEncryption="aws:kms", SSEKMSKeyId="pay")
+    importing(fresh, *old.source)
+    fresh.json("kms", "key", "disable", "pay")
+    assert "its key cannot be used" in importing(fresh, *old.source, codes=[4]).stdout
+
+
 def publish(s3):
     s3.create_bucket(**FILES)
     s3.delete_public_access_block(**FILES)

@@ -38,7 +38,9 @@ class BucketSettingsPlanner {
             has_objects_ = counters.versions() + counters.objects() != 0;
         }
         if (source_->is_copy && !found)
-            return give_up("there is no such bucket here. Make it, or import without -fetch-back");
+            return give_up(
+                "there is no such bucket here. Make it with the keys of its owner, or import "
+                "without -fetch-back: then root owns it");
         if (!source_->is_copy && here_.owner().find_first_not_of('\0') != std::string::npos) {
             return give_up(
                 "a user owns a bucket of this name here. If the source has a copy of it, use "

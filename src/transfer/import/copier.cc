@@ -7,6 +7,7 @@
 
 #include "meta/schema/origin.h"
 #include "meta/view/named_versions.h"
+#include "s3/ops/encryption.h"
 #include "transfer/import/provenance.h"
 #include "transfer/import/read_back.h"
 #include "transfer/import/walks.h"
@@ -59,6 +60,15 @@ void stay_below_expiry(const meta::View& view, const base::BucketId& bucket, con
     if (top && top->is_of_lifecycle() && top->modified_ms() >= foreign->modified_ms()) {
         foreign->set_newer(std::string(meta::name_of(*top).view()));
     }
+}
+
+// Then the recovery may have lost a change that a copy still has.
+bool is_as_recovered(const meta::View& view, const proto::Version& version) {
+    const auto recoveries = view.recoveries();
+    if (!recoveries || recoveries->all().empty()) return false;
+    const proto::ChangeDates& dates = version.changed();
+    return std::max({version.modified_ms(), dates.tags_ms(), dates.hold_ms(),
+                     dates.retention_ms()}) < recoveries->all().rbegin()->at_ms();
 }
 
 // Whether it is here now.
@@ -212,7 +222,9 @@ std::optional<VersionCopier::Fate> VersionCopier::settle_here(const s3client::Li
         // An earlier run may have brought it without its locks, or under another key.
         const bool is_as_fetched =
             provenance_of(own, place_.mark) == Provenance::kThisSource && !own.has_changed();
-        if (!fetches_back || is_as_fetched) return std::nullopt;
+        if (!fetches_back || is_as_fetched ||
+            is_as_recovered(run_->context().metadata->here(), own))
+            return std::nullopt;
         tally->counts.set_unchanged(tally->counts.unchanged() + 1);
         return Fate::kHere;
     }
@@ -240,6 +252,11 @@ void VersionCopier::name_losses(const VersionFetch& fetch, const s3client::Liste
             .value_or(std::nullopt);
     // The comparison names a version that has been deleted or replaced since.
     if (!here || !meta::is_same_version(*here, fetch.version().foreign, listed.size)) return;
+    if (!s3::ops::check_master(metadata->here(), here->encryption())) {
+        tally->find(
+            proto::Finding::DIFFERENT, listed,
+            "its key cannot be used here, so no client can read it: see `hamster kms key list`");
+    }
     for (const NotKept& lost : read_back(fetch.version().version, *here, metadata->stamp_now())) {
         tally->find(proto::Finding::NOT_KEPT, listed, lost.text, lost.difference);
     }

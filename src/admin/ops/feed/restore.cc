@@ -13,6 +13,7 @@
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
+#include "meta/schema/origin.h"
 #include "meta/schema/restore.h"
 #include "meta/view/past_walk.h"
 #include "meta/view/restores.h"
@@ -145,7 +146,7 @@ RestoreKey key_of_preview(const feed::PlannedKey& planned) {
     RestoreKey key{.key = planned.key, .outcome = std::string(meta::word_for(planned.outcome))};
     if (planned.then) {
         key.version_id = s3::ops::shown_version(*planned.then);
-        key.modified = base::iso8601(planned.then->modified_ms());
+        key.modified = base::iso8601(meta::made_ms_of(*planned.then));
         key.size = planned.then->size();
     }
     if (planned.removal) {
