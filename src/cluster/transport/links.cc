@@ -92,7 +92,11 @@ Links::Links(runtime::World* control, const Loops& loops, NodeId self, Credentia
     endpoint.node = self;
     endpoint.versions.max = rpc::kBodiesVersion;
     endpoint.verify = [this](runtime::Stream& stream, const rpc::Hello&) { return verify(stream); };
-    endpoint.describe = [this](const NodeId& node) { return describe(node); };
+    endpoint.describe = [this](const NodeId& node) -> std::optional<rpc::Sought> {
+        if (!mark_) return std::nullopt;
+        return rpc::Sought{node, mark_(credentials_.ca.cluster(), node),
+                           roster_->name_of(node).substr(0, rpc::Sought::kMaxName)};
+    };
     endpoint.epoch = [this] { return steps_of(homecoming_->epoch()); };
     endpoint.provenance = [this] {
         return copy_guard_ != nullptr ? copy_guard_->provenance() : rpc::Provenance::kOriginal;
@@ -147,13 +151,6 @@ void Links::renew(Credentials next) {
 void Links::set_mark(WrongCluster::Mark mark) {
     mark_ = mark;
     wrong_cluster_.emplace(std::move(mark));
-}
-
-std::optional<rpc::Sought> Links::describe(const NodeId& node) const {
-    if (!mark_) return std::nullopt;
-    std::string name = roster_->name_of(node);
-    name.resize(std::min(name.size(), rpc::Sought::kMaxName));
-    return rpc::Sought{node, mark_(credentials_.ca.cluster(), node), std::move(name)};
 }
 
 void Links::on_greeting(const rpc::Hello& hello) {

@@ -163,7 +163,6 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     runtime::Task<Result<base::Parcel>> await_body(std::shared_ptr<rpc::Connection> link,
                                                    runtime::Task<Result<base::Parcel>> call);
     void note_up(NodeId node, bool is_up);
-    [[nodiscard]] std::optional<rpc::Sought> describe(const NodeId& node) const;
 
     runtime::World* control_;
     const NodeId self_;
