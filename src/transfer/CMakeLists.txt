@@ -29,7 +29,7 @@ hamster_room(transfer
         replication/destination.cc replication/link_connection.cc replication/link_queue.cc
         replication/link_sender.cc replication/link_settlement.cc replication/links.cc
         replication/link_terms.cc replication/local_body.cc replication/shipments.cc
-        replication/to_site.cc
+        replication/shared_client.cc replication/to_site.cc
 
         # replication: to another Hamster
         replication/hamster.cc replication/hamster_compare.cc replication/hamster_wire.cc

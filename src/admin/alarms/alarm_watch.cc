@@ -9,6 +9,7 @@
 #include "admin/backend.h"
 #include "admin/ops/status.h"
 #include "base/log.h"
+#include "transfer/site/standing.h"
 
 namespace hamster::admin {
 
@@ -53,6 +54,17 @@ void log_changes(const StandingAlarms::Changes& changes) {
     }
 }
 
+void show_unreadable_to_site(Backend* node) {
+    const meta::View view = node->metadata->here();
+    const proto::Site site = meta::site_of(view).value_or(proto::Site());
+    const proto::Durability* const counts = node->cluster->keeper().durability().latest();
+    if (counts == nullptr || (!meta::is_second_site(site) && site.former().empty())) return;
+    // While shards move, the counts assume the worst.
+    if (counts->is_worst_case() && view.layout().value_or(proto::Layout()).unsettled() > 0) return;
+    transfer::unreadable_at_site(node->metrics)
+        .set(static_cast<std::int64_t>(counts->unreadable().blobs()));
+}
+
 }  // namespace
 
 AlarmWatch::AlarmWatch(Backend* node) : node_(node), concerns_(node) {
@@ -95,6 +107,7 @@ jobs::Step AlarmWatch::look() {
     const bool has_leader = !node_->metadata->driver().core().leader().is_zero();
     if (has_leader) why_no_leader_.clear();
     if (!leads) leave_to_next_leader();
+    show_unreadable_to_site(node_);
     const MemberStatus self = look_at_self();
     Alarms found;
     raise_for_node(self, &found);

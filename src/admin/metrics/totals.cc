@@ -89,6 +89,7 @@ constexpr std::string_view kOfTheCluster[] = {
     "hamster_site_ready",
     "hamster_site_role",
     "hamster_site_silent_seconds",
+    "hamster_site_unreadable_objects",
     "hamster_site_waiting_changes",
     "hamster_target_failing_seconds",
     "hamster_target_feed_ratio",

@@ -1,6 +1,7 @@
 // site: pairs two sites, and changes their roles.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <ostream>
 #include <string>
 #include <utility>
@@ -177,6 +178,14 @@ int run_site_leave_out(const Args& args, Terminal& terminal) {
         });
 }
 
+// Clients would wait for what does not end by itself.
+bool hand_over_needs_verify(const admin::SiteStatus& site) {
+    return site.role == "handing_over" && site.owed == 0 && !site.is_sweeping &&
+           std::ranges::any_of(site.reasons, [](const std::string& reason) {
+               return reason.contains("hamster site verify");
+           });
+}
+
 int run_site_hand_over(const Args& args, Terminal& terminal) {
     const bool off = args.is_on("off");
     const auto begun = ask(args, admin::hand_over_site, {.off = off});
@@ -189,7 +198,7 @@ int run_site_hand_over(const Args& args, Terminal& terminal) {
                         "takes it back.\n";
     }
     const auto site = wait_for_site(args, terminal, [](const admin::SiteStatus& now) {
-        return now.nothing_missing || !now.read_only;
+        return now.nothing_missing || !now.read_only || hand_over_needs_verify(now);
     });
     if (!site) return report_failure(terminal, site.error());
     if (off ? site->read_only : !site->nothing_missing) {
@@ -209,8 +218,8 @@ std::string promoted_site_text(const Args& args, const admin::PromotedSite& prom
     if (!promoted.paired.token.empty()) return text + site_token_text(args, promoted.paired);
     return text + fmt::format(
                       "It has no second site. Pair it with the old first site, or a new one:\n\n"
-                      "  hamster site pair URL {}",
-                      flags_of_node(args));
+                      "  hamster site pair URL {}{}",
+                      flags_of_node(args), site_warning_text(promoted.paired.warning));
 }
 
 int run_site_promote(const Args& args, Terminal& terminal) {

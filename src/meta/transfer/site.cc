@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "meta/schema/following.h"
+#include "meta/transfer/links.h"
 #include "meta/transfer/remotes.h"
 
 namespace hamster::meta {
@@ -161,6 +162,21 @@ Answer choose_bucket(Site& site, const std::string& name, bool leaves_out) {
     return Answer{};
 }
 
+// While the bucket was left out, no link has noted which versions were deleted.
+Result<void> link_in_doubt(Txn& txn, const std::string& name) {
+    TRY_ASSIGN(const auto bucket, txn.load<proto::Bucket>(bucket_row(name)));
+    if (!bucket) return {};
+    proto::LinkSite command;
+    command.add_bucket_ids(bucket->bucket_id());
+    TRY(apply_link_site(txn, command));
+    const std::string row = link_row(txn.index().value * kLinksOfEntry + 1);
+    TRY_ASSIGN(auto link, txn.load<proto::Link>(row));
+    if (!link) return {};  // it wants none, or still has its old one
+    link->set_doubts(1);
+    txn.put(row, *link);
+    return {};
+}
+
 bool is_allowed(const Site& site, ChangeSite::Step step) {
     const Site::Role role = site.role();
     switch (step) {
@@ -258,6 +274,9 @@ Answered apply_change_site(Txn& txn, const proto::ChangeSite& command) {
     site.set_revision(txn.index().value);
     if (site.role() != before.role()) site.set_role_ms(txn.stamp_ms());
     txn.put(site_row(), site);
+    if (command.step() == proto::ChangeSite::TAKE_IN && is_left_out(before, command.bucket())) {
+        TRY(site_steps::link_in_doubt(txn, command.bucket()));
+    }
     return answer;
 }
 

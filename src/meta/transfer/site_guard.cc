@@ -118,6 +118,9 @@ Result<std::optional<proto::Answer>> judge_at_site(const Txn& txn, const proto::
     }
     if (!is_read_only(site) || site_guard::is_of_own_admins(command)) return std::nullopt;
     if (pairing != 0 && command.caller().cause() == proto::CAUSE_REPLICATION) return std::nullopt;
+    // A hand-over waits for `verify -uncover`.
+    if (site.role() == proto::Site::HANDING_OVER && command.has_renew_current())
+        return std::nullopt;
     const auto bucket = BucketId::from_bytes(*bucket_id);
     if (bucket && is_second_site(site)) {
         return site_guard::judge_at_second(txn, site, command, *bucket);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -10,6 +11,7 @@
 
 #include "meta/schema/site.h"
 #include "transfer/replication/link_sender.h"
+#include "transfer/replication/shared_client.h"
 
 namespace hamster::transfer {
 
@@ -24,7 +26,20 @@ struct LinkJob {
     proto::Remote remote;
     std::shared_ptr<jobs::Pace> pace;
     LinkConnection::Open open;
+    std::shared_ptr<std::weak_ptr<SharedClient>> newest_shared;  // of all jobs
+    std::shared_ptr<SharedClient> shared = {};  // null unless it sends to a second site
     std::unique_ptr<LinkSender> sender = {};
+
+    LinkConnection::Open way_to_remote() {
+        if (open || remote.name() != meta::kSiteRemote) return open;
+        shared = newest_shared->lock();
+        if (shared == nullptr || !shared->serves(remote)) {
+            shared = std::make_shared<SharedClient>(context->options, remote);
+            *newest_shared = shared;
+        }
+        shared->join();
+        return std::bind_front(&SharedClient::open, shared.get());
+    }
 
     jobs::Step step(jobs::Job* job) {
         const meta::View view = context->metadata->here();
@@ -32,14 +47,17 @@ struct LinkJob {
         if (!link) co_return jobs::Next::done();
         if (jobs::is_shut(context->outlet)) co_return jobs::waits_for_outlet();
         if (sender == nullptr) {
-            sender = std::make_unique<LinkSender>(context, job, *link, remote, pace.get(), open);
+            sender = std::make_unique<LinkSender>(context, job, *link, remote, pace.get(),
+                                                  way_to_remote());
         }
         co_return sender->step(view, *link);
     }
 
     Task<void> resign() {
+        if (shared != nullptr) shared->leave();
         if (sender != nullptr) co_await sender->stop();
         sender.reset();
+        shared.reset();
     }
 };
 
@@ -107,7 +125,8 @@ class LinkJobs {
         entry.row = link.SerializeAsString();
         if (entry.job == nullptr) {
             entry.remote = remote.SerializeAsString();
-            entry.spec = spec_for(link, {context_, link.number(), std::move(remote), pace, open_});
+            entry.spec =
+                spec_for(link, {context_, link.number(), std::move(remote), pace, open_, shared_});
         } else if (entry.remote != remote.SerializeAsString()) {
             // The next one begins when this one has ended, and first tries what has failed.
             entry.job->end();
@@ -137,6 +156,8 @@ class LinkJobs {
     runtime::World* control_;
     jobs::Group* group_;
     LinkConnection::Open open_;
+    std::shared_ptr<std::weak_ptr<SharedClient>> shared_ =
+        std::make_shared<std::weak_ptr<SharedClient>>();
     std::map<std::string, std::shared_ptr<jobs::Pace>> paces_;  // by remote
     std::map<std::uint64_t, Entry> jobs_;                       // by link
 };

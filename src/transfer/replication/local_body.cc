@@ -5,9 +5,26 @@
 #include <vector>
 
 #include "crypto/body_cipher.h"
+#include "meta/view/links.h"
 #include "s3/ops/encryption.h"
 
 namespace hamster::transfer {
+
+namespace {
+
+// Many bodies share a rate, and a store gives up on one that is silent for long.
+std::size_t bytes_of_one_turn(const meta::View& view, std::uint64_t number) {
+    constexpr std::uint64_t kLeast = 16U << 10U;
+    constexpr std::uint64_t kMost = 256U << 10U;
+    constexpr std::uint64_t kTurnsPerSecond = 8;
+    const auto link = meta::link_numbered(view, number).value_or(std::nullopt);
+    if (!link) return kMost;
+    const auto remote = meta::remote_named(view, link->remote()).value_or(std::nullopt);
+    if (!remote || remote->bytes_per_s() == 0) return kMost;
+    return std::clamp(remote->bytes_per_s() / kTurnsPerSecond, kLeast, kMost);
+}
+
+}  // namespace
 
 LocalBody::LocalBody(const LinkParts* parts, const Shipment* shipment, objects::ByteRange range,
                      std::string front)
@@ -42,6 +59,7 @@ runtime::Task<Result<void>> LocalBody::open(std::uint64_t skipped) {
     piece_at_ = skipped;
     auto view = co_await parts_->context->metadata->view();
     if (!view) co_return std::unexpected(view.error());
+    most_at_once_ = bytes_of_one_turn(*view, parts_->link);
     const auto id = base::VersionId::from_bytes(shipment_->version.version_id());
     const auto found =
         view->version(parts_->bucket, shipment_->key, id.value_or(base::VersionId{}));
@@ -96,7 +114,6 @@ runtime::Task<Result<void>> LocalBody::open_sealed(meta::View view) {
 }
 
 runtime::Task<Result<base::Bytes>> LocalBody::read(std::uint64_t offset) {
-    constexpr std::size_t kMostAtOnce = 256U << 10U;  // so that a low rate leaves no long silence
     if (offset < front_.size()) co_return base::as_bytes(front_).subspan(offset);
     const std::uint64_t at = offset - front_.size();
     if (at >= range_.length) co_return base::Bytes();
@@ -113,7 +130,7 @@ runtime::Task<Result<base::Bytes>> LocalBody::read(std::uint64_t offset) {
         piece_ = std::move(*next);
     }
     const base::Bytes rest = piece_.bytes().subspan(at - piece_at_);
-    const base::Bytes bytes = rest.first(std::min(rest.size(), kMostAtOnce));
+    const base::Bytes bytes = rest.first(std::min(rest.size(), most_at_once_));
     if (parts_->throttle != nullptr) {
         const bool leads = co_await parts_->throttle->take(bytes.size());
         if (!leads) co_return fail(Code::kUnavailable, "this node does not lead any more");

@@ -45,6 +45,7 @@ class LocalBody final : public http::BodySource {
     std::unique_ptr<objects::BodyReader> reader_;
     base::Buffer piece_;          // the last one of the reader
     std::uint64_t piece_at_ = 0;  // where in the range it begins
+    std::size_t most_at_once_ = 0;
 };
 
 }  // namespace hamster::transfer

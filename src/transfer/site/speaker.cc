@@ -11,6 +11,22 @@ namespace hamster::transfer {
 
 using runtime::Task;
 
+namespace {
+
+Task<Result<void>> forget_site_comparisons(meta::Group* metadata) {
+    CO_TRY_ASSIGN(const auto links, meta::all_links(metadata->here()));
+    for (const proto::Link& link : links) {
+        if (link.pairing() == 0 || link.verified_ms() == 0) continue;
+        proto::Command command;
+        command.mutable_note_comparison()->set_link(link.number());
+        const auto noted = co_await metadata->propose(std::move(command));
+        CO_TRY(noted);  // it is refused only if the link has gone
+    }
+    co_return Result<void>{};
+}
+
+}  // namespace
+
 SiteSpeaker::SiteSpeaker(const Context* context, std::string pairing, SiteLine line)
     : context_(context), pairing_(std::move(pairing)), line_(std::move(line)), teller_(context) {}
 
@@ -103,7 +119,10 @@ Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear_taken(SiteStanding here,
     report.set_told_sum(reply.sum());
     report.set_told_role(here.site.role());
     report.clear_is_ended();
-    *report.mutable_second() = answer.remainder();
+    if (take_remainder(answer.remainder(), &report)) {
+        const auto forgotten = co_await forget_site_comparisons(context_->metadata);
+        CO_TRY(forgotten);
+    }
     // The backlog was read before the message, and the remainder after it: nothing lies between.
     const bool is_complete = has_all_arrived(report);
     if (report.swept_after() != recoveries_of(report)) {

@@ -42,7 +42,6 @@ Result<void> add_link(const meta::View& view, const proto::Link& link, std::uint
     sum->set_failed(sum->failed() + link.failed());
     sum->set_skipped(sum->skipped() + link.given_up());
     sum->set_differences(sum->differences() + link.differences());
-    if (meta::is_in_doubt(view, link)) sum->set_doubted_buckets(sum->doubted_buckets() + 1);
     TRY_ASSIGN(const std::uint64_t since_ms, meta::waiting_since_ms(view, link));
     sum->set_lag_ms(std::max(sum->lag_ms(), age_ms(since_ms, now_ms)));
     const std::uint64_t failing_ms = age_ms(link.failing_since_ms(), now_ms);
@@ -54,8 +53,29 @@ Result<void> add_link(const meta::View& view, const proto::Link& link, std::uint
     return {};
 }
 
-Result<proto::SiteBacklog> backlog_in(const meta::View& view, const proto::Site& site,
+// Each link forgets its comparison when the second site has more versions of its own. So a bucket
+// that is younger than any comparison has none of them.
+Result<std::uint64_t> count_doubted(const meta::View& view, const std::vector<proto::Link>& links,
+                                    bool second_has_own) {
+    std::uint64_t compared_ms = UINT64_MAX;
+    for (const proto::Link& link : links) {
+        if (link.verified_ms() != 0) compared_ms = std::min(compared_ms, link.verified_ms());
+    }
+    std::uint64_t count = 0;
+    for (const proto::Link& link : links) {
+        if (meta::is_in_doubt(view, link)) {
+            ++count;
+        } else if (second_has_own && link.verified_ms() == 0) {
+            TRY_ASSIGN(const auto bucket, view.bucket(link.bucket()));
+            if (bucket && bucket->created_ms() <= compared_ms) ++count;
+        }
+    }
+    return count;
+}
+
+Result<proto::SiteBacklog> backlog_in(const meta::View& view, const SiteStanding& here,
                                       std::uint64_t now_ms) {
+    const proto::Site& site = here.site;
     TRY_ASSIGN(const meta::SiteLinks found, meta::site_links(view));
     TRY_ASSIGN(const proto::Following head, meta::following(view));
     TRY_ASSIGN(const std::uint64_t recovery, last_recovery(view));
@@ -73,6 +93,9 @@ Result<proto::SiteBacklog> backlog_in(const meta::View& view, const proto::Site&
     for (const proto::Link& link : found.links) {
         TRY(add_link(view, link, now_ms, &backlog));
     }
+    TRY_ASSIGN(const std::uint64_t doubted,
+               count_doubted(view, found.links, here.report.second().only_here() > 0));
+    backlog.set_doubted_buckets(doubted);
     return backlog;
 }
 
@@ -109,8 +132,7 @@ Result<SiteStanding> standing_in(const meta::View& view, std::uint64_t now_ms) {
     if (meta::is_second_site(here.site)) {
         TRY_ASSIGN(*here.report.mutable_second(), site_standing::remainder_in(view));
     } else if (meta::is_first_site(here.site)) {
-        TRY_ASSIGN(*here.report.mutable_first(),
-                   site_standing::backlog_in(view, here.site, now_ms));
+        TRY_ASSIGN(*here.report.mutable_first(), site_standing::backlog_in(view, here, now_ms));
     }
     return here;
 }
@@ -123,7 +145,36 @@ runtime::Task<Result<SiteStanding>> read_standing(const Context* context) {
     };
     auto here =
         co_await runtime::run_blocking(&context->world->pool, work, runtime::WorkKind::kComputes);
+    if (here && meta::is_second_site(here->site) &&
+        unreadable_at_site(context->metrics).value() > 0) {
+        here->report.mutable_second()->add_conflict_texts(std::string(kSecondCannotRead));
+    }
     co_return here;
+}
+
+base::Gauge& unreadable_at_site(base::Metrics* metrics) {
+    return metrics->gauge(
+        "hamster_site_unreadable_objects",
+        "Objects and parts that this site cannot read, as it tells the first site");
+}
+
+bool second_cannot_read(const proto::SiteReport& report) {
+    const auto& texts = report.second().conflict_texts();
+    return std::find(texts.begin(), texts.end(), kSecondCannotRead) != texts.end();
+}
+
+bool may_be_covered(const meta::View& view, const proto::Link& link) {
+    if (link.pairing() == 0 || link.verified_ms() != 0) return false;
+    const auto news = meta::site_news_of(view);
+    proto::SiteReport report;
+    return news && report.ParseFromString(news->report()) && report.second().only_here() > 0;
+}
+
+bool take_remainder(const proto::SiteRemainder& heard, proto::SiteReport* report) {
+    const bool has_more = heard.only_here() > report->second().only_here();
+    if (has_more) report->mutable_first()->set_doubted_buckets(report->first().buckets());
+    *report->mutable_second() = heard;
+    return has_more;
 }
 
 bool knows_what_is_owed(const proto::SiteReport& report) {
@@ -139,8 +190,9 @@ bool has_all_arrived(const proto::SiteReport& report) {
     const proto::SiteBacklog& first = report.first();
     return knows_what_is_owed(report) && has_description_followed(report) && first.owed() == 0 &&
            first.link_error().empty() && first.unversioned_buckets() == 0 &&
-           first.differences() == 0 && first.doubted_buckets() == 0 &&
-           report.second().waiting() == 0 && report.second().conflicts() == 0;
+           first.differences() == 0 && report.second().waiting() == 0 &&
+           report.second().conflicts() == 0 && first.doubted_buckets() == 0 &&
+           !second_cannot_read(report);
 }
 
 bool is_worth_noting(const Context& context, const proto::SiteNews& news,

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "meta/view/site.h"
 #include "proto/site.pb.h"
@@ -18,8 +19,20 @@ struct SiteStanding {
 };
 // It may read a row of each bucket: not for a loop. `now_ms`: cluster time.
 Result<SiteStanding> standing_in(const meta::View& view, std::uint64_t now_ms);
-// The same of a linearizable view, on the pool.
+// The same of a linearizable view, on the pool. It also knows whether this site can read all.
 runtime::Task<Result<SiteStanding>> read_standing(const Context* context);
+
+// The node keeps it up to date, for read_standing().
+base::Gauge& unreadable_at_site(base::Metrics* metrics);
+// Among the `conflict_texts`, though `conflicts` does not count it.
+inline constexpr std::string_view kSecondCannotRead = "unreadable";
+bool second_cannot_read(const proto::SiteReport& report);
+
+// The second site has versions of its own, and no comparison of this link has shown since then that
+// clients do not get them.
+bool may_be_covered(const meta::View& view, const proto::Link& link);
+// Puts `heard` into the report. True: the second site has more versions of its own than before.
+bool take_remainder(const proto::SiteRemainder& heard, proto::SiteReport* report);
 
 // After a recovery of either site, all versions must be offered again.
 inline std::uint64_t recoveries_of(const proto::SiteReport& report) {

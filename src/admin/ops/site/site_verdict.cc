@@ -82,6 +82,7 @@ void show_counts(const proto::SiteReport& report, SiteStatus* status) {
     status->refused = report.second().refused();
     status->conflicts = report.second().conflicts();
     status->conflict_texts = plain(report.second().conflict_texts());
+    std::erase(status->conflict_texts, transfer::kSecondCannotRead);
     status->only_here = report.second().only_here();
 }
 
@@ -120,7 +121,13 @@ void add_delays(const SiteStatus& status, Texts* out) {
 }
 
 // These need an operator.
-void add_faults(const SiteStatus& status, const proto::SiteBacklog& first, Texts* out) {
+void add_faults(const SiteStatus& status, const proto::SiteReport& report, Texts* out) {
+    const proto::SiteBacklog& first = report.first();
+    if (transfer::second_cannot_read(report)) {
+        out->emplace_back(
+            "The second site cannot read some objects: see `hamster status` there. `hamster site "
+            "verify -mend` at the first site puts lost bytes back.");
+    }
     if (status.failed > 0) {
         out->push_back(
             fmt::format("{} cannot be copied: see `hamster replication status` at the first site.",
@@ -145,9 +152,9 @@ void add_faults(const SiteStatus& status, const proto::SiteBacklog& first, Texts
         out->push_back(fmt::format("`hamster site verify` at the first site has found {}.",
                                    count_text(first.differences(), "difference")));
     }
-    // Until all is offered, what both sites have counts as only at the second.
-    const bool is_too_early = status.only_here > 0 && (status.is_sweeping || status.owed > 0);
-    if (first.doubted_buckets() > 0 && !is_too_early) {
+    // Until all is offered, a site that was the first takes every version for its own.
+    const bool is_early = status.only_here > 0 && (status.is_sweeping || status.owed > 0);
+    if (first.doubted_buckets() > 0 && !is_early) {
         out->push_back(
             fmt::format("In {}, the second site may serve versions that the first does not have. "
                         "Run `hamster site verify` at the first site.",
@@ -203,12 +210,14 @@ void judge_pairing(const SiteStanding& here, std::uint64_t now_ms, SiteStatus* s
     show_contact(here, now_ms, status);
     show_counts(here.report, status);
     add_contact(here, *status, &status->reasons);
-    add_faults(*status, here.report.first(), &status->reasons);
+    add_faults(*status, here.report, &status->reasons);
     const bool is_only_late = status->reasons.empty();
     add_delays(*status, &status->reasons);
     const Site::Role first = here.report.first().role();
-    const bool is_told =
-        meta::is_second_site(here.site) || here.report.told_role() == Site::HANDED_OVER;
+    // A first site that is cut off may have been promoted or recovered, and take writes again.
+    const bool is_told = meta::is_second_site(here.site)
+                             ? !status->is_silent && here.news.error().empty()
+                             : here.report.told_role() == Site::HANDED_OVER;
     status->nothing_missing = first == Site::HANDED_OVER && is_told && !status->ended &&
                               transfer::has_all_arrived(here.report);
     if (status->reasons.empty() && first != Site::FIRST && !status->nothing_missing) {
@@ -261,8 +270,12 @@ std::vector<std::string> missing_at_promotion(const transfer::SiteStanding& here
             "then may be missing.",
             *status.last_heard, base::duration_text(status.silent_seconds)));
     }
+    if (!status.nothing_missing && here.report.first().role() == proto::Site::HANDED_OVER) {
+        missing.emplace_back(
+            "It had handed over, so it takes writes only if it was promoted or recovered since.");
+    }
     site_verdict::add_delays(status, &missing);
-    site_verdict::add_faults(status, here.report.first(), &missing);
+    site_verdict::add_faults(status, here.report, &missing);
     if (status.waiting > 0) missing.emplace_back("Consent can be given only before the promotion.");
     site_verdict::add_notes(status, &missing);
     return missing;

@@ -30,6 +30,7 @@ TEST(SiteVerdict, EachGapEndsBothPromisesAndIsNamed) {
         [](Report& r) { r.mutable_first()->set_unversioned_buckets(1); },
         [](Report& r) { r.mutable_first()->set_link_error("full"); },
         [](Report& r) { r.mutable_first()->set_differences(1); },
+        [](Report& r) { r.mutable_first()->set_doubted_buckets(1); },
         [](Report& r) { r.mutable_first()->set_revision(8); },
         [](Report& r) { r.mutable_first()->set_recovery(1); },
         [](Report& r) { r.mutable_first()->set_role(Site::ALONE); },
@@ -51,12 +52,13 @@ TEST(SiteVerdict, EachGapEndsBothPromisesAndIsNamed) {
     }
 }
 
-TEST(SiteVerdict, SilenceEndsReadyButNoHandOver) {
+TEST(SiteVerdict, SilenceEndsBothPromises) {
     const std::uint64_t later_ms = kHeardMs + 3'600'000;
     EXPECT_FALSE(judge_sites(in_step(Site::SECOND, Site::FIRST), later_ms).ready);
     EXPECT_EQ(missing_at_promotion(in_step(Site::SECOND, Site::FIRST), later_ms).size(), 1U);
-    EXPECT_TRUE(judge_sites(in_step(Site::SECOND, Site::HANDED_OVER), later_ms).nothing_missing);
-    EXPECT_TRUE(missing_at_promotion(in_step(Site::SECOND, Site::HANDED_OVER), later_ms).empty());
+    EXPECT_FALSE(judge_sites(in_step(Site::SECOND, Site::HANDED_OVER), later_ms).nothing_missing);
+    EXPECT_TRUE(missing_at_promotion(in_step(Site::SECOND, Site::HANDED_OVER), kHeardMs).empty());
+    EXPECT_FALSE(missing_at_promotion(in_step(Site::SECOND, Site::HANDED_OVER), later_ms).empty());
 }
 
 TEST(SiteVerdict, AHandOverIsDoneWhenTheSecondKnowsIt) {

@@ -185,6 +185,11 @@ Task<Result<PromotedSite>> try_promotion(TransferCall* node, proto::Remote next,
                                          bool may_promise) {
     auto here = co_await standing_of(node);
     CO_TRY(here);
+    if (meta::is_second_site(here->site) &&
+        judge_sites(*here, node->metadata->stamp_now()).nothing_missing) {
+        here = co_await transfer::hear_afresh(context_of(node), std::move(*here));
+        CO_TRY(here);
+    }
     const bool is_second = meta::is_second_site(here->site);
     if (!is_second && !meta::has_stepped_down(here->site)) co_return refuse_in_role(here->site);
     const std::uint64_t now_ms = node->metadata->stamp_now();
@@ -207,7 +212,7 @@ Result<void> judge_hand_over(const SiteStanding& here, std::uint64_t now_ms) {
     const SiteStatus status = judge_sites(here, now_ms);
     if (status.last_heard && !status.ended && !status.is_silent && status.unversioned == 0 &&
         status.conflicts == 0 && here.report.first().differences() == 0 &&
-        here.report.first().doubted_buckets() == 0) {
+        !transfer::second_cannot_read(here.report)) {
         return {};
     }
     return fail(Code::kConflict, fmt::format("the second site cannot take over. {}",

@@ -7,6 +7,7 @@
 #include "base/encoding.h"
 #include "base/log.h"
 #include "meta/schema/level.h"
+#include "transfer/site/standing.h"
 
 namespace hamster::admin {
 
@@ -32,7 +33,8 @@ runtime::Task<void> ComparisonRun::note(const transfer::ComparedPage* page,
                                         LinkComparison* answer) {
     meta::Group* const metadata = context_->metadata;
     if (metadata->here().level().value_or(proto::Level()).level() < meta::kHasSitesFrom) co_return;
-    const bool may_differ = meta::is_in_doubt(metadata->here(), link_);
+    const bool may_differ = meta::is_in_doubt(metadata->here(), link_) ||
+                            transfer::may_be_covered(metadata->here(), link_);
     for (std::size_t at = 0; const transfer::Difference& one : page->differences) {
         // Whether it will be covered is not known yet.
         if (may_differ && one.kind == transfer::Difference::Kind::kOwed)

@@ -1,0 +1,149 @@
+"""When two sites must not say "ready", or that nothing is missing."""
+
+import contextlib
+import os
+
+import pytest
+from hamster_process import Hamster, wait_for
+from paired_sites import (
+    client_at,
+    expire_after,
+    pair_sites,
+    paired_sites,
+    said,
+    site_call,
+    versioned_bucket,
+    wait_site,
+)
+from stand_ins import certificate
+from test_replication_equal import lose_segments
+from test_site_versions import K, accept_until_ready, listing
+
+
+@pytest.fixture
+def sites():
+    with paired_sites("-lifecycle-day", "1s") as both:
+        versioned_bucket(client_at(both[0]), "data")
+        client_at(both[0]).put_object(**K, Body=b"good")
+        wait_site(both[0], ready=True)
+        yield both
+
+
+def wait_reason(node, words):
+    wait_for(lambda: wait_site(node), lambda: words in " ".join(wait_site(node)["reasons"]))
+
+
+def test_lost_bytes_at_the_second_site(sites):
+    first, second = sites
+    lose_segments(second)
+    for node in sites:
+        wait_reason(node, "cannot read")
+    assert "cannot read" in said(first, "site hand-over", 1)
+    assert "cannot read" in said(second, "site promote", 1)
+    said(first, "site verify -mend", 1)
+    wait_site(first, ready=True, read_only=False)
+    assert client_at(second).get_object(**K)["Body"].read() == b"good"
+
+
+def test_a_hand_over_brings_no_deleted_version_back(sites):
+    first, second = sites
+    bad = client_at(first).put_object(**K, Body=b"bad")["VersionId"]
+    wait_site(first, ready=True)
+    client_at(first).delete_object(**K, VersionId=bad)
+    assert "site verify" in said(first, "site hand-over", 1)
+    assert not site_call(second, "promote")["done"]
+    said(first, "site verify -uncover", 1)
+    wait_for("equal sites", lambda: first.verb("site", "verify").returncode == 0)
+    assert "Nothing is missing" in said(second, "site promote")
+    assert client_at(second).get_object(**K)["Body"].read() == b"good"
+
+
+def test_what_was_deleted_while_a_bucket_was_left_out(sites):
+    first, _ = sites
+    said(first, "site leave-out data")
+    wait_for("the link to go", lambda: not first.json("replication", "status")["links"])
+    client_at(first).delete_object(**K, VersionId=listing(first)[0]["VersionId"])
+    said(first, "site leave-out data -off")
+    assert not wait_site(first, is_sweeping=False, is_comparing=False, error="")["ready"]
+    assert "covers" in said(first, "site verify", 1)
+
+
+def test_a_hand_over_counts_only_while_the_first_site_confirms_it(sites):
+    first, second = sites
+    said(first, "site hand-over")
+    second.kill()
+    printed = said(first, "site promote -force")
+    client_at(first).put_object(**K, Body=b"later")
+    assert "may be missing" in said(second.start(), "site promote", 1)
+    assert "could not be told" in printed
+
+
+@pytest.mark.full
+def test_each_time_that_the_second_site_hides_an_object_by_itself(sites):
+    first, second = sites
+    s3 = client_at(first)
+    for _ in range(2):
+        expire_after(s3, "data", 6)
+        accept_until_ready(first, second)
+        s3.put_object(**K)
+        wait_site(first, ready=True)
+        site_call(first, "set", url=second.admin)
+        wait_reason(first, "S3 address")
+        s3.delete_bucket_lifecycle(Bucket="data")
+        wait_for(
+            "a marker", lambda: not any(v["IsLatest"] and "ETag" in v for v in listing(second))
+        )
+        site_call(first, "set", url=second.endpoint)
+        for node in sites:
+            wait_reason(node, "site verify")
+        s3.put_object(**K)
+        wait_for("equal sites", lambda: first.verb("site", "verify").returncode == 0)
+    versioned_bucket(s3, "later")
+    wait_site(first, ready=True, buckets=2)
+
+
+def test_many_buckets_share_their_connections():
+    with Hamster() as first, Hamster() as second:
+        s3 = first.client()
+        lock = {"x-amz-bucket-object-lock-enabled": "true"}
+        for number in range(100):
+            assert s3.request("PUT", f"/bucket-{number}", headers=lock)[0] == 200
+            assert s3.request("PUT", f"/bucket-{number}/k", body=b"x")[0] == 200
+        pair_sites(first, second)
+        wait_site(first, ready=True, buckets=100)
+        assert second.metric("hamster_s3_connections") < 70
+
+
+@pytest.mark.full
+def test_a_low_limit_lets_no_body_fall_silent(sites):
+    first, _ = sites
+    said(first, "site set -bytes-per-second 110KiB")
+    for key in range(16):
+        client_at(first).put_object(Bucket="data", Key=str(key), Body=bytes(280 << 10))
+
+    def has_arrived():
+        status = wait_site(first)
+        assert not status["error"] and not status["failed"]
+        return status["ready"]
+
+    wait_for("all versions", has_arrived, limit_s=180)
+
+
+def test_with_tls_and_a_limit(tmp_path):
+    ca, key = certificate(tmp_path, "localhost")
+    tls = ["-tls-cert", str(ca), "-tls-key", str(key)]
+    with Hamster() as first, contextlib.closing(Hamster(extra=tls)) as second:
+        second.start(wait=False)
+        wait_for(second.log, lambda: " ready: " in second.log())
+        paired = first.json("site", "pair", f"https://localhost:{second.port}")
+        assert "(-ca)" in paired["warning"]
+        said(second, f"site pair -token {paired['token']}")
+        assert "WARNING" not in said(first, f"site set -ca {ca} -bytes-per-second 1KiB")
+        versioned_bucket(client_at(first), "data")
+        client_at(first).put_object(**K, Body=os.urandom(4 << 20))
+        said(first, "user create ada")
+        wait_site(first, owed=1, is_comparing=False, is_sweeping=False, error="")
+        assert first.stop() == 0
+        said(first.start(), "site set -bytes-per-second 0")
+        said(first, "site hand-over")
+        assert "1 equal (4.0 MiB)" in said(first, "site verify")
