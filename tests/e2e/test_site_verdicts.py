@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import shutil
 
 import pytest
 from hamster_process import Hamster, wait_for
@@ -30,7 +31,7 @@ def sites():
 
 
 def wait_reason(node, words):
-    wait_for(lambda: wait_site(node), lambda: words in " ".join(wait_site(node)["reasons"]))
+    wait_for(lambda: wait_site(node), lambda: words in node.verb("site", "status").stdout)
 
 
 def test_lost_bytes_at_the_second_site(sites):
@@ -43,6 +44,33 @@ def test_lost_bytes_at_the_second_site(sites):
     said(first, "site verify -mend", 1)
     wait_site(first, ready=True, read_only=False)
     assert client_at(second).get_object(**K)["Body"].read() == b"good"
+
+
+def test_a_second_site_that_went_back_to_a_snapshot(sites, tmp_path):
+    first, second = sites
+    assert second.stop() == 0
+    shutil.copytree(second.data_dir, tmp_path / "snapshot", ignore=shutil.ignore_patterns("*.sock"))
+    second.start()
+    client_at(first).put_object(**K, Body=b"later")
+    wait_site(second, ready=True)
+    assert second.stop() == 0
+    shutil.rmtree(second.data_dir)
+    shutil.move(tmp_path / "snapshot", second.data_dir)
+    second.start()
+    said(first, "site hand-over")
+    assert listing(second) == listing(first)
+
+
+@pytest.mark.full
+def test_the_old_first_site_exports_no_audit_files_into_a_bucket_that_follows(sites):
+    first, second = sites
+    client_at(first).create_bucket(Bucket="audit", ObjectLockEnabledForBucket=True)
+    said(first, "audit export set audit -retain 1d")
+    said(first, "site hand-over")
+    site_call(first, "pair", token=site_call(second, "promote", url=first.endpoint)["token"])
+    wait_for(first.log, lambda: "Only the other site writes" in first.log(), limit_s=180)
+    wait_site(second, ready=True, only_here=0)
+    said(second, "site verify")
 
 
 def test_a_hand_over_brings_no_deleted_version_back(sites):
@@ -117,12 +145,12 @@ def test_many_buckets_share_their_connections():
 @pytest.mark.full
 def test_a_low_limit_lets_no_body_fall_silent(sites):
     first, _ = sites
-    said(first, "site set -bytes-per-second 110KiB")
+    said(first, "site set -bytes-per-second 80KiB")
     for key in range(16):
         client_at(first).put_object(Bucket="data", Key=str(key), Body=bytes(280 << 10))
 
     def has_arrived():
-        status = wait_site(first)
+        status = first.status()["site"]
         assert not status["error"] and not status["failed"]
         return status["ready"]
 

@@ -75,8 +75,22 @@ std::uint64_t pairing_of(const proto::Site& site, const Command& command) {
 // What leaves this site is its own affair.
 bool is_of_own_admins(const Command& command) {
     const std::uint32_t kind = command.put_bucket_setting().kind();
-    return command.caller().cause() == proto::CAUSE_EXPORT ||
-           kind == proto::BucketSetting::kAuditReads || kind == proto::BucketSetting::kReplication;
+    return kind == proto::BucketSetting::kAuditReads || kind == proto::BucketSetting::kReplication;
+}
+
+// The other site would not get the file, so the two buckets would never be equal.
+Result<std::optional<Answer>> judge_export(const Txn& txn, const proto::Site& site,
+                                           std::string_view bucket_id) {
+    TRY_ASSIGN(bool is_shared, is_followed(txn, bucket_id));
+    const auto id = BucketId::from_bytes(bucket_id);
+    if (id && site.role() >= proto::Site::HANDED_OVER) {
+        TRY_ASSIGN(const auto rows, load_bucket(txn, *id));
+        is_shared = rows && wanted_site_link(site, rows->bucket) != 0;
+    }
+    if (!is_shared) return std::nullopt;
+    return refuse(Answer::SITE_READ_ONLY,
+                  "Only the other site writes into this bucket now. The export waits until this "
+                  "site takes writes, or until you give it another bucket.");
 }
 
 bool serves_deleting(const Command& command) {
@@ -117,6 +131,9 @@ Result<std::optional<proto::Answer>> judge_at_site(const Txn& txn, const proto::
                       "This site was promoted or unpaired, and takes no more replicas.");
     }
     if (!is_read_only(site) || site_guard::is_of_own_admins(command)) return std::nullopt;
+    if (command.caller().cause() == proto::CAUSE_EXPORT) {
+        return site_guard::judge_export(txn, site, *bucket_id);
+    }
     if (pairing != 0 && command.caller().cause() == proto::CAUSE_REPLICATION) return std::nullopt;
     // A hand-over waits for `verify -uncover`.
     if (site.role() == proto::Site::HANDING_OVER && command.has_renew_current())

@@ -54,7 +54,11 @@ Task<Result<std::string>> take(const Context* context, const SiteStanding* here,
     }
     // A message that hands over may still be on its way: it must not count after this one.
     const bool takes_back = message->report().first().role() == proto::Site::TAKING_BACK;
-    if (offer.has_changes() || takes_back || is_worth_noting(*context, here->news, report)) {
+    // So a snapshot that lacks a version has an earlier turn.
+    CO_TRY_ASSIGN(const auto times, context->metadata->here().times());
+    const bool has_received = times.changed_ms >= here->news.heard_ms();
+    if (offer.has_changes() || takes_back || has_received ||
+        is_worth_noting(*context, here->news, report)) {
         proto::Command command = site_note(here->site, here->news);
         command.mutable_note_site()->set_report(report);
         const auto noted = co_await commit_for_site(context->metadata, std::move(command));

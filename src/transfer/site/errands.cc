@@ -30,6 +30,7 @@ Task<Result<SiteStanding>> hear_second_afresh(const Context* context, SiteStandi
     }
     here.news.set_heard_ms(context->metadata->stamp_now());
     here.report.set_is_ended(answer->result() == proto::SiteAnswer::ENDED);
+    take_turn(*answer, &here.report);
     take_remainder(answer->remainder(), &here.report);
     co_return here;
 }

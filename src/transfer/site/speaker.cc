@@ -73,6 +73,11 @@ Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear(SiteStanding here, proto::Sit
         auto again = co_await hear_end(std::move(here), std::move(answer));
         co_return again;
     }
+    if (take_turn(answer, &here.report)) {
+        const auto noted = co_await note(&here);
+        CO_TRY(noted);
+        co_return Again::kNow;
+    }
     const auto passed = co_await pass_site_baton(context_, &line_, here.site, answer.has_baton());
     CO_TRY(passed);
     challenge_ = answer.challenge();

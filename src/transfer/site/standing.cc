@@ -4,6 +4,7 @@
 #include <ranges>
 #include <utility>
 
+#include "base/encoding.h"
 #include "meta/view/following.h"
 #include "meta/view/links.h"
 #include "meta/view/site_buckets.h"
@@ -168,6 +169,15 @@ bool may_be_covered(const meta::View& view, const proto::Link& link) {
     const auto news = meta::site_news_of(view);
     proto::SiteReport report;
     return news && report.ParseFromString(news->report()) && report.second().only_here() > 0;
+}
+
+bool take_turn(const proto::SiteAnswer& answer, proto::SiteReport* report) {
+    if (answer.challenge().size() != 2 * sizeof(std::uint64_t)) return false;
+    const std::uint64_t turn = base::get_be64(&answer.challenge()[sizeof(std::uint64_t)]);
+    const bool went_back = turn < report->answers();
+    if (went_back) report->set_swept_after(~recoveries_of(*report));
+    report->set_answers(turn);
+    return went_back;
 }
 
 bool take_remainder(const proto::SiteRemainder& heard, proto::SiteReport* report) {

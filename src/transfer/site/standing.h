@@ -34,6 +34,10 @@ bool may_be_covered(const meta::View& view, const proto::Link& link);
 // Puts `heard` into the report. True: the second site has more versions of its own than before.
 bool take_remainder(const proto::SiteRemainder& heard, proto::SiteReport* report);
 
+// Notes the turn of the second site in the report of the first. True: it has gone back, as to a
+// snapshot, and all versions must be offered again.
+bool take_turn(const proto::SiteAnswer& answer, proto::SiteReport* report);
+
 // After a recovery of either site, all versions must be offered again.
 inline std::uint64_t recoveries_of(const proto::SiteReport& report) {
     return report.first().recovery() ^ report.second().recovery();
