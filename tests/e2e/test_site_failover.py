@@ -182,9 +182,9 @@ def parted():
         wait_site(first, only_here=1, owed=0, is_sweeping=False)
         assert f"{late}  logs/late\nOnly at this site: 1 version." in said(first, "site only-here")
         assert [row[0] for row in history(second, "logs")] == ["early"]
-        for node in first, second:
-            wait_site(node, is_comparing=False, is_sweeping=False, owed=0)
-            assert "site verify" in said(node, "site status", 1)
+        for site in first, second:
+            assert not wait_site(site, owed=0, is_sweeping=False, is_comparing=False)["ready"]
+        assert "site verify" in said(second, "site hand-over", 1)
         assert "NOT known to be equal" in said(second, "site verify", 1)
 
         yield first, second

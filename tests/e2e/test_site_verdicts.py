@@ -57,7 +57,8 @@ def test_a_second_site_that_went_back_to_a_snapshot(sites, tmp_path):
     shutil.rmtree(second.data_dir)
     shutil.move(tmp_path / "snapshot", second.data_dir)
     second.start()
-    said(first, "site hand-over")
+    site_call(first, "hand-over")
+    wait_site(first, nothing_missing=True)
     assert listing(second) == listing(first)
 
 
@@ -78,12 +79,21 @@ def test_a_hand_over_brings_no_deleted_version_back(sites):
     bad = client_at(first).put_object(**K, Body=b"bad")["VersionId"]
     wait_site(first, ready=True)
     client_at(first).delete_object(**K, VersionId=bad)
+    site_call(first, "hand-over")
     assert "site verify" in said(first, "site hand-over", 1)
     assert not site_call(second, "promote")["done"]
     said(first, "site verify -uncover", 1)
     wait_for("equal sites", lambda: first.verb("site", "verify").returncode == 0)
     assert "Nothing is missing" in said(second, "site promote")
     assert client_at(second).get_object(**K)["Body"].read() == b"good"
+
+
+def test_a_hand_over_finds_what_the_second_site_has_deleted(sites):
+    first, second = sites
+    said(second, "site allow data -deletes")
+    client_at(second).delete_object(**K, VersionId=listing(second)[0]["VersionId"])
+    assert "1 difference" in said(first, "site hand-over", 1)
+    assert not wait_site(first)["read_only"]
 
 
 def test_what_was_deleted_while_a_bucket_was_left_out(sites):

@@ -186,8 +186,32 @@ bool hand_over_needs_verify(const admin::SiteStatus& site) {
            });
 }
 
+// While clients still write. The node notes each difference, and then refuses the hand-over.
+Result<void> compare_before_hand_over(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(const SiteReply site, ask(args, admin::get_site));
+    if (site.role != "first" || site.ended || site.is_silent) return {};
+    TRY_ASSIGN(const auto report, ask(args, admin::get_replication));
+    ProgressLine progress(&terminal);
+    for (const admin::LinkReport& one : report.links) {
+        const admin::LinkStatus& link = one.status;
+        if (link.remote != site.remote || link.copied == 0) continue;
+        admin::LinkComparisonRequest request{
+            .link = {link.bucket, link.remote, link.remote_bucket}};
+        for (bool goes_on = true; goes_on; goes_on = !request.after.empty()) {
+            progress.show("comparing " + shown_text(link.bucket));
+            const auto page = ask(args, admin::verify_replication, request);
+            progress.clear();
+            TRY(page);
+            request.after = page->next;
+        }
+    }
+    return {};
+}
+
 int run_site_hand_over(const Args& args, Terminal& terminal) {
     const bool off = args.is_on("off");
+    const auto compared = off ? Result<void>() : compare_before_hand_over(args, terminal);
+    if (!compared) return report_failure(terminal, compared.error());
     const auto begun = ask(args, admin::hand_over_site, {.off = off});
     if (!begun) return report_failure(terminal, begun.error());
     if (args.is_on("no-wait")) {
@@ -303,9 +327,9 @@ constexpr std::string_view kSiteVerifyLesson =
     "The exit code is 0 only if all are equal, and `site status` says ready. With\n"
     "-json, each page is one line, and the last line has the result.\n";
 constexpr std::string_view kSiteHandOverLesson =
-    "Run it at the first site, for a switch that loses nothing. This site becomes\n"
-    "read-only, and the command waits until the second one has everything. Then run\n"
-    "`hamster site promote` there.\n";
+    "Run it at the first site, for a switch that loses nothing. It compares all\n"
+    "buckets, makes this site read-only, and waits until the second has everything.\n"
+    "Then run `hamster site promote` there.\n";
 constexpr std::string_view kSitePromoteLesson =
     "Run it at the second site. It says what has not arrived, and asks. If the first\n"
     "site still runs, run `hamster site hand-over` there before: then nothing is lost.\n"

@@ -7,9 +7,7 @@
 #include "meta/schema/replication.h"
 #include "meta/schema/site.h"
 #include "meta/view/batons.h"
-#include "meta/view/site.h"
 #include "meta/view/view_rows.h"
-#include "proto/site.pb.h"
 
 namespace hamster::meta {
 
@@ -29,18 +27,6 @@ Result<ReplicationStatus> status_on_link(const View& view, const proto::Replicat
     // The sweep has yet to find it.
     return is_wanted(rules, link, key, version) ? ReplicationStatus::kPending
                                                 : ReplicationStatus::kNone;
-}
-
-// The second site has versions of its own, as an old first site does. They may be current there.
-bool may_be_covered(const View& view, const proto::Link& link) {
-    if (link.pairing() == 0 || link.verified_ms() != 0) return false;
-    proto::SiteReport heard;
-    if (!heard.ParseFromString(site_news_of(view).value_or(proto::SiteNews()).report()) ||
-        heard.second().only_here() == 0) {
-        return false;
-    }
-    const auto bucket = view.bucket(link.bucket()).value_or(std::nullopt);
-    return !bucket || bucket->created_ms() <= site_of(view).value_or(proto::Site()).paired_ms();
 }
 
 }  // namespace
@@ -64,7 +50,7 @@ Result<std::optional<proto::Link>> link_numbered(const View& view, std::uint64_t
 }
 
 bool is_in_doubt(const View& view, const proto::Link& link) {
-    if (link.doubts() > link.doubts_cleared() || may_be_covered(view, link)) return true;
+    if (link.doubts() > link.doubts_cleared()) return true;
     // What was moved may be an old backup.
     const proto::Baton move = baton_named(view, kBatonOfMove).value_or(proto::Baton());
     if (std::max(link.created_ms(), link.verified_ms()) < move.noted_ms()) return true;
