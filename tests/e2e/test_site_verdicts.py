@@ -8,7 +8,6 @@ import pytest
 from hamster_process import Hamster, wait_for
 from paired_sites import (
     client_at,
-    expire_after,
     pair_sites,
     paired_sites,
     said,
@@ -18,7 +17,7 @@ from paired_sites import (
 )
 from stand_ins import certificate
 from test_replication_equal import lose_segments
-from test_site_versions import K, accept_until_ready, listing
+from test_site_versions import K, listing
 
 
 @pytest.fixture
@@ -39,6 +38,7 @@ def test_lost_bytes_at_the_second_site(sites):
     lose_segments(second)
     for node in sites:
         wait_reason(node, "cannot read")
+    wait_for("the noted report", lambda: "cannot read" in str(first.status()["site"]))
     assert "cannot read" in said(first, "site hand-over", 1)
     assert "cannot read" in said(second, "site promote", 1)
     said(first, "site verify -mend", 1)
@@ -120,18 +120,9 @@ def test_a_hand_over_counts_only_while_the_first_site_confirms_it(sites):
 def test_each_time_that_the_second_site_hides_an_object_by_itself(sites):
     first, second = sites
     s3 = client_at(first)
+    said(second, "site allow data -deletes")
     for _ in range(2):
-        expire_after(s3, "data", 6)
-        accept_until_ready(first, second)
-        s3.put_object(**K)
-        wait_site(first, ready=True)
-        site_call(first, "set", url=second.admin)
-        wait_reason(first, "S3 address")
-        s3.delete_bucket_lifecycle(Bucket="data")
-        wait_for(
-            "a marker", lambda: not any(v["IsLatest"] and "ETag" in v for v in listing(second))
-        )
-        site_call(first, "set", url=second.endpoint)
+        client_at(second).delete_object(**K)
         for node in sites:
             wait_reason(node, "site verify")
         s3.put_object(**K)

@@ -10,7 +10,7 @@ namespace hamster::meta {
 
 namespace {
 
-// So that the first site's marker comes first, and both sites have the same one.
+// So that the first site removes a marker first.
 constexpr std::uint64_t kDaysBehindFirstSite = 2;
 // For a rule that only counts versions.
 constexpr std::uint64_t kDaysAgainstFloods = 30;
@@ -30,6 +30,8 @@ bool SiteExpiry::are_over(std::uint64_t since_ms, std::uint64_t days) const {
 
 bool SiteExpiry::keeps_newest(const proto::Version& version,
                               const proto::Lifecycle::Rule& rule) const {
+    // Only the first site hides objects: it may have dropped the rule while it was cut off.
+    if (!version.delete_marker()) return pairing_ != 0;
     const std::uint64_t since_ms = std::max(here_since_ms(version), rule.date_ms());
     return pairing_ != 0 && !are_over(since_ms, rule.days() + kDaysBehindFirstSite);
 }

@@ -314,15 +314,15 @@ TEST_F(SiteVersions, ARuleThatGetsConsentLateAddsNoSecondMarker) {
     EXPECT_EQ(versions(), 2U);
 }
 
-TEST_F(SiteVersions, DaysCountFromTheArrival) {
+TEST_F(SiteVersions, ASecondSiteHidesNothingUntilItIsPromoted) {
     become_second();
     follow(put_lifecycle(kBucket, rule_of(5, 0)));
     ok(version("v"));
-    let_pass(6);
+    let_pass(10);
     EXPECT_FALSE(newest().delete_marker());
+    step(ChangeSite::PROMOTE);
     let_pass(2);
     EXPECT_TRUE(newest().delete_marker());
-    EXPECT_TRUE(site_surplus(replica.view())->empty());
 }
 
 TEST_F(SiteVersions, AFloodEndsNothingEarlyAlsoAfterAPromotion) {

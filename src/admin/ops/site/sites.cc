@@ -234,7 +234,13 @@ Task<Result<PairedSite>> pair_site(TransferCall* node, PairSiteRequest request) 
     auto here = co_await site_ops::standing_of(node);
     CO_TRY(here);
     const auto pair = leads ? site_ops::pair_as_first : site_ops::pair_as_second;
-    auto paired = co_await pair(node, std::move(*here), std::move(request));
+    auto paired = co_await pair(node, *here, request);
+    if (leads || paired || here->site.role() == proto::Site::REPLACED) co_return paired;
+    // An old first site may have heard of the promotion in this very moment.
+    here = co_await site_ops::standing_of(node);
+    if (here && here->site.role() == proto::Site::REPLACED) {
+        paired = co_await pair(node, std::move(*here), std::move(request));
+    }
     co_return paired;
 }
 
