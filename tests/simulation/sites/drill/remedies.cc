@@ -12,7 +12,9 @@ namespace hamster::simulation::sites {
 
 namespace {
 
-constexpr int kMostAttempts = 20;
+// They must outlast the difference of the clocks: until then, a new version stays below those that
+// only the second site has.
+constexpr int kMostAttempts = 30;
 
 Task<void> clear_quotas(Drill* drill) {
     if (!drill->plan->has_quotas) co_return;
