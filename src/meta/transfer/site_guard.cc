@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "meta/schema/following.h"
 #include "meta/schema/site_versions.h"
 #include "meta/transfer/following.h"
 #include "meta/transfer/site.h"
@@ -86,6 +87,10 @@ Result<std::optional<Answer>> judge_export(const Txn& txn, const proto::Site& si
     if (id && site.role() >= proto::Site::HANDED_OVER) {
         TRY_ASSIGN(const auto rows, load_bucket(txn, *id));
         is_shared = rows && wanted_site_link(site, rows->bucket) != 0;
+    } else if (!is_shared && site.was_first() && is_second_site(site)) {
+        // Until it has adopted what both sites have, any bucket may follow.
+        TRY_ASSIGN(const auto head, txn.load<proto::Following>(following_head_row()));
+        is_shared = !head || head->state().pairing() != site.pairing();
     }
     if (!is_shared) return std::nullopt;
     return refuse(Answer::SITE_READ_ONLY,
