@@ -59,6 +59,7 @@ Task<Result<proto::SiteMessage>> SiteSpeaker::compose(proto::SiteReport report) 
     report.clear_second();
     report.clear_told_role();
     report.clear_is_ended();
+    report.clear_heard_turn();
     report.set_answers(asked_);
     proto::SiteMessage message;
     message.set_challenge(challenge_);

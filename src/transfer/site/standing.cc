@@ -148,7 +148,7 @@ runtime::Task<Result<SiteStanding>> read_standing(const Context* context) {
         co_await runtime::run_blocking(&context->world->pool, work, runtime::WorkKind::kComputes);
     if (here && meta::is_second_site(here->site) &&
         unreadable_at_site(context->metrics).value() > 0) {
-        here->report.mutable_second()->add_conflict_texts(std::string(kSecondCannotRead));
+        here->report.mutable_second()->set_cannot_read(true);
     }
     co_return here;
 }
@@ -157,11 +157,6 @@ base::Gauge& unreadable_at_site(base::Metrics* metrics) {
     return metrics->gauge(
         "hamster_site_unreadable_objects",
         "Objects and parts that this site cannot read, as it tells the first site");
-}
-
-bool second_cannot_read(const proto::SiteReport& report) {
-    const auto& texts = report.second().conflict_texts();
-    return std::find(texts.begin(), texts.end(), kSecondCannotRead) != texts.end();
 }
 
 bool may_be_covered(const meta::View& view, const proto::Link& link) {
@@ -174,9 +169,9 @@ bool may_be_covered(const meta::View& view, const proto::Link& link) {
 bool take_turn(const proto::SiteAnswer& answer, proto::SiteReport* report) {
     if (answer.challenge().size() != 2 * sizeof(std::uint64_t)) return false;
     const std::uint64_t turn = base::get_be64(&answer.challenge()[sizeof(std::uint64_t)]);
-    const bool went_back = turn < report->answers();
+    const bool went_back = turn < report->heard_turn();
     if (went_back) report->set_swept_after(~recoveries_of(*report));
-    report->set_answers(turn);
+    report->set_heard_turn(turn);
     return went_back;
 }
 
@@ -202,7 +197,7 @@ bool has_all_arrived(const proto::SiteReport& report) {
            first.link_error().empty() && first.unversioned_buckets() == 0 &&
            first.differences() == 0 && report.second().waiting() == 0 &&
            report.second().conflicts() == 0 && first.doubted_buckets() == 0 &&
-           !second_cannot_read(report);
+           !report.second().cannot_read();
 }
 
 bool is_worth_noting(const Context& context, const proto::SiteNews& news,

@@ -24,9 +24,6 @@ runtime::Task<Result<SiteStanding>> read_standing(const Context* context);
 
 // The node keeps it up to date, for read_standing().
 base::Gauge& unreadable_at_site(base::Metrics* metrics);
-// Among the `conflict_texts`, though `conflicts` does not count it.
-inline constexpr std::string_view kSecondCannotRead = "unreadable";
-bool second_cannot_read(const proto::SiteReport& report);
 
 // The second site has versions of its own, and no comparison of this link has shown since then that
 // clients do not get them.

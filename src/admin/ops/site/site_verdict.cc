@@ -82,7 +82,6 @@ void show_counts(const proto::SiteReport& report, SiteStatus* status) {
     status->refused = report.second().refused();
     status->conflicts = report.second().conflicts();
     status->conflict_texts = plain(report.second().conflict_texts());
-    std::erase(status->conflict_texts, transfer::kSecondCannotRead);
     status->only_here = report.second().only_here();
 }
 
@@ -123,7 +122,7 @@ void add_delays(const SiteStatus& status, Texts* out) {
 // These need an operator.
 void add_faults(const SiteStatus& status, const proto::SiteReport& report, Texts* out) {
     const proto::SiteBacklog& first = report.first();
-    if (transfer::second_cannot_read(report)) {
+    if (report.second().cannot_read()) {
         out->emplace_back(
             "The second site cannot read some objects: see `hamster status` there. `hamster site "
             "verify -mend` at the first site puts lost bytes back.");

@@ -212,7 +212,7 @@ Result<void> judge_hand_over(const SiteStanding& here, std::uint64_t now_ms) {
     const SiteStatus status = judge_sites(here, now_ms);
     if (status.last_heard && !status.ended && !status.is_silent && status.unversioned == 0 &&
         status.conflicts == 0 && here.report.first().differences() == 0 &&
-        !transfer::second_cannot_read(here.report)) {
+        !here.report.second().cannot_read()) {
         return {};
     }
     return fail(Code::kConflict, fmt::format("the second site cannot take over. {}",
