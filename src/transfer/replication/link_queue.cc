@@ -8,8 +8,9 @@
 namespace hamster::transfer {
 
 bool waits_for_sweep(const proto::Link& link, RemoteOrder order, const std::string& key) {
-    return order == RemoteOrder::kByArrival && link.sweep() != proto::Link::NO_SWEEP &&
-           key >= link.swept_key();
+    // After a promotion, dates are from two clocks. Only the older neighbour gives the place then.
+    const bool goes_oldest_first = order == RemoteOrder::kByArrival || link.pairing() != 0;
+    return goes_oldest_first && link.sweep() != proto::Link::NO_SWEEP && key >= link.swept_key();
 }
 
 LinkQueue::Keys LinkQueue::take(const meta::View& view, const proto::Link& link,
