@@ -194,6 +194,9 @@ def test_each_operation_needs_its_action_and_no_other(fresh, table):
         assert is_denied(site.send(key, route), action or "-data-dir"), route
         if action:
             site.put(user, allow(action))
+            if action == "admin:PairSite":
+                assert is_denied(site.send(key, route), "gives away all data")
+                site.put(user, allow("admin:*", "admin:CreateJoinToken"))
             assert site.send(key, route).status in (200, 400, 404, 409), route
 
 
