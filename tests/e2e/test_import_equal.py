@@ -112,6 +112,8 @@ def test_a_public_policy_that_an_account_of_aws_may_block(old, fresh):
     old.alter = lambda _, headers, body: ([("Server", "AmazonS3"), *headers], body)
     assert "whole account" in importing(fresh, *old.source, "-dry-run", codes=[4]).stdout
     assert is_complete_only_with(fresh, "policy", *old.source)
+    with pytest.raises(ClientError, match="NoSuchBucketPolicy"):
+        s3_of(fresh).get_bucket_policy(**FILES)
 
 
 def test_a_public_policy_that_a_whole_hamster_blocks_publishes_nothing(old, fresh):

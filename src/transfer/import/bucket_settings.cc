@@ -256,16 +256,18 @@ void keep_source_document(const std::string& setting, const http::Head& head, st
 }
 
 // Only another API of AWS tells of the block for a whole account.
-void doubt_public_policy(const http::Head& head, const std::string& document,
-                         SourceBucket* bucket) {
+void doubt_public_policy(const http::Head& head, const std::string& document, SourceBucket* bucket,
+                         SourceDocuments* documents) {
     if (head.find("server") != "AmazonS3") return;
     const auto policy = access::parse_policy(narrow_bucket_policy(document, bucket->name).document,
                                              access::PolicyKind::kBucket);
     if (!policy || !access::is_public(*policy)) return;
-    bucket->findings.push_back(finding_about_bucket(
-        proto::Finding::NOT_KEPT, bucket->name,
-        "policy: it is PUBLIC, and AWS does not say if the whole account blocks that. If it does, "
-        "delete the policy on both sides"));
+    documents->refused.insert("publicAccessBlock");
+    bucket->findings.push_back(
+        finding_about_bucket(proto::Finding::NOT_KEPT, bucket->name,
+                             "policy: it is PUBLIC, and AWS does not say if the whole account "
+                             "blocks that. If the bucket "
+                             "is meant to be public, set the policy here yourself"));
 }
 
 }  // namespace
@@ -287,7 +289,8 @@ runtime::Task<s3client::Outcome<SourceBucket>> read_source_bucket(const Context*
         call.query.push_back({.name = setting, .value = {}, .has_value = false});
         auto answer = co_await source->ask(std::move(call));
         if (answer) {
-            if (setting == "policy") doubt_public_policy(answer->head, answer->body, &bucket);
+            if (setting == "policy")
+                doubt_public_policy(answer->head, answer->body, &bucket, &documents);
             keep_source_document(setting, answer->head, std::move(answer->body), &documents);
             continue;
         }
