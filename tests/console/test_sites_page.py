@@ -70,7 +70,8 @@ def test_from_pairing_to_a_planned_switch(fresh, second, open_console):
     submit(home, "Close")
 
     home.button("Hand over").click()
-    submit(home, "Hand over")
+    with home.page.expect_request("**/v1/replication/verify"):
+        submit(home, "Hand over")
     says(far, "Handed over")
     far.button("Promote").click()
     far.dialog.get_by_label("Address of the next second site").fill(fresh.endpoint)

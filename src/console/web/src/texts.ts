@@ -3009,7 +3009,7 @@ export const t = {
     goTo: "Go to sites",
     handOver: "Hand over",
     handOverMeans:
-      "Clients can only read from now on. When all has arrived, promote the second site in its console. Until then you can take this back.",
+      "All buckets are compared first, which can take long. Then clients can only read. When all has arrived, promote the second site in its console. Until then you can take this back.",
     interrupted: "Not copying",
     item: (kind: string, name: string, what: string) =>
       capitalized(`${kind} ${name}${what && `: ${what}`}`),

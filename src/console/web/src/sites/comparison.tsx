@@ -13,7 +13,7 @@ interface Compared {
   verdict: ReportVerdict;
 }
 
-async function verdictOf(link: LinkStatus, signal: AbortSignal): Promise<ReportVerdict> {
+async function verdictOf(link: LinkStatus, signal?: AbortSignal): Promise<ReportVerdict> {
   let page: LinkComparison | undefined;
   do {
     page = await admin(
@@ -24,6 +24,18 @@ async function verdictOf(link: LinkStatus, signal: AbortSignal): Promise<ReportV
   } while (page.next);
   if (!page.verdict) throw new Error(t.imports.olderNode);
   return page.verdict;
+}
+
+/** The server notes each difference, and then refuses a hand-over. */
+export async function compareAll(remote: string): Promise<void> {
+  const release = keepSessionAlive();
+  try {
+    for (const link of (await admin("POST /v1/replication", {})).links) {
+      if (link.remote === remote && link.copied > 0) await verdictOf(link);
+    }
+  } finally {
+    release();
+  }
 }
 
 function Result({ all }: { all: Compared[] }) {

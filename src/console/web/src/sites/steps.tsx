@@ -19,6 +19,7 @@ import {
   openDialog,
   toast,
 } from "../ui";
+import { compareAll } from "./comparison";
 import { CaField, type DialogProps, FollowDialog, WayDialog, showOutcome } from "./pairing";
 
 /** The server first answers what may be missing. Only who has seen that can agree. */
@@ -73,12 +74,15 @@ function PromoteDialog({ site, onClose }: DialogProps) {
   );
 }
 
-function askHandOver(off: boolean): void {
+function askHandOver(site: SiteStatus, off: boolean): void {
   void confirm({
     title: off ? t.sites.askTakeBack : t.sites.askHandOver,
     body: off ? t.sites.takeBackMeans : t.sites.handOverMeans,
     action: off ? t.sites.takeBack : t.sites.handOver,
-    run: () => change("POST /v1/site/hand-over", { off }),
+    run: async () => {
+      if (!off && !site.is_silent) await compareAll(site.remote);
+      await change("POST /v1/site/hand-over", { off });
+    },
   });
 }
 
@@ -111,8 +115,8 @@ function stepsOf(site: SiteStatus) {
   const way = step("admin:SetSite", t.sites.changeWay, opening(WayDialog));
   const promote = step("admin:PromoteSite", t.sites.promote, opening(PromoteDialog));
   const unpair = step("admin:UnpairSite", t.sites.unpair, askUnpair);
-  const handOver = step("admin:HandOverSite", t.sites.handOver, () => askHandOver(false));
-  const takeBack = step("admin:HandOverSite", t.sites.takeBack, () => askHandOver(true));
+  const handOver = step("admin:HandOverSite", t.sites.handOver, () => askHandOver(site, false));
+  const takeBack = step("admin:HandOverSite", t.sites.takeBack, () => askHandOver(site, true));
   const ofRole: Record<string, (typeof lead)[]> = {
     alone: [lead, follow],
     first: [site.last_heard !== null && !site.ended && handOver, lead, way, follow, unpair],
