@@ -110,18 +110,39 @@ class Comparison {
         return copy != nullptr && copy->state() != proto::Copy::GIVEN_UP;
     }
 
+    // Of these keys, the newest versions here that the remote has before the link has sent them.
+    Task<Outcome<>> find_unsent(const proto::ReplicaPage* tops, proto::ReplicaPage* unsent) {
+        proto::ReplicaQuery query;
+        for (const Entry& top : tops->entries()) {
+            CO_TRY_ASSIGN(const auto newest, outcome_here(view_.newest(parts_->bucket, top.key())));
+            if (!newest || was_sent(*newest) || !terms_.wants(top.key(), *newest)) continue;
+            proto::ReplicaQuery::Name* const name = query.add_names();
+            name->set_key(top.key());
+            name->set_id(meta::shown_id_of(*newest));
+        }
+        if (query.names().empty()) co_return Outcome<>();
+        auto asked = co_await ask(std::move(query), unsent);
+        co_return asked;
+    }
+
     // One marker on top of another changes nothing for clients. The listing does not tell the kind.
     Task<Outcome<>> judge_tops(proto::ReplicaQuery query) {
         if (query.names().empty()) co_return Outcome<>();
         proto::ReplicaPage found;
         auto asked = co_await ask(std::move(query), &found);
         CO_TRY(asked);
+        proto::ReplicaPage unsent;
+        auto looked = co_await find_unsent(&found, &unsent);
+        CO_TRY(looked);
         for (const Entry& entry : found.entries()) {
+            const bool has_newest =
+                std::ranges::count(unsent.entries(), entry.key(), &Entry::key) > 0;
             CO_TRY_ASSIGN(const auto newest,
                           outcome_here(view_.newest(parts_->bucket, entry.key())));
-            const bool covers = newest ? was_sent(*newest) && !(newest->delete_marker() &&
-                                                                entry.version().delete_marker())
-                                       : terms_.is_extra(entry.key(), entry.version());
+            const bool covers =
+                newest ? (has_newest || was_sent(*newest)) &&
+                             !(newest->delete_marker() && entry.version().delete_marker())
+                       : terms_.is_extra(entry.key(), entry.version());
             page_.add(Difference::only_there(covers), entry.key(), entry.id());
         }
         co_return Outcome<>();

@@ -56,7 +56,11 @@ Task<void> change_setting(Drill* drill) {
                 R"("Action":"s3:GetObject","Resource":"arn:aws:s3:::{}/*"}}]}})",
                 kSharedBucket));
     }
-    co_await drill->attempt(site_to_change(drill), std::move(request), "setting");
+    const auto* const site = site_to_change(drill);
+    if (request.body.contains("Principal")) {
+        co_await drill->attempt(site, request_of("DELETE", "", "publicAccessBlock"), "setting");
+    }
+    co_await drill->attempt(site, std::move(request), "setting");
 }
 
 Task<void> change_named_key(Drill* drill) {
