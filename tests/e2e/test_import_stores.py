@@ -103,6 +103,7 @@ def rights_at(url):
                 allowed.add(f"{name}: {what}")
             except ClientError as error:
                 assert error.response["ResponseMetadata"]["HTTPStatusCode"] == 403
+                s3.close()  # MinIO may drop the connection after a refusal
     return allowed
 
 

@@ -293,4 +293,4 @@ def test_a_promoted_site_is_no_admin_at_the_old_one_unasked():
         pair_sites(new, old)
         decide(new, old, "accept")
         assert refusal(client_at(old, boss).list_buckets) == "InvalidAccessKeyId"
-        client_at(new, boss).list_buckets()
+        client_at(new, boss, "sts").get_caller_identity()

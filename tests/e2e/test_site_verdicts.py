@@ -158,6 +158,21 @@ def test_a_low_limit_lets_no_body_fall_silent(sites):
     wait_for("all versions", has_arrived, limit_s=180)
 
 
+def test_a_bucket_that_has_followed_late_is_no_error_any_more():
+    with Hamster() as first, Hamster() as second:
+        for node in first, second:
+            versioned_bucket(client_at(node), "data")
+        client_at(first).put_object(**K, Body=bytes(4 << 20))
+        pair_sites(first, second)
+        said(first, "site set -bytes-per-second 1KiB")
+        wait_site(first, waiting=1)
+        wait_for("the refusal", lambda: "(site)/data fails" in first.log())
+        items = site_call(second, "consent")["items"]
+        site_call(second, "consent/decide", accept=[one["digest"] for one in items])
+        wait_for(first.log, lambda: "(site)/data works again" in first.log())
+        wait_site(first, owed=1, error="")
+
+
 def test_with_tls_and_a_limit(tmp_path):
     ca, key = certificate(tmp_path, "localhost")
     tls = ["-tls-cert", str(ca), "-tls-key", str(key)]

@@ -158,8 +158,11 @@ runtime::Task<void> LinkSender::sweep() {
 runtime::Task<void> LinkSender::connect() {
     co_await runtime::yield();
     const bool was_in_outage = connection_.is_in_outage();
+    const auto link = link_in(context_->metadata->here());
     const auto connected = co_await connection_.connect();
     if (!connected) co_return set_error(connected.error().text());
+    // A site's link fails until its bucket has followed, and its first version can take hours.
+    if (link && link->pairing() != 0 && link->epoch().empty()) set_error({});
     if (was_in_outage) queue_.rewind();
     start_next_keys();
 }
