@@ -13,7 +13,7 @@ from tables import STORES, folder_of, tables_in
 
 RELEASE = "4c1e2eb"
 WITH_ROCKSDB_7 = "8edd5ea"  # the last such release
-LEVEL = 13  # that the cluster rises to
+LEVEL = 14  # that the cluster rises to
 CLIENTS = 4
 
 # The release knows no HAMSTER_TEST_SETTINGS, and all nodes need the same timers.
