@@ -36,6 +36,13 @@ Result<void> read_field(const Json& json, const Field& field) {
     return fail(Code::kInvalid, fmt::format("send a JSON object with \"{}\"", field.name));
 }
 
+bool is_unset(const Json& json) {
+    if (json.is_array()) return json.get_array().empty();
+    if (json.is_object()) return json.get_object().empty();
+    if (json.is_string()) return json.get_string().empty();
+    return json == Json(false) || json == Json(0);
+}
+
 }  // namespace
 
 Json write_fields(const Fields& fields) {
@@ -43,6 +50,7 @@ Json write_fields(const Fields& fields) {
     for (const Field& field : fields) {
         Json json = field.type->write(field.value);
         if (json.is_null() && (field.rules & kOrNull) == 0) continue;
+        if ((field.rules & kIfSet) != 0 && is_unset(json)) continue;
         if (!field.name.empty()) {
             object[field.name] = std::move(json);
             continue;

@@ -11,16 +11,18 @@
 // vector or a map by name of these. Writing and reading walk this list, and so can any other code:
 // type_of().
 //
-// Reading is lenient, because both sides may be of different releases. Unknown fields are ignored.
-// A field that is missing or has the wrong type keeps its default, unless its rules say otherwise.
-// Pure.
+// from_json() is for answers, and lenient, because both sides may be of different releases. Unknown
+// fields are ignored. A field that is missing or has the wrong type keeps its default, unless its
+// rules say otherwise. Requests are read strictly (request_reader.h). Pure.
 #pragma once
 
 #include <boost/json/value.hpp>
 #include <concepts>
 #include <cstdint>
+#include <limits>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <typeinfo>
@@ -39,6 +41,9 @@ inline constexpr unsigned kSecret = 1U << 2U;       // must not be written to a 
 inline constexpr unsigned kNeedsSocket = 1U << 3U;  // only the control socket may set it
 // The text of a file. It is logged only if it was accepted: the wrong file may hold a secret.
 inline constexpr unsigned kDocument = 1U << 4U;
+// Not written while it is false, 0 or empty. For a field that is added to a released request: an
+// older node then refuses only the requests that use it.
+inline constexpr unsigned kIfSet = 1U << 5U;
 
 struct Type;
 template <class T>
@@ -55,13 +60,22 @@ struct Field {
           rules(its_rules),
           complaint(its_complaint) {}
 
+    // The values that a text, or each text of a list, can have. `values` is a constant. A request
+    // with another value is refused; an answer of a later release may have one.
+    [[nodiscard]] Field one_of(std::span<const std::string_view> values) const {
+        Field limited = *this;
+        limited.choices = values;
+        return limited;
+    }
+
     std::string_view name;  // empty: see flattened()
     const Type* type;
     void* value;
     unsigned rules;
-    // The error if the field has the wrong type, or is required and missing. Empty: a required
-    // field has a standard text, and another one is ignored.
+    // The error if the field has the wrong type, or is required and missing. Empty: a standard
+    // text.
     std::string_view complaint;
+    std::span<const std::string_view> choices;  // empty: any value
 };
 using Fields = std::vector<Field>;
 
@@ -82,6 +96,7 @@ struct Type {
     // An error without a text: `json` has the wrong type.
     Result<void> (*read)(const boost::json::value& json, void* value);
     const std::type_info* message = nullptr;  // for its name
+    std::uint64_t most = 0;                   // of a whole number
 };
 
 // A request without arguments, or an answer that only says that all went well.
@@ -157,7 +172,8 @@ struct Of<Number> {
         *static_cast<Number*>(value) = number;
         return {};
     }
-    static constexpr Type kType{Type::Kind::kNumber, nullptr, nullptr, write, read};
+    static constexpr std::uint64_t kMost = std::numeric_limits<Number>::max();
+    static constexpr Type kType{Type::Kind::kNumber, nullptr, nullptr, write, read, nullptr, kMost};
 };
 
 template <class T>

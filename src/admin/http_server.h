@@ -28,6 +28,7 @@ struct HttpRequest {
     std::string path;  // without the query
     std::string body;
     const runtime::Stream* from = nullptr;  // lives until the answer is given
+    std::vector<std::string> parameters{};  // the names in the query
 };
 
 struct HttpAnswer {

@@ -83,6 +83,9 @@ struct Operation {
     std::size_t max_body_bytes;
     AnyHandler handler;  // a Handler<Parts, Request, Answer>; no two rows have the same
     Perform perform;     // reads the request from `body`, runs the handler, writes the answer
+    // How a listing shows what this operation changes. A script may send that back: its fields that
+    // the request lacks only report, and are passed over.
+    const Type* listed = nullptr;
 
     [[nodiscard]] bool has(unsigned trait) const { return (traits & trait) != 0; }
 };
