@@ -81,6 +81,9 @@ inline constexpr std::uint32_t kTransfersFrom = 12;
 // have changed, and an imported one knows its source.
 inline constexpr std::uint32_t kHasSitesFrom = 13;
 
+// From this level on, apply judges a forced delete.
+inline constexpr std::uint32_t kJudgesForcedDeletesFrom = 14;
+
 // The first release that knows the level, 1 to kLevel.
 std::string_view release_of(std::uint32_t level);
 // What a release knows, as far as this one can tell: at most kLevel.

@@ -460,6 +460,7 @@ constexpr LevelRow kLevelRows[] = {
     {13, "Remote", "token_bytes"},
     {13, "SteerImport", "source"},
     {13, "Version", "changed followed"},
+    {14, "DeleteObject", "is_forced"},
 };
 
 }  // namespace
