@@ -6,6 +6,8 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "access/caller.h"
 #include "access/facts.h"
@@ -52,6 +54,20 @@ struct Decision {
 
 // Does not allocate; any thread.
 Decision judge(const Question& question);
+
+// Of a refusal: the statement that a person should look at. It is the Deny that decided, or else
+// the Allow that came nearest among the policies that had to allow it.
+struct Obstacle {
+    enum class Kind : std::uint8_t { kNone, kResource, kPrincipal, kCondition, kDeny };  // nearer
+    Kind kind = Kind::kNone;
+    Decision place = {};
+    const Statement* statement = nullptr;
+    // All that made the Deny apply, or those that the Allow missed; with the request's values.
+    std::vector<std::pair<const Condition*, std::vector<std::string>>> conditions = {};
+};
+Obstacle obstacle_of(const Question& question, const Decision& refusal);
+// What explain() does not say of it, in sentences. Empty: nothing.
+std::string explain(const Question& question, const Obstacle& obstacle);
 
 // One sentence in English, for the same question.
 std::string explain(const Question& question, const Decision& decision);

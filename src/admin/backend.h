@@ -36,6 +36,9 @@ class Witness;
 namespace hamster::feed {
 class Readers;
 }
+namespace hamster::s3 {
+class Trace;
+}
 namespace hamster::transfer {
 class Jobs;
 }
@@ -56,6 +59,7 @@ struct Backend {
     base::Metrics* metrics = nullptr;
     jobs::Runner* runner = nullptr;
     const s3::NodeLimits* limits = nullptr;
+    s3::Trace* trace = nullptr;
     StatusGauges* status_gauges = nullptr;
     Recorder* recorder = nullptr;
     meta::Replica* metadata = nullptr;

@@ -10,6 +10,7 @@ KeysCall::KeysCall(Backend* node) : ClusterCall(node), key_ring(node->key_ring) 
 BackupCall::BackupCall(Backend* node) : ClusterCall(node), backup(node->backup) {}
 MetricsCall::MetricsCall(Backend* node) : ClusterCall(node), recorder(node->recorder) {}
 JobsCall::JobsCall(Backend* node) : ClusterCall(node), runner(node->runner) {}
+TraceCall::TraceCall(Backend* node) : ClusterCall(node), trace(node->trace) {}
 UsersCall::UsersCall(Backend* node) : Call(node), identities(node->identities), root(node->root) {}
 RepairCall::RepairCall(Backend* node)
     : Call(node), reconciler(node->reconciler), key_ring(node->key_ring) {}

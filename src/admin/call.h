@@ -28,6 +28,9 @@ class KeyRing;
 namespace hamster::reconcile {
 class Reconciler;
 }
+namespace hamster::s3 {
+class Trace;
+}
 namespace hamster::transfer {
 class Jobs;
 }
@@ -83,6 +86,11 @@ struct MetricsCall : ClusterCall {
 struct JobsCall : ClusterCall {
     explicit JobsCall(Backend* node);
     const jobs::Runner* runner;
+};
+
+struct TraceCall : ClusterCall {
+    explicit TraceCall(Backend* node);
+    s3::Trace* trace;
 };
 
 struct UsersCall : Call {

@@ -16,6 +16,10 @@
 #include "runtime/sync.h"
 #include "runtime/world.h"
 
+namespace hamster::s3 {
+struct Reason;
+}
+
 namespace hamster::admin {
 
 inline constexpr std::size_t kMaxConnections = 64;
@@ -36,6 +40,7 @@ struct HttpAnswer {
     std::string content_type = "text/plain; charset=utf-8";
     std::string body;
     std::vector<std::pair<std::string, std::string>> headers;
+    std::shared_ptr<const s3::Reason> reason = nullptr;  // for the trace; never sent
 };
 
 class HttpHandler {

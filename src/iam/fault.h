@@ -2,6 +2,7 @@
 #pragma once
 
 #include <expected>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -43,7 +44,8 @@ struct Fault {
 
     FaultCode code;
     std::string message;
-    std::optional<Error> cause;  // never told to a client
+    std::optional<Error> cause;                // never told to a client
+    std::shared_ptr<const s3::Reason> reason;  // for the trace; the same
 };
 
 template <class T = void>

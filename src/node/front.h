@@ -33,6 +33,8 @@ class Front {
     // The same. It answers a first site with the parts of `transfers`.
     void answer_sites(transfer::Context transfers);
     // The same.
+    void trace_to(s3::Trace* trace) { context_.trace = trace; }
+    // The same.
     void mend_with(reconcile::LostBytes* lost_bytes) { context_.lost_bytes = lost_bytes; }
 
     // Binds the address. Connections wait until serve().

@@ -57,6 +57,7 @@ inline constexpr rpc::Method kJobs{40};         // the jobs of the node
 inline constexpr rpc::Method kReport{41};       // its part of a bug report
 inline constexpr rpc::Method kTryLinks{42};     // TryLinksRequest -> LinkReport
 inline constexpr rpc::Method kConfirmMove{43};  // nothing -> nothing
+inline constexpr rpc::Method kTrace{44};        // its requests, for who watches them
 
 class CopyGuard;
 

@@ -43,6 +43,7 @@ class AccessCheck {
     // Of the last answer, in a sentence.
     [[nodiscard]] std::string reason() const { return access::explain(asked_, decision_); }
     [[nodiscard]] const access::Decision& decision() const { return decision_; }
+    [[nodiscard]] const access::Question& asked() const { return asked_; }
 
   private:
     void ask(std::string_view permission, std::string_view resource);

@@ -41,6 +41,7 @@ struct Settings {
 class AuditSink;
 class QueryService;
 class SiteService;
+class Trace;
 
 struct Context {
     runtime::World* world;  // of this loop
@@ -64,6 +65,7 @@ struct Context {
     bool is_of_console = false;      // its requests come through the console's address
     reconcile::LostBytes* lost_bytes = nullptr;  // null only in tests
     SiteService* site = nullptr;                 // answers a first site; null: nobody does
+    Trace* trace = nullptr;                      // null: nobody can watch
 
     // How a request to `api` has come, as records say it.
     [[nodiscard]] std::string_view via(std::string_view api) const {

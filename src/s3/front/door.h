@@ -12,6 +12,8 @@
 
 namespace hamster::s3 {
 
+class TraceEntry;
+
 // One request at a door. At most one of perform(), ask() and enter() may be called.
 class Visit {
   public:
@@ -19,6 +21,8 @@ class Visit {
     // It outlives the connection.
     [[nodiscard]] virtual Authenticator& authenticator() const = 0;
     [[nodiscard]] virtual const std::string& request_id() const = 0;
+    // Null while nobody watches.
+    [[nodiscard]] virtual TraceEntry* traced() const { return nullptr; }
     // All of the body. EntityTooLarge.
     virtual runtime::Task<S3Result<std::string>> read_body(std::size_t limit) = 0;
 

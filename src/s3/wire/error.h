@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <expected>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -112,6 +113,8 @@ struct ErrorRow {
 };
 const ErrorRow& row_of(ErrorCode code);
 
+struct Reason;  // s3/trace/reason.h
+
 // What a handler fails with. `message` replaces the table's when not empty; `details` are extra
 // elements of the XML (ArgumentName, ...), `headers` extra headers.
 struct S3Error {
@@ -119,6 +122,7 @@ struct S3Error {
     std::string message;
     std::vector<std::pair<std::string, std::string>> details;
     std::vector<std::pair<std::string, std::string>> headers;
+    std::shared_ptr<const Reason> reason = nullptr;  // for the trace; never sent
 };
 
 template <class T = void>

@@ -22,13 +22,15 @@ struct DeletedKey {
     bool is_delete_marker = false;
     int status = 204;
     std::string_view error_code = {};
+    std::shared_ptr<const Reason> reason = nullptr;
 };
 
-// What the access log needs to know, and the headers of a reply do not say. It is not sent.
+// What the access log and the trace need, and the headers of a reply do not say. It is not sent.
 struct ReplyNotes {
     std::vector<DeletedKey> deleted;
     std::string upload_id;       // of a new upload
     std::string new_access_key;  // only its id
+    std::shared_ptr<const Reason> reason = nullptr;
 };
 
 // As `stream_length`: the body ends with the first empty piece of the stream.
@@ -65,7 +67,7 @@ struct Reply {
     std::uint64_t head_length = 0;
     bool is_head = false;
     std::string_view error_code = {};             // of a refusal; a constant
-    std::unique_ptr<ReplyNotes> notes = nullptr;  // only while the access log is on
+    std::unique_ptr<ReplyNotes> notes = nullptr;  // only while the access log or the trace is on
 
     ReplyNotes& note() {
         if (!notes) notes = std::make_unique<ReplyNotes>();
