@@ -32,6 +32,7 @@ constexpr EnumName<proto::FeedRecord::Kind> kKindNames[] = {
     {proto::FeedRecord::POLICY, "iam-policy"},
     {proto::FeedRecord::PROVIDER, "provider"},
     {proto::FeedRecord::SESSION, "session"},
+    {proto::FeedRecord::SHARE, "share"},
     {proto::FeedRecord::RESTORE, "restore"},
     {proto::FeedRecord::CLUSTER, "cluster"},
     {proto::FeedRecord::RECOVERED, "recovered"},

@@ -461,6 +461,7 @@ Result<AdminActions> all_gifts_of(const meta::View& view, const proto::ChangeAcc
         case proto::ChangeAccess::kErase:
         case proto::ChangeAccess::kEraseKey:
         case proto::ChangeAccess::kEraseUser:
+        case proto::ChangeAccess::kKeyName:
         case proto::ChangeAccess::CHANGE_NOT_SET:
             break;
     }

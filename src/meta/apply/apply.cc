@@ -149,6 +149,8 @@ Answered dispatch(Txn& txn, const Command& command) {
             return apply_put_session(txn, command.put_session());
         case Command::kEndSession:
             return apply_end_session(txn, command.end_session());
+        case Command::kNoteKeyUses:
+            return apply_note_key_uses(txn, command.note_key_uses());
         case Command::kSetEncryption:
             return apply_set_encryption(txn, command.set_encryption());
         case Command::kBeginRotation:
@@ -161,6 +163,7 @@ Answered dispatch(Txn& txn, const Command& command) {
             return apply_step_restore(txn, command.step_restore());
         case Command::kStopRestore:
             return apply_stop_restore(txn, command.stop_restore());
+        case Command::kNoteShare:
         case Command::kNoteOperation:  // its record is all
             return Answer{};
         case Command::kTrimFeed:

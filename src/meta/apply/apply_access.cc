@@ -90,6 +90,15 @@ Answered set_key_status(Txn& txn, const proto::ChangeAccess::KeyStatus& status) 
     return next_access_revision(txn);
 }
 
+Answered set_key_name(Txn& txn, const proto::ChangeAccess::KeyName& named) {
+    const std::string row = credential_row(named.access_key_id());
+    TRY_ASSIGN(auto key, txn.load<proto::Credential>(row));
+    if (!key) return refuse(Answer::NO_SUCH_CREDENTIAL);
+    key->set_name(named.name());
+    txn.put(row, *key);
+    return next_access_revision(txn);
+}
+
 // Goes on where it stopped, so that it does not step over all that it has erased before.
 Result<void> forget_sessions(Txn& txn, std::uint64_t before_ms, const std::string& new_row) {
     TRY_ASSIGN(const auto noted, txn.get(system_row("sessions")));
@@ -134,6 +143,8 @@ Answered apply_change_access(Txn& txn, const proto::ChangeAccess& command) {
             return apply_delete_credential(txn, command.erase_key());
         case proto::ChangeAccess::kKeyStatus:
             return set_key_status(txn, command.key_status());
+        case proto::ChangeAccess::kKeyName:
+            return set_key_name(txn, command.key_name());
         case proto::ChangeAccess::kPutUser:
             return apply_put_user(txn, command.put_user());
         case proto::ChangeAccess::kEraseUser:
@@ -172,6 +183,20 @@ Answered apply_end_session(Txn& txn, const proto::EndSession& command) {
                txn.scan(table_prefix(Table::kEndedSession), to, kForgetSessionsPerCommand));
     for (const Txn::Row& row : over) txn.erase(row.key);
     txn.put(ended_session_row(command.until_ms(), command.session_id()), std::string());
+    return Answer{};
+}
+
+// No revision moves: nothing is planned from a use, and no cache holds one.
+Answered apply_note_key_uses(Txn& txn, const proto::NoteKeyUses& command) {
+    for (const proto::NoteKeyUses::Use& use : command.uses()) {
+        const std::string row = credential_row(use.access_key_id());
+        TRY_ASSIGN(auto key, txn.load<proto::Credential>(row));
+        if (!key || key->created_ms() != use.created_ms()) continue;
+        if (use.at_ms() <= key->use().last_ms()) continue;
+        key->mutable_use()->set_last_ms(use.at_ms());
+        key->mutable_use()->set_service(use.service());
+        txn.put(row, *key);
+    }
     return Answer{};
 }
 

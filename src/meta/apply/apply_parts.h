@@ -111,6 +111,10 @@ Answered apply_put_tags(Txn& txn, const proto::PutTags& command);
 Answered apply_change_access(Txn& txn, const proto::ChangeAccess& command);
 Answered apply_put_session(Txn& txn, const proto::PutSession& command);
 Answered apply_end_session(Txn& txn, const proto::EndSession& command);
+Answered apply_note_key_uses(Txn& txn, const proto::NoteKeyUses& command);
+// The next `stopped_ms` of a user or key. `given`: by the command, or 0. `switches`: on or off.
+Result<std::uint64_t> next_stop(const Txn& txn, std::uint64_t old, std::uint64_t given,
+                                bool switches);
 // Ends every change of users, keys and entities: what was planned before it is refused.
 Answered next_access_revision(Txn& txn);
 Answered apply_put_object_acl(Txn& txn, const proto::PutObjectAcl& command);

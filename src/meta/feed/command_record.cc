@@ -132,6 +132,8 @@ Result<void> record_access(Txn& txn, const proto::ChangeAccess& command) {
             return record_stored_key(txn, command.erase_key().access_key_id(), true);
         case proto::ChangeAccess::kKeyStatus:
             return record_stored_key(txn, command.key_status().access_key_id(), false);
+        case proto::ChangeAccess::kKeyName:
+            return record_stored_key(txn, command.key_name().access_key_id(), false);
         case proto::ChangeAccess::kPutUser:
             return record_user(txn, command.put_user().user());
         case proto::ChangeAccess::kEraseUser:
@@ -171,6 +173,14 @@ Result<void> record_steering(Txn& txn, const proto::SteerSiteBucket& command) {
     const bool refuses = command.decision() == proto::SiteBucket::REFUSE;
     TRY(record_cluster(txn, "changes of versions", refuses ? "refused" : "accepted"));
     return name_bucket(txn, command.bucket_id());
+}
+
+Result<void> record_share(Txn& txn, const proto::NoteShare& command) {
+    TRY(record_of(txn, FeedRecord::SHARE, command.signer(), command.ends()));
+    txn.last_record().set_bucket(command.bucket());
+    txn.last_record().set_key(command.key());
+    txn.last_record().set_version_id(command.version_id());
+    return {};
 }
 
 template <class Loss>
@@ -232,6 +242,8 @@ Result<void> record_command(Txn& txn, const Command& command) {
         }
         case Command::kEndSession:
             return record_of(txn, FeedRecord::SESSION, {}, {}, true);
+        case Command::kNoteShare:
+            return record_share(txn, command.note_share());
         case Command::kSetQuota:
             return record_quota(txn, command.set_quota());
 
@@ -330,6 +342,7 @@ Result<void> record_command(Txn& txn, const Command& command) {
         // Upkeep, which changes nothing that anybody has set or stored.
         case Command::kDropGarbage:
         case Command::kPutBaton:
+        case Command::kNoteKeyUses:
         case Command::kUpdateNode:
         case Command::kSettleSlots:
         case Command::kFillSlots:

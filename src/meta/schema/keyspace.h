@@ -90,6 +90,7 @@ enum class Table : unsigned char {
                             // "usage" -> UsageProgress; level 8
                             // "feed" -> FeedHead; level 11
                             // "site" -> Site, "site-news" -> SiteNews; level 13
+                            // "key-uses" -> since when they are noted (be64); level 14
 };
 
 // Order-preserving escape: 0x00 -> 0x00 0xFF, end -> 0x00 0x01, so that a key ends before any

@@ -84,6 +84,10 @@ inline constexpr std::uint32_t kHasSitesFrom = 13;
 // From this level on, apply judges a forced delete.
 inline constexpr std::uint32_t kJudgesForcedDeletesFrom = 14;
 
+// From this level on, keys have a name and a last use, what has ended with a user or a key stays
+// ended, and a shared link has a record of its own kind.
+inline constexpr std::uint32_t kTracksKeysFrom = 14;
+
 // The first release that knows the level, 1 to kLevel.
 std::string_view release_of(std::uint32_t level);
 // What a release knows, as far as this one can tell: at most kLevel.

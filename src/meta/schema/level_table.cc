@@ -461,6 +461,18 @@ constexpr LevelRow kLevelRows[] = {
     {13, "SteerImport", "source"},
     {13, "Version", "changed followed"},
     {14, "DeleteObject", "is_forced"},
+
+    {14, "Command.note_key_uses", "uses"},
+    {14, "Command.note_share", "bucket key version_id signer ends"},
+    {14, "ChangeAccess", "key_name"},
+    {14, "ChangeAccess.KeyName", "access_key_id name"},
+    {14, "ChangeAccess.KeyStatus", "stopped_ms"},
+    {14, "Credential", "name stopped_ms use"},
+    {14, "FeedRecord.Kind", "SHARE"},
+    {14, "KeySession", "stop_mark"},
+    {14, "KeyUse", "last_ms service is_brought"},
+    {14, "NoteKeyUses.Use", "access_key_id created_ms at_ms service"},
+    {14, "User", "stopped_ms"},
 };
 
 }  // namespace

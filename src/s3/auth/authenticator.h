@@ -37,6 +37,8 @@ class CredentialSource {
     virtual ~CredentialSource() = default;
     // nullopt: no such key, or its user is disabled.
     virtual runtime::Task<Result<std::optional<Credential>>> find(std::string access_key_id) = 0;
+    // A request to `service` has proved that it has the key of `who`.
+    virtual void note_use(const Identity& /*who*/, std::string_view /*service*/) {}
 };
 
 struct Authenticated {

@@ -54,6 +54,10 @@ struct Rights {
     std::string person_of_role;
     std::uint64_t created_ms = 0;  // of the key
     std::uint64_t expires_ms = 0;  // 0: never
+    // When its user or its lasting key was last switched off; 0: never. Older links have ended.
+    std::uint64_t stopped_ms = 0;
+    std::uint64_t stop_mark = 0;           // as in proto::KeySession
+    std::uint64_t lasting_created_ms = 0;  // of the key, or of `parent_key`
     bool is_temporary = false;
     // It comes from the first site, and this is the second: it reaches only what follows, too.
     bool is_followed = false;
