@@ -80,6 +80,9 @@ inline constexpr std::uint32_t kTransfersFrom = 12;
 // From this level on, two clusters can be paired as sites, a version knows when its tags and locks
 // have changed, and an imported one knows its source.
 inline constexpr std::uint32_t kHasSitesFrom = 13;
+// From this level on, a receiver of replicas counts what it takes, and a second site notes what it
+// removes by itself.
+inline constexpr std::uint32_t kAccountsForReplicasFrom = 14;
 
 // From this level on, apply judges a forced delete.
 inline constexpr std::uint32_t kJudgesForcedDeletesFrom = 14;
