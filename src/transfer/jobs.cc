@@ -20,12 +20,8 @@ jobs::Step note_copied_receiver(const Context* context) {
     CO_TRY(view);
     CO_TRY_ASSIGN(const auto senders, meta::batons_of_kind(*view, meta::kBatonReceived));
     if (senders.empty() || !jobs::is_shut(context->outlet)) co_return jobs::Next::done();
-    CO_TRY_ASSIGN(const proto::Baton last, meta::baton_named(*view, meta::kBatonOfMove));
-    proto::Baton move;
-    move.set_value(context->world->random.next() | 1U);
-    // A refusal means that somebody else has just done the same.
-    const auto put =
-        co_await context->metadata->propose(meta::put_baton(meta::kBatonOfMove, move, last));
+    CO_TRY_ASSIGN(auto move, meta::put_baton_of_move(*view, context->world->random.next()));
+    const auto put = co_await context->metadata->propose(std::move(move));
     CO_TRY(put);
     co_return jobs::Next::done();
 }

@@ -25,13 +25,9 @@ Task<Result<void>> commit_move(ClusterCall* node) {
     if (node->metadata->level() < meta::kHasSitesFrom) co_return Result<void>{};
     const auto view = co_await node->metadata->view();
     CO_TRY(view);
-    CO_TRY_ASSIGN(const proto::Baton last, meta::baton_named(*view, meta::kBatonOfMove));
-    proto::Baton move;
-    move.set_value(node->control->random.next() | 1U);
-    // Not through changes(): this command leaves no record, so the operation must get its own. A
-    // refusal means that somebody else has just done the same.
-    const auto put =
-        co_await node->metadata->propose(meta::put_baton(meta::kBatonOfMove, move, last));
+    CO_TRY_ASSIGN(auto move, meta::put_baton_of_move(*view, node->control->random.next()));
+    // Not through changes(): this command leaves no record, so the operation must get its own.
+    const auto put = co_await node->metadata->propose(std::move(move));
     CO_TRY(put);
     co_return Result<void>{};
 }

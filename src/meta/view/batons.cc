@@ -31,4 +31,11 @@ proto::Command put_baton(std::string_view name, proto::Baton next, const proto::
     return command;
 }
 
+Result<proto::Command> put_baton_of_move(const View& view, std::uint64_t random) {
+    TRY_ASSIGN(const proto::Baton last, baton_named(view, kBatonOfMove));
+    proto::Baton move;
+    move.set_value(random | 1U);
+    return put_baton(kBatonOfMove, std::move(move), last);
+}
+
 }  // namespace hamster::meta

@@ -28,5 +28,7 @@ std::string baton_row(std::string_view name);
 Result<proto::Baton> baton_named(const View& view, std::string_view name);
 Result<std::vector<proto::Baton>> batons_of_kind(const View& view, std::string_view kind);
 proto::Command put_baton(std::string_view name, proto::Baton next, const proto::Baton& instead_of);
+// Gives the baton of a move a new value. A refusal means that somebody else has just done the same.
+Result<proto::Command> put_baton_of_move(const View& view, std::uint64_t random);
 
 }  // namespace hamster::meta
