@@ -86,6 +86,8 @@ struct GroupOptions {
     CheckpointOptions checkpoints;
     // Called when the log has no space for a proposal; true: it is worth another try. May be empty.
     std::function<runtime::Task<bool>()> make_room;
+    // For Command.copy. Control loop; may be empty.
+    std::function<std::uint64_t()> copy_mark = {};
 };
 
 // Opens (or founds, when `found` is not null and the directory is empty) the group under `dir`:

@@ -80,6 +80,10 @@ inline constexpr std::uint32_t kTransfersFrom = 12;
 // From this level on, two clusters can be paired as sites, a version knows when its tags and locks
 // have changed, and an imported one knows its source.
 inline constexpr std::uint32_t kHasSitesFrom = 13;
+// From this level on, what had not followed to the second site outlasts a promotion, at both sites.
+inline constexpr std::uint32_t kOutlastsPromotionFrom = 14;
+// From this level on, a store notes when it goes on from a copy of its files.
+inline constexpr std::uint32_t kRecordsMovesFrom = 14;
 // From this level on, a receiver of replicas counts what it takes, and a second site notes what it
 // removes by itself.
 inline constexpr std::uint32_t kAccountsForReplicasFrom = 14;

@@ -469,6 +469,12 @@ constexpr LevelRow kLevelRows[] = {
     {14, "SettleCopies", "went_back"},
     {14, "SettleCopies.Item", "receipts"},
     {14, "SiteNews", "alterations"},
+    {14, "Command", "copy"},
+    {14, "Following", "unsent"},
+    {14, "NoteSite", "followed"},
+    {14, "Recoveries", "moves"},
+    {14, "Site", "left_pairing"},
+    {14, "UnsentChange", "id revision"},
     {14, "DeleteObject", "is_forced"},
 
     {14, "Command.note_key_uses", "uses"},

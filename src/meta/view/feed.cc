@@ -130,6 +130,18 @@ Result<FeedMark> mark_before(const View& view, const proto::FeedHead& head,
     return FeedMark{head.chain_before(), head.bytes_before()};
 }
 
+std::vector<proto::Recovery> feed_leaps(const proto::Recoveries& recoveries) {
+    std::vector<proto::Recovery> leaps(recoveries.all().begin(), recoveries.all().end());
+    for (const proto::Recovery& move : recoveries.moves()) {
+        if (move.feed_next() == 0) continue;
+        const auto is_later = [&move](const auto& one) {
+            return one.feed_next() > move.feed_next();
+        };
+        leaps.insert(std::ranges::find_if(leaps, is_later), move);
+    }
+    return leaps;
+}
+
 std::uint64_t records_between(const proto::Recoveries& recoveries, std::uint64_t from,
                               std::uint64_t to) {
     if (from >= to) return 0;

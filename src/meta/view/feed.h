@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.h"
 #include "meta/view/view.h"
@@ -81,5 +82,8 @@ Result<FeedPosition> feed_position(const View& view, const proto::FeedHead& head
 
 // Whether TrimFeed may find something to drop, at this cluster time.
 Result<bool> is_trim_due(const View& view, std::uint64_t stamp_ms);
+
+// The recoveries and the moves at which the feed has left sequences out, oldest first.
+std::vector<proto::Recovery> feed_leaps(const proto::Recoveries& recoveries);
 
 }  // namespace hamster::meta
