@@ -52,7 +52,10 @@ RequestFacts::About facts_about(const Context& context, const RequestHead& head,
 bool allows_all_of(AccessCheck& check, const VerifiedRequest& request, const Question& question,
                    const proto::Bucket* bucket, std::string_view resource) {
     const Permissions& permissions = question.operation->permissions;
-    if (!check.allows(permissions.needed(question.version.has_value()), resource)) return false;
+    const std::string_view needed = permissions.needed(question.version.has_value());
+    const bool passes =
+        question.needs_no_allow ? !check.denies(needed, resource) : check.allows(needed, resource);
+    if (!passes) return false;
     const std::string_view other = bucket == nullptr ? "" : alias_permission_of(question, *bucket);
     if (!other.empty() && check.denies(other, resource)) return false;
     if (base::planted(base::Bug::kBypassUnpermitted)) return true;
@@ -215,19 +218,19 @@ S3Result<bool> authorize_service(Context* context, const meta::View& view,
 }
 
 S3Result<> authorize_without_bucket(Context* context, const meta::View& view,
-                                    const VerifiedRequest& request, std::string_view bucket) {
+                                    const VerifiedRequest& request, const Question& question) {
     Identity fresh;
     TRY_ASSIGN(const Identity* who, confirm_key(context, view, request.identity(), &fresh));
     const Rights& rights = rights_of(*who);
     RequestFacts::About about = facts_about(*context, request.head(), rights);
-    const Question question{.operation = &request.operation(), .bucket = bucket};
     about.request = &request;
     about.question = &question;
     const RequestFacts facts(about);
     AccessCheck check(&rights, &facts, {});
     const proto::Bucket gone;
     if (rights.is_followed) return refuse(ErrorCode::kAccessDenied);  // it may have been hidden
-    if (allows_all_of(check, request, question, &gone, resource_of(bucket, ""))) return {};
+    const std::string resource = resource_of(question.bucket, question.key);
+    if (allows_all_of(check, request, question, &gone, resource)) return {};
     return refuse(ErrorCode::kAccessDenied);
 }
 
@@ -298,6 +301,7 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
     AccessCheck check(&rights, &facts, rules.with(bucket.has_acls() ? &acls : nullptr));
     const std::string resource = resource_of(question.bucket, question.key);
     const bool allowed = allows_all_of(check, request, question, &bucket, resource);
+    if (question.absent_keys != nullptr) *question.absent_keys = facts.absent();
     if (facts.failure()) return std::unexpected(from_error(*facts.failure()));
     if (!allowed) return denied(check.reason());
     if (!compares_etag(facts, *question.operation)) return std::move(bucket);

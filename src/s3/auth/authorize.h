@@ -29,9 +29,9 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
 S3Result<bool> authorize_service(Context* context, const meta::View& view,
                                  const VerifiedRequest& request, const SentFacts* sent = nullptr);
 
-// The request's own operation on a bucket that has gone, by the policies of the caller alone.
+// A question about a bucket that has gone, by the policies of the caller alone.
 S3Result<> authorize_without_bucket(Context* context, const meta::View& view,
-                                    const VerifiedRequest& request, std::string_view bucket);
+                                    const VerifiedRequest& request, const Question& question);
 
 // A request uses a named key for an object.
 struct KeyQuestion {

@@ -21,6 +21,7 @@ constexpr auto kRows = std::to_array<FactSource>({
     {"s3:prefix", kPrefix, kParameter, "prefix"},
     {"s3:prefix", kMissingKeyPrefix, kOperation},
     {"s3:delimiter", kPrefix, kParameter, "delimiter"},
+    {"s3:delimiter", kMissingKeyPrefix, kOperation},
     {"s3:max-keys", kMaxKeys, kCount, "max-keys"},
 
     {"s3:versionid", kVersionId, kVersion},

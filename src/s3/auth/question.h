@@ -4,7 +4,9 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/ids.h"
 #include "s3/auth/rights.h"
@@ -23,6 +25,9 @@ struct Question {
     // The operation does not know `sent` yet. Only callers who can have no right in the bucket are
     // refused, and the operation must ask again before it acts.
     bool is_precheck = false;
+    bool needs_no_allow = false;  // only a Deny counts
+    // Not null: it gets the condition keys that policies have tested, and that had no value.
+    std::vector<std::string>* absent_keys = nullptr;
 };
 
 }  // namespace hamster::s3

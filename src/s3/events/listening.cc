@@ -164,7 +164,8 @@ class Listener final : public EndlessBody {
                                         const proto::FeedRecord& record) const {
         TRY_ASSIGN(const bool exists, is_there(view, record.bucket(), record.bucket_id()));
         if (exists) return may_listen_to(view, record.bucket());
-        return is_allowed(authorize_without_bucket(context_, view, request_, record.bucket()));
+        const Question question{.operation = &request_.operation(), .bucket = record.bucket()};
+        return is_allowed(authorize_without_bucket(context_, view, request_, question));
     }
 
     Result<Piece> read(const meta::View& view, const proto::FeedHead& head) {

@@ -48,7 +48,8 @@ S3Result<> authorize_destinations(const BucketAccess& access, const proto::Repli
     for (const auto& rule : rules.rules()) {
         if (rule.bucket() == access.bucket.name() ||
             !judged.emplace(rule.remote(), rule.bucket()).second ||
-            authorize_without_bucket(access.context, access.view, *access.request, rule.bucket())) {
+            authorize_without_bucket(access.context, access.view, *access.request,
+                                     {&access.request->operation(), rule.bucket()})) {
             continue;
         }
         return refuse(ErrorCode::kAccessDenied,
