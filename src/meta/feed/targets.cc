@@ -9,6 +9,7 @@
 #include "meta/feed/values.h"
 #include "meta/schema/feed.h"
 #include "meta/schema/keyspace.h"
+#include "meta/schema/level.h"
 
 namespace hamster::meta {
 
@@ -32,11 +33,33 @@ Result<bool> has_room_for_webhook(const Txn& txn) {
     return rows.size() - static_cast<std::size_t>(exports) < kMaxWebhooks;
 }
 
-// Both outlive it.
+// What it points to outlives it.
 struct Queued {
     const proto::Notifications::Rule* rule;
     proto::EventType type;
+    const std::optional<proto::EventFacts>* facts;
 };
+
+// The version or the bucket may be gone when the event is sent.
+Result<std::optional<proto::EventFacts>> event_facts_now(Txn& txn, const BucketId& bucket_id,
+                                                         const proto::FeedRecord& record) {
+    const auto level = load_level(txn);
+    if (!level && level.error().code != Code::kContradiction) return std::unexpected(level.error());
+    if (level.value_or(kFirstLevel) < kKeepsEventFactsFrom) return std::nullopt;
+    TRY_ASSIGN(const auto bucket, load_or_note<proto::Bucket>(txn, bucket_row(record.bucket())));
+    const auto id = VersionId::from_bytes(record.version_id());
+    if (!bucket || !id) return std::nullopt;
+    proto::EventFacts facts;
+    facts.set_owner(bucket->owner());
+    facts.set_has_versions(bucket->versioning() != proto::VERSIONING_NEVER);
+    const std::string row = version_row(bucket_id, record.key(), *id);
+    TRY_ASSIGN(const auto version, load_or_note<proto::Version>(txn, row));
+    if (version && !version->delete_marker()) {
+        *facts.mutable_headers() = version->headers();
+        facts.mutable_headers()->clear_tags();
+    }
+    return facts;
+}
 
 Result<std::uint64_t> queue_one(Txn& txn, std::uint64_t sequence, const Queued& queued) {
     const std::string& webhook = queued.rule->webhook();
@@ -50,6 +73,7 @@ Result<std::uint64_t> queue_one(Txn& txn, std::uint64_t sequence, const Queued& 
     delivery.set_number(cursor->queued());
     delivery.set_type(queued.type);
     delivery.set_rule(queued.rule->id());
+    if (const auto& facts = *queued.facts) *delivery.mutable_facts() = *facts;
     std::string key = delivery_row(webhook, sequence);
     const std::uint64_t bytes = key.size() + delivery.ByteSizeLong();
     txn.put(std::move(key), delivery);
@@ -161,11 +185,16 @@ Result<std::uint64_t> queue_deliveries(Txn& txn, const proto::FeedRecord& record
     if (!setting || (is_test && setting->notifications().skips_test())) return 0;
     std::uint64_t bytes = 0;
     std::vector<std::string_view> served;
+    std::optional<proto::EventFacts> facts;
     for (const proto::Notifications::Rule& rule : setting->notifications().rules()) {
         if (!is_test && !matches(rule, type, record.key())) continue;
         if (std::ranges::find(served, rule.webhook()) != served.end()) continue;
+        if (served.empty()) {
+            TRY_ASSIGN(facts, event_facts_now(txn, *bucket, record));
+        }
         served.emplace_back(rule.webhook());
-        TRY_ASSIGN(const std::uint64_t more, queue_one(txn, record.sequence(), {&rule, type}));
+        TRY_ASSIGN(const std::uint64_t more,
+                   queue_one(txn, record.sequence(), {&rule, type, &facts}));
         bytes += more;
     }
     return bytes;

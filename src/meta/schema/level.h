@@ -88,6 +88,9 @@ inline constexpr std::uint32_t kRecordsMovesFrom = 14;
 // removes by itself.
 inline constexpr std::uint32_t kAccountsForReplicasFrom = 14;
 
+// From this level on, an event that waits for a webhook keeps all that it will say.
+inline constexpr std::uint32_t kKeepsEventFactsFrom = 14;
+
 // From this level on, apply judges a forced delete.
 inline constexpr std::uint32_t kJudgesForcedDeletesFrom = 14;
 

@@ -475,6 +475,8 @@ constexpr LevelRow kLevelRows[] = {
     {14, "Recoveries", "moves"},
     {14, "Site", "left_pairing"},
     {14, "UnsentChange", "id revision"},
+    {14, "Delivery", "facts"},
+    {14, "EventFacts", "owner has_versions headers"},
     {14, "DeleteObject", "is_forced"},
 
     {14, "Command.note_key_uses", "uses"},
