@@ -35,8 +35,9 @@ namespace hamster::admin {
 
 // The rules of a field; combine them with |.
 inline constexpr unsigned kPlain = 0;
-inline constexpr unsigned kRequired = 1U << 0U;     // reading fails without it
-inline constexpr unsigned kOrNull = 1U << 1U;       // an empty optional is null, not left out
+inline constexpr unsigned kRequired = 1U << 0U;  // reading fails without it
+// An empty optional is null, not left out. In a request, null stands for the default.
+inline constexpr unsigned kOrNull = 1U << 1U;
 inline constexpr unsigned kSecret = 1U << 2U;       // must not be written to a log or a record
 inline constexpr unsigned kNeedsSocket = 1U << 3U;  // only the control socket may set it
 // The text of a file. It is logged only if it was accepted: the wrong file may hold a secret.
@@ -44,6 +45,7 @@ inline constexpr unsigned kDocument = 1U << 4U;
 // Not written while it is false, 0 or empty. For a field that is added to a released request: an
 // older node then refuses only the requests that use it.
 inline constexpr unsigned kIfSet = 1U << 5U;
+inline constexpr unsigned kAnyCase = 1U << 6U;  // of its choices
 
 struct Type;
 template <class T>
