@@ -18,7 +18,7 @@ namespace hamster::iam {
 struct ProviderQuestion {
     std::string url;
     std::string form = {};           // not empty: it is a POST, and follows no redirect
-    std::string authorization = {};  // the value of this header, with a form
+    std::string authorization = {};  // the value of this header; then no redirect is followed
 };
 struct ProviderAnswer {
     int status = 0;

@@ -25,7 +25,7 @@ struct WebToken {
     std::vector<std::string> audiences;
     double not_before_s = 0;
     double expires_s = 0;
-    s3::SentFacts claims;  // all with a name in lower case, but `aud`
+    s3::SentFacts claims;  // as claims_in() gives them
     s3::SentFacts tags;    // for the session
 };
 // InvalidIdentityToken.

@@ -178,6 +178,7 @@ Result<void> record_steering(Txn& txn, const proto::SteerSiteBucket& command) {
 Result<void> record_share(Txn& txn, const proto::NoteShare& command) {
     TRY(record_of(txn, FeedRecord::SHARE, command.signer(), command.ends()));
     txn.last_record().set_bucket(command.bucket());
+    txn.last_record().set_origin_version(command.origin_version());
     txn.last_record().set_key(command.key());
     txn.last_record().set_version_id(command.version_id());
     return {};

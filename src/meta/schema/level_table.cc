@@ -480,7 +480,7 @@ constexpr LevelRow kLevelRows[] = {
     {14, "DeleteObject", "is_forced"},
 
     {14, "Command.note_key_uses", "uses"},
-    {14, "Command.note_share", "bucket key version_id signer ends"},
+    {14, "Command.note_share", "bucket key version_id signer ends origin_version"},
     {14, "ChangeAccess", "key_name"},
     {14, "ChangeAccess.KeyName", "access_key_id name"},
     {14, "ChangeAccess.KeyStatus", "stopped_ms"},

@@ -54,7 +54,7 @@ struct Rights {
     std::string person_of_role;
     std::uint64_t created_ms = 0;  // of the key
     std::uint64_t expires_ms = 0;  // 0: never
-    // When its user or its lasting key was last switched off; 0: never. Older links have ended.
+    // When its user or lasting key was last switched off or on; 0: never. Older links have ended.
     std::uint64_t stopped_ms = 0;
     std::uint64_t stop_mark = 0;           // as in proto::KeySession
     std::uint64_t lasting_created_ms = 0;  // of the key, or of `parent_key`
@@ -68,9 +68,11 @@ struct Rights {
 
     [[nodiscard]] access::Caller caller() const;
     [[nodiscard]] bool has_policies() const;
-    // For rights that were read under one id: that of a revoked key can be chosen again.
+    // For rights that were read under one id: that of a revoked key can be chosen again. A key that
+    // was switched off in between counts as another one.
     [[nodiscard]] bool is_of_same_key(const Rights& other) const {
-        return person == other.person && created_ms == other.created_ms;
+        return person == other.person && created_ms == other.created_ms &&
+               stop_mark == other.stop_mark;
     }
 };
 
