@@ -58,7 +58,8 @@ Decision judge(const Question& question);
 // Of a refusal: the statement that a person should look at. It is the Deny that decided, or else
 // the Allow that came nearest among the policies that had to allow it.
 struct Obstacle {
-    enum class Kind : std::uint8_t { kNone, kResource, kPrincipal, kCondition, kDeny };  // nearer
+    // What the Allow missed; each is nearer than the one before.
+    enum class Kind : std::uint8_t { kNone, kPrincipal, kResource, kCondition, kDeny };
     Kind kind = Kind::kNone;
     Decision place = {};
     const Statement* statement = nullptr;
