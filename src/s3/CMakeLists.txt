@@ -5,7 +5,7 @@ hamster_room(s3
         auth/built_in_policies.cc auth/explain_access.cc auth/fact_sources.cc auth/payload.cc
         auth/permission.cc auth/policy_cache.cc auth/post_policy.cc auth/principals.cc auth/request_facts.cc
         auth/read_only.cc auth/rights.cc auth/signature_checks.cc auth/sigv2.cc auth/sigv4.cc auth/stored_acls.cc
-        events/event_json.cc events/event_names.cc events/key_filter.cc events/listening.cc events/rules.cc
+        events/event_json.cc events/event_names.cc events/key_filter.cc events/listener_rights.cc events/listening.cc events/rules.cc
         front/access_log.cc front/address.cc front/admission.cc front/node_limits.cc front/amz_headers.cc
         front/body_verifier.cc front/bucket_name.cc front/bucket_traffic.cc front/change_log.cc front/cors.cc
         front/cross_origin.cc front/digest_lane.cc front/forwarded.cc front/operations.cc

@@ -17,6 +17,8 @@ from webhook_receiver import Receiver
 
 ARN = "arn:hamster:sqs::hook:webhook"
 KEY = "day=1/a b+ü.txt"
+TO_LISTEN = ["s3:ListenBucketNotification", "s3:ListBucket"]
+BUCKET = "arn:aws:s3:::bkt"
 EVENTS = [
     "s3:ObjectCreated:*",
     "s3:ObjectRemoved:*",
@@ -140,7 +142,7 @@ def test_minio_py_listens(fresh, listen):
     s3, iam = client(fresh, "s3"), client(fresh, "iam")
     s3.put_object(Bucket="bkt", Key="before")
     heard = listen(ROOT_KEY, 2)
-    may_only_listen = listen(user_with(iam, statement("Allow", "s3:ListenBucketNotification")), 1)
+    may_only_listen = listen(user_with(iam, statement("Allow", TO_LISTEN)), 1)
     s3.put_object(Bucket="bkt", Key=KEY, ContentType="text/plain")
     s3.delete_object(Bucket="bkt", Key=KEY)
     made, deleted = heard.result(LIMIT_S)
@@ -148,6 +150,40 @@ def test_minio_py_listens(fresh, listen):
     assert (made["s3"]["object"]["key"], deleted["eventName"]) == (KEY, "s3:ObjectRemoved:Delete")
     assert may_only_listen.result(LIMIT_S)[0]["s3"]["object"]["key"] == KEY
     wait_for("their places", lambda: fresh.metric("hamster_s3_listeners") == 0)
+
+
+def listing(effect, **conditions):
+    return statement(effect, "s3:ListBucket", BUCKET, Condition=conditions)
+
+
+FENCES = {
+    "one prefix": [listing("Allow", StringLike={"s3:prefix": "team/*"})],
+    "some folders": [
+        listing("Allow", StringEquals={"s3:delimiter": "/", "s3:prefix": ["", "team/"]})
+    ],
+    "a denied prefix": [
+        statement("Allow", "s3:List*"),
+        listing("Deny", StringLike={"s3:prefix": "hr/*"}),
+    ],
+    "denied objects": [statement("Allow", "s3:*"), statement("Deny", "s3:*", BUCKET + "/hr/*")],
+}
+
+
+def test_a_listener_hears_only_of_keys_that_it_could_list(fresh, listen):
+    s3, iam = client(fresh, "s3"), client(fresh, "iam")
+    may_listen = statement("Allow", "s3:ListenBucketNotification")
+    heard = {name: listen(user_with(iam, may_listen, *fence), 1) for name, fence in FENCES.items()}
+    s3.put_object(Bucket="bkt", Key="hr/pay")
+    s3.delete_object(Bucket="bkt", Key="hr/pay")
+    s3.put_object(Bucket="bkt", Key="team/plan")
+    for name, events in heard.items():
+        assert events.result(LIMIT_S)[0]["s3"]["object"]["key"] == "team/plan", name
+
+    key = user_with(iam, may_listen)
+    pair = key["AccessKeyId"], key["SecretAccessKey"]
+    deaf = Minio(f"127.0.0.1:{fresh.port}", *pair, secure=False, region="us-east-1")
+    with pytest.raises(S3Error, match="s3:ListBucket"):
+        next(deaf.listen_bucket_notification("bkt"))
 
 
 def test_who_may_not_read_hears_no_metadata(fresh, listen):
@@ -162,7 +198,7 @@ def test_who_may_not_read_hears_no_metadata(fresh, listen):
 @pytest.mark.parametrize("code", ["InvalidAccessKeyId", "AccessDenied"])
 def test_a_listener_ends_with_its_rights(fresh, listen, code):
     s3, iam = client(fresh, "s3"), client(fresh, "iam")
-    key = user_with(iam, statement("Allow", "s3:ListenBucketNotification"))
+    key = user_with(iam, statement("Allow", TO_LISTEN))
     heard = listen(key, 1)
     if code == "AccessDenied":
         deny = statement("Deny", "s3:ListenBucketNotification", "arn:aws:s3:::bkt", Principal="*")

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <map>
 #include <utility>
 
 #include "base/encoding.h"
@@ -13,11 +12,11 @@
 #include "s3/auth/authorize.h"
 #include "s3/events/event_json.h"
 #include "s3/events/key_filter.h"
+#include "s3/events/listener_rights.h"
 #include "s3/events/rules.h"
 #include "s3/front/operations.h"
 #include "s3/ops/access.h"
 #include "s3/ops/arguments.h"
-#include "s3/ops/version_ids.h"
 
 namespace hamster::s3::events {
 
@@ -74,11 +73,14 @@ S3Result<Wishes> wishes_of(const VerifiedRequest& request) {
     return wishes;
 }
 
-// An error is the end of the listener. Only a refusal is a reason to leave an event out.
-Result<bool> is_allowed(const auto& decision) {
-    if (decision) return true;
-    if (row_of(decision.error().code).status < 500) return false;
-    return fail(Code::kUnavailable, "the rights of a listener cannot be read");
+// Else it would wait for ever, and take the silence for an answer.
+S3Result<> refuse_deaf_listener(Context* context, const meta::View& view,
+                                const VerifiedRequest& request) {
+    const auto lists = ListenerRights{context, &view, &request}.may_list_some();
+    if (!lists) return std::unexpected(from_error(lists.error()));
+    if (*lists) return {};
+    return refuse(ErrorCode::kAccessDenied,
+                  "Events name keys, so a listener also needs the permission s3:ListBucket.");
 }
 
 class Listener final : public EndlessBody {
@@ -118,54 +120,16 @@ class Listener final : public EndlessBody {
   private:
     enum class Standing : std::uint8_t { kListens, kBucketHasGone, kRefused };
 
-    [[nodiscard]] Result<bool> is_there(const meta::View& view, const std::string& name,
-                                        const std::string& id) const {
-        TRY_ASSIGN(const auto bucket, view.bucket(name));
-        return bucket && bucket->bucket_id() == id;
-    }
-
-    [[nodiscard]] Result<bool> may_listen_to(const meta::View& view,
-                                             std::string_view bucket) const {
-        const Question question{
-            .operation = &request_.operation(), .bucket = bucket, .is_optional = true};
-        return is_allowed(authorize(context_, view, request_, question));
-    }
-
-    // Whether a HEAD of the record's own version would be answered.
-    [[nodiscard]] Result<bool> may_read(const meta::View& view,
-                                        const proto::FeedRecord& record) const {
-        const auto bucket = base::BucketId::from_bytes(record.bucket_id());
-        if (!bucket || record.key().empty()) return false;
-        TRY_ASSIGN(const auto newest, view.newest(*bucket, record.key()));
-        if (!newest) return false;
-        Question question{.operation = &kGetObject,
-                          .bucket = record.bucket(),
-                          .key = record.key(),
-                          .is_optional = true};
-        if (newest->version_id() != record.version_id()) {
-            question.version = ops::parse_version_text(ops::shown_version(record));
-        }
-        return is_allowed(authorize(context_, view, request_, question));
-    }
-
     [[nodiscard]] Result<Standing> standing_in(const meta::View& view) const {
-        if (bucket_id_.empty()) {
-            TRY_ASSIGN(const bool may, is_allowed(authorize_service(context_, view, request_)));
-            return may ? Standing::kListens : Standing::kRefused;
+        const ListenerRights rights{context_, &view, &request_};
+        if (!bucket_id_.empty()) {
+            TRY_ASSIGN(const bool exists, is_bucket_there(view, request_.bucket(), bucket_id_));
+            if (!exists) return Standing::kBucketHasGone;
+            TRY_ASSIGN(const bool lists, rights.may_list_some());
+            if (!lists) return Standing::kRefused;
         }
-        TRY_ASSIGN(const bool exists, is_there(view, request_.bucket(), bucket_id_));
-        if (!exists) return Standing::kBucketHasGone;
-        TRY_ASSIGN(const bool may, may_listen_to(view, request_.bucket()));
+        TRY_ASSIGN(const bool may, rights.may_listen());
         return may ? Standing::kListens : Standing::kRefused;
-    }
-
-    // The policy of a bucket goes with it. Then the caller's own policies decide.
-    [[nodiscard]] Result<bool> hears_of(const meta::View& view,
-                                        const proto::FeedRecord& record) const {
-        TRY_ASSIGN(const bool exists, is_there(view, record.bucket(), record.bucket_id()));
-        if (exists) return may_listen_to(view, record.bucket());
-        const Question question{.operation = &request_.operation(), .bucket = record.bucket()};
-        return is_allowed(authorize_without_bucket(context_, view, request_, question));
     }
 
     Result<Piece> read(const meta::View& view, const proto::FeedHead& head) {
@@ -176,7 +140,7 @@ class Listener final : public EndlessBody {
                         "a listener reads too slowly: events have left the feed");
         }
         Piece piece;
-        std::map<std::string, bool> heard;  // by the id of the bucket
+        const ListenerRights rights{context_, &view, &request_};
         meta::FeedWalk walk(view, next_);
         for (int i = 0; i < kRecordsPerLook && piece.text.size() < kBytesPerLook; ++i) {
             if (next_ == head.next()) break;
@@ -192,13 +156,10 @@ class Listener final : public EndlessBody {
             if (!entry || !wishes_.has(entry->record)) continue;
             const proto::FeedRecord& record = entry->record;
             if (!bucket_id_.empty() && record.bucket_id() != bucket_id_) continue;
-            const auto [known, is_new] = heard.try_emplace(record.bucket_id());
-            if (is_new) {
-                TRY_ASSIGN(known->second, hears_of(view, record));
-            }
-            if (!known->second) continue;
+            TRY_ASSIGN(const bool hears, rights.hears_of(record));
+            if (!hears) continue;
             // Who may only list must not learn what a HEAD would tell.
-            TRY_ASSIGN(const bool shows_headers, may_read(view, record));
+            TRY_ASSIGN(const bool shows_headers, rights.may_read(record));
             piece.text += listener_line(view, {.record = &record,
                                                .type = meta::event_type_of(record),
                                                .rule = "Config",
@@ -238,6 +199,7 @@ runtime::Task<S3Result<Reply>> listen(Context* context, const VerifiedRequest* r
         CO_TRY(opened);
         bucket_id = opened->bucket.bucket_id();
         view = opened->view;
+        CO_TRY(refuse_deaf_listener(context, *view, *request));
     }
     CO_TRY_ASSIGN(Wishes wishes, wishes_of(*request));
     const auto head = meta::feed_head(*view);

@@ -2,7 +2,7 @@
 // It follows the feed as this node has applied it, and holds only a sequence between two looks.
 //
 // Invariants: no event is left out while the answer goes on; and an event is sent only if the
-// caller may listen according to the view that it was read from.
+// caller may hear of it according to the view that it was read from.
 #pragma once
 
 #include "s3/front/context.h"
