@@ -6,7 +6,7 @@ hamster_room(feed
         node_stream.cc readers.cc target_secrets.cc
         restore/planner.cc restore/removals.cc restore/restores.cc
         record_filter.cc record_json.cc record_names.cc search.cc
-        webhooks/address.cc webhooks/proofs.cc webhooks/receiver.cc webhooks/sender.cc
+        webhooks/address.cc webhooks/pace.cc webhooks/proofs.cc webhooks/receiver.cc webhooks/sender.cc
         webhooks/senders.cc webhooks/window.cc
         operation_notes.cc
     COLD .

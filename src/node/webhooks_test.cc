@@ -1,6 +1,7 @@
 // A whole node and the receivers of its webhooks, in simulated time: how fast, how often and how
 // soon. Changes of leader are in tests/simulation; TLS and the verbs in tests/e2e/test_webhooks.py.
 #include <array>
+#include <map>
 #include <set>
 
 #include "admin/backend.h"
@@ -37,8 +38,10 @@ class Receiver {
 
     std::string answer{kTakesIt};  // empty: it hangs
     std::string refuses;           // also requests that have this text
+    std::string refusal{kRefusesIt};
     Micros delay{0};
-    std::vector<std::uint64_t> heard;  // sequences; 0: a test
+    std::vector<std::uint64_t> heard;                       // sequences; 0: a test
+    std::map<std::uint64_t, std::set<std::string>> bodies;  // by sequence
     std::size_t connections = 0;
     std::size_t open = 0;
 
@@ -60,10 +63,12 @@ class Receiver {
             text += base::as_text(base::Bytes(piece).first(*got));
             if (!is_whole(text)) continue;
             const bool is_refused = !refuses.empty() && text.contains(refuses);
-            const std::string id = header_in(std::exchange(text, {}), "webhook-id");
+            const std::string id = header_in(text, "webhook-id");
             heard.push_back(base::parse_u64(id.substr(id.rfind('_') + 1)).value_or(0));
+            bodies[heard.back()].insert(text.substr(text.find("\r\n\r\n")));
+            text.clear();
             co_await world_->clock.sleep(delay);
-            const std::string said = is_refused ? std::string(kRefusesIt) : answer;
+            const std::string said = is_refused ? refusal : answer;
             if (said.empty()) continue;
             std::vector<base::Bytes> pieces{base::as_bytes(said)};
             (void)co_await stream->write(std::move(pieces));
@@ -203,7 +208,7 @@ TEST_F(Webhooks, ARefusedEventHoldsUpOnlyItsKeyAndIsSkippedAlone) {
     EXPECT_EQ(stuck.error(), fmt::format("event {}: the receiver answers 500", refused));
     EXPECT_EQ(status_of(scene.ask(scene.to_s3({}, "s3", "PUT /hook/poison", ""))), 200);
     receiver.heard.clear();
-    put(600);  // more than the window has room for
+    put(600);
     scene.sim.run_for(minutes(2));
     EXPECT_LE(std::erase(receiver.heard, refused), 30U);
     EXPECT_EQ(receiver.heard.size(), 600U);
@@ -220,6 +225,41 @@ TEST_F(Webhooks, ARefusedEventHoldsUpOnlyItsKeyAndIsSkippedAlone) {
     std::erase(receiver.heard, refused);
     EXPECT_EQ(std::set(receiver.heard.begin(), receiver.heard.end()).size(), 1U);
     EXPECT_EQ(cursor().skipped(), 1U);
+}
+
+TEST_F(Webhooks, HundredsOfRefusedEventsDelayNoOther) {
+    receiver.refuses = "hook/no";
+    for (const int status : {400, 500, 503}) {
+        receiver.refusal = fmt::format("HTTP/1.1 {} No\r\nContent-Length: 0\r\n\r\n", status);
+        const bool asks_for_rest = status == 503;
+        for (int i = 0; i < (asks_for_rest ? 20 : 300); ++i) {
+            put_ok(fmt::format("/hook/no-{}-{}", status, i), "");
+        }
+        put_ok("/hook/yes", "");
+        scene.sim.run_for(seconds(asks_for_rest ? 20 : 2));
+        EXPECT_EQ(receiver.bodies.size(), cursor().queued() - 1) << status;  // but the test event
+    }
+}
+
+TEST_F(Webhooks, AnEventIsTheSameAfterItsObjectAndItsBucketHaveGone) {
+    receiver.answer = kRefusesIt;
+    put_ok("/hook/a", "", "x-amz-meta-color: red\r\n");
+    scene.sim.run_for(seconds(2));
+    const auto at_once = receiver.bodies;
+    ASSERT_EQ(at_once.size(), 1U);
+    EXPECT_TRUE(at_once.begin()->second.begin()->contains(R"("X-Amz-Meta-Color":"red")"));
+    const auto is_same_after = [&](const std::string& start, const std::string& body) {
+        EXPECT_LT(status_of(scene.ask(scene.to_s3({}, "s3", start, body))), 300);
+        scene.stop();
+        receiver.bodies.clear();
+        scene.start();
+        scene.sim.run_for(seconds(2));
+        EXPECT_EQ(receiver.bodies, at_once) << start;
+    };
+    is_same_after("DELETE /hook/a", "");
+    is_same_after("PUT /hook?versioning",
+                  "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+    is_same_after("DELETE /hook", "");
 }
 
 TEST_F(Webhooks, ManyRefusedEventsMakeNoStormAfterAnArrival) {

@@ -20,7 +20,9 @@ namespace {
 
 constexpr std::size_t kMaxWebhookRequests = 16;  // as many connections as a client keeps
 constexpr std::size_t kWebhookBatchEvents = 128;
-constexpr std::size_t kWebhookWindowEvents = 2 * kWebhookBatchEvents;
+// Of events that have failed, or wait for one of their key: about 10,000.
+constexpr std::size_t kWebhookWindowBytes = 16U << 20U;
+constexpr std::uint64_t kFirstTryWaitFactor = 8;  // its longest back-off, in first back-offs
 // A receiver with few threads gets them back when its connections close.
 constexpr std::uint64_t kWebhookIdleMs = 5000;
 constexpr std::uint64_t kFailuresToReport = 3;  // in a row; fewer are no news
@@ -45,11 +47,14 @@ Result<WebhookEvent> webhook_event(const meta::View& view, const meta::QueuedDel
         return event;
     }
     event.key = entry->record.bucket() + "/" + entry->record.key();
+    const proto::EventFacts* const facts =
+        queued.delivery.has_facts() ? &queued.delivery.facts() : nullptr;
     event.body = s3::events::webhook_body(view,
                                           {.record = &entry->record,
                                            .type = queued.delivery.type(),
                                            .rule = queued.delivery.rule(),
-                                           .region = region},
+                                           .region = region,
+                                           .facts = facts},
                                           dialect);
     return event;
 }
@@ -78,6 +83,16 @@ std::string cursor_error(std::string_view why) {
     return base::as_valid_utf8(why.substr(0, kMaxWebhookErrorBytes));
 }
 
+jobs::Backoff backoff_up_to(const Options& options, std::uint64_t longest_ms) {
+    return {std::chrono::milliseconds(options.first_retry_ms),
+            std::chrono::milliseconds(std::min(longest_ms, options.longest_retry_ms))};
+}
+
+// Any other answer may be about this event alone.
+bool asks_for_rest(const PostOutcome& outcome) {
+    return outcome.status == 0 || outcome.status == 429 || outcome.status == 503;
+}
+
 // To lose an event is no progress.
 std::uint64_t events_passed(const proto::FeedCursor& cursor) {
     return cursor.done() - std::min(cursor.done(), cursor.lost());
@@ -93,6 +108,11 @@ WebhookSender::WebhookSender(const Context* context, jobs::Job* job, Counters co
       target_(std::move(target)),
       cursor_(std::move(cursor)),
       passed_when_idle_(events_passed(cursor_)),
+      first_tries_(
+          kMaxWebhookRequests,
+          backoff_up_to(context->options, kFirstTryWaitFactor * context->options.first_retry_ms)),
+      repeats_(kMaxWebhookRequests - 1,
+               backoff_up_to(context->options, context->options.longest_retry_ms)),
       inherited_error_(cursor_.error()) {}
 
 // Each change of a target seals its secrets anew, with another nonce.
@@ -122,20 +142,22 @@ void WebhookSender::advance() {
         read_error_.clear();
     }
 
-    const bool has_room = window_.size() + kWebhookBatchEvents <= kWebhookWindowEvents;
+    const bool has_room =
+        window_.untried() <= kWebhookBatchEvents && window_.bytes() < kWebhookWindowBytes;
     if (!is_reading_ && has_unread() && has_room && now >= read_at_) {
         is_reading_ = true;
         spawn("read events", read(shared_from_this()));
     }
-    while (window_.taken() < width_ && now >= retry_at_) {
+    while (window_.taken() < kMaxWebhookRequests) {
         const WebhookEvent* const event = take_next(now);
         if (event == nullptr) break;
         last_taken_ = std::max(last_taken_, event->sequence);
-        spawn("send an event", send(shared_from_this(), event, round_));
+        spawn("send an event", send(shared_from_this(), event, pace_of(*event).begin()));
     }
     if (window_.taken() == 0 && now >= idle_at_) {
         receiver_.reset();
-        width_ = 1;
+        first_tries_.narrow();
+        repeats_.narrow();
     }
     if (!is_moving_ && now >= move_at_ && (done_to() > over_to_ || error() != cursor_.error())) {
         is_moving_ = true;
@@ -198,24 +220,24 @@ Task<void> WebhookSender::send(Self self, const WebhookEvent* event, std::uint64
     self->idle_at_ = self->in(kWebhookIdleMs);
     self->inherited_error_.clear();
     if (outcome.error.empty()) {
-        self->window_.note_arrived(event->sequence);
-        self->note_arrival(round);
+        self->note_arrival(round, *event);
     } else {
         self->note_failure(round, *event, outcome);
     }
     self->advance();
 }
 
+RequestPace& WebhookSender::pace_of(const WebhookEvent& event) {
+    return window_.failures(event.sequence) == 0 ? first_tries_ : repeats_;
+}
+
 const WebhookEvent* WebhookSender::take_next(runtime::Time now) {
-    if (failures_ > 0) {
-        if (!tries_another_) return window_.take_oldest(now);
-        const WebhookEvent* const event = window_.take_unrefused();
-        return event != nullptr ? event : window_.take_refused(now);
+    const WebhookEvent* event = nullptr;
+    if (repeats_.has_room(now)) {
+        if (!tries_another_) event = window_.take_oldest(now);
+        if (event == nullptr) event = window_.take_failed(now);
     }
-    const WebhookEvent* const repeat = now >= repeat_at_ ? window_.take_refused(now) : nullptr;
-    if (repeat == nullptr) return window_.take_unrefused();
-    if (repeats_refused_ > 0) repeat_at_ = after_failures(repeats_refused_);
-    return repeat;
+    return event == nullptr && first_tries_.has_room(now) ? window_.take_untried() : event;
 }
 
 Task<PostOutcome> WebhookSender::post(const WebhookEvent* event) {
@@ -255,8 +277,7 @@ runtime::Time WebhookSender::in(std::uint64_t ms) const {
 // The end of a back-off.
 runtime::Time WebhookSender::after_failures(std::uint64_t count) const {
     const Options& options = context_->options;
-    const jobs::Backoff backoff{std::chrono::milliseconds(options.first_retry_ms),
-                                std::chrono::milliseconds(options.longest_retry_ms)};
+    const jobs::Backoff backoff = backoff_up_to(options, options.longest_retry_ms);
     return context_->control->clock.now() +
            backoff.after(static_cast<std::uint32_t>(count), &context_->control->random);
 }
@@ -273,11 +294,12 @@ std::uint64_t WebhookSender::done_to() const {
 
 bool WebhookSender::has_unread() const { return cursor_.queued() > read_number_; }
 
-void WebhookSender::note_arrival(std::uint64_t round) {
+void WebhookSender::note_arrival(std::uint64_t round, const WebhookEvent& event) {
     counters_.arrived->add();
-    if (round != round_) return;
-    forget_failures();
-    width_ = std::min(width_ + 1, kMaxWebhookRequests);
+    RequestPace& pace = pace_of(event);
+    pace.succeed(round);
+    (&pace == &repeats_ ? first_tries_ : repeats_).end_back_off();  // the receiver works
+    window_.note_arrived(event.sequence);
 }
 
 void WebhookSender::note_failure(std::uint64_t round, const WebhookEvent& event,
@@ -287,32 +309,23 @@ void WebhookSender::note_failure(std::uint64_t round, const WebhookEvent& event,
     std::string why = cursor_error(
         fmt::format("event {}{}: {}", sequence,
                     event.is_test ? " (the s3:TestEvent of new rules)" : "", outcome.error));
-    const bool is_refused = outcome.status != 0 || !event.body;
-    const std::uint64_t refusals = window_.refusals(sequence);
-    if (is_refused) {
-        window_.note_refused(sequence, std::move(why), after_failures(refusals + 1));
+    const std::uint64_t failures = window_.failures(sequence) + 1;
+    RequestPace& pace = pace_of(event);
+    if (failures == 1 && !asks_for_rest(outcome)) {
+        pace.succeed(round);
     } else {
-        window_.note_failed(sequence, std::move(why));
+        pace.fail(round, context_->control->clock.now(), &context_->control->random);
     }
-    if (std::max(failures_, refusals) + 1 >= kFailuresToReport)
+    if (failures > 1) tries_another_ = window_.is_oldest(sequence);
+    window_.note_failed(sequence, std::move(why), after_failures(failures));
+    if (failures >= kFailuresToReport || pace.failures() >= kFailuresToReport) {
         job_->note_error(std::string(error()));
-    if (is_refused && refusals > 0 && failures_ == 0) {  // no news about the receiver
-        repeat_at_ = after_failures(++repeats_refused_);
-        return;
     }
-    if (round != round_) return;
-    ++round_;
-    ++failures_;
-    width_ = 1;
-    tries_another_ = is_refused && window_.is_oldest(sequence);
-    retry_at_ = after_failures(failures_);
 }
 
 void WebhookSender::forget_failures() {
-    failures_ = 0;
-    retry_at_ = {};
-    repeats_refused_ = 0;
-    repeat_at_ = {};
+    first_tries_.end_back_off();
+    repeats_.end_back_off();
     inherited_error_.clear();
 }
 

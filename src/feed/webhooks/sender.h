@@ -4,9 +4,9 @@
 // Invariant: the cursor moves only over events that have arrived. All else is in memory, so the
 // next sender begins behind the cursor, and may repeat what this one has sent.
 //
-// After a failure there is one request for each back-off, until one arrives. If the receiver has
-// answered, every second one is for another key than the oldest event's. An event that was refused
-// also has a back-off of its own, and holds up only its key.
+// First tries and repeats have a pace each, so an event that fails holds up only its key. First
+// tries slow down only for a receiver that does not answer, or asks for it. Repeats slow down after
+// each failure, and every second one is then for the oldest event.
 #pragma once
 
 #include <cstddef>
@@ -16,6 +16,7 @@
 #include <string_view>
 
 #include "feed/context.h"
+#include "feed/webhooks/pace.h"
 #include "feed/webhooks/receiver.h"
 #include "feed/webhooks/window.h"
 
@@ -56,9 +57,10 @@ class WebhookSender : public std::enable_shared_from_this<WebhookSender> {
     [[nodiscard]] std::string_view error() const;  // what the cursor is to say
     [[nodiscard]] std::uint64_t done_to() const;
     [[nodiscard]] bool has_unread() const;
+    RequestPace& pace_of(const WebhookEvent& event);
     const WebhookEvent* take_next(runtime::Time now);
     runtime::Task<PostOutcome> post(const WebhookEvent* event);
-    void note_arrival(std::uint64_t round);
+    void note_arrival(std::uint64_t round, const WebhookEvent& event);
     void note_failure(std::uint64_t round, const WebhookEvent& event, const PostOutcome& outcome);
     void forget_failures();
 
@@ -83,15 +85,9 @@ class WebhookSender : public std::enable_shared_from_this<WebhookSender> {
 
     std::unique_ptr<WebhookReceiver> receiver_;  // null while there is nothing to send
     runtime::Time idle_at_;
-    std::size_t width_ = 1;  // requests at once; each arrival adds one
-    // Requests that fail together count once: a failure ends the round in which it was sent.
-    std::uint64_t round_ = 0;
-    std::uint64_t failures_ = 0;  // rounds in a row
-    runtime::Time retry_at_;
-    bool tries_another_ = false;  // the receiver has just refused the oldest event
-    // Refusals of events that were refused before, since the last arrival. They slow only these.
-    std::uint64_t repeats_refused_ = 0;
-    runtime::Time repeat_at_;
+    RequestPace first_tries_;
+    RequestPace repeats_;
+    bool tries_another_ = false;   // the oldest event has just failed
     std::string inherited_error_;  // the cursor's, until this sender knows better
 
     bool is_moving_ = false;

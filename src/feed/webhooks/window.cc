@@ -1,41 +1,53 @@
 #include "feed/webhooks/window.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/assert.h"
 
 namespace hamster::feed {
 
+namespace {
+
+// Events that have failed so often take turns as equals, so that none waits for ever.
+constexpr std::uint64_t kLastRank = 8;
+constexpr std::size_t kBytesBesideEvent = 512;  // its entries in the maps
+
+std::size_t memory_of(const WebhookEvent& event) {
+    return kBytesBesideEvent + (2 * event.key.size()) + (event.body ? event.body->size() : 0);
+}
+
+}  // namespace
+
 void EventWindow::add(WebhookEvent event) {
     const std::uint64_t sequence = event.sequence;
     HAMSTER_ASSERT(sequence > last_added_, sequence);
     const std::uint64_t follows = std::exchange(last_added_, sequence);
     if (event.body && event.body->empty()) return;
-    std::deque<std::uint64_t>& open = open_by_key_[event.key];
-    if (open.empty()) unrefused_.insert(sequence);
+    std::list<std::uint64_t>& open = open_by_key_[event.key];
+    if (open.empty()) untried_.insert(sequence);
     open.push_back(sequence);
+    bytes_ += memory_of(event);
     slots_.emplace(sequence, Slot{.event = std::move(event), .follows = follows});
 }
 
+const WebhookEvent* EventWindow::take_untried() {
+    return untried_.empty() ? nullptr : give_out(*untried_.begin());
+}
+
+const WebhookEvent* EventWindow::take_failed(runtime::Time now) {
+    for (auto at = failed_.begin(); at != failed_.end();) {
+        const auto [rank, due, sequence] = *at;
+        if (now >= due) return give_out(sequence);
+        at = failed_.lower_bound({rank + 1, runtime::Time(), 0});
+    }
+    return nullptr;
+}
+
 const WebhookEvent* EventWindow::take_oldest(runtime::Time now) {
-    for (const std::uint64_t sequence : refused_) {
-        if (!unrefused_.empty() && *unrefused_.begin() < sequence) break;
-        if (now >= slots_.at(sequence).due) return give_out(sequence);
-    }
-    return take_unrefused();
-}
-
-const WebhookEvent* EventWindow::take_unrefused() {
-    return unrefused_.empty() ? nullptr : give_out(*unrefused_.begin());
-}
-
-const WebhookEvent* EventWindow::take_refused(runtime::Time now) {
-    const Slot* first = nullptr;
-    for (const std::uint64_t sequence : refused_) {
-        const Slot& slot = slots_.at(sequence);
-        if (first == nullptr || slot.due < first->due) first = &slot;
-    }
-    return first != nullptr && now >= first->due ? give_out(first->event.sequence) : nullptr;
+    if (slots_.empty()) return nullptr;
+    const auto& [sequence, slot] = *slots_.begin();
+    return failed_.contains(turn_of(slot)) && now >= slot.due ? give_out(sequence) : nullptr;
 }
 
 void EventWindow::note_arrived(std::uint64_t sequence) {
@@ -43,22 +55,21 @@ void EventWindow::note_arrived(std::uint64_t sequence) {
     finish(sequence);
 }
 
-void EventWindow::note_failed(std::uint64_t sequence, std::string error) {
+void EventWindow::note_failed(std::uint64_t sequence, std::string error, runtime::Time due) {
     Slot& slot = hand_back(sequence);
+    ++slot.failures;
+    slot.due = due;
     slot.error = std::move(error);
     with_error_.insert(sequence);
-    (slot.refusals > 0 ? refused_ : unrefused_).insert(sequence);
-}
-
-void EventWindow::note_refused(std::uint64_t sequence, std::string error, runtime::Time due) {
-    Slot& slot = slots_.at(sequence);
-    ++slot.refusals;
-    slot.due = due;
-    note_failed(sequence, std::move(error));
+    failed_.insert(turn_of(slot));
 }
 
 void EventWindow::forgive() {
-    for (const std::uint64_t sequence : refused_) slots_.at(sequence).due = {};
+    for (const auto& [rank, due, sequence] : std::exchange(failed_, {})) {
+        Slot& slot = slots_.at(sequence);
+        slot.due = {};
+        failed_.insert(turn_of(slot));
+    }
     with_error_.clear();
 }
 
@@ -77,8 +88,8 @@ bool EventWindow::is_oldest(std::uint64_t sequence) const {
     return !slots_.empty() && slots_.begin()->first == sequence;
 }
 
-std::uint64_t EventWindow::refusals(std::uint64_t sequence) const {
-    return slots_.at(sequence).refusals;
+std::uint64_t EventWindow::failures(std::uint64_t sequence) const {
+    return slots_.at(sequence).failures;
 }
 
 std::string_view EventWindow::error() const {
@@ -86,12 +97,16 @@ std::string_view EventWindow::error() const {
     return slots_.at(*with_error_.begin()).error;
 }
 
+EventWindow::Turn EventWindow::turn_of(const Slot& slot) {
+    return {std::min(slot.failures, kLastRank), slot.due, slot.event.sequence};
+}
+
 const WebhookEvent* EventWindow::give_out(std::uint64_t sequence) {
     Slot& slot = slots_.at(sequence);
     HAMSTER_ASSERT(!slot.is_taken, sequence);
     HAMSTER_ASSERT(open_by_key_.at(slot.event.key).front() == sequence);
-    unrefused_.erase(sequence);
-    refused_.erase(sequence);
+    untried_.erase(sequence);
+    failed_.erase(turn_of(slot));
     slot.is_taken = true;
     ++taken_;
     return &slot.event;
@@ -106,17 +121,19 @@ EventWindow::Slot& EventWindow::hand_back(std::uint64_t sequence) {
 }
 
 void EventWindow::finish(std::uint64_t sequence) {
-    const auto open = open_by_key_.find(slots_.at(sequence).event.key);
+    const Slot& slot = slots_.at(sequence);
+    const auto open = open_by_key_.find(slot.event.key);
     const bool was_first = open->second.front() == sequence;
-    std::erase(open->second, sequence);
+    open->second.erase(std::ranges::find(open->second, sequence));
     if (open->second.empty()) {
         open_by_key_.erase(open);
     } else if (was_first) {
-        unrefused_.insert(open->second.front());
+        untried_.insert(open->second.front());
     }
-    unrefused_.erase(sequence);
-    refused_.erase(sequence);
+    untried_.erase(sequence);
+    failed_.erase(turn_of(slot));
     with_error_.erase(sequence);
+    bytes_ -= memory_of(slot.event);
     slots_.erase(sequence);
 }
 

@@ -6,11 +6,12 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
+#include <list>
 #include <map>
 #include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 
 #include "base/result.h"
 #include "runtime/world.h"
@@ -29,13 +30,14 @@ class EventWindow {
     // Sequences rise.
     void add(WebhookEvent event);
     // Each gives out one that may be sent; null: none. It is valid until it is handed back.
+    const WebhookEvent* take_untried();  // the oldest of these
+    // Of those that are due: the one that has failed least often, since it has the best chance.
+    const WebhookEvent* take_failed(runtime::Time now);
+    // The one for which done_to() waits, if it has failed and is due.
     const WebhookEvent* take_oldest(runtime::Time now);
-    const WebhookEvent* take_unrefused();                 // the oldest of these
-    const WebhookEvent* take_refused(runtime::Time now);  // the one that is due for longest
-    // These hand it back. One that is refused is not given out before `due`.
+    // These hand it back. One that has failed is not given out before `due`.
     void note_arrived(std::uint64_t sequence);
-    void note_failed(std::uint64_t sequence, std::string error);
-    void note_refused(std::uint64_t sequence, std::string error, runtime::Time due);
+    void note_failed(std::uint64_t sequence, std::string error, runtime::Time due);
     // All are due, and none has an error.
     void forgive();
     // Those up to this sequence are done, except the ones that are taken.
@@ -45,9 +47,11 @@ class EventWindow {
     [[nodiscard]] std::uint64_t done_to() const;
     // Of those that are not done.
     [[nodiscard]] std::size_t size() const { return slots_.size(); }
+    [[nodiscard]] std::size_t bytes() const { return bytes_; }  // of memory, roughly
+    [[nodiscard]] std::size_t untried() const { return untried_.size(); }
     [[nodiscard]] std::size_t taken() const { return taken_; }
     [[nodiscard]] bool is_oldest(std::uint64_t sequence) const;
-    [[nodiscard]] std::uint64_t refusals(std::uint64_t sequence) const;
+    [[nodiscard]] std::uint64_t failures(std::uint64_t sequence) const;
     // Of the oldest one that has failed; empty: none has.
     [[nodiscard]] std::string_view error() const;
 
@@ -56,22 +60,25 @@ class EventWindow {
         WebhookEvent event = {};
         std::uint64_t follows = 0;  // the event that was added before it
         bool is_taken = false;
-        std::uint64_t refusals = 0;
+        std::uint64_t failures = 0;
         runtime::Time due = {};
         std::string error = {};
     };
+    using Turn = std::tuple<std::uint64_t, runtime::Time, std::uint64_t>;  // rank, due, sequence
+    static Turn turn_of(const Slot& slot);
     const WebhookEvent* give_out(std::uint64_t sequence);
     Slot& hand_back(std::uint64_t sequence);
     void finish(std::uint64_t sequence);
 
     std::map<std::uint64_t, Slot> slots_;
-    std::map<std::string, std::deque<std::uint64_t>> open_by_key_;  // none is empty
+    std::map<std::string, std::list<std::uint64_t>> open_by_key_;  // none is empty
     // Those that are first there, and not taken, are in one of these two.
-    std::set<std::uint64_t> unrefused_;
-    std::set<std::uint64_t> refused_;
+    std::set<std::uint64_t> untried_;
+    std::set<Turn> failed_;
     std::set<std::uint64_t> with_error_;
     std::uint64_t last_added_ = 0;
     std::size_t taken_ = 0;
+    std::size_t bytes_ = 0;
 };
 
 }  // namespace hamster::feed

@@ -20,7 +20,8 @@ EventWindow window_of(std::string_view keys) {
 
 std::vector<std::uint64_t> take_all(EventWindow* window) {
     std::vector<std::uint64_t> taken;
-    while (const WebhookEvent* event = window->take_oldest({})) taken.push_back(event->sequence);
+    while (const WebhookEvent* event = window->take_failed({})) taken.push_back(event->sequence);
+    while (const WebhookEvent* event = window->take_untried()) taken.push_back(event->sequence);
     return taken;
 }
 using Taken = std::vector<std::uint64_t>;
@@ -29,7 +30,7 @@ TEST(EventWindow, KeysGoSideBySideAndEachInOrder) {
     EventWindow window = window_of("aabac");
     EXPECT_EQ(take_all(&window), (Taken{1, 3, 5}));
     window.note_arrived(3);
-    window.note_failed(1, "no");
+    window.note_failed(1, "no", {});
     EXPECT_EQ(window.done_to(), 0U);
     EXPECT_EQ(take_all(&window), Taken{1});
     window.note_arrived(1);
@@ -52,7 +53,7 @@ TEST(EventWindow, AnEventThatIsGivenUpStillHoldsItsKeyWhileItIsUnderWay) {
     EXPECT_EQ(take_all(&window), Taken{1});
     window.give_up_to(2);
     EXPECT_EQ(take_all(&window), Taken{});
-    window.note_failed(1, "no");
+    window.note_failed(1, "no", {});
     window.give_up_to(2);
     EXPECT_EQ(take_all(&window), Taken{3});
     EXPECT_EQ(window.done_to(), 2U);
@@ -63,9 +64,9 @@ TEST(EventWindow, ARefusedEventHoldsOnlyItsKeyAndWhatHasArrivedTakesNoRoom) {
     const runtime::Time due = runtime::Time() + std::chrono::seconds(1);
     EXPECT_EQ(take_all(&window), (Taken{1, 2, 4, 5}));
     window.note_arrived(1);
-    window.note_refused(2, "two", due);
+    window.note_failed(2, "two", due);
     window.note_arrived(4);
-    window.note_refused(5, "five", due);
+    window.note_failed(5, "five", due);
     EXPECT_EQ(take_all(&window), Taken{});
     EXPECT_EQ(window.size(), 3U);
     EXPECT_EQ(window.done_to(), 1U);
@@ -75,7 +76,18 @@ TEST(EventWindow, ARefusedEventHoldsOnlyItsKeyAndWhatHasArrivedTakesNoRoom) {
     window.note_arrived(3);
     EXPECT_EQ(window.done_to(), 4U);
     EXPECT_EQ(window.error(), "five");
-    EXPECT_NE(window.take_refused(due), nullptr);
+    EXPECT_NE(window.take_failed(due), nullptr);
+}
+
+TEST(EventWindow, WhatHasFailedLeastOftenIsRepeatedFirst) {
+    EventWindow window = window_of("abc");
+    EXPECT_EQ(take_all(&window), (Taken{1, 2, 3}));
+    window.note_failed(1, "no", {});
+    EXPECT_EQ(take_all(&window), Taken{1});
+    window.note_failed(1, "no", {});
+    window.note_failed(2, "no", runtime::Time() + std::chrono::seconds(1));
+    window.note_failed(3, "no", {});
+    EXPECT_EQ(take_all(&window), (Taken{3, 1}));
 }
 
 TEST(EventWindow, InAnyOrderOfAnswersAllArriveAndNoneIsPassed) {
@@ -91,7 +103,7 @@ TEST(EventWindow, InAnyOrderOfAnswersAllArriveAndNoneIsPassed) {
         under_way.pop_back();
         ASSERT_EQ(open.find(keys[sequence - 1]), sequence - 1);
         if (random.below(3) == 0) {
-            window.note_failed(sequence, "no");
+            window.note_failed(sequence, "no", {});
         } else {
             window.note_arrived(sequence);
             open[sequence - 1] = ' ';
@@ -101,6 +113,7 @@ TEST(EventWindow, InAnyOrderOfAnswersAllArriveAndNoneIsPassed) {
         under_way.insert(under_way.end(), more.begin(), more.end());
     }
     EXPECT_EQ(window.done_to(), keys.size());
+    EXPECT_EQ(window.bytes(), 0U);
 }
 
 }  // namespace

@@ -26,7 +26,7 @@ constexpr std::string_view kTheService = "s3.amazonaws.com";
 // What the two dialects share.
 struct Described {
     const FeedRecord* record;
-    std::optional<proto::Bucket> bucket;  // nullopt: it has gone
+    proto::EventFacts facts;
 
     [[nodiscard]] bool is_removal() const {
         const FeedRecord::Kind kind = record->kind();
@@ -43,10 +43,28 @@ struct Described {
     }
 };
 
-Described described(const meta::View& view, const FeedRecord& record) {
-    auto bucket = view.bucket(record.bucket()).value_or(std::nullopt);
-    if (bucket && bucket->bucket_id() != record.bucket_id()) bucket.reset();
-    return {&record, std::move(bucket)};
+proto::EventFacts facts_still_in(const meta::View& view, const FeedRecord& record) {
+    proto::EventFacts facts;
+    const auto bucket = view.bucket(record.bucket()).value_or(std::nullopt);
+    if (!bucket || bucket->bucket_id() != record.bucket_id()) return facts;
+    facts.set_owner(bucket->owner());
+    facts.set_has_versions(bucket->versioning() != proto::VERSIONING_NEVER);
+    const auto bucket_id = base::BucketId::from_bytes(record.bucket_id());
+    const auto id = base::VersionId::from_bytes(record.version_id());
+    if (!bucket_id || !id) return facts;
+    const auto version = view.version(*bucket_id, record.key(), *id).value_or(std::nullopt);
+    // The null version keeps its id when it is replaced.
+    const bool is_made_now = record.kind() == FeedRecord::OBJECT_PUT && record.made_ms() == 0;
+    const std::uint64_t made_ms = is_made_now ? record.time_ms() : record.made_ms();
+    if (!version || version->etag() != record.etag()) return facts;
+    if (id->is_zero() && version->modified_ms() != made_ms) return facts;
+    *facts.mutable_headers() = version->headers();
+    return facts;
+}
+
+Described described(const meta::View& view, const Event& event) {
+    return {event.record,
+            event.facts != nullptr ? *event.facts : facts_still_in(view, *event.record)};
 }
 
 std::string form_encoded(std::string_view key, bool keeps_slash) {
@@ -73,7 +91,7 @@ json::object object_of(const Described& what, std::string_view key) {
         object["eTag"] = record.etag();
     }
     const std::string version = ops::shown_version(record);
-    const bool has_versions = what.bucket && what.bucket->versioning() != proto::VERSIONING_NEVER;
+    const bool has_versions = what.facts.has_versions();
     if (!record.key().empty() && (has_versions || version != "null")) object["versionId"] = version;
     object["sequencer"] = sequencer_of(record);
     return object;
@@ -81,8 +99,7 @@ json::object object_of(const Described& what, std::string_view key) {
 
 json::object record_of(const Described& what, const Event& event, json::object object) {
     const FeedRecord& record = *what.record;
-    const std::string owner =
-        what.bucket ? base::hex_encode(base::as_bytes(what.bucket->owner())) : std::string();
+    const std::string owner = base::hex_encode(base::as_bytes(what.facts.owner()));
     // What the cluster does by itself has no request.
     const std::string id = record.request_id().empty() ? sequencer_of(record) : record.request_id();
     const json::object bucket{{"name", record.bucket()},
@@ -106,7 +123,7 @@ json::object record_of(const Described& what, const Event& event, json::object o
 }
 
 json::object as_aws(const meta::View& view, const Event& event) {
-    const Described what = described(view, *event.record);
+    const Described what = described(view, event);
     json::object out =
         record_of(what, event, object_of(what, form_encoded(event.record->key(), true)));
     std::string_view name = name_of_event(event.type, proto::Webhook::AWS);
@@ -130,18 +147,9 @@ std::string capitalized(std::string name) {
     return name;
 }
 
-void add_stored_headers(const meta::View& view, const FeedRecord& record, json::object& object) {
-    const auto bucket = base::BucketId::from_bytes(record.bucket_id());
-    const auto id = base::VersionId::from_bytes(record.version_id());
-    if (!bucket || !id) return;
-    const auto version = view.version(*bucket, record.key(), *id).value_or(std::nullopt);
-    // The null version keeps its id when it is replaced.
-    const bool is_made_now = record.kind() == FeedRecord::OBJECT_PUT && record.made_ms() == 0;
-    const std::uint64_t made_ms = is_made_now ? record.time_ms() : record.made_ms();
-    if (!version || version->etag() != record.etag()) return;
-    if (id->is_zero() && version->modified_ms() != made_ms) return;
+void add_stored_headers(const proto::ObjectHeaders& headers, json::object& object) {
     Reply stored;
-    ops::add_object_headers(stored, version->headers(), {});
+    ops::add_object_headers(stored, headers, {});
     json::object metadata;
     for (const auto& [name, value] : stored.headers) {
         const std::string lower = base::lower_case(name);
@@ -160,9 +168,11 @@ std::string_view minio_name_of(const Event& event) {
 
 json::object as_minio(const meta::View& view, const Event& event, std::string_view key) {
     const FeedRecord& record = *event.record;
-    const Described what = described(view, record);
+    const Described what = described(view, event);
     json::object object = object_of(what, key);
-    if (event.shows_headers && !what.is_removal()) add_stored_headers(view, record, object);
+    if (event.shows_headers && !what.is_removal() && what.facts.has_headers()) {
+        add_stored_headers(what.facts.headers(), object);
+    }
     json::object out = record_of(what, event, std::move(object));
     const std::string address = what.has_address() ? record.client() : std::string();
     out["eventVersion"] = "2.0";

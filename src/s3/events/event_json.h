@@ -1,7 +1,7 @@
 // The JSON that tells a receiver of one change, as AWS writes it or as MinIO does. All that says
-// what happened comes from the record of the feed. A view only adds what describes the bucket and
-// the object, and only while that very bucket and version are there; what it cannot read is left
-// out. Any thread. Format: docs/reference/events.md.
+// what happened comes from the record of the feed. What describes the bucket and the object comes
+// from the facts that were kept with it. Without them, a view gives what is still there.
+// Any thread. Format: docs/reference/events.md.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +21,7 @@ struct Event {
     std::string_view rule = {};    // its id
     std::string_view region = {};  // Settings::region
     bool shows_headers = true;     // MinIO's contentType and userMetadata
+    const proto::EventFacts* facts = nullptr;
 };
 
 // False: the delivery is done without a request. MinIO has no test event, and programs that were

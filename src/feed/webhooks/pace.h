@@ -1,0 +1,40 @@
+// How fast requests of one kind go to a receiver. Each success allows one more at a time. After a
+// failure there is one request for each back-off. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "jobs/backoff.h"
+
+namespace hamster::feed {
+
+class RequestPace {
+  public:
+    RequestPace(std::size_t most_at_once, jobs::Backoff backoff)
+        : most_at_once_(most_at_once), backoff_(backoff) {}
+
+    [[nodiscard]] bool has_room(runtime::Time now) const {
+        return under_way_ < width_ && now >= retry_at_;
+    }
+    // Gives the round of the request, with which it must end. A failure ends its round, so that
+    // requests which fail together count once.
+    std::uint64_t begin();
+    void succeed(std::uint64_t round);
+    void fail(std::uint64_t round, runtime::Time now, runtime::Random* random);
+
+    void end_back_off();
+    void narrow() { width_ = 1; }
+    [[nodiscard]] std::uint32_t failures() const { return failures_; }
+
+  private:
+    std::size_t most_at_once_;
+    jobs::Backoff backoff_;
+    std::size_t width_ = 1;
+    std::size_t under_way_ = 0;
+    std::uint64_t round_ = 0;
+    std::uint32_t failures_ = 0;  // rounds in a row
+    runtime::Time retry_at_;
+};
+
+}  // namespace hamster::feed
