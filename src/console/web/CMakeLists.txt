@@ -5,7 +5,7 @@ add_custom_command(
     OUTPUT ${built}
     COMMAND ${HAMSTER_ROOT}/scripts/setup console
     COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/build.mjs ${CMAKE_CURRENT_BINARY_DIR}
-    DEPENDS build.mjs icon.svg index.html package-lock.json tsconfig.json
+    DEPENDS build.mjs icon.svg index.html manual.mjs package-lock.json tsconfig.json
     DEPFILE ${built}.d
     COMMENT "Bundling the web console"
     VERBATIM)

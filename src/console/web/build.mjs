@@ -9,7 +9,9 @@ import { gzipSync } from "node:zlib";
 
 import { buildSync } from "esbuild";
 
-const MOST_GZIPPED_BYTES = 300_000; // of the page, without the viewer of PDFs
+import { manual } from "./manual.mjs";
+
+const MOST_GZIPPED_BYTES = 300_000; // of the page, without the viewer of PDFs and the manual
 const HTML = "text/html; charset=utf-8";
 
 const here = dirname(fileURLToPath(import.meta.url));
@@ -27,7 +29,7 @@ function bundle(entry, notice) {
       minify: true,
       target: ["chrome123", "firefox125", "safari17.5"],
       loader: { ".svg": "dataurl", ".gif": "dataurl" },
-      banner: { js: `/*! Includes ${notice}. */` },
+      banner: notice ? { js: `/*! Includes ${notice}. */` } : {},
       metafile: true,
       write: false,
     });
@@ -113,8 +115,19 @@ function filesOfPdfViewer() {
   ];
 }
 
+function filesOfManual() {
+  const [script, style] = bundle("src/manual/search.ts");
+  const made = manual(resolve(here, "../../.."));
+  inputs.push(...made.inputs);
+  return [
+    file("/manual/manual.js", "text/javascript; charset=utf-8", script),
+    file("/manual/manual.css", "text/css; charset=utf-8", style),
+    ...made.files.map((one) => (one.type === "image/png" ? one : file(one.path, one.type, one.plain))),
+  ];
+}
+
 const page = filesOfPage();
-const files = [...page, ...filesOfPdfViewer()];
+const files = [...page, ...filesOfPdfViewer(), ...filesOfManual()];
 
 const total = page.reduce((sum, { gzipped }) => sum + gzipped.length, 0);
 if (total >= MOST_GZIPPED_BYTES) {

@@ -79,6 +79,15 @@ export const t = {
     unreachable: "Hamster cannot be reached. Check your connection, and that the node is running.",
   },
 
+  manual: {
+    help: "Help for this page",
+    more: "Read more in the manual",
+    open: "Manual",
+    found: "Found in the manual",
+    notFound: "No section has all these words",
+    notSearched: "The node does not answer. Try again.",
+  },
+
   frame: {
     access: "Access",
     account: (name: string) => `Account: ${name}`,
@@ -1279,7 +1288,6 @@ export const t = {
   operator: {
     // The status
     askAnother: "This page keeps asking. You can also open the console of another node.",
-    manual: (page: string) => `Manual: ${page}`,
     noAnswer: (node: string) => `${node} does not answer`,
     noStatus: (node: string) => `${node} cannot tell the status`,
     onlyRoot: "While too few voters are up, only root can see the status. This page keeps asking.",

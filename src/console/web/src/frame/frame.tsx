@@ -3,6 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
 import { type Session, signOut } from "../api/session";
+import { helpFor } from "../manual/pages";
 import { go, href, useRoute } from "../router";
 import { ReadOnlyNotice } from "../sites";
 import { useStore } from "../store";
@@ -54,6 +55,7 @@ function UserMenu({ session }: { session: Session }) {
 
 function Side({ session, current }: { session: Session; current: string | undefined }) {
   const [isOpen, setOpen] = useState(false); // on a narrow screen
+  const { path } = useRoute();
   return (
     <header class={classes("frame-side", isOpen && "open")}>
       <div class="row spread">
@@ -87,6 +89,12 @@ function Side({ session, current }: { session: Session; current: string | undefi
         ))}
       </nav>
       <div class="frame-foot">
+        <div class="frame-places">
+          <a href={helpFor(path)} target="_blank">
+            <Icon name="info" />
+            {t.manual.help}
+          </a>
+        </div>
         <UserMenu session={session} />
         <div class="frame-release muted">{t.frame.release(session.release, session.node)}</div>
       </div>

@@ -4,6 +4,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
 import { call } from "../api";
 import { beginSignOn, signIn } from "../api/session";
+import { MANUAL } from "../manual/pages";
 import { t } from "../texts";
 import {
   Button,
@@ -30,6 +31,9 @@ export function Porch({ title, children }: { title: string; children: ComponentC
       <img src="icon.svg" alt="" width={56} height={56} />
       <h1>{title}</h1>
       <div class="card stack">{children}</div>
+      <a href={MANUAL} target="_blank">
+        {t.manual.open}
+      </a>
     </main>
   );
 }

@@ -1,5 +1,6 @@
 // The server's sentences, commands for a node, and pages of the manual.
 import { shellWord } from "../access/tools";
+import { manualUrl } from "../manual/pages";
 import { t } from "../texts";
 import { Code, CopyButton, visible } from "../ui";
 
@@ -44,7 +45,13 @@ export function NodeCommand({ label, words }: { label: string; words: readonly s
   );
 }
 
-/** The manual comes with the release, so it is named and not linked. */
+/** It opens beside the console, so that what was typed stays. */
 export function Manual({ page }: { page: string }) {
-  return <p class="muted small operator-manual">{t.operator.manual(page)}</p>;
+  return (
+    <p class="small operator-manual">
+      <a href={manualUrl(page)} target="_blank">
+        {t.manual.more}
+      </a>
+    </p>
+  );
 }

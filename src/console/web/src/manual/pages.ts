@@ -1,0 +1,44 @@
+// Which page of the manual explains a screen, and where the node serves it.
+
+/** By the place in the menu, and by the tab in it. */
+const PAGES: Partial<Record<string, string>> = {
+  access: "docs/guides/users.md",
+  "access/policies": "docs/guides/access.md#policies-for-users-and-groups",
+  "access/roles": "docs/guides/access.md#roles-and-temporary-keys",
+  "access/providers": "docs/guides/single-sign-on.md",
+  "access/sign-on": "docs/guides/single-sign-on.md",
+  audit: "docs/guides/audit.md",
+  "audit/retention": "docs/guides/audit-export.md",
+  buckets: "docs/guides/console.md#files",
+  encryption: "docs/guides/encryption.md",
+  health: "docs/reference/status.md",
+  "health/jobs": "docs/reference/jobs.md",
+  "health/objects": "docs/guides/lost-objects.md",
+  "health/usage": "docs/guides/quotas.md",
+  import: "docs/guides/import.md",
+  keys: "docs/guides/access.md#your-own-keys",
+  nodes: "docs/guides/cluster.md",
+  replication: "docs/guides/replication.md",
+  settings: "docs/guides/console.md#buckets",
+  "settings/access": "docs/guides/access.md",
+  "settings/lifecycle": "docs/guides/versions.md#let-objects-expire",
+  "settings/notifications": "docs/guides/notifications.md",
+  "settings/policy": "docs/guides/access.md#share-a-bucket",
+  "settings/protection": "docs/guides/object-lock.md",
+  "settings/replication": "docs/guides/replication.md",
+  sites: "docs/guides/sites.md",
+  webhooks: "docs/guides/notifications.md",
+};
+
+export const MANUAL = "manual/";
+
+/** `page`: its path in the source, as alarms name it. */
+export function manualUrl(page: string): string {
+  return MANUAL + page.replace(/^docs\//, "").replace(/\.md(?=#|$)/, ".html");
+}
+
+export function helpFor(path: readonly string[]): string {
+  const [place = "", tab = ""] = path[0] === "buckets" && path[2] ? path.slice(2) : path;
+  const name = [`${place}/${tab}`, place].find((one) => Object.hasOwn(PAGES, one));
+  return manualUrl(PAGES[name ?? ""] ?? "");
+}

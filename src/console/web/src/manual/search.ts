@@ -1,0 +1,78 @@
+// The only script of the manual's pages. It finds the sections that have all words of a question.
+import "../ui/tokens.css";
+import "../ui/base.css";
+import "./manual.css";
+
+import { t } from "../texts";
+
+interface Section {
+  url: string;
+  page: string;
+  heading: string;
+  text: string;
+}
+
+const MOST_SHOWN = 30;
+const LETTERS_AROUND = 90;
+
+const here = (document.currentScript as HTMLScriptElement).src;
+let sections: Promise<Section[]> | undefined;
+
+function element(tag: string, ...children: (Node | string)[]): HTMLElement {
+  const made = document.createElement(tag);
+  made.append(...children);
+  return made;
+}
+
+/** 0 if a word is missing. A word counts most in a heading. */
+function weight({ page, heading, text }: Section, words: string[]): number {
+  const places = [text, page, heading].map((place) => place.toLowerCase());
+  const ranks = words.map((word) => places.findLastIndex((place) => place.includes(word)) + 1);
+  return ranks.reduce((product, rank) => product * rank, 1);
+}
+
+function hit({ url, page, heading, text }: Section, word: string): HTMLElement {
+  const link = element("a", page === heading ? page : `${page} › ${heading}`);
+  link.setAttribute("href", new URL(url, here).href);
+  const from = Math.max(0, text.toLowerCase().indexOf(word) - LETTERS_AROUND);
+  const start = text.lastIndexOf(" ", from) + 1;
+  return element("p", link, element("br"), `${text.slice(start, from + 2 * LETTERS_AROUND)}…`);
+}
+
+async function find(question: string): Promise<HTMLElement[]> {
+  const words = question.toLowerCase().match(/\S+/g);
+  if (!words) return [];
+  try {
+    sections ??= fetch(new URL("sections.json", here)).then(
+      (answer) => answer.json() as Promise<Section[]>,
+    );
+    const hits = (await sections)
+      .map((section) => ({ section, weight: weight(section, words) }))
+      .filter((one) => one.weight > 0)
+      .sort((a, b) => b.weight - a.weight)
+      .slice(0, MOST_SHOWN)
+      .map(({ section }) => hit(section, words[0]));
+    return [element("h1", hits.length > 0 ? t.manual.found : t.manual.notFound), ...hits];
+  } catch {
+    sections = undefined;
+    return [element("h1", t.manual.notSearched)];
+  }
+}
+
+function show(hits: HTMLElement[]): void {
+  document.getElementById("found")?.replaceChildren(...hits);
+}
+
+addEventListener("input", ({ target }) => {
+  const field = target as HTMLInputElement;
+  const question = field.value;
+  void find(question).then((hits) => {
+    if (field.value !== question) return;
+    show(hits);
+    scrollTo(0, 0);
+  });
+});
+// A hit may be on this very page.
+addEventListener("click", ({ target, ctrlKey, metaKey }) => {
+  if (target instanceof HTMLAnchorElement && !ctrlKey && !metaKey) show([]);
+});
