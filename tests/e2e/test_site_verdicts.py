@@ -39,6 +39,8 @@ def test_lost_bytes_at_the_second_site(sites):
     for node in sites:
         wait_reason(node, "cannot read")
     wait_for("the noted report", lambda: "cannot read" in str(first.status()["site"]))
+    assert "cannot read" in str(second.status()["site"]["reasons"])
+    wait_for("the gauge", lambda: second.metric("hamster_site_ready") == 0)
     assert "cannot read" in said(first, "site hand-over", 1)
     assert "cannot read" in said(second, "site promote", 1)
     said(first, "site verify -mend", 1)

@@ -155,7 +155,7 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
     // Not in the background: a scrape of the metrics has a deadline.
     UsageSurvey usage;
     auto work = [view = node->metadata->here(), now_ms = node->metadata->stamp_now(), counting,
-                 &status, &usage]() -> Result<void> {
+                 metrics = node->metrics, &status, &usage]() -> Result<void> {
         if (auto feed = feed_extent(view)) status.feed = std::move(*feed);
         TRY(count_objects(view, counting, &status));
         TRY_ASSIGN(status.restores, restores_for_status(view));
@@ -163,7 +163,7 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
                    counting == Counting::kAll ? survey_usage(view) : survey_only_quotas(view));
         TRY_ASSIGN(status.second_senders, second_senders(view, now_ms));
         TRY_ASSIGN(status.targets, target_statuses(view, now_ms));
-        TRY_ASSIGN(SiteStatus site, site_status(view, now_ms));
+        TRY_ASSIGN(SiteStatus site, site_status(view, metrics, now_ms));
         if (site.role != "alone") status.site = std::move(site);
         TRY_ASSIGN(status.links, worst_links(view, now_ms));
         TRY_ASSIGN(status.running_import, glance_at_import(view));

@@ -123,7 +123,8 @@ Result<proto::SiteRemainder> remainder_in(const meta::View& view) {
 }  // namespace
 }  // namespace site_standing
 
-Result<SiteStanding> standing_in(const meta::View& view, std::uint64_t now_ms) {
+Result<SiteStanding> standing_in(const meta::View& view, base::Metrics* metrics,
+                                 std::uint64_t now_ms) {
     SiteStanding here;
     TRY_ASSIGN(here.site, meta::site_of(view));
     if (here.site.role() == proto::Site::ALONE) return here;
@@ -132,6 +133,7 @@ Result<SiteStanding> standing_in(const meta::View& view, std::uint64_t now_ms) {
     if (!here.report.ParseFromString(here.news.report())) here.report.Clear();
     if (meta::is_second_site(here.site)) {
         TRY_ASSIGN(*here.report.mutable_second(), site_standing::remainder_in(view));
+        here.report.mutable_second()->set_cannot_read(unreadable_at_site(metrics).value() > 0);
     } else if (meta::is_first_site(here.site)) {
         TRY_ASSIGN(*here.report.mutable_first(), site_standing::backlog_in(view, here, now_ms));
     }
@@ -141,15 +143,11 @@ Result<SiteStanding> standing_in(const meta::View& view, std::uint64_t now_ms) {
 runtime::Task<Result<SiteStanding>> read_standing(const Context* context) {
     const auto view = co_await context->metadata->view();
     CO_TRY(view);
-    auto work = [&view, now_ms = context->metadata->stamp_now()] {
-        return standing_in(*view, now_ms);
+    auto work = [&view, context, now_ms = context->metadata->stamp_now()] {
+        return standing_in(*view, context->metrics, now_ms);
     };
     auto here =
         co_await runtime::run_blocking(&context->world->pool, work, runtime::WorkKind::kComputes);
-    if (here && meta::is_second_site(here->site) &&
-        unreadable_at_site(context->metrics).value() > 0) {
-        here->report.mutable_second()->set_cannot_read(true);
-    }
     co_return here;
 }
 

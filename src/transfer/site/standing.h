@@ -18,11 +18,12 @@ struct SiteStanding {
     proto::SiteReport report;
 };
 // It may read a row of each bucket: not for a loop. `now_ms`: cluster time.
-Result<SiteStanding> standing_in(const meta::View& view, std::uint64_t now_ms);
-// The same of a linearizable view, on the pool. It also knows whether this site can read all.
+Result<SiteStanding> standing_in(const meta::View& view, base::Metrics* metrics,
+                                 std::uint64_t now_ms);
+// The same of a linearizable view, on the pool.
 runtime::Task<Result<SiteStanding>> read_standing(const Context* context);
 
-// The node keeps it up to date, for read_standing().
+// The node keeps it up to date, for standing_in().
 base::Gauge& unreadable_at_site(base::Metrics* metrics);
 
 // The second site has versions of its own, and no comparison of this link has shown since then that

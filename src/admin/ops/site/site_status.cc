@@ -42,8 +42,9 @@ Result<void> name_second_sender(const meta::View& view, std::uint64_t now_ms,
 
 }  // namespace
 
-Result<SiteStatus> site_status(const meta::View& view, std::uint64_t now_ms) {
-    TRY_ASSIGN(transfer::SiteStanding here, transfer::standing_in(view, now_ms));
+Result<SiteStatus> site_status(const meta::View& view, base::Metrics* metrics,
+                               std::uint64_t now_ms) {
+    TRY_ASSIGN(transfer::SiteStanding here, transfer::standing_in(view, metrics, now_ms));
     TRY(name_second_sender(view, now_ms, &here));
     return with_site_addresses(view, judge_sites(here, now_ms));
 }

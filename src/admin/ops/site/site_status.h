@@ -9,6 +9,9 @@
 
 #include "admin/ops/transfer/report_verdict.h"
 
+namespace hamster::base {
+class Metrics;
+}
 namespace hamster::meta {
 class View;
 }
@@ -99,6 +102,7 @@ struct SiteStatus {
 
 // It asks nobody, so `ready` is as last heard; get_site() makes sure. A first site reads all its
 // buckets and links: not for a loop. `now_ms`: cluster time.
-Result<SiteStatus> site_status(const meta::View& view, std::uint64_t now_ms);
+Result<SiteStatus> site_status(const meta::View& view, base::Metrics* metrics,
+                               std::uint64_t now_ms);
 
 }  // namespace hamster::admin
