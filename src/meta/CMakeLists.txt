@@ -24,7 +24,7 @@ hamster_room(meta
         schema/layout.cc schema/level.cc schema/level_table.cc schema/lifecycle.cc schema/node_rules.cc
         schema/object_lock.cc schema/quota.cc schema/restore.cc schema/retention_limit.cc schema/steady_time.cc
         schema/origin.cc schema/replication.cc
-        transfer/doubts.cc
+        transfer/accounts.cc transfer/doubts.cc
         transfer/foreign.cc transfer/news.cc transfer/imports.cc transfer/links.cc transfer/owed.cc transfer/remotes.cc
         transfer/site.cc transfer/site_news.cc view/site.cc
         view/feed.cc view/feed_targets.cc view/imports.cc view/links.cc view/named_versions.cc

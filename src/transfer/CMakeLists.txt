@@ -16,7 +16,7 @@ hamster_room(transfer
         import/minio_iam_plan.cc import/source_settings.cc
 
         # sites: the pairing
-        site/desk.cc site/envelope.cc site/errands.cc site/line.cc site/pairing.cc site/site_baton.cc site/site_jobs.cc
+        site/desk.cc site/envelope.cc site/alterations.cc site/errands.cc site/line.cc site/pairing.cc site/site_baton.cc site/site_jobs.cc
         site/speaker.cc site/standing.cc site/token.cc
 
         # sites: settings and identities

@@ -98,6 +98,43 @@ def test_a_hand_over_finds_what_the_second_site_has_deleted(sites):
     assert not wait_site(first)["read_only"]
 
 
+@pytest.mark.parametrize("deed", ["delete", pytest.param("lift", marks=pytest.mark.full)])
+def test_no_promise_after_the_second_site_has_altered_a_version(sites, deed):
+    first, second = sites
+    s3, own = client_at(first), client_at(second)
+    at = {"Bucket": "held", "Key": "k"}
+    s3.create_bucket(Bucket="held", ObjectLockEnabledForBucket=True)
+    hold = "ON" if deed == "lift" else "OFF"
+    at["VersionId"] = s3.put_object(**at, ObjectLockLegalHoldStatus=hold)["VersionId"]
+    wait_site(first, ready=True)
+    said(second, "site allow held -deletes")
+    if deed == "lift":
+        own.put_object_legal_hold(**at, LegalHold={"Status": "OFF"})
+    else:
+        own.delete_object(**at)
+    for node in sites:
+        assert "site verify" in said(node, "site status", 1)
+    site_call(first, "hand-over")
+    wait_site(second, peer_role="handing_over")
+    wait_reason(second, "In 1 bucket,")
+    assert not site_call(second, "promote")["done"]
+    said(first, "site verify -mend", 1)
+    wait_site(first, nothing_missing=True)
+    assert own.head_object(**at)["ObjectLockLegalHoldStatus"] == hold
+
+
+def test_one_comparison_is_enough_after_freeing_space_at_the_second_site(sites):
+    first, second = sites
+    old = listing(first)[0]["VersionId"]
+    client_at(first).put_object(**K)
+    wait_site(first, ready=True)
+    said(second, "site allow data -deletes")
+    for node in sites:
+        client_at(node).delete_object(**K, VersionId=old)
+    said(first, "site verify")
+    wait_site(second, ready=True)
+
+
 def test_what_was_deleted_while_a_bucket_was_left_out(sites):
     first, _ = sites
     said(first, "site leave-out data")

@@ -13,6 +13,7 @@
 #include "meta/feed/targets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
+#include "meta/transfer/accounts.h"
 #include "meta/transfer/batons.h"
 #include "meta/transfer/doubts.h"
 #include "meta/transfer/following.h"
@@ -230,7 +231,10 @@ Answered dispatch_at_level(Txn& txn, const Command& command) {
     TRY_ASSIGN(Answer counted, count_revision(txn, command));
     if (counted.status() != Answer::OK) return counted;
     TRY(record_command(txn, command));  // first, while what it removes still has a name
-    return dispatch(txn, command);
+    TRY_ASSIGN(Answer answer, dispatch(txn, command));
+    if (answer.status() != Answer::OK) return answer;
+    TRY(account_for(txn, command));
+    return answer;
 }
 
 // Answers are kept for kRequestMemoryMs in slices: one range deletion per slice, because a queue

@@ -16,7 +16,8 @@ namespace hamster::meta {
 // The name of the remote that is the second site. No other one can have it.
 inline constexpr std::string_view kSiteRemote = "(site)";
 inline constexpr int kMaxLeftOut = 1000;
-inline constexpr int kMaxFormerPairings = 8;                     // older ones go, with their users
+inline constexpr int kMaxFormerPairings = 8;  // older ones go, with their users
+inline constexpr int kMaxAlterations = 64;    // of SiteNews; each answer of a second site has them
 inline constexpr std::size_t kMaxSiteReportBytes = 128U << 10U;  // half is for kMaxLeftOut names
 
 inline std::string site_row() { return system_row("site"); }

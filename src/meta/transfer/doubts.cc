@@ -69,7 +69,9 @@ void note_mending(const Txn& txn, proto::Link* link) {
 Answered apply_note_comparison(Txn& txn, const proto::NoteComparison& command) {
     TRY_ASSIGN(auto link, txn.load<proto::Link>(link_row(command.link())));
     if (!link) return refuse(proto::Answer::NO_SUCH_LINK);
-    if (!command.is_whole() && command.differences() == 0) {
+    if (command.adds_doubt()) {
+        link->set_doubts(link->doubts() + 1);
+    } else if (!command.is_whole() && command.differences() == 0) {
         link->clear_verified_ms();  // the remote has changed since
     } else if (!command.is_whole()) {
         link->set_differences(std::max(link->differences(), command.differences()));

@@ -13,8 +13,6 @@ using runtime::Task;
 
 namespace {
 
-constexpr auto kSiteAnswersWithin = std::chrono::seconds(5);
-
 SiteStanding unanswered(const Context& context, SiteStanding here, const std::string& why) {
     here.news.set_error(why);
     here.news.set_failing_since_ms(context.metadata->stamp_now());

@@ -6,6 +6,8 @@
 
 namespace hamster::transfer {
 
+inline constexpr auto kSiteAnswersWithin = std::chrono::seconds(5);
+
 // `here`, with what the other site says after this call has begun. If it says nothing, `news` has
 // an error, which is not stored.
 runtime::Task<Result<SiteStanding>> hear_afresh(const Context* context, SiteStanding here);

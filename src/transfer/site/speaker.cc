@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "meta/view/links.h"
+#include "transfer/site/alterations.h"
 #include "transfer/site/pairing.h"
 #include "transfer/site/site_baton.h"
 
@@ -131,6 +132,8 @@ Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear_taken(SiteStanding here,
     }
     // The backlog was read before the message, and the remainder after it: nothing lies between.
     const bool is_complete = has_all_arrived(report);
+    const auto doubted = co_await doubt_altered_links(context_, &report);
+    CO_TRY(doubted);
     if (report.swept_after() != recoveries_of(report)) {
         const auto swept = co_await sweep_all();
         CO_TRY(swept);

@@ -10,6 +10,7 @@
 #include "meta/view/site_buckets.h"
 #include "meta/view/site_links.h"
 #include "s3/ops/foreign/batons.h"
+#include "transfer/site/alterations.h"
 
 namespace hamster::transfer {
 
@@ -134,6 +135,7 @@ Result<SiteStanding> standing_in(const meta::View& view, base::Metrics* metrics,
     if (meta::is_second_site(here.site)) {
         TRY_ASSIGN(*here.report.mutable_second(), site_standing::remainder_in(view));
         here.report.mutable_second()->set_cannot_read(unreadable_at_site(metrics).value() > 0);
+        *here.report.mutable_second()->mutable_alterations() = here.news.alterations();
     } else if (meta::is_first_site(here.site)) {
         TRY_ASSIGN(*here.report.mutable_first(), site_standing::backlog_in(view, here, now_ms));
     }
@@ -195,7 +197,7 @@ bool has_all_arrived(const proto::SiteReport& report) {
            first.link_error().empty() && first.unversioned_buckets() == 0 &&
            first.differences() == 0 && report.second().waiting() == 0 &&
            report.second().conflicts() == 0 && first.doubted_buckets() == 0 &&
-           !report.second().cannot_read();
+           !report.second().cannot_read() && !has_new_alterations(report);
 }
 
 bool is_worth_noting(const Context& context, const proto::SiteNews& news,

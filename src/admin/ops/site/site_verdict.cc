@@ -9,6 +9,7 @@
 #include "base/encoding.h"
 #include "base/letters.h"
 #include "base/units.h"
+#include "transfer/site/alterations.h"
 
 namespace hamster::admin {
 
@@ -151,13 +152,18 @@ void add_faults(const SiteStatus& status, const proto::SiteReport& report, Texts
         out->push_back(fmt::format("`hamster site verify` at the first site has found {}.",
                                    count_text(first.differences(), "difference")));
     }
+    if (transfer::has_new_alterations(report)) {
+        out->emplace_back(
+            "The second site has deleted or changed versions by itself. Run `hamster site verify` "
+            "at the first site, which needs release 0.15.0 or later for this.");
+    }
     // Until all is offered, a site that was the first takes every version for its own.
     const bool is_early = status.only_here > 0 && (status.is_sweeping || status.owed > 0);
     if (first.doubted_buckets() > 0 && !is_early) {
-        out->push_back(
-            fmt::format("In {}, the second site may serve versions that the first does not have. "
-                        "Run `hamster site verify` at the first site.",
-                        count_text(first.doubted_buckets(), "bucket")));
+        out->push_back(fmt::format(
+            "In {}, the second site may serve other versions than the first, or lack some. "
+            "Run `hamster site verify` at the first site.",
+            count_text(first.doubted_buckets(), "bucket")));
     }
 }
 

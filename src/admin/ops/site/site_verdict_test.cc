@@ -4,6 +4,8 @@
 
 #include <functional>
 
+#include "transfer/site/alterations.h"
+
 namespace hamster::admin::site_verdict_test {
 namespace {
 
@@ -38,6 +40,7 @@ TEST(SiteVerdict, EachGapEndsBothPromisesAndIsNamed) {
         [](Report& r) { r.mutable_second()->set_recovery(1); },
         [](Report& r) { r.mutable_second()->set_sum("other"); },
         [](Report& r) { r.mutable_second()->set_has_followed(false); },
+        [](Report& r) { r.mutable_second()->add_alterations()->set_at_ms(1); },
         [](Report& r) { r.mutable_second()->set_waiting(1); },
         [](Report& r) { r.mutable_second()->set_conflicts(1); }};
     for (const Site::Role first : {Site::FIRST, Site::HANDED_OVER}) {
@@ -50,6 +53,20 @@ TEST(SiteVerdict, EachGapEndsBothPromisesAndIsNamed) {
             EXPECT_NE(status.verdict.tone, "ok") << i;
         }
     }
+}
+
+TEST(SiteVerdict, AFullListOfNewAlterationsCastsDoubtOnEachBucket) {
+    Report report;
+    for (std::uint64_t at = 1; at <= meta::kMaxAlterations; ++at) {
+        proto::Alteration& one = *report.mutable_second()->add_alterations();
+        one.set_bucket(std::to_string(at));
+        one.set_at_ms(at);
+    }
+    EXPECT_TRUE(transfer::may_be_newly_altered(report, "other"));
+    report.set_doubted_to_ms(1);
+    EXPECT_FALSE(transfer::may_be_newly_altered(report, "other"));
+    EXPECT_FALSE(transfer::may_be_newly_altered(report, "1"));
+    EXPECT_TRUE(transfer::may_be_newly_altered(report, "2"));
 }
 
 TEST(SiteVerdict, SilenceEndsBothPromises) {

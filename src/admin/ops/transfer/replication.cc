@@ -23,6 +23,7 @@
 #include "transfer/jobs.h"
 #include "transfer/remotes.h"
 #include "transfer/replication/destination.h"
+#include "transfer/site/alterations.h"
 
 namespace hamster::admin {
 
@@ -439,6 +440,10 @@ Task<Result<ReplicationReport>> get_replication(TransferCall* node, ReplicationQ
 }
 
 Task<Result<LinkComparison>> verify_replication(TransferCall* node, LinkComparisonRequest request) {
+    if (request.link.remote == meta::kSiteRemote && request.after.empty()) {
+        // If the second site does not answer, the greeting says so.
+        (void)co_await transfer::wait_for_doubts(&node->transfers->context_for_admin());
+    }
     auto loaded = co_await load_chosen_links(node, request.link);
     CO_TRY_ASSIGN(const ReplicatedBucket found, loaded);
     if (found.links.size() > 1) {

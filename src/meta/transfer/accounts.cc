@@ -1,0 +1,51 @@
+#include "meta/transfer/accounts.h"
+
+#include <algorithm>
+#include <string>
+
+#include "meta/schema/following.h"
+#include "meta/schema/level.h"
+#include "meta/transfer/site.h"
+
+namespace hamster::meta {
+
+namespace {
+
+Result<void> note_alteration(Txn& txn, const std::string& bucket_id) {
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    if (!is_second_site(site)) return {};
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    if (level < kAccountsForReplicasFrom) return {};
+    TRY_ASSIGN(const auto mark,
+               txn.load<proto::FollowedMark>(following_row(Followed::kMark, bucket_id)));
+    if (!mark) return {};
+    TRY_ASSIGN(proto::SiteNews news, load_site_news(txn));
+    auto& all = *news.mutable_alterations();
+    proto::Alteration latest;
+    latest.set_bucket(mark->origin().empty() ? bucket_id : mark->origin());
+    latest.set_at_ms(std::max(txn.stamp_ms(), all.empty() ? 0 : all.rbegin()->at_ms() + 1));
+    const auto earlier = std::ranges::find(all, latest.bucket(), &proto::Alteration::bucket);
+    if (earlier != all.end()) all.erase(earlier);
+    if (all.size() >= kMaxAlterations) all.erase(all.begin());
+    *all.Add() = latest;
+    txn.put(site_news_row(), news);
+    return {};
+}
+
+}  // namespace
+
+Result<void> account_for(Txn& txn, const proto::Command& command) {
+    switch (command.body_case()) {
+        // A first site causes none of these three.
+        case proto::Command::kDeleteObject:
+            return note_alteration(txn, command.delete_object().bucket_id());
+        case proto::Command::kPutLegalHold:
+            return note_alteration(txn, command.put_legal_hold().bucket_id());
+        case proto::Command::kAcceptLoss:
+            return note_alteration(txn, command.accept_loss().bucket_id());
+        default:
+            return {};
+    }
+}
+
+}  // namespace hamster::meta
