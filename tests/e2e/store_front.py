@@ -18,12 +18,13 @@ class Relay(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         front = self.server
         front.heard.append(f"{self.command} {self.path}")
+        sent = self.rfile.read(int(self.headers.get("Content-Length", 0))) or None
         if instead := front.instead(self.path):
             status, body = instead
             headers = [("Content-Length", str(len(body)))]
         else:
             with contextlib.closing(http.client.HTTPConnection(front.behind)) as connection:
-                connection.request(self.command, self.path, headers=dict(self.headers))
+                connection.request(self.command, self.path, sent, headers=dict(self.headers))
                 got = connection.getresponse()
                 status, headers, body = got.status, got.getheaders(), got.read()
         headers, body = front.alter(self, headers, body)
@@ -35,7 +36,7 @@ class Relay(http.server.BaseHTTPRequestHandler):
         if self.command != "HEAD":
             self.wfile.write(body)
 
-    do_HEAD = do_GET
+    do_HEAD = do_POST = do_GET
 
     def log_message(self, *_):
         pass
@@ -62,8 +63,8 @@ def document(root, inside):
 
 
 @contextlib.contextmanager
-def fronted_node():
-    with Hamster() as node, Front(node) as front:
+def fronted_node(kind=Hamster):
+    with kind() as node, Front(node) as front:
         front.node = node
         threading.Thread(target=front.serve_forever, args=[0.05], daemon=True).start()
         try:

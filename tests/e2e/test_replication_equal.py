@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from other_stores import put_in_parts
 from paired_sites import pair_sites, wait_site
+from store_front import fronted_node
 from test_replication import LATER, Site, connect
 
 from cluster import wait_for
@@ -120,6 +121,23 @@ def test_a_copy_needs_a_working_key_of_the_same_name(linked):
     first.catch_up()
     second.run("kms key disable team")
     assert "its key there is disabled" in first.verify(code=1)
+
+
+def test_a_receiver_that_does_not_tell_of_its_health_is_not_known_to_be_equal():
+    def as_before_0_14(_request, headers, body):
+        if not body.startswith(b"\xa2\x0b"):  # ReplicaPage.access, in a page without entries
+            return headers, body
+        return [(n, "0" if n.lower() == "content-length" else v) for n, v in headers], b""
+
+    with Site() as first, fronted_node(Site) as front:
+        for site in first, front.node:
+            site.s3.create_bucket(Bucket="data", ObjectLockEnabledForBucket=True)
+        connect(first, front.node, url=front.source[1])
+        first.verify()
+        front.alter = as_before_0_14
+        told = first.verify(code=1)
+        assert "upgrade the remote" in told and "-mend" not in told
+        assert first.link()["differences"] == 0
 
 
 def test_wider_access_is_a_difference(linked):

@@ -212,6 +212,19 @@ def test_a_bucket_that_has_followed_late_is_no_error_any_more():
         wait_site(first, owed=1, error="")
 
 
+def test_a_bucket_that_waits_for_consent_is_one_result_among_others():
+    with Hamster() as first, Hamster() as second:
+        for node, bucket in (first, "both"), (second, "both"), (first, "data"):
+            versioned_bucket(client_at(node), bucket)
+        pair_sites(first, second)
+        wait_site(first, waiting=1, is_comparing=False)
+        wait_for("the links", lambda: len(first.json("replication", "status")["links"]) == 2)
+        run = first.verb("site", "verify")
+        assert (run.returncode, run.stderr) == (1, "")
+        assert "the bucket both does not follow yet" in run.stdout
+        assert "Equal: 1 of 2" in run.stdout
+
+
 def test_with_tls_and_a_limit(tmp_path):
     ca, key = certificate(tmp_path, "localhost")
     tls = ["-tls-cert", str(ca), "-tls-key", str(key)]

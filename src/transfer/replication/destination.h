@@ -32,6 +32,8 @@ struct LinkParts {
 
 // Is in the answer of a Hamster whose bucket does not take our replicas.
 inline constexpr std::string_view kConsentHint = "hamster replication accept";
+// The same of a second site.
+inline constexpr std::string_view kSiteConsentHint = "hamster site consent";
 // How refusals begin that hold up newer versions, at a store that orders them by their arrival.
 inline constexpr std::string_view kKeyIsDisabled = "its key is disabled";
 inline constexpr std::string_view kNotEncrypted = "the remote does not take it with encryption";
@@ -65,10 +67,11 @@ struct Difference {
         kUnchecked,  // it could not be compared
         kLostHere,   // its bytes cannot be read here
         kLostThere,
-        kWider,    // the bucket there allows more
-        kReplica,  // as kLeftOut, but nobody has chosen that: a fault
-        kExpired,  // an older version, by a lifecycle rule there: no fault
-        kNote,     // about the bucket: no fault
+        kWider,            // the bucket there allows more
+        kReplica,          // as kLeftOut, but nobody has chosen that: a fault
+        kExpired,          // an older version, by a lifecycle rule there: no fault
+        kNote,             // about the bucket: no fault
+        kUncheckedBucket,  // in whole or in part: a fault, but no known difference
     };
     Kind kind = Kind::kMissing;
     std::string key = {};

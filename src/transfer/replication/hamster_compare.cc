@@ -57,7 +57,7 @@ class Comparison {
         CO_TRY(asked);
         const auto unreadable = co_await check_bytes_here(parts_, std::move(places));
         CO_TRY(unreadable);
-        if (cursor_.after().key().empty()) judge_bucket();
+        judge_bucket();
         CO_TRY(judge_all(expected, *unreadable));
         page_.next = base::hex_encode(base::as_bytes(next_.SerializeAsString()));
         co_return std::move(page_);
@@ -188,10 +188,15 @@ class Comparison {
                (owed_.size() == kOwedRead && place > owed_.back().place);
     }
 
+    // While the remote is upgraded, any page can come from a node before 0.14.0.
     void judge_bucket() {
-        if (found_.has_access()) return terms_.compare_access(found_.access(), &page_);
+        const bool is_told = found_.has_access();
+        if (is_told && cursor_.after().key().empty())
+            terms_.compare_access(found_.access(), &page_);
+        next_.set_has_met_old_node(cursor_.has_met_old_node() || !is_told);
+        if (is_told || cursor_.has_met_old_node()) return;
         page_.differences.push_back(
-            {.kind = Kind::kNote,
+            {.kind = Kind::kUncheckedBucket,
              .text =
                  "lost bytes, encryption and access are NOT checked there: upgrade the remote"});
     }

@@ -48,6 +48,8 @@ constexpr DifferenceRow kDifferenceRows[] = {
     {DifferenceKind::kExpired, "expired", "expired there", "neutral", false, {}, true},
     {DifferenceKind::kNote, "note", "to note", "warning", false, "Not all can be checked there",
      true},
+    {DifferenceKind::kUncheckedBucket, "unchecked-bucket", "to note", "warning", false,
+     "The bucket is NOT known to be equal", true},
     {DifferenceKind::kUnchecked, "unchecked", "not compared", "danger", true,
      "Some versions could not be compared"},
 };
@@ -78,7 +80,8 @@ void LinkTotals::add(const LinkComparison& page) {
 bool LinkTotals::has_fault() const {
     return std::ranges::any_of(differences, [](const auto& one) {
         const DifferenceRow& row = difference_row(&DifferenceRow::name, one.first);
-        return one.second > 0 && (row.tone == "danger" || row.kind == DifferenceKind::kOwed);
+        return one.second > 0 && (row.tone == "danger" || row.kind == DifferenceKind::kOwed ||
+                                  row.kind == DifferenceKind::kUncheckedBucket);
     });
 }
 

@@ -167,6 +167,16 @@ Task<Result<void>> open_for_admin(TransferCall* node, const ReplicatedBucket* fo
     co_return Result<void>();
 }
 
+// It is a result, and no error: whoever compares all buckets goes on with the next one.
+LinkComparison comparison_without_consent(const proto::Link& link, LinkTotals before) {
+    transfer::ComparedPage page;
+    page.differences.push_back(
+        {.kind = transfer::Difference::Kind::kUncheckedBucket,
+         .text = fmt::format("the bucket {} does not follow yet: see `{}` at the second site",
+                             link.bucket(), transfer::kSiteConsentHint)});
+    return link_comparison(page, std::move(before), false);
+}
+
 Result<void> check_replication_rule(const ReplicationRuleRequest& request) {
     TRY(check_remote_name(request.link.remote));
     TRY(check_replicated_name(request.link.bucket));
@@ -454,6 +464,10 @@ Task<Result<LinkComparison>> verify_replication(TransferCall* node, LinkComparis
     MetDestination met;
     const auto greeted =
         co_await open_for_admin(node, &found, link.remote_bucket(), link.number(), &met);
+    if (!greeted && link.pairing() != 0 &&
+        greeted.error().context.contains(transfer::kSiteConsentHint)) {
+        co_return comparison_without_consent(link, request.totals.value_or(LinkTotals{}));
+    }
     CO_TRY(greeted);
     ComparisonRun run(&met.context, link, request.after);
     const auto page = co_await met.destination->compare(run.position());

@@ -3,7 +3,7 @@
 import type { LinkComparison, LinkStatus, ReportVerdict } from "api-types";
 import { useState } from "preact/hooks";
 
-import { admin, keepSessionAlive } from "../api";
+import { RequestError, admin, keepSessionAlive } from "../api";
 import { choiceOf, placeOf } from "../replication/link_table";
 import { t } from "../texts";
 import { Dialog, ErrorBox, Notice, Progress, useLoad, visible } from "../ui";
@@ -24,6 +24,12 @@ async function verdictOf(link: LinkStatus, signal?: AbortSignal): Promise<Report
   } while (page.next);
   if (!page.verdict) throw new Error(t.imports.olderNode);
   return page.verdict;
+}
+
+/** A link that fails, or has gone, does not keep the others from being compared. */
+function verdictOfFailure(error: unknown): ReportVerdict {
+  if (!(error instanceof RequestError) || ![404, 409].includes(error.status)) throw error;
+  return { tone: "danger", title: t.replication.notCompared, text: visible(error.message) };
 }
 
 /** The server notes each difference, and then refuses a hand-over. */
@@ -65,7 +71,7 @@ export function Comparison({ links, onClose }: { links: LinkStatus[]; onClose: (
         const all: Compared[] = [];
         for (const link of links) {
           setDone(all.length);
-          all.push({ link, verdict: await verdictOf(link, signal) });
+          all.push({ link, verdict: await verdictOf(link, signal).catch(verdictOfFailure) });
         }
         return all;
       } finally {
