@@ -140,6 +140,32 @@ def test_a_receiver_that_does_not_tell_of_its_health_is_not_known_to_be_equal():
         assert first.link()["differences"] == 0
 
 
+@pytest.mark.parametrize("lost", ["version", "tags"])
+def test_a_receiver_that_went_back_to_a_fresh_snapshot(linked, tmp_path, lost):
+    first, second = linked
+    first.put("k")
+    first.catch_up()
+    assert second.stop() == 0
+    birth = "disk.birth"  # a snapshot of the volume keeps its inode
+    shutil.copytree(second.data_dir, tmp_path / "s", ignore=shutil.ignore_patterns("*.sock", birth))
+    second.start()
+    if lost == "version":
+        first.put("k", b"later")
+    else:
+        first.s3.put_object_tagging(**KEY, Tagging=tags("later"))
+    first.catch_up()
+    assert second.stop() == 0
+    for file in list(Path(second.data_dir).rglob("*")):
+        if file.is_file() and file.name != birth:
+            file.unlink()
+    shutil.copytree(tmp_path / "s", second.data_dir, dirs_exist_ok=True)
+    second.start()
+    first.put("next")
+    first.catch_up()
+    assert second.descriptions() == first.descriptions()
+    first.verify()
+
+
 def test_wider_access_is_a_difference(linked):
     first, second = linked
     first.put("k")

@@ -5,6 +5,7 @@
 
 #include "meta/schema/following.h"
 #include "meta/schema/level.h"
+#include "meta/schema/receipts.h"
 #include "meta/transfer/site.h"
 
 namespace hamster::meta {
@@ -32,10 +33,30 @@ Result<void> note_alteration(Txn& txn, const std::string& bucket_id) {
     return {};
 }
 
+Result<void> count_receipt(Txn& txn, const auto& arrival) {
+    const std::uint32_t mark = arrival.foreign().link_mark();
+    if (mark == 0 || mark > kMaxLinkMark) return {};
+    const BucketId bucket = BucketId::from_bytes(arrival.bucket_id()).value_or(BucketId{});
+    TRY_ASSIGN(auto counters, load_counters(txn, bucket));
+    if (!counters) return {};
+    auto& all = *counters->mutable_receipts();
+    const auto found = std::ranges::find(all, mark, &proto::Receipts::mark);
+    proto::Receipts& receipts = found == all.end() ? *all.Add() : *found;
+    receipts.set_mark(mark);
+    receipts.set_count(receipts.count() + 1);
+    return put_counters(txn, bucket, *counters);
+}
+
 }  // namespace
 
 Result<void> account_for(Txn& txn, const proto::Command& command) {
     switch (command.body_case()) {
+        case proto::Command::kPutObject:
+            return count_receipt(txn, command.put_object());
+        case proto::Command::kCompleteUpload:
+            return count_receipt(txn, command.complete_upload());
+        case proto::Command::kFollowForeign:
+            return count_receipt(txn, command.follow_foreign());
         // A first site causes none of these three.
         case proto::Command::kDeleteObject:
             return note_alteration(txn, command.delete_object().bucket_id());

@@ -359,6 +359,7 @@ Answered apply_settle_copies(Txn& txn, const Settlement& command) {
     Link& link = scene->link;
     TRY(note_first_turn(txn, &link));
     for (const Settlement::Item& item : command.items()) {
+        link.set_receipts(std::max(link.receipts(), item.receipts()));
         TRY(txn.attempt([&](Txn& part) {
             const Link before = link;
             Result<void> settled = settle_copy(part, *scene, item);
@@ -371,7 +372,8 @@ Answered apply_settle_copies(Txn& txn, const Settlement& command) {
         if (command.error().empty()) link.clear_failing_since_ms();
         link.set_error(failure_text(command.error()));
     }
-    if (!command.epoch().empty() && command.epoch() != link.epoch()) {
+    if (!command.epoch().empty() && (command.epoch() != link.epoch() || command.went_back())) {
+        link.clear_receipts();
         if (!link.epoch().empty()) begin_sweep(Link::ALL, &link);
         link.set_epoch(command.epoch());
     }

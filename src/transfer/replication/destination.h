@@ -52,7 +52,8 @@ struct Shipment {
 };
 struct Arrival {
     std::string remote_version = {};  // as in proto::Copy
-    std::string refusal = {};  // why this one version cannot arrive, for people; empty: it has
+    std::string refusal = {};    // why this one version cannot arrive, for people; empty: it has
+    std::uint64_t receipts = 0;  // as in proto::Link
 };
 
 struct Difference {
@@ -103,6 +104,8 @@ class Destination {
     [[nodiscard]] virtual bool is_hamster() const = 0;
     // It changes when the bucket is another one, or may have lost something.
     [[nodiscard]] virtual const std::string& epoch() const = 0;
+    // When it was opened, it had lost something without knowing.
+    [[nodiscard]] virtual bool went_back() const { return false; }
     // The remote has the version afterwards, once, with its tags and locks. The versions of a key
     // are sent one after the other, the oldest first. A Failure is of the whole link, which waits
     // and connects again.

@@ -4,7 +4,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/encoding.h"
+#include "meta/schema/level.h"
 #include "meta/schema/origin.h"
+#include "meta/schema/receipts.h"
 #include "s3/ops/encryption.h"
 #include "s3/ops/foreign/replica_wire.h"
 #include "transfer/baton_carrier.h"
@@ -126,6 +129,19 @@ Task<Outcome<>> pass_baton(LinkParts* parts, proto::ReplicaGreeting* greeting) {
     co_return judge_greeting(*parts, *greeting);
 }
 
+// Empty while the link cannot keep a count.
+proto::Receipts heard_receipts(const LinkParts& parts) {
+    const meta::View view = parts.context->metadata->here();
+    const auto link = meta::link_numbered(view, parts.link).value_or(std::nullopt);
+    const std::uint32_t level = view.level().value_or(proto::Level()).level();
+    proto::Receipts heard;
+    if (!link || level < meta::kAccountsForReplicasFrom) return heard;
+    const std::uint64_t of_cluster = base::get_be64(&parts.context->cluster.view()[8]);
+    heard.set_mark(static_cast<std::uint32_t>((of_cluster + parts.link) % meta::kMaxLinkMark) + 1);
+    heard.set_count(link->receipts());
+    return heard;
+}
+
 bool goes_in_parts(const proto::Version& version) {
     return version.multipart() || version.parts_size() > 1;
 }
@@ -182,7 +198,8 @@ class Delivery {
     // After run() has given `answer`, and the remote has the version.
     Task<Outcome<Arrival>> confirm(ReplicaAnswer answer) {
         const bool is_as_sent = answer.result() == ReplicaAnswer::STORED && answer.note().empty();
-        if (is_as_sent || shipment_->version.delete_marker()) co_return Arrival{};
+        if (is_as_sent || shipment_->version.delete_marker())
+            co_return Arrival{.receipts = receipts_};
         auto read = co_await read_replica_back(parts_, shipment_, with(ReplicaRequest::NO_STEP));
         if (read && read->harden_until_ms != 0) {
             whole_.mutable_version()->mutable_retention()->set_until_ms(read->harden_until_ms);
@@ -191,7 +208,7 @@ class Delivery {
             read = co_await read_replica_back(parts_, shipment_, with(ReplicaRequest::NO_STEP));
         }
         CO_TRY(read);
-        co_return Arrival{.refusal = read->refusal};
+        co_return Arrival{.refusal = read->refusal, .receipts = receipts_};
     }
 
     // After a failure: why the bytes cannot be read here. Empty: they can.
@@ -223,6 +240,7 @@ class Delivery {
             if (!sealed) co_return failure_of(sealed.error().context);
             *request.mutable_sealed() = std::move(*sealed);
         }
+        *request.mutable_receipts() = heard_receipts(*parts_);
         if (!parts_->baton.empty()) {
             *request.mutable_baton() = shown_baton(*parts_->context, parts_->baton);
         }
@@ -240,6 +258,7 @@ class Delivery {
         auto asked = co_await ask_hamster(parts_, std::move(call), &answer);
         if (!asked && body) unreadable_ = body->refusal();
         CO_TRY(asked);
+        if (request.receipts().mark() != 0) receipts_ = std::max(receipts_, answer.receipts());
         co_return answer;
     }
 
@@ -287,6 +306,7 @@ class Delivery {
     const Shipment* shipment_;
     ReplicaRequest whole_;
     std::string unreadable_;
+    std::uint64_t receipts_ = 0;
 };
 
 // Those that may be about one version, and not about the link.
@@ -298,11 +318,12 @@ bool may_be_of_version(const Failure& failure) {
 
 class HamsterDestination final : public Destination {
   public:
-    HamsterDestination(LinkParts parts, std::string epoch)
-        : parts_(std::move(parts)), epoch_(std::move(epoch)) {}
+    HamsterDestination(LinkParts parts, std::string epoch, bool went_back)
+        : parts_(std::move(parts)), epoch_(std::move(epoch)), went_back_(went_back) {}
 
     [[nodiscard]] bool is_hamster() const override { return true; }
     [[nodiscard]] const std::string& epoch() const override { return epoch_; }
+    [[nodiscard]] bool went_back() const override { return went_back_; }
 
     Task<Outcome<Arrival>> send(Shipment shipment) override {
         const proto::Version& version = shipment.version;
@@ -363,12 +384,15 @@ class HamsterDestination final : public Destination {
 
     const LinkParts parts_;
     const std::string epoch_;
+    const bool went_back_;
 };
 
 }  // namespace
 }  // namespace to_hamster
 
 runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_hamster(LinkParts parts) {
+    // Before the greeting, because more can arrive meanwhile.
+    const proto::Receipts heard = to_hamster::heard_receipts(parts);
     auto greeting = co_await to_hamster::greet(&parts);
     if (!greeting) {
         auto proven = co_await to_hamster::prove_other_store(&parts, greeting.error());
@@ -378,7 +402,9 @@ runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_hamster(Link
     CO_TRY(to_hamster::judge_greeting(parts, *greeting));
     const auto passed = co_await to_hamster::pass_baton(&parts, &*greeting);
     CO_TRY(passed);
-    co_return std::make_unique<to_hamster::HamsterDestination>(std::move(parts), greeting->epoch());
+    const bool went_back = meta::receipts_of(greeting->receipts(), heard.mark()) < heard.count();
+    co_return std::make_unique<to_hamster::HamsterDestination>(std::move(parts), greeting->epoch(),
+                                                               went_back);
 }
 
 }  // namespace hamster::transfer

@@ -74,13 +74,13 @@ Task<LinkConnection::Opened> LinkConnection::open() {
     auto opening = open_ ? open_(parts_) : open_destination(parts_);
     Opened opened = co_await std::move(opening);
     if (!opened) co_return opened;
-    const auto noted = co_await note_epoch((*opened)->epoch());
+    const auto noted = co_await note_epoch((*opened)->epoch(), (*opened)->went_back());
     if (!noted) co_return std::unexpected(s3client::Failure{.message = noted.error().context});
     co_return opened;
 }
 
 // Before anything is sent: else a version could count as copied to a bucket that nobody knows.
-Task<Result<void>> LinkConnection::note_epoch(std::string of_destination) {
+Task<Result<void>> LinkConnection::note_epoch(std::string of_destination, bool went_back) {
     const auto view = co_await context_->metadata->view();
     if (!view) co_return std::unexpected(view.error());
     CO_TRY_ASSIGN(const proto::Recoveries recoveries, view->recoveries());
@@ -90,10 +90,11 @@ Task<Result<void>> LinkConnection::note_epoch(std::string of_destination) {
     const std::string all =
         fmt::format("{}\n{}\n{}", remote_.url(), recoveries.all_size(), of_destination);
     const std::string epoch = base::hex_encode(base::as_bytes(crypto::sha256(base::as_bytes(all))));
-    if (epoch == link->epoch()) co_return Result<void>{};
+    if (epoch == link->epoch() && !went_back) co_return Result<void>{};
     proto::Command command;
     command.mutable_settle_copies()->set_link(parts_.link);
     command.mutable_settle_copies()->set_epoch(epoch);
+    command.mutable_settle_copies()->set_went_back(went_back);
     const auto answer = co_await context_->metadata->propose(std::move(command));
     if (!answer) co_return std::unexpected(answer.error());
     if (answer->status() != proto::Answer::OK) co_return fail(Code::kNotFound, "the link has gone");

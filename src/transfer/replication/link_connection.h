@@ -51,7 +51,7 @@ class LinkConnection {
 
   private:
     runtime::Task<Opened> open();
-    runtime::Task<Result<void>> note_epoch(std::string of_destination);
+    runtime::Task<Result<void>> note_epoch(std::string of_destination, bool went_back);
 
     const Context* context_;
     LinkParts parts_;

@@ -275,6 +275,7 @@ runtime::Task<std::optional<LinkSender::Item>> LinkSender::deliver(
         connection_.note_sent();
         set_error({});
     }
+    item.set_receipts(arrival->receipts);
     item.set_remote_version(std::move(arrival->remote_version));
     co_return item;
 }

@@ -7,6 +7,7 @@
 
 #include "meta/schema/level.h"
 #include "meta/schema/origin.h"
+#include "meta/schema/receipts.h"
 #include "meta/view/named_versions.h"
 #include "s3/audit/caller.h"
 #include "s3/auth/authorize.h"
@@ -99,6 +100,23 @@ S3Result<> check_baton(const BucketAccess& access, const proto::Baton& shown) {
     TRY_ASSIGN(const bool is_outdated, for_s3(is_baton_outdated(access.view, user, shown)));
     if (!is_outdated) return {};
     return refuse(ErrorCode::kPreconditionFailed, "The sender's baton is not the present one.");
+}
+
+S3Result<> check_receipts(const BucketAccess& access, const proto::Receipts& heard) {
+    TRY_ASSIGN(const auto counters, for_s3(access.view.counters(access.id)));
+    if (heard.count() <= meta::receipts_of(counters.receipts(), heard.mark())) return {};
+    return refuse(ErrorCode::kPreconditionFailed, "The bucket has gone back to an earlier state.");
+}
+
+// By a new view: this node may not have applied the step yet.
+Task<S3Result<>> add_receipts(const BucketAccess* access, std::uint32_t mark,
+                              ReplicaAnswer* answer) {
+    if (mark == 0 || answer->result() == ReplicaAnswer::NO_RESULT) co_return S3Result<>();
+    auto viewed = co_await access->context->metadata->view();
+    CO_TRY_ASSIGN(const meta::View view, for_s3(std::move(viewed)));
+    CO_TRY_ASSIGN(const auto counters, for_s3(view.counters(access->id)));
+    answer->set_receipts(meta::receipts_of(counters.receipts(), mark));
+    co_return S3Result<>();
 }
 
 Task<S3Result<Reply>> answer_offer(const BucketAccess* access, proto::BatonOffer offer) {
@@ -237,6 +255,7 @@ Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const Replic
     CO_TRY(authorize_step(*access, *asked));
     CO_TRY(check_epoch(*access, asked->epoch()));
     CO_TRY(check_baton(*access, asked->baton()));
+    CO_TRY(check_receipts(*access, asked->receipts()));
     const VerifiedRequest& request = *access->request;
     proto::Caller caller = caller_of(*access->context, request);
     caller.set_cause(proto::CAUSE_REPLICATION);
@@ -248,6 +267,8 @@ Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const Replic
         version.foreign.clear_changed();
         version.foreign.clear_recovered_ms();
     }
+    const bool counts = level.level() >= meta::kAccountsForReplicasFrom;
+    version.foreign.set_link_mark(counts ? asked->receipts().mark() : 0);
     CO_TRY(complete_from_site(*access, *asked, &version));
     const proto::Part& part = asked->part();
     if (part.size() > 0 && part.md5().size() != 16) {  // nothing else ties them to the signature
@@ -356,7 +377,9 @@ runtime::Task<S3Result<Reply>> get_replica_greeting(Context* context,
                                                     const VerifiedRequest* request, RequestBody*) {
     auto opened = co_await replica_ops::open_for_sender(context, request);
     CO_TRY_ASSIGN(const BucketAccess& access, opened);
-    CO_TRY_ASSIGN(const auto greeting, replica_ops::greeting_of(access));
+    CO_TRY_ASSIGN(auto greeting, replica_ops::greeting_of(access));
+    CO_TRY_ASSIGN(const auto counters, replica_ops::for_s3(access.view.counters(access.id)));
+    *greeting.mutable_receipts() = counters.receipts();
     co_return replica_ops::reply_with(greeting.SerializeAsString());
 }
 
@@ -369,7 +392,10 @@ runtime::Task<S3Result<Reply>> put_replica(Context* context, const VerifiedReque
     CO_TRY(read);
     auto taken = co_await replica_ops::take_step(&access, &asked, body);
     if (taken || !is_passing(taken.error())) co_await replica_ops::skip_rest(body);
-    CO_TRY_ASSIGN(const proto::ReplicaAnswer& answer, taken);
+    CO_TRY_ASSIGN(proto::ReplicaAnswer answer, taken);
+    const auto added =
+        co_await replica_ops::add_receipts(&access, asked.receipts().mark(), &answer);
+    CO_TRY(added);
     co_return replica_ops::reply_with(answer.SerializeAsString());
 }
 
