@@ -265,7 +265,17 @@ def test_an_unknown_store_is_asked_for_tags_and_acls(old, fresh):
     assert is_complete_only_with(fresh, "acls,tags", *old.source)
 
 
-def test_a_small_object_costs_one_request(old, fresh):
+def test_tags_that_are_hidden_of_one_key_only(old, fresh):
+    old.s3.create_bucket(Bucket="files")
+    for key in "abc":
+        old.s3.put_object(Bucket="files", Key=key, Tagging="keep=yes" if key == "b" else "")
+    old.hides = HIDDEN_HEADERS
+    old.deny(r"/b\?tagging")
+    assert "s3:GetObjectTagging" in importing(fresh, *old.source, codes=[4]).stdout
+
+
+def test_a_small_object_costs_one_request_if_tags_are_always_counted(old, fresh):
+    old.alter = lambda _, headers, body: ([("Server", "MinIO"), *headers], body)
     old.s3.create_bucket(Bucket="small")
     for number in range(20):
         old.s3.put_object(Bucket="small", Key=str(number), Body=b"1")

@@ -4,6 +4,9 @@ import concurrent.futures
 import hashlib
 import json
 import os
+import re
+import subprocess
+from pathlib import Path
 
 import pytest
 from botocore.exceptions import ClientError
@@ -227,6 +230,22 @@ def test_from_seaweedfs_whose_listings_have_faults(fresh, tmp_path):
             fresh, *source, "-bucket", "versions", "-dry-run", keys=keys, codes=[4]
         ).stdout
         assert "can skip keys" in told
+
+
+def test_what_minio_hides_is_not_called_copied_and_the_manual_finds_it(fresh, tmp_path):
+    manual = (Path(__file__).parents[2] / "docs/reference/import.md").read_text()
+    search = re.search(r"^find .*", manual, re.MULTILINE)[0]
+    with minio(tmp_path) as old:
+        there, keys = old.client(), (old.access_key, old.secret_key)
+        there.create_bucket(Bucket="files")
+        for key in "a", "a-b", "a/b", "a/c/d", "e/", "e/f":
+            there.put_object(Bucket="files", Key=key)
+        assert "Contents" not in there.list_objects_v2(Bucket="files", Prefix="a/")
+        told = importing(fresh, "-from", old.url, keys=keys).stdout
+        assert "that the source lists is here. NOT checked" in told
+        drive = old.home / f"n{old.ports[0]}"
+        found = subprocess.check_output(["sh", "-c", search], cwd=drive, text=True)
+        assert found.split() == ["files/a/b/", "files/a/c/d/"]
 
 
 def test_from_minio_under_the_name_of_its_key_and_without_what_it_has_deleted(fresh, tmp_path):

@@ -67,8 +67,9 @@ Task<void> compare_stores(ImportRun* run, ImportLedger* ledger) {
         for (const char* const habit :
              {"MinIO lets every web page call every bucket. Here a bucket that browsers use needs "
               "CORS rules",
-              "MinIO hides a/b from all listings while an object a exists. If you have such keys, "
-              "copy them by name with an S3 client"}) {
+              "MinIO hides a/b from all listings while an object a exists. Such keys are NOT "
+              "copied. "
+              "To look for them, see \"Keys that MinIO hides\" in the reference of import"}) {
             tally.find_of_bucket(finding_about_bucket(proto::Finding::NOTE, "", habit));
         }
     }

@@ -105,9 +105,9 @@ VersionCopier::VersionCopier(ImportRun* run, const proto::ImportBucket& bucket,
              .intake = &intake_,
              .bucket = bucket.name(),
              .has_versions = lists_versions(bucket),
-             .head_counts_tags = source_kind == "MinIO" || source_kind == "Garage",
-             .get_counts_tags = source_kind == "MinIO" || source_kind == "Garage" ||
-                                source_kind == "Hamster" || source_kind == "AWS",
+             .always_counts_tags = source_kind == "MinIO" || source_kind == "Garage",
+             .shows_counted_tags = source_kind == "MinIO" || source_kind == "Garage" ||
+                                   source_kind == "Hamster" || source_kind == "AWS",
              .has_lock = bucket.has_lock(),
              .is_copy = run->reads_copy_of(bucket.name()),
              .mark = run->has_level_of_sites() ? mark_of_source(run->row().url()) : 0} {

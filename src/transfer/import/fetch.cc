@@ -180,7 +180,7 @@ Task<Fetched<>> VersionFetch::adopt_tags(bool are_counted, std::vector<proto::Pa
         not_kept_.push_back({"its tags, if it has any: " + tags.error().text(), difference::kTags});
         co_return Fetched<>();
     }
-    if (tags && tags->empty() && are_counted && !place_->get_counts_tags) {
+    if (tags && tags->empty() && are_counted && !place_->shows_counted_tags) {
         not_kept_.push_back(
             {"its tags: the source counts some, but shows none", difference::kTags});
     }
@@ -267,7 +267,7 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::follow(proto::Version here) {
     auto source = co_await head(call("HEAD"));
     CO_TRY(source);
     std::vector<proto::Pair> tags(here.headers().tags().begin(), here.headers().tags().end());
-    const bool asks_for_tags = !place_->head_counts_tags || !tags.empty();
+    const bool asks_for_tags = !place_->always_counts_tags || !tags.empty();
     auto adopted = co_await adopt(std::move(*source), asks_for_tags, std::move(tags));
     CO_TRY(adopted);
     if (was_owed || is_owed(here))
@@ -295,7 +295,7 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_whole() {
     if (!response) co_return std::unexpected(FetchFault{.there = response.error()});
     CO_TRY_ASSIGN(s3client::Described source, described(response->head()));
     const auto digests = std::exchange(source.more_digests, {});
-    auto adopted = co_await adopt(std::move(source), !place_->get_counts_tags);
+    auto adopted = co_await adopt(std::move(source), !place_->always_counts_tags);
     CO_TRY(adopted);
     ImportedBody bytes(place_->run, std::move(*response), version_.version.size());
     s3::ops::ForeignBody body{.source = &bytes, .size = version_.version.size()};

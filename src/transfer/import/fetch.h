@@ -31,8 +31,9 @@ struct FetchPlace {
     s3::ops::Intake* intake = nullptr;
     std::string bucket = {};
     bool has_versions = false;
-    bool head_counts_tags = false;  // else a HEAD does not show whether there are any
-    bool get_counts_tags = false;   // the same of a GET
+    // In each GET and HEAD. AWS and Hamster do not, for a key pair that may not read them.
+    bool always_counts_tags = false;
+    bool shows_counted_tags = false;  // so if it shows none, they have just been removed
     bool has_lock = false;
     bool is_copy = false;  // of the bucket here
     bool reads_acls = false;

@@ -33,7 +33,7 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_in_parts() {
     constexpr std::uint64_t kLargestPart = 5ULL << 30U;  // S3
     auto source = co_await head(call("HEAD"));
     CO_TRY(source);
-    auto adopted = co_await adopt(std::move(*source), !place_->head_counts_tags);
+    auto adopted = co_await adopt(std::move(*source), !place_->always_counts_tags);
     CO_TRY(adopted);
     auto gives_parts = co_await source_gives_parts();
     CO_TRY(gives_parts);

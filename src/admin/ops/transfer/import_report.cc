@@ -153,9 +153,14 @@ ReportVerdict import_verdict(const ImportJob& job, const std::optional<ImportRoo
         return {"warning", "NOT complete: something is left out, missing or different",
                 "Mend what the findings name, and run it again." + advice_on_differences(job)};
     }
-    const std::string title = job.counts.accepted() == 0
-                                  ? "Complete: every version of the source is here"
-                                  : "Complete, but for the differences that you have accepted";
+    // No request finds what MinIO hides. Behind a proxy, it does not name itself.
+    const bool may_hide = job.source_kind == "MinIO" || job.source_kind.empty();
+    std::string title = may_hide ? "Complete: every version that the source lists is here"
+                                 : "Complete: every version of the source is here";
+    if (job.counts.accepted() > 0)
+        title = "Complete, but for the differences that you have accepted";
+    if (job.source_kind == "MinIO")
+        title += ". NOT checked: a key a/b that MinIO hides behind an object a";
     if (job.fetch_back) {
         return {"ok", title,
                 "What has come back has its old place. `hamster restore` makes older versions "
