@@ -69,6 +69,23 @@ def test_what_no_listing_shows_is_compared_in_every_run(old, fresh):
     assert is_complete_only_with(fresh, "encryption,locks,metadata", *old.source)
 
 
+def test_a_version_under_compliance_waits_for_its_named_key(old, fresh):
+    old.s3.create_bucket(**FILES, ObjectLockEnabledForBucket=True)
+    old.node.json("kms", "key", "create", "pay")
+    how = {"ServerSideEncryption": "aws:kms", "SSEKMSKeyId": "pay"}
+    how |= {"ObjectLockMode": "COMPLIANCE", "ObjectLockRetainUntilDate": "2099-01-01"}
+    old.s3.put_object(**A, **how, Body=b"1", ChecksumAlgorithm="CRC32")
+    upload = A | {"UploadId": old.s3.create_multipart_upload(**A, **how)["UploadId"]}
+    etag = old.s3.upload_part(**upload, PartNumber=1, Body=b"2", ChecksumAlgorithm="CRC32")["ETag"]
+    parts = {"Parts": [{"PartNumber": 1, "ETag": etag}]}
+    old.s3.complete_multipart_upload(**upload, MultipartUpload=parts)
+    assert job_of(fresh, *old.source, codes=[4])["undecided"] == ["encryption"]
+    assert "Versions" not in s3_of(fresh).list_object_versions(**FILES)
+    assert "kms key create pay" in findings_of(fresh, "left_out")
+    fresh.json("kms", "key", "create", "pay")
+    assert job_of(fresh, *old.source)["complete"] and read(fresh) == b"2"
+
+
 def test_each_version_is_asked_for_locks_that_its_headers_lack(old, fresh):
     old.s3.create_bucket(**FILES, ObjectLockEnabledForBucket=True)
     for key in "ab":

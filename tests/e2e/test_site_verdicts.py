@@ -6,6 +6,7 @@ import shutil
 
 import pytest
 from hamster_process import Hamster, wait_for
+from import_command import importing
 from paired_sites import (
     client_at,
     pair_sites,
@@ -223,6 +224,29 @@ def test_a_bucket_that_waits_for_consent_is_one_result_among_others():
         assert (run.returncode, run.stderr) == (1, "")
         assert "the bucket both does not follow yet" in run.stdout
         assert "Equal: 1 of 2" in run.stdout
+
+
+def test_a_locked_copy_under_another_key_can_be_accepted():
+    with Hamster() as first, Hamster() as second:
+        said(first, "kms key create pay")
+        how = {"ServerSideEncryption": "aws:kms", "SSEKMSKeyId": "pay"}
+        how |= {"ObjectLockMode": "COMPLIANCE", "ObjectLockRetainUntilDate": "2099-01-01"}
+        client_at(first).create_bucket(Bucket="data", ObjectLockEnabledForBucket=True)
+        client_at(first).put_object(**K, **how, Body=b"1")
+        importing(second, "-from", first.endpoint, "-accept", "encryption")
+        pair_sites(first, second)
+        wait_site(first, waiting=1)
+        items = site_call(second, "consent")["items"]
+        site_call(second, "consent/decide", accept=[one["digest"] for one in items])
+        wait_site(first, failed=1)
+        assert "site set -accept key-names" in said(first, "replication status")
+        said(first, "site set -accept tags", 2)
+        said(first, "site set -accept key-names")
+        wait_site(first, owed=0, only_here=0)
+        said(first, "site verify")
+        assert "under another key" in said(first, "site status")
+        said(first, "site set -accept none")
+        assert "key name" in said(first, "site verify", 1)
 
 
 def test_with_tls_and_a_limit(tmp_path):

@@ -99,7 +99,12 @@ Result<admin::SetSiteRequest> request_to_set_site(const Args& args) {
         if (request.ca) return fail(Code::kInvalid, "give only one of -ca and -no-ca");
         request.ca = "";
     }
-    if (request.url || request.ca || request.bytes_per_second) return request;
+    request.accept = args.value("accept");
+    if (request.accept &&
+        std::ranges::count(admin::SetSiteRequest::kAcceptable, *request.accept) == 0) {
+        return fail(Code::kInvalid, "-accept takes key-names or none");
+    }
+    if (request.url || request.ca || request.bytes_per_second || request.accept) return request;
     return fail(Code::kInvalid, "say what to change: see `hamster help site set`");
 }
 
@@ -295,9 +300,13 @@ constexpr Flag kSiteStatusFlags[] = {
     kAskedNode, {"watch", "", "show the progress until the second site is ready", ""}, kJson};
 constexpr Flag kSiteVerifyFlags[] = {kAskedNode, kVerifyAll, kVerifyMend, kVerifyUncover, kJson};
 constexpr Flag kSiteSetFlags[] = {
-    kAskedNode,       {"url", "URL", "the new address of the second site", ""},
-    kSiteCa,          {"no-ca", "", "trust the CAs of the system again", ""},
-    rate_flag(false), kJson};
+    kAskedNode,
+    {"url", "URL", "the new address of the second site", ""},
+    kSiteCa,
+    {"no-ca", "", "trust the CAs of the system again", ""},
+    rate_flag(false),
+    {"accept", "KIND", "key-names: a copy under another key is no fault. Or none", ""},
+    kJson};
 constexpr Flag kSiteLeaveOutFlags[] = {kAskedNode, {"off", "", "let it follow again", ""}, kJson};
 constexpr Flag kSiteHandOverFlags[] = {
     kAskedNode,

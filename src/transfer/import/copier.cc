@@ -306,7 +306,7 @@ Task<VersionCopier::Fate> VersionCopier::copy_version(const s3client::ListedVers
         const std::string verdict = co_await verdict_on(taken.error(), &strikes);
         if (!verdict.empty()) {
             co_await fetch.abandon();
-            tally->find(proto::Finding::LEFT_OUT, *listed, verdict);
+            tally->find(proto::Finding::LEFT_OUT, *listed, verdict, taken.error().difference);
             break;
         }
         co_await run_->back_off(failures, text_of_fetch_fault(taken.error()),

@@ -7,6 +7,7 @@
 #include "base/encoding.h"
 #include "meta/schema/limits.h"
 #include "meta/view/links.h"
+#include "s3/ops/encryption.h"
 #include "s3/ops/foreign/judging.h"
 #include "s3/ops/tags.h"
 #include "transfer/import/listed.h"
@@ -229,6 +230,24 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::attempt(std::optional<proto::Version
     co_return co_await fetch_whole();
 }
 
+Fetched<> VersionFetch::check_named_key() const {
+    meta::Group* const metadata = place_->run->context().metadata;
+    const proto::Version& there = version_.version;
+    if (there.retention().mode() != proto::RETENTION_COMPLIANCE ||
+        there.retention().until_ms() <= metadata->stamp_now() ||
+        place_->run->accepts(difference::kEncryption)) {
+        return {};
+    }
+    auto known = s3::ops::check_master(metadata->here(), there.encryption());
+    if (known || known.error().code != s3::ErrorCode::kKmsNotFound) return {};
+    known.error().message = fmt::format(
+        "its key is missing, and under COMPLIANCE it would keep another one for good. Run `hamster "
+        "kms key create {}`, and import again",
+        s3client::one_line(s3::ops::master_of(there.encryption().key_id())));
+    return std::unexpected(
+        FetchFault{.here = std::move(known.error()), .difference = difference::kEncryption});
+}
+
 Task<Fetched<>> VersionFetch::ask_for_locks() {
     proto::Version* const there = &version_.version;
     if (!there->has_retention()) {
@@ -297,6 +316,7 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_whole() {
     const auto digests = std::exchange(source.more_digests, {});
     auto adopted = co_await adopt(std::move(source), !place_->always_counts_tags);
     CO_TRY(adopted);
+    CO_TRY(check_named_key());
     ImportedBody bytes(place_->run, std::move(*response), version_.version.size());
     s3::ops::ForeignBody body{.source = &bytes, .size = version_.version.size()};
     for (const auto& digest : digests) bytes.expect(digest.kind, digest.value);

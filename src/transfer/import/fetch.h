@@ -21,6 +21,7 @@ namespace hamster::transfer {
 struct FetchFault {
     s3client::Failure there = {};  // unless it is `here`; 412: it is not as it was listed
     std::optional<s3::S3Error> here = {};
+    std::string_view difference = {};  // the kind that the operator can accept to end it
 };
 template <class T = void>
 using Fetched = std::expected<T, FetchFault>;
@@ -91,6 +92,8 @@ class VersionFetch {
     runtime::Task<Fetched<>> adopt(s3client::Described source, bool asks_for_tags,
                                    std::vector<proto::Pair> tags_here = {});
     runtime::Task<Fetched<>> adopt_tags(bool are_counted, std::vector<proto::Pair> tags_here);
+    // A copy under another key can only be mended by deleting it, which COMPLIANCE forbids.
+    [[nodiscard]] Fetched<> check_named_key() const;
     // A store leaves a lock out of the headers if the key pair may not read it.
     runtime::Task<Fetched<>> ask_for_locks();
     // Replication has still to tell the source of its tags and locks.

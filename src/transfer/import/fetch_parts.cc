@@ -35,6 +35,7 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_in_parts() {
     CO_TRY(source);
     auto adopted = co_await adopt(std::move(*source), !place_->always_counts_tags);
     CO_TRY(adopted);
+    CO_TRY(check_named_key());
     auto gives_parts = co_await source_gives_parts();
     CO_TRY(gives_parts);
 

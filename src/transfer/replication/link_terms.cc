@@ -80,7 +80,10 @@ Outcome<LinkTerms> LinkTerms::read(const meta::View& view, const LinkParts& part
 }
 
 std::string LinkTerms::how_to_accept(Acceptable what) const {
-    if (link_.remote() == meta::kSiteRemote) return {};
+    if (link_.remote() == meta::kSiteRemote) {
+        return what == Acceptable::kKeyNames ? ". Or accept it: hamster site set -accept key-names"
+                                             : "";
+    }
     return fmt::format(". Or accept it: hamster remote set {} -accept {}", link_.remote(),
                        kAcceptableNames.at(static_cast<std::size_t>(what)));
 }

@@ -21,6 +21,8 @@ Result<SiteStatus> with_site_addresses(const meta::View& view, SiteStatus status
     status.peer_url = remote->url();
     status.remote = remote->name();
     status.bytes_per_second = remote->bytes_per_s();
+    if (status.ready && remote->accepted() != 0)
+        status.verdict.text += " Accepted: copies under another key.";
     return status;
 }
 

@@ -15,6 +15,7 @@
 #include "meta/schema/level.h"
 #include "transfer/jobs.h"
 #include "transfer/remotes.h"
+#include "transfer/replication/accepted.h"
 #include "transfer/site/errands.h"
 #include "transfer/site/pairing.h"
 
@@ -262,6 +263,10 @@ Task<Result<PairedSite>> set_site(TransferCall* node, SetSiteRequest request) {
                                .bytes_per_second = request.bytes_per_second,
                                .caller = request.caller},
                               &remote));
+    if (request.accept) {
+        const bool accepts = *request.accept == "key-names";
+        remote.set_accepted(accepts ? transfer::bit_of(transfer::Acceptable::kKeyNames) : 0);
+    }
     auto sealed =
         co_await site_ops::commit_with_secret(node, std::move(command), std::move(secret));
     CO_TRY(sealed);

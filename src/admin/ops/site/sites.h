@@ -2,9 +2,11 @@
 // all secrets, so only who may do everything can make one, or change its address.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "admin/operation.h"
@@ -51,12 +53,15 @@ struct SetSiteRequest {
     std::optional<std::string> url{};
     std::optional<std::string> ca{};                  // empty: those of the system
     std::optional<std::uint64_t> bytes_per_second{};  // 0: no limit
+    std::optional<std::string> accept{};  // a difference that is no fault from now on, or none
+    static constexpr std::array<std::string_view, 2> kAcceptable = {"key-names", "none"};
     Caller caller = nullptr;
     Fields fields() {
         return {
             {"url", &url, kSecret, R"("url" is a text)"},
             {"ca", &ca, kSecret, R"("ca" is a text)"},
-            {"bytes_per_second", &bytes_per_second, kPlain, R"("bytes_per_second" is a number)"}};
+            {"bytes_per_second", &bytes_per_second, kPlain, R"("bytes_per_second" is a number)"},
+            Field("accept", &accept).one_of(kAcceptable)};
     }
 };
 runtime::Task<Result<PairedSite>> set_site(TransferCall* node, SetSiteRequest request);
