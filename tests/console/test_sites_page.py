@@ -3,7 +3,7 @@
 import pytest
 from access_steps import block, fill, submit, user_with
 from console_client import Console
-from hamster_process import Hamster
+from hamster_process import Hamster, wait_for
 from paired_sites import client_at, expire_after, pair_sites, versioned_bucket, wait_site
 from playwright.sync_api import expect
 
@@ -131,3 +131,22 @@ def test_a_failover_asks_and_the_old_site_lists_what_only_it_has(fresh, second, 
     far.choose("More actions", "End the pairing")
     submit(far, "End the pairing")
     expect(box(home, "From site to site")).to_contain_text("Not copying")
+
+
+def test_a_bucket_that_cannot_be_compared_does_not_stop_the_others(fresh, second, open_console):
+    for node, bucket in (fresh, "both"), (second, "both"), (fresh, "data"):
+        versioned_bucket(client_at(node), bucket)
+    pair_sites(fresh, second)
+    wait_site(fresh, waiting=1, is_comparing=False)
+    wait_for("the links", lambda: len(fresh.json("replication", "status")["links"]) == 2)
+    home = open_console(fresh.admin).sign_in(at="sites")
+    expect(home.row("data to the second site")).to_be_visible()
+    home.button("Compare all buckets").click()
+    expect(home.dialog).to_contain_text("Equal: 1 of 2 buckets")
+    expect(home.dialog).to_contain_text("does not follow yet")
+    home.look("sites-compared")
+    submit(home, "Close")
+    second.kill()
+    home.provokes(409)
+    home.button("Compare all buckets").click()
+    expect(home.dialog).to_contain_text("Equal: 0 of 2 buckets")

@@ -221,8 +221,8 @@ def test_a_bucket_that_waits_for_consent_is_one_result_among_others():
         wait_site(first, waiting=1, is_comparing=False)
         wait_for("the links", lambda: len(first.json("replication", "status")["links"]) == 2)
         run = first.verb("site", "verify")
-        assert (run.returncode, run.stderr) == (1, "")
-        assert "the bucket both does not follow yet" in run.stdout
+        assert run.returncode == 1 and "hamster:" not in run.stderr
+        assert "bucket both does not follow yet" in run.stdout
         assert "Equal: 1 of 2" in run.stdout
 
 

@@ -172,7 +172,7 @@ LinkComparison comparison_without_consent(const proto::Link& link, LinkTotals be
     transfer::ComparedPage page;
     page.differences.push_back(
         {.kind = transfer::Difference::Kind::kUncheckedBucket,
-         .text = fmt::format("the bucket {} does not follow yet: see `{}` at the second site",
+         .text = fmt::format("The bucket {} does not follow yet: see `{}` at the second site.",
                              link.bucket(), transfer::kSiteConsentHint)});
     return link_comparison(page, std::move(before), false);
 }

@@ -23,7 +23,8 @@ async function verdictOf(link: LinkStatus, signal?: AbortSignal): Promise<Report
     );
   } while (page.next);
   if (!page.verdict) throw new Error(t.imports.olderNode);
-  return page.verdict;
+  const obstacle = page.differences.find(({ kind }) => kind === "unchecked-bucket");
+  return obstacle ? { ...page.verdict, text: visible(obstacle.text) } : page.verdict;
 }
 
 /** A link that fails, or has gone, does not keep the others from being compared. */
