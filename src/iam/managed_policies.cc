@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "base/letters.h"
 #include "iam/entities.h"
 #include "iam/entity_xml.h"
 #include "s3/auth/built_in_policies.h"
@@ -42,6 +43,12 @@ Outcome<bool> asks_for_boundaries(const Call& call) {
     return usage == "PermissionsBoundary";
 }
 
+Outcome<bool> is_switched_on(const Call& call, std::string_view name) {
+    const std::string value = base::lower_case(call.param(name).value_or("false"));
+    if (value != "true" && value != "false") return invalid(name, "be true or false");
+    return value == "true";
+}
+
 }  // namespace
 
 Outcome<> create_policy(Call& call) {
@@ -59,7 +66,8 @@ Outcome<> list_policies(Call& call) {
     }
     const auto& built_in = s3::built_in_policies();
     if (scope != "Local") all.insert(all.end(), built_in.begin(), built_in.end());
-    if (call.param("OnlyAttached") == "true") {
+    TRY_ASSIGN(const bool only_attached, is_switched_on(call, "OnlyAttached"));
+    if (only_attached) {
         TRY_ASSIGN(const Attachments counts, count_attachments(*call.view));
         std::erase_if(all, [&](const Entity& one) { return !counts.contains(s3::arn_of(one)); });
     }
@@ -70,8 +78,8 @@ Outcome<> list_policies(Call& call) {
 Outcome<> create_policy_version(Call& call) {
     TRY_ASSIGN(const std::string document, call.required("PolicyDocument"));
     TRY(add_version(&call.subject, document, call.now_ms));
-    if (call.param("SetAsDefault") == "true")
-        call.subject.set_default_version(call.subject.last_version());
+    TRY_ASSIGN(const bool is_default, is_switched_on(call, "SetAsDefault"));
+    if (is_default) call.subject.set_default_version(call.subject.last_version());
     write_version(call, "PolicyVersion", call.subject.versions_size() - 1, false);
     return call.save();
 }

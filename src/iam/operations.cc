@@ -8,6 +8,7 @@
 #include "iam/groups.h"
 #include "iam/held_policies.h"
 #include "iam/managed_policies.h"
+#include "iam/parameters.h"
 #include "iam/providers.h"
 #include "iam/sts.h"
 #include "iam/tags.h"
@@ -119,20 +120,6 @@ constexpr Operation kOperations[] = {
     {"AssumeRoleWithWebIdentity", kToken, Entity::NO_KIND, assume_role_with_web_identity},
 };
 
-// Each would limit somebody: to ignore it would allow more than was asked for.
-constexpr std::string_view kNotOffered[] = {"PermissionsBoundary", "SerialNumber",
-                                            "TokenCode",           "SourceIdentity",
-                                            "ProviderId",          "TransitiveTagKeys.member.1"};
-
-// XML 1.0 section 2.2. Anything else would make every list unreadable that shows it.
-bool fits_into_xml(std::string_view text) {
-    const auto is_control = [](unsigned char c) {
-        return c < ' ' && c != '\t' && c != '\n' && c != '\r';
-    };
-    return std::ranges::none_of(text, is_control) && !text.contains("\xEF\xBF\xBE") &&
-           !text.contains("\xEF\xBF\xBF");
-}
-
 // Conditions see only what the operation uses: else a parameter could be sent just to meet them.
 Outcome<> authorize_operation(const Operation& operation, const Call& call, std::string resource) {
     s3::QueryQuestion question{"iam:" + std::string(operation.name), std::move(resource)};
@@ -231,14 +218,7 @@ const Operation* find_operation(std::string_view name) {
 }
 
 Outcome<> perform(const Operation& operation, Call& call) {
-    for (const std::string_view name : kNotOffered) {
-        if (call.param(name).value_or("").empty()) continue;
-        return refuse(kNotImplemented,
-                      std::string(name.substr(0, name.find('.'))) + " is not implemented.");
-    }
-    if (!std::ranges::all_of(call.query->head().query, fits_into_xml, &s3::QueryParam::value)) {
-        return refuse(kValidationError, "A parameter has a control character.");
-    }
+    TRY(check_parameters(operation, call.query->head().query));
     if (!operation.is_of_sts()) {
         TRY(open_subject(operation, call));
     }

@@ -7,6 +7,7 @@
 
 #include "admin/operation.h"
 #include "iam/operations.h"
+#include "iam/parameters.h"
 #include "node/testing/node_scene.h"
 
 namespace hamster::node::scene {
@@ -238,7 +239,7 @@ std::vector<Verb> all_verbs() {
     return all;
 }
 
-// Operations ignore the parameters that they do not know, so one set serves all of them.
+// One set serves all operations, without what each refuses.
 Params params_of(std::string_view operation) {
     const auto is_one = [operation](std::string_view verb) {
         return std::ranges::any_of(
@@ -248,22 +249,26 @@ Params params_of(std::string_view operation) {
     const std::string name = is_one("Create") || is_one("Delete") ? "spare" : "used";
     const bool is_trust = operation == "UpdateAssumeRolePolicy";
     const bool is_default = operation == "SetDefaultPolicyVersion";
-    return {{"UserName", name == "spare" ? name : "U8"},  // only a look at all users finds it
-            {"GroupName", name},
-            {"RoleName", name},
-            {"PolicyName", name},
-            {"PolicyArn", fmt::format("{}policy/{}", kArnStart, name)},
-            {"RoleArn", fmt::format("{}role/{}", kArnStart, name)},
-            {"OpenIDConnectProviderArn", fmt::format("{}oidc-provider/{}", kArnStart, name)},
-            {"Url", "https://" + name},
-            {"PolicyDocument", std::string(is_trust ? kAnyTrust : kAnyDocument)},
-            {"AssumeRolePolicyDocument", std::string(kAnyTrust)},
-            {"VersionId", is_default ? "v1" : "v2"},
-            {"AccessKeyId", "KEY8"},
-            {"Status", "Active"},
-            {"ClientID", "client"},
-            {"RoleSessionName", "job"},
-            {"Name", "guest"}};
+    Params all{{"UserName", name == "spare" ? name : "U8"},  // only a look at all users finds it
+               {"GroupName", name},
+               {"RoleName", name},
+               {"PolicyName", name},
+               {"PolicyArn", fmt::format("{}policy/{}", kArnStart, name)},
+               {"RoleArn", fmt::format("{}role/{}", kArnStart, name)},
+               {"OpenIDConnectProviderArn", fmt::format("{}oidc-provider/{}", kArnStart, name)},
+               {"Url", "https://" + name},
+               {"PolicyDocument", std::string(is_trust ? kAnyTrust : kAnyDocument)},
+               {"AssumeRolePolicyDocument", std::string(kAnyTrust)},
+               {"VersionId", is_default ? "v1" : "v2"},
+               {"AccessKeyId", "KEY8"},
+               {"Status", "Active"},
+               {"ClientID", "client"},
+               {"RoleSessionName", "job"},
+               {"Name", "guest"}};
+    std::erase_if(all, [operation](const auto& one) {
+        return !iam::takes_parameter(*iam::find_operation(operation), one.first);
+    });
+    return all;
 }
 
 struct Cost {
@@ -334,8 +339,8 @@ class Meter {
         for (const char* action : {"CreateAccessKey", "PutGroupPolicy", "CreatePolicy"}) {
             Params params = params_of(action);
             params["UserName"] = "u10";
-            params["GroupName"] = "all";
-            params["PolicyName"] = "given";
+            if (params.contains("GroupName")) params["GroupName"] = "all";
+            if (params.contains("PolicyName")) params["PolicyName"] = "given";
             measure(fmt::format("{} by a user", action),
                     scene_.to_query(key, "iam", action, params), 200);
         }
