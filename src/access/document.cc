@@ -114,6 +114,10 @@ std::unexpected<PolicyError> broken(PolicyKind kind, const TreeBuilder& tree,
     if (const std::string* name = tree.twice()) {
         return refuse(kind, Fault::kTwice, tree.line(), fmt::format("a second '{}'", *name), *name);
     }
+    if (error == json::error::object_too_large) {
+        return refuse(kind, Fault::kNoJson, tree.line(),
+                      fmt::format("too large: an object has at most {} members", kMostMembers));
+    }
     return refuse(kind, Fault::kNoJson, tree.line(), "not JSON: " + error.message());
 }
 
@@ -126,7 +130,7 @@ const Node* Node::find(std::string_view member) const {
 
 PolicyResult<Node> read_document(std::string_view json, PolicyKind kind) {
     if (json.size() > kMostOfDocument) {
-        return refuse(kind, Fault::kTooLong, Line{}, "the document is too long",
+        return refuse(kind, Fault::kTooLong, Line{}, "the document is too large",
                       std::to_string(kMostOfDocument));
     }
     if (json.starts_with("\xFF\xFE") || json.starts_with("\xFE\xFF")) {

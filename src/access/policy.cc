@@ -223,10 +223,10 @@ PolicyResult<> check_size(std::string_view json, PolicyKind kind, std::size_t mo
         is_escaped = c == '\\' && !is_escaped;
     }
     if (bytes <= most_bytes) return {};
-    return refuse(
-        kind, Fault::kTooLong, Line{},
-        fmt::format("{} bytes without white space; at most {} are allowed", bytes, most_bytes),
-        std::to_string(most_bytes));
+    return refuse(kind, Fault::kTooLong, Line{},
+                  fmt::format("too large: {} bytes without white space; at most {} are allowed",
+                              bytes, most_bytes),
+                  std::to_string(most_bytes));
 }
 
 }  // namespace hamster::access

@@ -4,10 +4,13 @@
 #include <string>
 
 #include "base/result.h"
+#include "cli/terminal.h"
 
 namespace hamster::cli {
 
 // UTF-8, never empty, and short enough for the control socket.
 Result<std::string> read_document(const std::string& path);
+// The same for the policy of a user or a key. It prints the warnings that the console would show.
+Result<std::string> read_policy(const std::string& path, Terminal& terminal);
 
 }  // namespace hamster::cli

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <boost/json/stream_parser.hpp>
 #include <numeric>
+#include <set>
 #include <utility>
 
 #include "access/admin_actions.h"
@@ -76,6 +77,17 @@ bool matches_an_action(const Pattern& action) {
            matches("kms:GenerateDataKey");
 }
 
+// kNothing, unless they are all of S3 and need the same.
+access::Needs needs_of_all_like(const Pattern& action) {
+    if (!base::lower_case(action.text()).starts_with("s3:")) return access::Needs::kNothing;
+    const access::ActionSet like = access::actions_like(action);
+    std::set<access::Needs> needs;
+    for (std::size_t i = 0; i < access::known_actions().size(); ++i) {
+        if (like[i]) needs.insert(access::known_actions()[i].needs);
+    }
+    return needs.size() == 1 ? *needs.begin() : access::Needs::kNothing;
+}
+
 // False only where it is sure.
 bool can_be_about(const Pattern& resource, access::Needs needs) {
     const std::string_view text = resource.text();
@@ -117,9 +129,8 @@ class PolicyWarnings {
                             nearest_action(action.text())),
                 action.line().number);
         }
-        const auto place = access::find_action(action.text());
-        if (!place || statement.not_action || statement.not_resource) return;
-        const access::Needs needs = access::known_actions()[*place].needs;
+        if (statement.not_action || statement.not_resource) return;
+        const access::Needs needs = needs_of_all_like(action);
         const auto fits = [needs](const Pattern& one) { return can_be_about(one, needs); };
         if (needs == access::Needs::kNothing || std::ranges::any_of(statement.resources, fits))
             return;

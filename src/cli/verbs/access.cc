@@ -93,7 +93,7 @@ int run_policy_show(const Args& args, Terminal& terminal) {
 }
 
 int run_policy_create(const Args& args, Terminal& terminal) {
-    const auto text = read_document(args.operands()[1]);
+    const auto text = read_policy(args.operands()[1], terminal);
     if (!text) return report_failure(terminal, text.error());
     return ask_and_show(args, terminal, admin::put_policy,
                         {.name = args.operands()[0], .document = *text}, noted_text);

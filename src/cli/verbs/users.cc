@@ -106,7 +106,7 @@ int run_user_delete(const Args& args, Terminal& terminal) {
 int run_key_create(const Args& args, Terminal& terminal) {
     admin::KeyRequest wanted{.name = args.operands()[0], .expires = args.value("expires")};
     if (args.was_given("policy")) {
-        const auto policy = read_document(args.at("policy"));
+        const auto policy = read_policy(args.at("policy"), terminal);
         if (!policy) return report_failure(terminal, policy.error());
         wanted.policy = *policy;
     }
