@@ -1,6 +1,6 @@
 hamster_room(admin
     SOURCES
-        api.cc openapi.cc
+        api.cc openapi.cc request_reader.cc descriptions/descriptions.cc
         call.cc change_log.cc control.cc credentials.cc dispatch.cc endpoints.cc
         fields.cc http_server.cc identities.cc
         metadata_backup.cc operation.cc root_pairs.cc usage_survey.cc
@@ -34,5 +34,9 @@ hamster_test(admin SOURCES
     ops/site/site_verdict_test.cc
     ops/transfer/reports_test.cc
     metrics/activity_test.cc metrics/disk_trend_test.cc metrics/history_test.cc metrics/totals_test.cc
+    request_reader_test.cc
     change_log_test.cc fields_test.cc openapi_test.cc operation_test.cc ops/redaction_test.cc
     alarms/assessment_test.cc alarms/key_comparison_test.cc alarms/standing_alarms_test.cc)
+if(BUILD_TESTING)
+    target_compile_definitions(admin_test PRIVATE HAMSTER_ADMIN_TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata")
+endif()

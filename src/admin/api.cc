@@ -77,6 +77,7 @@ Task<HttpAnswer> Api::call(const s3::VerifiedQuery* query, std::string path, std
     context_.world = node_->control;
     SignedEntrance entrance(this, query, via);
     HttpRequest request{query->head().method, std::move(path), std::move(body)};
+    for (const s3::QueryParam& one : query->head().query) request.parameters.push_back(one.name);
     HttpAnswer answer = co_await dispatch(node_, &entrance, std::move(request));
     co_return answer;
 }

@@ -2,10 +2,11 @@
 
 #include <boost/json/serialize.hpp>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "admin/backend.h"
-#include "admin/control.h"
+#include "admin/request_reader.h"
 #include "base/node_names.h"
 #include "feed/readers.h"
 #include "iam/fault.h"
@@ -35,6 +36,8 @@ int status_of(Code code) {
         case Code::kConflict:
         case Code::kDenied:
             return 409;
+        case Code::kTooLarge:
+            return 413;
         case Code::kNoSpace:
             return 507;
         case Code::kUnavailable:
@@ -45,13 +48,26 @@ int status_of(Code code) {
     }
 }
 
-HttpAnswer failure_answer(int status, Failure failure) {
-    return json_answer(status, boost::json::serialize(to_json(std::move(failure))));
-}
-
 HttpAnswer error_answer(const Error& error) {
     return failure_answer(iam::is_access_denied(error) ? 403 : status_of(error.code),
                           {std::string(code_of(error)), base::with_node_names(error.context)});
+}
+
+// A GET may have what is added to get past a cache, but nothing that looks like a filter: a script
+// would take the whole list for what it has asked for.
+Result<void> check_url_parameters(const HttpRequest& request) {
+    static const std::set<std::string_view> arguments = [] {
+        std::set<std::string_view> names;
+        for (const Operation& operation : operations()) {
+            for (const Field& field : named_fields(*operation.request)) names.insert(field.name);
+        }
+        return names;
+    }();
+    for (const std::string& name : request.parameters) {
+        if (request.method == "GET" && !arguments.contains(name)) continue;
+        TRY(check_is_no_argument(name));
+    }
+    return {};
 }
 
 // Its commands name who has asked. If it succeeds without one, it gets a record all the same.
@@ -71,6 +87,10 @@ Task<Result<std::string>> perform_change(Backend* node, const Operation* operati
 
 }  // namespace
 
+HttpAnswer failure_answer(int status, Failure failure) {
+    return json_answer(status, boost::json::serialize(to_json(std::move(failure))));
+}
+
 Task<HttpAnswer> dispatch(Backend* node, Entrance* entrance, HttpRequest request) {
     const Operation* const operation = operation_at(request.path);
     if (operation == nullptr) {
@@ -88,7 +108,8 @@ Task<HttpAnswer> dispatch(Backend* node, Entrance* entrance, HttpRequest request
     }
     std::optional<Change> change;
     if (operation->has(kChanges)) change = entrance->change(*operation, request.body);
-    const auto admitted = co_await entrance->admit(operation);
+    auto admitted = co_await entrance->admit(operation);
+    if (admitted) admitted = check_url_parameters(request);
     Result<std::string> performed;
     if (admitted && change) {
         performed = co_await perform_change(node, operation, entrance->caller(), &*change,

@@ -2,14 +2,15 @@
 // run it, log the change, see to its record. The control socket and the admin API differ only in
 // their Entrance. Control loop.
 //
-// An error is {"error": CODE, "message": TEXT}, with status 400, 403, 404, 405, 409, 500, 503 or
-// 507.
+// An error is {"error": CODE, "message": TEXT}, with status 400, 403, 404, 405, 409, 413, 500,
+// 503 or 507.
 #pragma once
 
 #include <string>
 #include <string_view>
 
 #include "admin/change_log.h"
+#include "admin/control.h"
 #include "admin/http_server.h"
 #include "admin/operation.h"
 
@@ -25,6 +26,8 @@ class Entrance {
     [[nodiscard]] virtual Change change(const Operation& operation,
                                         std::string_view body) const = 0;
 };
+
+HttpAnswer failure_answer(int status, Failure failure);
 
 // `node` and `entrance` outlive the task.
 runtime::Task<HttpAnswer> dispatch(Backend* node, Entrance* entrance, HttpRequest request);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "admin/dispatch.h"
 #include "base/assert.h"
 #include "base/log.h"
 #include "s3/wire/http_parser.h"
@@ -53,11 +54,12 @@ std::string_view reason(int status) {
     }
 }
 
-HttpAnswer plain(int status, std::string text) {
-    HttpAnswer answer;
-    answer.status = status;
-    answer.body = std::move(text) + "\n";
-    return answer;
+// In the form of every other error of the admin operations.
+HttpAnswer unread_request(int status, std::string text) {
+    const Code code = status == 408                    ? Code::kTimeout
+                      : status == 413 || status == 431 ? Code::kTooLarge
+                                                       : Code::kInvalid;
+    return failure_answer(status, {std::string(base::to_string(code)), std::move(text)});
 }
 
 // Appends what arrives to `buffer`; false at the end of the stream.
@@ -147,11 +149,11 @@ Task<HttpAnswer> HttpServer::answer_to(runtime::Stream* stream, Asked* asked) {
     std::optional<s3::ParsedHead> head;
     while (!head) {
         auto more = co_await read_more(stream, &buffer);
-        if (!more || !*more) co_return plain(408, "no complete request arrived");
+        if (!more || !*more) co_return unread_request(408, "no complete request arrived");
         auto parsed = s3::parse_head(buffer);
         if (!parsed) {
             const int status = s3::row_of(parsed.error().code).status;
-            co_return plain(status >= 400 ? status : 400, "malformed request");
+            co_return unread_request(status >= 400 ? status : 400, "malformed request");
         }
         head = std::move(*parsed);
     }
@@ -162,24 +164,28 @@ Task<HttpAnswer> HttpServer::answer_to(runtime::Stream* stream, Asked* asked) {
     asked->is_head = head->head.method == "HEAD";
     asked->holds_back = head->head.expect_continue;
     const std::uint64_t length = head->head.content_length.value_or(0);
-    const bool takes_body =
-        !head->head.chunked && length <= handler_->max_body_bytes(head->head.raw_path);
+    const std::size_t most = handler_->max_body_bytes(head->head.raw_path);
+    const bool takes_body = !head->head.chunked && length <= most;
     // The answer to HEAD has no body that could end by the close.
     if (asked->holds_back && (takes_body || asked->is_head)) {
         asked->holds_back = false;
         std::vector<base::Bytes> pieces{base::as_bytes(kContinue)};
         auto written = co_await stream->write(std::move(pieces));
-        if (!written) co_return plain(408, "the body is incomplete");
+        if (!written) co_return unread_request(408, "the body is incomplete");
     }
-    if (head->head.chunked) co_return plain(400, "send a Content-Length");
-    if (!takes_body) co_return plain(413, "the body is too large");
+    if (head->head.chunked) co_return unread_request(400, "send a Content-Length");
+    if (!takes_body) {
+        co_return unread_request(
+            413, fmt::format("the body is too large: it may have at most {} KiB", most / 1024));
+    }
     while (buffer.size() < head->bytes + length) {
         auto more = co_await read_more(stream, &buffer);
-        if (!more || !*more) co_return plain(408, "the body is incomplete");
+        if (!more || !*more) co_return unread_request(408, "the body is incomplete");
     }
     asked->is_read = true;
     HttpRequest request{head->head.method, head->head.raw_path, buffer.substr(head->bytes, length),
                         stream};
+    for (const s3::QueryParam& one : head->head.query) request.parameters.push_back(one.name);
     HttpAnswer answer = co_await handler_->handle(std::move(request));
     stream->set_deadline(world_->clock.now() + kConnectionDeadline);
     co_return answer;

@@ -54,6 +54,9 @@ Result<void> check_user_name(std::string_view name) {
 
 Result<KeyLimits> limits_of(const std::optional<std::string>& expires,
                             const std::optional<std::string>& policy) {
+    if (policy == "") {
+        return fail(Code::kInvalid, R"("policy" is empty: leave it out for a key without one)");
+    }
     KeyLimits limits{.policy = policy.value_or("")};
     if (!expires) return limits;
     limits.expires_ms = base::parse_date(*expires).value_or(0);

@@ -1,6 +1,7 @@
 #include "admin/openapi.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <boost/core/demangle.hpp>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "admin/control.h"
+#include "admin/descriptions/descriptions.h"
 #include "admin/operation.h"
 
 namespace hamster::admin {
@@ -52,11 +54,38 @@ JsonObject or_null(JsonObject schema) {
     return {{"anyOf", std::move(either)}};
 }
 
+JsonObject whole_number_schema(const Type& type) {
+    JsonObject schema{{"type", "integer"}, {"format", "int64"}, {"minimum", 0}};
+    if (std::in_range<std::int64_t>(type.most)) schema["maximum"] = type.most;
+    return schema;
+}
+
+// Only a request has an `enum`: a generated client must not fail at a value of a later release.
+void add_description(const Type& message, const Field& field, Direction direction,
+                     JsonObject* schema) {
+    FieldDescription described = description_of(name_of_message(message), field.name);
+    if (!field.choices.empty()) described.values.assign(field.choices.begin(), field.choices.end());
+    if (!described.text.empty()) (*schema)["description"] = described.text;
+    if (described.values.empty()) return;
+    JsonArray values(described.values.begin(), described.values.end());
+    JsonObject& text = schema->contains("items") ? schema->at("items").as_object() : *schema;
+    const auto* const fallback = text.if_contains("default");
+    if (fallback != nullptr && std::ranges::count(values, *fallback) == 0)
+        values.push_back(*fallback);
+    if (text.contains("type") && text.at("type").is_array()) values.emplace_back(nullptr);
+    const bool is_checked = direction == Direction::kRequest && !field.choices.empty();
+    text[is_checked ? "enum" : "x-extensible-enum"] = std::move(values);
+    if (is_checked || described.text.empty()) return;
+    (*schema)["description"] =
+        fmt::format("{} Values: \"{}\".", described.text, fmt::join(described.values, "\", \""));
+}
+
 // The schemas of one document. Each message is described once for each direction.
 class Schemas {
   public:
     // Of a value that is not null. Answers first: their messages get the plain names.
-    JsonObject of(const Type& type, Direction direction) {
+    // `listed`: see Operation::listed.
+    JsonObject of(const Type& type, Direction direction, const Type* listed = nullptr) {
         switch (type.kind) {
             case Type::Kind::kBool:
                 return {{"type", "boolean"}};
@@ -64,7 +93,7 @@ class Schemas {
                 return {{"type", "string"}};
             case Type::Kind::kNumber:
                 if (&type == type_of<double>()) return {{"type", "number"}, {"format", "double"}};
-                return {{"type", "integer"}, {"format", "int64"}, {"minimum", 0}};
+                return whole_number_schema(type);
             case Type::Kind::kOptional:
                 return of(*type.element, direction);
             case Type::Kind::kList:
@@ -75,7 +104,7 @@ class Schemas {
             case Type::Kind::kMessage:
                 break;
         }
-        return {{"$ref", "#/components/schemas/" + name_of(type, direction)}};
+        return {{"$ref", "#/components/schemas/" + name_of(type, direction, listed)}};
     }
 
     [[nodiscard]] const JsonObject& components() const { return components_; }
@@ -97,7 +126,7 @@ class Schemas {
     }
 
     // Describes the message if it is new.
-    std::string name_of(const Type& message, Direction direction) {
+    std::string name_of(const Type& message, Direction direction, const Type* listed) {
         std::string stem = name_of_message(message);
         for (const Named& known : named_) {
             if (known.type != &message) continue;
@@ -110,10 +139,22 @@ class Schemas {
         components_[name] = nullptr;  // its fields may lead back to it
         Members members;
         add_members(message, direction, true, &members);
+        if (listed != nullptr) add_reports(*listed, &members.properties);
         JsonObject schema{{"type", "object"}, {"properties", std::move(members.properties)}};
+        if (direction == Direction::kRequest) schema["additionalProperties"] = false;
         if (!members.required.empty()) schema["required"] = std::move(members.required);
         components_[name] = std::move(schema);
         return name;
+    }
+
+    void add_reports(const Type& listed, JsonObject* properties) {
+        Members reports;
+        add_members(listed, Direction::kRequest, false, &reports);
+        for (auto& report : reports.properties) {
+            report.value().as_object().erase("default");
+            report.value().as_object()["readOnly"] = true;
+            properties->emplace(report.key(), std::move(report.value()));
+        }
     }
 
     // `is_present`: false inside a flattened message that is optional.
@@ -127,11 +168,14 @@ class Schemas {
                 add_members(*field.type, direction, is_present, members);
                 continue;
             }
-            members->properties[field.name] = of_field(field, direction);
+            JsonObject schema = of_field(field, direction);
+            add_description(type, field, direction, &schema);
+            members->properties[field.name] = std::move(schema);
             const bool is_always_there =
                 direction == Direction::kRequest
                     ? (field.rules & kRequired) != 0
-                    : (field.rules & kOrNull) != 0 || !can_be_null(*field.type);
+                    : (field.rules & kOrNull) != 0 ||
+                          (!can_be_null(*field.type) && (field.rules & kIfSet) == 0);
             const boost::json::value name = boost::json::string(field.name);
             const bool is_new = std::ranges::count(members->required, name) == 0;
             if (is_present && is_always_there && is_new) members->required.push_back(name);
@@ -140,9 +184,10 @@ class Schemas {
 
     JsonObject of_field(const Field& field, Direction direction) {
         JsonObject schema = of(*field.type, direction);
-        const bool takes_null = direction == Direction::kRequest
-                                    ? field.type->kind == Type::Kind::kOptional
-                                    : (field.rules & kOrNull) != 0 && can_be_null(*field.type);
+        const bool takes_null =
+            direction == Direction::kRequest
+                ? field.type->kind == Type::Kind::kOptional || (field.rules & kOrNull) != 0
+                : (field.rules & kOrNull) != 0 && can_be_null(*field.type);
         if (takes_null) schema = or_null(std::move(schema));
         if (direction == Direction::kRequest && (field.rules & kRequired) == 0) {
             boost::json::value fallback = field.type->write(field.value);
@@ -166,9 +211,10 @@ JsonObject json_content(JsonObject schema) {
 JsonObject described_route(const Route& route, Schemas* schemas) {
     JsonObject described{{"operationId", route.name}};
     if (route.method != "GET") {
-        described["requestBody"] =
-            JsonObject{{"required", true},
-                       {"content", json_content(schemas->of(*route.request, Direction::kRequest))}};
+        described["requestBody"] = JsonObject{
+            {"required", true},
+            {"content",
+             json_content(schemas->of(*route.request, Direction::kRequest, route.listed))}};
     }
     const JsonObject done{
         {"description", "Done"},
@@ -213,11 +259,13 @@ JsonObject document_of(std::string_view title, std::span<const Route> routes) {
     for (const char* const scheme : {"signature", "session"}) {
         security.emplace_back(JsonObject{{scheme, JsonArray()}});
     }
-    const JsonObject info{{"title", title},
-                          {"version", "1"},
-                          {"description",
-                           "Later releases add operations and fields. Ignore the fields that you "
-                           "do not know: a node does the same."}};
+    const JsonObject info{
+        {"title", title},
+        {"version", "1"},
+        {"description",
+         "Later releases add operations and fields. In an answer, ignore the fields "
+         "that you do not know. A request with an unknown field, or with a value of the wrong "
+         "type, is refused."}};
     const JsonObject components{{"securitySchemes", security_schemes()},
                                 {"responses", JsonObject{{"Failure", failure}}},
                                 {"schemas", schemas.components()}};
@@ -257,7 +305,7 @@ std::string admin_document() {
     std::vector<Route> routes;
     routes.reserve(operations().size());
     for (const Operation& one : operations()) {
-        routes.push_back({one.name, one.method, one.path, one.request, one.answer});
+        routes.push_back({one.name, one.method, one.path, one.request, one.answer, one.listed});
     }
     JsonObject document = document_of("Hamster admin API", routes);
     for (const Operation& one : operations()) {

@@ -16,6 +16,7 @@ struct Route {
     std::string_view path;
     const Type* request;
     const Type* answer;
+    const Type* listed = nullptr;
 };
 
 // Of the admin operations, with their permissions and traits.

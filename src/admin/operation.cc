@@ -3,9 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
-#include <type_traits>
 #include <utility>
 
 #include "admin/http_server.h"
@@ -41,6 +39,7 @@
 #include "admin/ops/unsafe_objects.h"
 #include "admin/ops/usage.h"
 #include "admin/ops/users.h"
+#include "admin/request_reader.h"
 #include "base/assert.h"
 #include "iam/fault.h"
 
@@ -50,27 +49,19 @@ using runtime::Task;
 
 namespace {
 
-// Null if `text` is not JSON.
-boost::json::value parsed_or_null(std::string_view text) {
-    boost::system::error_code ignored;
-    return boost::json::parse(text, ignored);
-}
-
 template <class Request>
-Result<Request> request_in(std::string body) {
-    if constexpr (std::is_same_v<Request, Nothing>) {
-        return Nothing{};  // whatever the body is
-    } else if constexpr (HasPayload<Request>) {
+Result<Request> request_in(std::string body, const Type* listed) {
+    if constexpr (HasPayload<Request>) {
         const std::size_t end = std::min(body.find('\n'), body.size());
-        TRY_ASSIGN(Request request, from_json<Request>(parsed_or_null(body.substr(0, end))));
+        TRY_ASSIGN(Request request, read_request<Request>(body.substr(0, end), listed));
         request.payload = std::move(body.erase(0, end + 1));
         return request;
     } else {
-        return from_json<Request>(parsed_or_null(body));
+        return read_request<Request>(body, listed);
     }
 }
 
-// Judges the values that the handler gets, not the JSON: reading is lenient.
+// Anybody may send such a field at its default.
 Result<void> check_needs_no_socket(const Fields& given, const Fields& defaults) {
     for (std::size_t i = 0; i < given.size(); ++i) {
         const Field& field = given[i];
@@ -93,7 +84,7 @@ Task<std::string> answer_as_text(const Operation* operation, const Call* node, v
 template <class Parts, class Request, class Answer>
 Task<Result<std::string>> perform(const Operation* operation, Backend* node, Caller caller,
                                   meta::OnBehalf* asked, std::string body) {
-    CO_TRY_ASSIGN(Request request, request_in<Request>(std::move(body)));
+    CO_TRY_ASSIGN(Request request, request_in<Request>(std::move(body), operation->listed));
     if (caller != nullptr) {
         CO_TRY(check_needs_no_socket(request.fields(), operation->request->fields()));
     }
@@ -112,6 +103,9 @@ template <class Parts, class Request, class Answer>
 Operation row(std::string_view name, std::string_view route, std::string_view permission,
               Scope scope, unsigned traits, Handler<Parts, Request, Answer> handler,
               std::string_view summary) {
+    const Type* listed = nullptr;
+    if constexpr (requires { typename Request::Listed; })
+        listed = type_of<typename Request::Listed>();
     std::size_t max_body_bytes = kMaxBodyBytes;
     if constexpr (requires { Request::kMaxBodyBytes; }) max_body_bytes = Request::kMaxBodyBytes;
     return {.name = name,
@@ -125,7 +119,8 @@ Operation row(std::string_view name, std::string_view route, std::string_view pe
             .answer = type_of<Answer>(),
             .max_body_bytes = max_body_bytes,
             .handler = reinterpret_cast<Operation::AnyHandler>(handler),
-            .perform = perform<Parts, Request, Answer>};
+            .perform = perform<Parts, Request, Answer>,
+            .listed = listed};
 }
 
 using enum Scope;

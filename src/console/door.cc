@@ -6,6 +6,7 @@
 
 #include "admin/openapi.h"
 #include "admin/operation.h"
+#include "admin/request_reader.h"
 #include "console/replies.h"
 #include "console/s3_route.h"
 #include "s3/auth/signature_checks.h"
@@ -85,6 +86,15 @@ void note_failure(const Call& call, const Operation& operation, std::string_view
                      {text("bucket"), text("key").empty() ? text("prefix") : text("key")});
 }
 
+Outcome<> check_no_arguments_in_url(const s3::RequestHead& head) {
+    if (head.method == "GET") return {};  // a download reads its own
+    for (const s3::QueryParam& parameter : head.query) {
+        const auto checked = admin::check_is_no_argument(parameter.name);
+        if (!checked) return iam::refuse(iam::kValidationError, checked.error().context);
+    }
+    return {};
+}
+
 Task<Outcome<s3::Reply>> call_own(Call* call, const Operation* operation) {
     if (call->head->method != operation->method) co_return wrong_method(operation->method);
     if (call->session == nullptr) {
@@ -96,6 +106,7 @@ Task<Outcome<s3::Reply>> call_own(Call* call, const Operation* operation) {
     }
     auto body = co_await call->visit->read_body(s3::kMaxQueryBytes);
     CO_TRY(body);
+    CO_TRY(check_no_arguments_in_url(*call->head));
     auto reply = co_await operation->perform(operation, call, *body);
     if (!reply && s3::is_audited(*call->context))
         note_failure(*call, *operation, *body, reply.error());

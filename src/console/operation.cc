@@ -1,10 +1,10 @@
 #include "console/operation.h"
 
 #include <algorithm>
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <utility>
 
+#include "admin/request_reader.h"
 #include "console/ops/browse.h"
 #include "console/ops/buckets.h"
 #include "console/ops/my_keys.h"
@@ -24,9 +24,7 @@ namespace {
 
 template <class Request, class Answer>
 Task<Outcome<s3::Reply>> perform_json(const Operation* operation, Call* call, std::string body) {
-    boost::system::error_code ignored;
-    auto request =
-        admin::from_json<Request>(boost::json::parse(body.empty() ? "{}" : body, ignored));
+    auto request = admin::read_request<Request>(body.empty() ? "{}" : body);
     if (!request) co_return iam::refuse(iam::kValidationError, request.error().context);
     const auto handler = reinterpret_cast<Handler<Request, Answer>>(operation->handler);
     auto answer = co_await handler(call, std::move(*request));

@@ -205,13 +205,15 @@ def test_what_can_lose_data_is_refused_for_root(site, table):
         assert is_denied(site.send(ROOT_KEY, route), "-data-dir"), route
     for route, body in [
         ("cluster/remove", '{"node": "gone", "lost": true}'),
-        ("cluster/remove", '{"node": "gone", "lost": false, "l\\u006fst": true}'),
+        ("cluster/remove", '{"node": "gone", "l\\u006fst": true}'),
         ("master-keys/rotate", '{"name": "gone", "lost": true}'),
         ("settings/set", '{"name": "max-retention", "value": "1d"}'),
         ("settings/set", '{"name": "feed-age", "value": "1d", "agreed": true}'),
         ("cluster/profile", '{"profile": "1+0"}'),
     ]:
         assert is_denied(site.send(ROOT_KEY, f"POST /v1/{route}", body), "-data-dir"), body
+    twice = '{"node": "gone", "lost": false, "l\\u006fst": true}'
+    assert site.send(ROOT_KEY, "POST /v1/cluster/remove", twice).status == 400
     assert site.call(ROOT_KEY, "cluster/remove", node="gone", lost=False).status == 404
 
 

@@ -96,6 +96,8 @@ def test_a_node_serves_it_to_anybody_and_it_leads_to_the_operations(node):
     drain = document["paths"]["/v1/cluster/drain"]["post"]
     assert (drain["x-permission"], drain["x-socket-only"]) == ("admin:DrainNode", False)
     assert "shards off a node" in drain["summary"]
+    optimize = document["components"]["schemas"]["OptimizeRequest"]
+    assert optimize["properties"]["do"]["enum"] == ["start", "look", "stop"]
     server = urllib.parse.urljoin("https://example.com/a/api/v1/x", document["servers"][0]["url"])
     assert server == "https://example.com/a/api"
 
@@ -131,7 +133,7 @@ def move_data(call, old):
 
 
 def test_real_requests_and_answers_fit_their_schemas(node):
-    document = printed()
+    document = json.loads(json.dumps(printed()).replace('"x-extensible-enum"', '"enum"'))
     for schema in document["components"]["schemas"].values():
         schema["additionalProperties"] = False
 

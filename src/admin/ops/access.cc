@@ -185,6 +185,9 @@ Outcome<> plan_attaching(AccessChange& change, const AttachRequest& request, boo
     if (request.user == "root") {
         return iam::refuse(iam::kInvalidInput, "root has no policies: it may do everything");
     }
+    if (request.user && !request.group.value_or("").empty()) {
+        return iam::refuse(iam::kInvalidInput, R"(send "user" or "group", not both)");
+    }
     const bool is_user = request.user.has_value();
     TRY_ASSIGN(Entity holder, iam::find(*change.view, is_user ? Entity::USER : Entity::GROUP,
                                         is_user ? *request.user : request.group.value_or("")));
@@ -215,6 +218,9 @@ Outcome<PolicyVerdict> verdict_on(const meta::View& view, const PolicyTestReques
                                   std::uint64_t now_ms) {
     s3::AccessQuestion question{request.user, request.action, request.resource, {}};
     for (const std::vector<std::string>& fact : request.context) {
+        if (fact.size() > 2) {
+            return iam::refuse(iam::kInvalidInput, R"("context" has pairs of a key and one value)");
+        }
         if (fact.empty()) continue;
         question.facts.emplace_back(base::lower_case(fact[0]), fact.size() > 1 ? fact[1] : "");
     }
@@ -247,6 +253,10 @@ Outcome<> plan_membership(AccessChange& change, const MembershipRequest& request
     return change.put(std::move(user));
 }
 
+std::string source_of_keys(const Entity& provider) {
+    return provider.keys().empty() ? "fetched" : "given";
+}
+
 Outcome<ProviderList> providers_in(const meta::View& view) {
     TRY_ASSIGN(const auto all, view.entities(Entity::PROVIDER));
     ProviderList out;
@@ -255,7 +265,7 @@ Outcome<ProviderList> providers_in(const meta::View& view) {
                                  .arn = s3::arn_of(one),
                                  .audiences = {one.audiences().begin(), one.audiences().end()},
                                  .approved = one.is_approved(),
-                                 .keys = one.keys().empty() ? "fetched" : "given",
+                                 .keys = source_of_keys(one),
                                  .sign_on = sign_on_of(one)});
     }
     return out;
@@ -276,7 +286,11 @@ Outcome<> plan_provider(AccessChange& change, const ProviderRequest& request) {
     }
     TRY_ASSIGN(const std::string more,
                change_sign_on(*change.view, *change.keys, request.sign_on, &provider));
-    if (request.keep_keys != true) provider.set_keys(request.keys);
+    const bool is_as_listed = request.keys == source_of_keys(provider);
+    if (request.keep_keys == true && !request.keys.empty() && !is_as_listed) {
+        return iam::refuse(iam::kInvalidInput, R"(send "keys" or "keep_keys", not both)");
+    }
+    if (request.keep_keys != true && !is_as_listed) provider.set_keys(request.keys);
     if (!provider.keys().empty()) {
         const auto keys = iam::parse_key_set(provider.keys());
         if (!keys) return iam::refuse(iam::kInvalidInput, "-jwks: " + keys.error().context);

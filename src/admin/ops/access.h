@@ -41,6 +41,7 @@ struct PolicyList {
 runtime::Task<Result<PolicyList>> list_policies(UsersCall* node, Nothing request);
 
 struct PolicyRequest {
+    using Listed = PolicyInfo;
     std::string name{};
     std::string document{};
     Caller caller = nullptr;
@@ -52,7 +53,7 @@ runtime::Task<Result<Noted>> delete_policy(UsersCall* node, EntityRequest reques
 struct AttachRequest {
     std::string name{};  // of the policy
     std::optional<std::string> user{};
-    std::optional<std::string> group{};  // counts only without a user
+    std::optional<std::string> group{};  // in place of a user
     Caller caller = nullptr;
     Fields fields() {
         return {
@@ -121,10 +122,11 @@ struct ProviderList {
 runtime::Task<Result<ProviderList>> list_providers(UsersCall* node, Nothing request);
 
 struct ProviderRequest {
+    using Listed = ProviderInfo;
     std::string name{};  // its URL
     std::vector<std::string> audiences{};
     std::string keys{};               // a JWK set; empty: nodes fetch it
-    std::optional<bool> keep_keys{};  // `keys` does not count
+    std::optional<bool> keep_keys{};  // in place of `keys`
     SignOnChange sign_on{};
     Caller caller = nullptr;
     // By mistake, `keys` may have private keys beside the public ones.

@@ -36,9 +36,6 @@ Task<Result<Encryption>> set_encryption(KeysCall* node, EncryptionRequest reques
         auto set = co_await set_rule(node, what != "off", begins);
         CO_TRY(set);
         if (!begins) co_return Encryption{.on = what == "on"};
-    } else if (what != "look" && what != "stop") {
-        co_return fail(Code::kInvalid,
-                       R"(send a JSON object with "do": on, off, existing, look or stop)");
     }
     cluster::LayoutKeeper& layout = node->cluster->keeper().layout();
     if (what == "stop") {

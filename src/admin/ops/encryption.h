@@ -11,8 +11,9 @@
 namespace hamster::admin {
 
 struct EncryptionRequest {
+    static constexpr std::string_view kActions[] = {"on", "off", "existing", "look", "stop"};
     std::string action{};  // of new objects: on, off; of older ones: existing, look, stop
-    Fields fields() { return {{"do", &action}}; }
+    Fields fields() { return {Field("do", &action, kRequired).one_of(kActions)}; }
 };
 struct Encryption {
     bool on = false;

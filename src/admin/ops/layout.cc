@@ -124,9 +124,6 @@ Task<Result<Optimizing>> optimize(ClusterCall* node, OptimizeRequest request) {
         CO_TRY(stopped);
         co_return Optimizing{.running = false};
     }
-    if (request.action != "start" && request.action != "look") {
-        co_return fail(Code::kInvalid, R"(send a JSON object with "do": start, look or stop)");
-    }
     auto asked = request.action == "start" ? layout.optimize(node->changes()) : layout.look();
     auto looked = co_await std::move(asked);
     CO_TRY_ASSIGN(const cluster::Reencoding now, looked);

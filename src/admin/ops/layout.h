@@ -144,8 +144,9 @@ struct WorkLeft {
 };
 
 struct OptimizeRequest {
-    std::string action{};  // start, look or stop
-    Fields fields() { return {{"do", &action}}; }
+    static constexpr std::string_view kActions[] = {"start", "look", "stop"};
+    std::string action{};
+    Fields fields() { return {Field("do", &action, kRequired).one_of(kActions)}; }
 };
 struct Optimizing {
     bool running = false;

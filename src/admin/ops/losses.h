@@ -10,11 +10,13 @@
 #include <vector>
 
 #include "admin/operation.h"
+#include "admin/ops/unsafe_objects.h"
 #include "reconcile/losses/file_feed.h"
 
 namespace hamster::admin {
 
 struct VersionName {
+    using Listed = UnsafeObject;
     static constexpr std::string_view kComplaint = R"(send "bucket", "key" and "version_id")";
     std::string bucket{};
     std::string key{};
@@ -29,7 +31,7 @@ struct VersionName {
 struct LossesRequest {
     std::optional<std::string> bucket{};  // absent: all
     std::string after{};                  // `next` of the page before
-    Fields fields() { return {{"bucket", &bucket}, {"after", &after}}; }
+    Fields fields() { return {{"bucket", &bucket}, {"after", &after, kOrNull}}; }
 };
 struct LossRecord {
     VersionName version{};
@@ -78,6 +80,7 @@ struct PutBackStep {
 };
 
 struct PutBackRequest {
+    using Listed = UnsafeObject;
     VersionName version{};
     std::uint64_t size = 0;                  // of the file
     std::optional<std::string> sse_c_key{};  // in base64

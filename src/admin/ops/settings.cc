@@ -74,9 +74,7 @@ Result<void> change_setting(proto::ClusterSettings& settings, std::string_view n
         *settings.mutable_max_retention() = *limit;
         return {};
     }
-    return fail(Code::kInvalid,
-                "the settings are default-object-ownership, block-public-access, max-retention, "
-                "feed-size and feed-age");
+    return fail(Code::kInvalid, "there is no such setting");
 }
 
 }  // namespace

@@ -43,11 +43,16 @@ struct Settings {
 runtime::Task<Result<Settings>> get_settings(Call* node, Nothing request);
 
 struct SettingRequest {
+    static constexpr std::string_view kNames[] = {
+        kOwnershipSetting, kBlockSetting, kRetentionSetting, kFeedSizeSetting, kFeedAgeSetting};
     std::string name{};
     std::string value{};
     bool agreed = false;  // records may leave the feed at once
     Caller caller = nullptr;
-    Fields fields() { return {{"name", &name}, {"value", &value}, {"agreed", &agreed}}; }
+    Fields fields() {
+        return {
+            Field("name", &name, kRequired).one_of(kNames), {"value", &value}, {"agreed", &agreed}};
+    }
 };
 runtime::Task<Result<Settings>> set_setting(Call* node, SettingRequest request);
 

@@ -44,16 +44,13 @@ QuotaLimits limits_of(const Quota& quota) {
 
 Result<Quota> wanted_limits(const QuotaChange& change) {
     Quota quota;
-    for (const std::string& name : change.remove) {
-        const auto* const field = std::ranges::find(kLimitFields, name, &LimitField::name);
-        if (field == kLimitFields.end()) {
-            return fail(Code::kInvalid,
-                        "the limits are bytes, objects, requests_per_second and bytes_per_second");
-        }
-        (quota.*field->set)(meta::kNoLimit);
-    }
     for (const LimitField& field : kLimitFields) {
-        if (const auto value = change.set.*field.shown) (quota.*field.set)(*value);
+        const auto value = change.set.*field.shown;
+        const bool is_removed = std::ranges::count(change.remove, field.name) > 0;
+        if (value && is_removed) {
+            return fail(Code::kInvalid, "set or remove " + std::string(field.name) + ", not both");
+        }
+        if (value || is_removed) (quota.*field.set)(value.value_or(meta::kNoLimit));
     }
     if (quota.ByteSizeLong() == 0) return fail(Code::kInvalid, "name at least one limit");
     return quota;
@@ -104,6 +101,7 @@ Result<UsageRow> usage_row(const meta::View& view, const Id& id, const proto::Us
 Result<std::vector<proto::Bucket>> wanted_buckets(const meta::View& view,
                                                   const UsageRequest& request) {
     if (request.bucket) {
+        if (request.owner) return fail(Code::kInvalid, R"(send "bucket" or "owner", not both)");
         TRY_ASSIGN(proto::Bucket bucket, bucket_called(view, *request.bucket));
         return std::vector{std::move(bucket)};
     }
@@ -134,6 +132,7 @@ Result<UsagePage> bucket_usage_page(const meta::View& view, const UsageRequest& 
 
 Result<std::vector<meta::OwnerUsage>> wanted_owners(const meta::View& view,
                                                     const UsageRequest& request) {
+    if (request.bucket) return fail(Code::kInvalid, R"(owners cannot be chosen by "bucket")");
     if (request.owner) {
         TRY_ASSIGN(const base::UserId owner, owner_called(view, *request.owner));
         TRY_ASSIGN(proto::Usage usage, meta::usage_of_owner(view, owner));
@@ -198,12 +197,10 @@ Result<proto::SetQuota> quota_command(const meta::View& view, const QuotaChange&
     if (holder.of == to_string(meta::QuotaOf::kBucket)) {
         TRY_ASSIGN(const proto::Bucket bucket, bucket_called(view, holder.name));
         command.set_bucket_id(bucket.bucket_id());
-    } else if (holder.of == to_string(meta::QuotaOf::kUser)) {
+    } else {
         TRY_ASSIGN(const base::UserId user, owner_called(view, holder.name));
         TRY(check_can_own(view, user, change.set));
         command.set_user_id(std::string(user.view()));
-    } else {
-        return fail(Code::kInvalid, R"("of" is bucket or user)");
     }
     return command;
 }
@@ -222,6 +219,15 @@ Result<QuotaInfo> quota_now(const meta::View& view, QuotaHolder holder,
 }
 
 }  // namespace
+
+std::span<const std::string_view> names_of_limits() {
+    static const auto names = [] {
+        std::array<std::string_view, kLimitFields.size()> all;
+        std::ranges::transform(kLimitFields, all.begin(), &LimitField::name);
+        return all;
+    }();
+    return names;
+}
 
 Task<Result<UsagePage>> list_bucket_usage(Call* node, UsageRequest request) {
     return read_on_pool<UsagePage>(

@@ -97,16 +97,24 @@ struct QuotaPageRequest {
 runtime::Task<Result<QuotaPage>> list_quotas(Call* node, QuotaPageRequest request);
 
 struct QuotaHolder {
+    static constexpr std::string_view kKinds[] = {"bucket", "user"};
     std::string of{};
     std::string name{};
-    Fields fields() { return {{"of", &of, kRequired}, {"name", &name, kRequired}}; }
+    Fields fields() {
+        return {Field("of", &of, kRequired).one_of(kKinds), {"name", &name, kRequired}};
+    }
 };
+std::span<const std::string_view> names_of_limits();
 // Limits that it does not name stay as they are.
 struct QuotaChange {
+    using Listed = QuotaInfo;
     QuotaHolder holder{};
     QuotaLimits set{};
     std::vector<std::string> remove{};  // names of limits
-    Fields fields() { return {flattened(&holder), flattened(&set), {"remove", &remove}}; }
+    Fields fields() {
+        return {flattened(&holder), flattened(&set),
+                Field("remove", &remove).one_of(names_of_limits())};
+    }
 };
 // Both answer the quota as it is afterwards.
 runtime::Task<Result<QuotaInfo>> set_quota(Call* node, QuotaChange request);

@@ -168,6 +168,7 @@ Outcome<MyKeys> describe_keys(const iam::Call& call, const KeyStanding& standing
 Outcome<std::string> limit_in(const MyKeyRequest& request) {
     if (request.policy && request.access)
         return iam::refuse(iam::kValidationError, "Send policy or access, not both.");
+    if (request.policy == "") return iam::refuse(iam::kValidationError, "The policy is empty.");
     return request.access ? policy_for(*request.access) : request.policy.value_or("");
 }
 

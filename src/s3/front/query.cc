@@ -21,8 +21,8 @@ runtime::Task<S3Result<std::string>> read_query_body(ByteSource* body, std::size
         if (*got == 0) co_return text;
         text += base::as_text(base::Bytes(piece).first(*got));
     }
-    co_return refuse(ErrorCode::kEntityTooLarge,
-                     "This request may have at most " + std::to_string(limit / 1024) + " KiB.");
+    co_return refuse(ErrorCode::kEntityTooLarge, "This request is too large: it may have at most " +
+                                                     std::to_string(limit / 1024) + " KiB.");
 }
 
 }  // namespace hamster::s3

@@ -74,7 +74,8 @@ Result<void> plan_export_lock(const AuditExportRequest& request, proto::AuditExp
         return fail(Code::kInvalid, "the retention is days (1d to 36500d) or years (1y to 100y)");
     }
     const std::string mode = base::lower_case(request.mode);
-    if (!mode.empty() && mode != "compliance" && mode != "governance") {
+    if (!mode.empty() &&
+        std::ranges::count(AuditExportRequest::kModes, base::upper_case(mode)) == 0) {
         return fail(Code::kInvalid, "the mode is COMPLIANCE or GOVERNANCE");
     }
     proto::ObjectLock& lock = *to->mutable_lock();

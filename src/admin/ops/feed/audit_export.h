@@ -65,6 +65,8 @@ runtime::Task<Result<AuditExportState>> get_audit_export(FeedCall* node, Nothing
 // It replaces all that was set. Only an empty secret means the one that is kept, if `url` and
 // `access_key_id` stay as they are.
 struct AuditExportRequest {
+    static constexpr std::string_view kModes[] = {"COMPLIANCE", "GOVERNANCE"};
+    using Listed = AuditExportState;
     std::string bucket{};
     std::string prefix{};  // a folder: it gets a slash at its end
     std::string retain{};
@@ -79,7 +81,7 @@ struct AuditExportRequest {
         return {{"bucket", &bucket, kRequired},
                 {"prefix", &prefix},
                 {"retain", &retain, kPlain, R"("retain" is a text, such as "90d" or "7y")"},
-                {"mode", &mode},
+                Field("mode", &mode, kAnyCase).one_of(kModes),
                 {"url", &url, kDocument, R"("url" is a text)"},
                 {"access_key_id", &access_key_id, kDocument},
                 {"secret_access_key", &secret_access_key, kSecret},

@@ -12,9 +12,6 @@
 namespace hamster::admin {
 
 runtime::Task<Result<AuditReads>> set_audit_reads(Call* node, AuditReadsRequest request) {
-    if (request.action != "on" && request.action != "off" && request.action != "look") {
-        co_return fail(Code::kInvalid, R"(send a JSON object with "do": on, off or look)");
-    }
     auto viewed = co_await node->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY(needs_feed(view));

@@ -11,9 +11,12 @@
 namespace hamster::admin {
 
 struct AuditReadsRequest {
+    static constexpr std::string_view kActions[] = {"on", "off", "look"};
     std::string bucket;
-    std::string action;  // on, off or look
-    Fields fields() { return {{"bucket", &bucket, kRequired}, {"do", &action, kRequired}}; }
+    std::string action;
+    Fields fields() {
+        return {{"bucket", &bucket, kRequired}, Field("do", &action, kRequired).one_of(kActions)};
+    }
 };
 struct AuditReads {
     std::string bucket;

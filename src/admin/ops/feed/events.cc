@@ -312,6 +312,22 @@ Task<Result<Events>> read_events(EventsCall* node, EventsRequest request) {
     }
 }
 
+std::span<const std::string_view> searchable_kinds() {
+    static const auto names = [] {
+        std::vector<std::string_view> all = feed::KindChoice::names_of_groups();
+        for (const std::string_view kind : feed::names_of_kinds_in_feed()) {
+            if (std::ranges::count(all, kind) == 0) all.push_back(kind);
+        }
+        return all;
+    }();
+    return names;
+}
+
+std::span<const std::string_view> searchable_causes() {
+    static const auto names = feed::names_of_causes();
+    return names;
+}
+
 Result<void> check_audit_request(const AuditRequest& request) {
     TRY(filter_of_audit(request));
     // Only the node knows the time: here it is a midnight long ago, or just before one far ahead.

@@ -122,8 +122,6 @@ Result<FeedExtent> feed_extent(const meta::View& view);
 inline constexpr std::uint64_t kMaxRecordsInAnswer = 1000;
 inline constexpr std::uint64_t kMaxEventWaitSeconds = 20;  // below kConnectionDeadline
 
-// A value of the wrong type is refused in these requests: to ignore it would answer another
-// question.
 struct EventsRequest {
     std::uint64_t from = 0;  // the first sequence that is wanted; 0: the oldest record
     bool from_now = false;   // only what happens after this request
@@ -171,6 +169,8 @@ struct Events {
 };
 runtime::Task<Result<Events>> read_events(EventsCall* node, EventsRequest request);
 
+std::span<const std::string_view> searchable_kinds();  // with their groups
+std::span<const std::string_view> searchable_causes();
 // A record must fit all that is not empty.
 struct AuditRequest {
     std::string user{};
@@ -196,9 +196,9 @@ struct AuditRequest {
                 {"key", &key, kPlain, R"("key" is a text)"},
                 {"prefix", &prefix, kPlain, R"("prefix" is a text)"},
                 {"version_id", &version_id, kPlain, R"("version_id" is a text)"},
-                {"kinds", &kinds, kPlain, R"("kinds" is a list of texts)"},
+                Field("kinds", &kinds).one_of(searchable_kinds()),
                 {"subject", &subject, kPlain, R"("subject" is a text)"},
-                {"cause", &cause, kPlain, R"("cause" is a text)"},
+                Field("cause", &cause).one_of(searchable_causes()),
                 {"operation", &operation, kPlain, R"("operation" is a text)"},
                 {"since", &since, kPlain, R"("since" is a text)"},
                 {"until", &until, kPlain, R"("until" is a text)"},

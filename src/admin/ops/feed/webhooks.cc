@@ -159,7 +159,7 @@ Result<WebhookDraft> webhook_before(const meta::View& view, const feed::Context&
 }
 
 Result<void> set_webhook_url(const WebhookRequest& request, WebhookDraft* draft) {
-    if (!request.url) {
+    if (!request.url || (request.arn && request.url == draft->target.url())) {
         if (!draft->secrets.url().empty()) return {};
         return fail(Code::kInvalid, R"(a new webhook needs a "url")");
     }
@@ -210,9 +210,6 @@ Result<void> set_webhook_proofs(const WebhookRequest& request, WebhookDraft* dra
 Result<void> set_webhook_form(const WebhookRequest& request, proto::FeedTarget* target) {
     if (request.dialect) {
         const std::string dialect = base::lower_case(*request.dialect);
-        if (dialect != "aws" && dialect != "minio") {
-            return fail(Code::kInvalid, "the dialect is aws or minio");
-        }
         target->mutable_webhook()->set_dialect(dialect == "aws" ? proto::Webhook::AWS
                                                                 : proto::Webhook::MINIO);
     }

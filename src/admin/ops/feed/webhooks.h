@@ -57,6 +57,8 @@ runtime::Task<Result<WebhookList>> list_webhooks(FeedCall* node, Nothing request
 // What is left out stays as it is; an empty text takes it away. A token does not follow the URL to
 // another server: it must be given again.
 struct WebhookRequest {
+    static constexpr std::string_view kDialects[] = {"aws", "minio"};
+    using Listed = WebhookInfo;
     std::string name{};
     std::optional<std::string> url{};             // a new webhook needs it
     std::optional<std::string> dialect{};         // aws, as at first, or minio
@@ -64,15 +66,18 @@ struct WebhookRequest {
     std::optional<std::string> signing_secret{};  // whsec_ and base64
     bool make_signing_secret = false;             // instead of that: the answer has a new one
     std::optional<std::string> ca{};              // PEM; the wrong file may hold a key
+    // It shows that a listing was sent back, whose `url` lacks what may be secret.
+    std::optional<std::string> arn{};
     Caller caller = nullptr;
     Fields fields() {
         return {{"name", &name, kRequired},
                 {"url", &url, kSecret, R"("url" is a text)"},
-                {"dialect", &dialect, kPlain, R"("dialect" is aws or minio)"},
+                Field("dialect", &dialect, kAnyCase).one_of(kDialects),
                 {"token", &token, kSecret, R"("token" is a text)"},
                 {"signing_secret", &signing_secret, kSecret, R"("signing_secret" is a text)"},
                 {"make_signing_secret", &make_signing_secret},
-                {"ca", &ca, kSecret, R"("ca" is a text)"}};
+                {"ca", &ca, kSecret, R"("ca" is a text)"},
+                {"arn", &arn}};
     }
 };
 struct SavedWebhook {
@@ -94,6 +99,7 @@ runtime::Task<Result<SavedWebhook>> add_webhook(FeedCall* node, WebhookRequest r
 runtime::Task<Result<SavedWebhook>> change_webhook(FeedCall* node, WebhookRequest request);
 
 struct WebhookName {
+    using Listed = WebhookInfo;
     std::string name{};
     Fields fields() { return {{"name", &name, kRequired}}; }
 };
@@ -133,6 +139,7 @@ struct SkippedEvents {
 runtime::Task<Result<SkippedEvents>> skip_webhook_events(FeedCall* node, SkipRequest request);
 
 struct WebhookRemoval {
+    using Listed = WebhookInfo;
     std::string name{};
     bool force = false;  // although buckets name it, or events wait
     Fields fields() { return {{"name", &name, kRequired}, {"force", &force}}; }

@@ -35,7 +35,7 @@ struct ConsentItem {
 };
 struct ConsentQuery {
     std::string after{};  // `next` of the page before
-    Fields fields() { return {{"after", &after}}; }
+    Fields fields() { return {{"after", &after, kOrNull}}; }
 };
 struct ConsentList {
     std::vector<ConsentItem> items{};

@@ -14,7 +14,7 @@ namespace hamster::admin {
 struct OnlyHereQuery {
     std::string bucket{};  // empty: all
     std::string after{};   // `next` of the page before
-    Fields fields() { return {{"bucket", &bucket}, {"after", &after}}; }
+    Fields fields() { return {{"bucket", &bucket}, {"after", &after, kOrNull}}; }
 };
 struct OnlyHereVersion {
     std::string bucket{};

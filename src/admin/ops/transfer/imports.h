@@ -12,6 +12,7 @@
 #include "admin/ops/transfer/report_verdict.h"
 #include "admin/ops/wire_text.h"
 #include "proto/transfer.pb.h"
+#include "transfer/import/differences.h"
 
 namespace hamster::admin {
 
@@ -119,7 +120,7 @@ struct BeginImportRequest {
                 {"parallel", &parallel},
                 {"iam", &iam, kDocument},
                 {"session_token", &session_token, kSecret},
-                {"accept", &accept, kPlain, R"("accept" must be a list of words)"},
+                Field("accept", &accept).one_of(transfer::difference::kAll),
                 {"mirror", &mirror, kPlain, R"("mirror" must be true or false)"},
                 {"shown_by", &shown_by, kPlain, R"("shown_by" must be a number)"},
                 {"unmarked", &unmarked, kPlain, R"("unmarked" must be true or false)"},

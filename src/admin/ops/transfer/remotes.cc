@@ -43,19 +43,12 @@ std::vector<std::string> accepted_of(const proto::Remote& remote) {
     return names;
 }
 
-Result<void> draft_accepted(const std::vector<std::string>& names, proto::Remote* remote) {
-    const auto& known = transfer::kAcceptableNames;
+void draft_accepted(const std::vector<std::string>& names, proto::Remote* remote) {
     if (std::ranges::count(names, "none") > 0) remote->clear_accepted();
-    for (const std::string& name : names) {
-        if (name == "none") continue;
-        const auto bit = static_cast<std::size_t>(std::ranges::find(known, name) - known.begin());
-        if (bit == known.size()) {
-            return fail(Code::kInvalid, fmt::format("what can be accepted is: {}, or none",
-                                                    fmt::join(known, ", ")));
-        }
-        remote->set_accepted(remote->accepted() | 1U << bit);
+    for (std::size_t bit = 0; bit < transfer::kAcceptableNames.size(); ++bit) {
+        if (std::ranges::count(names, transfer::kAcceptableNames.at(bit)) > 0)
+            remote->set_accepted(remote->accepted() | 1U << bit);
     }
-    return {};
 }
 
 Result<RemoteList> remotes_in(const meta::View& view) {
@@ -100,7 +93,9 @@ Result<void> draft_remote_url(const RemoteRequest& request, proto::Remote* remot
 
 Result<void> draft_remote_keys(const transfer::Context& context, const RemoteRequest& request,
                                RemoteDraft* draft) {
-    if (!request.access_key_id && !request.secret_access_key && !request.session_token &&
+    const bool keeps_id =
+        !request.access_key_id || request.access_key_id == draft->remote.access_key_id();
+    if (keeps_id && !request.secret_access_key && !request.session_token &&
         !draft->remote.sealed_secret().empty()) {
         TRY_ASSIGN(draft->secret, transfer::open_remote_secret(context, draft->remote));
         return {};
@@ -168,7 +163,7 @@ Task<Result<RemoteDraft>> draft_remote(TransferCall* node, const RemoteRequest* 
     CO_TRY(draft_remote_url(*request, &draft.remote));
     CO_TRY(draft_remote_keys(node->transfers->context_for_admin(), *request, &draft));
     CO_TRY(draft_remote_form(*request, &draft.remote));
-    CO_TRY(draft_accepted(request->accept.value_or(std::vector<std::string>()), &draft.remote));
+    if (request->accept) draft_accepted(*request->accept, &draft.remote);
     if (draft.remote.token_bytes() > 0) {
         CO_TRY(needs_level_of_sites(*viewed, "a session token"));
     }
@@ -215,6 +210,15 @@ Task<Result<SavedRemote>> save_remote(TransferCall* node, RemoteRequest request,
 }
 
 }  // namespace
+
+std::span<const std::string_view> acceptable_of_remotes() {
+    static const auto names = [] {
+        std::vector all(transfer::kAcceptableNames.begin(), transfer::kAcceptableNames.end());
+        all.emplace_back("none");
+        return all;
+    }();
+    return names;
+}
 
 Result<void> check_remote_name(std::string_view name) {
     if (meta::is_remote_name(name) && !name.starts_with('-')) return {};

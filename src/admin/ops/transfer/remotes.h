@@ -57,9 +57,11 @@ struct RemoteList {
 };
 runtime::Task<Result<RemoteList>> list_remotes(TransferCall* node, Nothing request);
 
+std::span<const std::string_view> acceptable_of_remotes();  // and `none`
 // What is left out stays as it is; an empty text takes it away. The key pair does not follow the
 // URL to another server: it must be given again.
 struct RemoteRequest {
+    using Listed = RemoteInfo;
     std::string name{};
     std::optional<std::string> url{};  // a wrong one may hold a password
     std::optional<std::string> access_key_id{};
@@ -82,7 +84,7 @@ struct RemoteRequest {
             {"ca", &ca, kSecret, R"("ca" is a text)"},
             {"virtual_hosted", &virtual_hosted, kPlain, R"("virtual_hosted" is true or false)"},
             {"bytes_per_second", &bytes_per_second, kPlain, R"("bytes_per_second" is a number)"},
-            {"accept", &accept},
+            Field("accept", &accept).one_of(acceptable_of_remotes()),
             {"session_token", &session_token, kSecret, R"("session_token" is a text)"}};
     }
 };
@@ -99,6 +101,7 @@ runtime::Task<Result<SavedRemote>> add_remote(TransferCall* node, RemoteRequest 
 runtime::Task<Result<SavedRemote>> set_remote(TransferCall* node, RemoteRequest request);
 
 struct RemoteName {
+    using Listed = RemoteInfo;
     std::string name{};
     Fields fields() { return {{"name", &name, kRequired}}; }
 };

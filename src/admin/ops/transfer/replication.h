@@ -15,8 +15,11 @@
 
 namespace hamster::admin {
 
+struct LinkReport;
+
 // Links of a bucket. What is empty matches all.
 struct LinkChoice {
+    using Listed = LinkReport;
     std::string bucket{};
     std::string remote{};
     std::string remote_bucket{};
@@ -80,6 +83,7 @@ runtime::Task<Result<ReplicationReport>> get_replication(TransferCall* node,
 
 // One page of the comparison of one link.
 struct LinkComparisonRequest {
+    using Listed = LinkReport;
     LinkChoice link{};
     std::string after{};                 // the `next` of the page before
     std::optional<LinkTotals> totals{};  // those of the page before
@@ -93,6 +97,7 @@ runtime::Task<Result<LinkComparison>> verify_replication(TransferCall* node,
                                                          LinkComparisonRequest request);
 // Every version is offered to the remote again, also those that were skipped.
 struct MendRequest {
+    using Listed = LinkReport;
     LinkChoice link{};
     // Instead of that, this key gets a version that has what is current here, or a delete marker.
     std::optional<std::string> uncover{};

@@ -1,0 +1,128 @@
+// The fields about usage, quotas, locks, losses and encryption. See descriptions.h.
+#pragma once
+
+#include <string_view>
+
+namespace hamster::admin {
+
+inline constexpr std::string_view kAboutData = R"(
+UsageRequest
+  bucket: Only this bucket. Not with `owner`, and not for the list of owners.
+  owner: Only this owner, or its buckets.
+UsagePage
+  state [waiting|counting|counted]: How far the data from before level 8 is counted.
+  rows: One row for each bucket or owner.
+UsageRow
+  name: The name of the bucket or owner.
+  owner: The owner of this bucket.
+  buckets: How many buckets this owner has.
+  objects: The current objects.
+  versions: All versions, without delete markers.
+  delete_markers: The number of delete markers.
+  uploads: Multipart uploads that are not completed.
+  bytes: The size of what it holds, without parity.
+  locked_bytes: The size of the versions with a lock.
+  counted: False: older data is still being counted, so the numbers are not exact.
+  quota: Its limits. Null: it has none.
+QuotaLimits
+  bytes: The most bytes. Null: no limit; in a request, no change.
+  objects: The most versions, without delete markers. Null: no limit; in a request, no change.
+  requests_per_second: The highest rate of requests. Null: no limit; in a request, no change.
+  bytes_per_second: The highest rate of bytes. Null: no limit; in a request, no change.
+QuotaHolder QuotaInfo QuotaChange QuotaPage NearlyFullQuota
+  of [bucket|user]: What has the quota.
+  name: The name of the bucket or user.
+  used_bytes: The bytes that count against the quota.
+  used_objects: The versions that count against the quota.
+  remove: The limits to take away.
+  quotas: The quotas of this page.
+  resource [bytes|objects]: Which limit is nearly reached.
+  used: How much of it is used.
+  limit: How much is allowed.
+LockedVersion UnsafeObject VersionName OnlyHereVersion UnreplicatedVersion RestoreKey
+  key: The key of the object.
+  latest: It is the current version of its key.
+  size: The size of the version in bytes.
+  modified: When the version was written.
+LockedVersion
+  locked: It is locked now.
+  mode [|GOVERNANCE|COMPLIANCE]: The mode of its retention. Empty: it has none.
+  retain_until: When its retention ends.
+  retention_since: When its retention was set.
+  legal_hold: It has a legal hold.
+  legal_hold_since: When its legal hold was set.
+RetentionPage BucketHold
+  versions: Versions that have or had a retention or a legal hold.
+  bypasses: Who has bypassed governance mode. Only on the last page.
+  held: No version can be deleted, because the metadata went back.
+  rollbacks: The times that the metadata went back.
+Bypass
+  user: Who has bypassed governance mode.
+  times: How often.
+  first: When it first happened.
+  last: When it last happened.
+  last_key: The key of the last such request.
+  last_version_id: The version of the last such request.
+  last_action [deleted the version|changed the retention]: What that request did.
+Rollback
+  time: When the metadata went back.
+  to: The time that it went back to.
+  node: The node on which that was done.
+  source [backup|checkpoint|store]: Where the older metadata came from.
+  holds: The bucket is held because of it.
+  released: When the bucket was released.
+ReleaseRequest
+  rollbacks: How many rollbacks GetBucketHold has shown to you.
+TimeRequest
+  time: The time to accept, as the status shows it.
+VersionCursor ObjectCursor
+  key: The key at which the page ended. Send it back unchanged.
+  version: The version at which the page ended. Send it back unchanged.
+UnsafeRequest UnsafePage UnsafeObject
+  at_risk: List the versions that are at risk.
+  lost: List the versions that cannot be read.
+  objects: The versions of this page.
+  state [at-risk|unavailable|no-key|lost]: What is wrong with the version.
+UnsafeObject AcceptedLoss
+  accepted: When the operator accepted the loss.
+LossesRequest
+  bucket: Only this bucket. Without it: all.
+LossPage LossRecord
+  losses: The records of this page.
+  action [put back|loss accepted]: What was done about the lost version.
+  time: When that was done.
+  parts: How many of its parts it concerned.
+  bytes: The size of these parts.
+PutBackRequest PutBackStep PieceRequest
+  size: The size of the copy in bytes.
+  sse_c_key: The customer's key of the version, in base64.
+  session: The number that BeginPutBack gives to this attempt.
+  offset: Where in the copy the piece begins.
+  length: The size of the piece that the node wants next. It may be 0.
+  done: The version is back.
+  checked: The whole copy matches, and is being stored.
+  parts: The parts that are back so far.
+  bytes: The bytes that are back so far.
+EncryptionRequest Encryption
+  do: `on` and `off` are for new objects. `existing` also encrypts older ones; `look` and `stop` are
+    for that work.
+  on: All new objects are encrypted.
+  running: Older objects are being encrypted. Absent after `on` and `off`.
+MasterKeyInfo MasterKeyList MasterKeyRequest RotateKeyRequest
+  name: The name of the master key. That of the cluster is empty.
+  keys: All master keys.
+  lost: Go on without the versions of the key that do not open.
+  created: When it was made.
+  version: Its newest version.
+  disabled: It may not be used.
+  objects: The stored bodies that it encrypts. Each part of an upload is one; a copy adds none.
+  waiting: Those that are still sealed under an older version.
+  rotating: It is being replaced.
+  kept_by: What protects it: `cluster.secret`, or a key outside the cluster.
+  needs_old_master_key: A version of it opens only with the former outside key.
+  locked: Why some node cannot open `locked_version`. Empty: all can.
+  locked_version: The newest version that some node cannot open. 0: none.
+  locked_objects: The stored bodies that need such a version.
+)";
+
+}  // namespace hamster::admin

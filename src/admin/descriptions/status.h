@@ -1,0 +1,165 @@
+// The fields about the status, jobs, metrics and the report. See descriptions.h.
+#pragma once
+
+#include <string_view>
+
+namespace hamster::admin {
+
+inline constexpr std::string_view kAboutStatus = R"(
+Alarm
+  name: The kind of alarm, as the manual lists it.
+  severity [critical|warning|info]: Whether to act now, soon, or not at all.
+  subject: The node, bucket, user or target that it is about. Empty: the cluster.
+  text: What is wrong.
+  meaning: What it means for the data and for clients.
+  action: What to do.
+  manual: The path and anchor of its place in the manual.
+Assessment
+  verdict [ok|warning|critical|unknown]: What all alarms together say.
+  summary: The verdict as one sentence.
+  not_known: Why there may be more alarms than these. Empty: there are no more.
+  alarms: The alarms, the worst first.
+Status
+  cluster: The members and the layout, as the leader sees them.
+NodeStatus MemberStatus NodeReport
+  node: The name of the node.
+  version: The release that the node runs.
+  uptime_seconds: How long the node has been running.
+  disk_free_bytes: The free space on the node's disk.
+  disk_total_bytes: The size of the node's disk.
+  full: The node refuses writes for lack of space.
+  corrupt_slices: Slices that the node has found damaged.
+  s3: The address at which the node serves S3.
+NodeStatus
+  cluster_id: The id of the cluster, in hex.
+  level: The level of the cluster, as this node knows it.
+  state [starting|serving|draining]: Whether the process starts, serves, or is about to stop.
+  ready: Clients get answers at this node.
+  not_ready: Why clients get no answers here. Empty: they do.
+  buckets: The number of buckets in the cluster.
+  objects: The number of objects in the cluster.
+  object_bytes: The size of what the buckets hold.
+  stored_bytes: The size of the shards that are in use on this node.
+  disk_bytes: The space that this node's segments take.
+  garbage_blobs: Blobs that wait to be collected, by the last count.
+  garbage_bytes: The size of the blobs that wait to be collected.
+  scrub_damaged_shards: Damaged shards that scrubs have found since the start.
+  repair_damaged_shards: Damaged shards that repair has not looked at yet.
+  shards_beyond_repair: Shards of this node that cannot be restored.
+  contradictions: Changes that were refused because rows of the metadata do not fit each other.
+  recovered_to: The time that a recovery went back to, while unknown shards are still kept.
+  time: The time now, by the clocks of the cluster.
+  encrypts_all: All new objects are encrypted.
+  lock_seconds_behind: Time that has passed by the clocks, but does not count for locks.
+  restores: The restores that are running.
+  held_buckets: The buckets that wait for `hamster retention release`.
+  nearly_full_quotas: The fullest of the quotas that are nearly used up.
+  metadata_backup: The newest backup of the metadata. Null: none is known.
+  feed: What the feed holds. Null: the level of the cluster has no feed.
+  admin: The admin address of this node.
+  site: Both sites. Null: this cluster is not paired.
+  copy: Null, unless this node runs from a copy of a data directory.
+  second_senders: Receivers of replicas that have met two senders with one cluster id.
+  targets: How far the webhooks and the audit export are.
+  links: The links of replication, the worst first. At most 100.
+  running_import: The import that is running. Null: none is.
+NodeStatus RepairStatus
+  scrub_passes: Scrubs that the node has finished since its start.
+  scrub_percent: How far the current scrub is.
+Scrub
+  scrub_passes: What the status will say when this scrub is over.
+Contradictions
+  count: How many changes were refused.
+  recent: It raises an alarm. With a count of 0, the metadata cannot be read.
+  last: When it last happened.
+  detail: What did not fit.
+HeldBuckets WebhookBuckets LongerDefaults
+  count: How many such buckets there are.
+  first: The names of the first of them.
+  buckets: The names of the first 100 of them.
+CopyStatus
+  isolated: The node was started with `-isolated`.
+  held_back: What it would send if it were the real store, for people.
+SecondSender
+  is_this_store: This store is the sender that was refused. False: it is the receiver.
+  peer: The receiver, or the id of the sending cluster.
+ConfirmedMove
+  was_copy: The store counted as a copy until now.
+  not_told: The members that could not be told, each with the reason.
+JobsRequest MetricsRequest HistoryRequest
+  node: Ask only the member with this name. Empty: all.
+  all: Also list the chores that are in no trouble.
+  names: Only metrics whose names contain one of these texts. None: all.
+  seconds: How far to look back: 60 to 86400.
+JobList ClusterMetrics MetricsHistory
+  nodes: The nodes that were asked.
+AskedNode NodeReport
+  name: The name of the node.
+AskedNode
+  silent: Why the node has sent nothing. It is then missing from the totals.
+  uptime_seconds: How long it has been running.
+JobList
+  summary: All jobs in one sentence.
+  not_known: Sentences that say which jobs may be missing.
+  jobs: The jobs, the worst state first.
+JobStatus
+  name: The kind of job, as the manual lists it.
+  subject: What it works on. It may be empty.
+  node: The node on which it runs.
+  runs_on [leader|each-node]: Where a job of this kind runs.
+  is_chore: It is routine work, which is listed only on request or in trouble.
+  state [stalled|failing|waiting|running|idle]: How it is doing.
+  done: How much is done, in `unit`.
+  total: How much there is in all. Null: not known.
+  unit: What `done` and `total` count.
+  seconds_left: An estimate. Null: not known.
+  waits_for: What it waits for. Empty: nothing.
+  seconds_without_advance: How long it has made no progress.
+  failures: How often it has failed in a row.
+  last_error: Why it last failed.
+  seconds_since_error: How long ago it last failed.
+  progress: How far it is, for people.
+  note: Why it does not advance, for people.
+ClusterMetrics
+  time: When the metrics were gathered.
+  leader: The leader, if it is among the nodes that have answered.
+  bucket_bounds_seconds: The upper bounds of the buckets of every histogram.
+  metrics: The metrics, by name.
+ClusterMetric HistorySeries
+  name: The name of the metric.
+  help: What it measures.
+  type [counter|gauge|histogram]: Its type, as in Prometheus.
+  total [sum|cluster|none]: Whether a total is the sum of all nodes, one node's value for the whole
+    cluster, or absent.
+  series: One series for each set of labels.
+  values: One value for each step, the oldest first. Null: no node knows it.
+ClusterSeries
+  labels: The values of the labels, by name.
+  total: The value for all nodes together.
+  nodes: The value of each node, by name.
+MetricValue
+  value: The value of a counter or gauge.
+  count: How many durations a histogram has.
+  sum: The sum of these durations, in seconds.
+  buckets: How many fell into each bucket, and last how many were longer. Not cumulative.
+MetricsHistory
+  time: The time of the last value.
+  step_seconds: The time between two values.
+  series: The main series.
+BugReport
+  time: When the report was made.
+  missing: What is not in the report, and why.
+  status: The status of the cluster.
+  settings: The settings of the cluster.
+  nodes: What each node says of itself.
+  metrics: The metrics now.
+  history: The past values of the main series.
+NodeReport
+  system: Facts about the machine, by name.
+  settings: The settings of the node, without secrets.
+  status: The status of the node.
+  jobs: The background work of the node.
+  log: Recent lines of its log.
+)";
+
+}  // namespace hamster::admin

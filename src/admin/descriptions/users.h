@@ -1,0 +1,74 @@
+// The fields about users, keys, policies, groups and providers. See descriptions.h.
+#pragma once
+
+#include <string_view>
+
+namespace hamster::admin {
+
+inline constexpr std::string_view kAboutUsers = R"(
+UserRequest UserWithPair UserInfo KeyRequest KeyWithPair NewKeyPair ChosenKey RevokeRequest
+  name: The name of the user.
+  access_key_id: The id of the key pair.
+  secret_access_key: The secret of the key pair. It cannot be read again.
+KeyRequest KeyWithPair KeyLimitsInfo
+  expires: When the key ends: `2030-01-31` or `2030-01-31T12:00:00Z`. Without it: never.
+  policy: A policy, as JSON inside a string. The key may do only what both it and its user allow.
+  inactive: The key is switched off.
+UserList UserInfo
+  users: All users but root, by name.
+  user_id: It tells users apart who had the same name.
+  disabled: The user's requests are refused.
+  created: When the user was made.
+  access_key_ids: The ids of the user's key pairs.
+  key_limits: By access key id, for the keys that have any limit.
+Noted
+  note: A consequence that you should know of.
+EntityRequest
+  name: The name of the policy or group, or the URL of the provider.
+PolicyList PolicyInfo PolicyRequest
+  policies: The built-in and the stored policies.
+  name: The name of the policy.
+  document: The policy, as JSON inside a string.
+  built_in: It comes with Hamster, and cannot be changed.
+  users: The users that have it. AttachPolicy changes them.
+  groups: The groups that have it. AttachPolicy changes them.
+  roles: The roles that have it.
+AttachRequest
+  name: The name or ARN of the policy.
+  user: The user who gets or loses it.
+  group: The group that gets or loses it, in place of a user.
+PolicyTestRequest PolicyVerdict
+  user: The user who would ask.
+  action: Such as `s3:GetObject`.
+  resource: A bucket, BUCKET/KEY, or an ARN. An admin action needs none.
+  context: Pairs of a condition key and its value.
+  allowed: The request would be allowed.
+  why: What decides it, for people.
+GroupList GroupInfo MembershipRequest
+  groups: All groups.
+  name: The name of the group.
+  users: The names of its members.
+  policies: The names of its attached and inline policies.
+  user: The user who joins or leaves.
+ProviderList ProviderInfo ProviderRequest
+  providers: All OpenID providers.
+  name: The URL of the provider: the issuer of its tokens.
+  arn: How trust policies name it.
+  audiences: All audiences whose tokens are accepted.
+  approved: Root has approved it, so it is in use.
+  sign_on: How it signs people in to the console. Absent: it does not.
+ProviderInfo
+  keys [fetched|given]: Where its public keys come from.
+ProviderRequest
+  keys: A JWK set, as JSON inside a string. Empty: nodes fetch it. What a listing shows keeps it.
+  keep_keys: Leave the keys as they are, in place of `keys`.
+SignOnInfo SignOnChange
+  client_id: The console's client at the provider. An empty one ends single sign-on.
+  client_secret: The secret of this client. Empty: it is a public client.
+  has_client_secret: The client has a secret.
+  roles: The roles that people can get, in the order in which they are tried.
+  scopes: The scopes to ask for, with spaces between them. Empty: the usual ones.
+  label: The name on the sign-in page. Empty: the host.
+)";
+
+}  // namespace hamster::admin
