@@ -80,6 +80,22 @@ def set_up(console, provider):
     console.look("provider")
 
 
+def draft_outlives_the_session(ada):
+    ada.link("Create a role").click()
+    fill(ada.dialog, {"Name": "half-typed"})
+    ada.context.clear_cookies()
+    ada.page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    with ada.context.expect_page() as opened:
+        ada.button(BUTTON).click()
+    tab = opened.value
+    tab.get_by_label("Name", exact=True).fill("ada")
+    assert tab.evaluate("opener") is None
+    with tab.expect_event("close"):
+        tab.get_by_role("button", name="Log in").click(no_wait_after=True)
+    expect(ada.dialog.get_by_label("Name", exact=True)).to_have_value("half-typed")
+    submit(ada, "Cancel")
+
+
 def test_from_nothing_to_a_team_that_signs_in(provider, node, behind_nginx, open_console):
     url = behind_nginx(node)
     console = open_console(url)
@@ -128,6 +144,7 @@ def test_from_nothing_to_a_team_that_signs_in(provider, node, behind_nginx, open
     expect(ada.button("Account: admins/ada@example.com")).to_be_visible()
     expect(ada.row("team")).to_contain_text(f"People of {provider.name}, by groups: staff")
     ada.look("roles")
+    draft_outlives_the_session(ada)
     ada.go(f"access/providers/{provider.name}")
     ada.button("Delete").click()
     expect(ada.dialog).to_contain_text("Your session ends at once")

@@ -100,6 +100,7 @@ Task<Outcome<SessionFacts>> describe_session(Call* call, admin::Nothing /*reques
     const s3::Rights& rights = s3::rights_of(call->who());
     co_return SessionFacts{.name = call->who().name,
                            .arn = rights.arn,
+                           .person = rights.person.hex() + rights.person_of_role,
                            .kind = kind_of(rights),
                            .access_key_id = call->who().access_key_id,
                            .is_temporary = rights.is_temporary,

@@ -47,7 +47,8 @@ struct IamRights {
 struct SessionFacts {
     std::string name;
     std::string arn;
-    std::string kind;  // root, user, role or federated
+    std::string person;  // differs between two people who have the same ARN
+    std::string kind;    // root, user, role or federated
     std::string access_key_id;
     bool is_temporary = false;         // the key is
     std::uint64_t now_ms = 0;          // by the clocks of the cluster
@@ -65,6 +66,7 @@ struct SessionFacts {
     admin::Fields fields() {
         return {{"name", &name},
                 {"arn", &arn},
+                {"person", &person},
                 {"kind", &kind},
                 {"access_key_id", &access_key_id},
                 {"is_temporary", &is_temporary},

@@ -1,10 +1,8 @@
 // Where the console begins. This runs before the page is drawn, so that it has its theme at once.
 import "./ui"; // first, so that the styles of the screens come after these
 
-import { render } from "preact";
-
 import { watchSession } from "./api/session";
-import { App } from "./frame/app";
+import { showApp } from "./frame/app";
 import { applyTheme } from "./frame/theme";
 import { language } from "./texts";
 
@@ -13,5 +11,5 @@ applyTheme();
 watchSession();
 addEventListener("DOMContentLoaded", () => {
   document.getElementById("not-loaded")?.remove();
-  render(<App />, document.getElementById("app") ?? document.body);
+  showApp(document.getElementById("app") ?? document.body);
 });

@@ -23,10 +23,10 @@ export class Remembered<T> {
     }
   }
 
-  set(value: T | undefined): void {
+  set(value: T | undefined, tab: Window = window): void {
     try {
-      if (value === undefined) this.storage().removeItem(this.key);
-      else this.storage().setItem(this.key, JSON.stringify(value));
+      if (value === undefined) this.storage(tab).removeItem(this.key);
+      else this.storage(tab).setItem(this.key, JSON.stringify(value));
       this.unsaved = undefined;
     } catch {
       this.unsaved = { value };
@@ -39,7 +39,7 @@ export class Remembered<T> {
     });
   }
 
-  private storage(): Storage {
-    return this.scope === "tab" ? sessionStorage : localStorage;
+  private storage(tab: Window = window): Storage {
+    return this.scope === "tab" ? tab.sessionStorage : localStorage;
   }
 }

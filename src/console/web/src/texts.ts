@@ -121,6 +121,8 @@ export const t = {
     noCookie:
       "The key is right, but the session's cookie did not come back. Allow cookies for this site.",
     noOffers: "Single sign-on could not be looked up",
+    noTab:
+      "The browser has blocked the tab for the provider. Allow pop-ups for this site. Or load the page again: then what you have typed is lost.",
     or: "or",
     secretKey: "Secret key",
     sessionToken: "Session token",

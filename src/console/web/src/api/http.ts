@@ -1,5 +1,6 @@
 // The one way to the server. Every request carries the session's token, and every failure becomes
-// a RequestError, also if a proxy has answered or nobody.
+// a RequestError, also if a proxy has answered or nobody. When the session has ended, a request
+// waits until the same user has signed in again.
 import { Remembered } from "../storage";
 import { Store } from "../store";
 import { t } from "../texts";
@@ -12,6 +13,9 @@ export const credentials = new Remembered<{ token: string; ticket: string }>("se
 /** The token that the server has refused last. */
 export const refusedToken = new Store<string | undefined>(undefined);
 
+/** The last token that the server has named as one of this page's user. */
+export const checkedToken = new Store<string | undefined>(undefined);
+
 export interface HttpRequest {
   method: string;
   url: string;
@@ -20,6 +24,8 @@ export interface HttpRequest {
   signal?: AbortSignal;
   /** Told how many bytes of the body have left. */
   onProgress?: (bytes: number) => void;
+  /** It begins, checks or ends a session, and so never waits for one. */
+  isAboutSession?: boolean;
 }
 
 /** Undefined values are left out. An empty one is a bare name, as in `?versioning`. */
@@ -118,9 +124,8 @@ function upload({ method, url, headers = {}, body, signal, onProgress }: HttpReq
   });
 }
 
-async function sendOnce(request: HttpRequest): Promise<Response> {
+async function sendOnce(request: HttpRequest, token: string | undefined): Promise<Response> {
   const { method, url, body, signal } = request;
-  const token = credentials.get()?.token;
   const headers = {
     ...request.headers,
     "X-Hamster-Token": token ?? "none",
@@ -141,17 +146,46 @@ async function sendOnce(request: HttpRequest): Promise<Response> {
   throw await errorOf(response, status);
 }
 
-/** A good answer, with its body unread. Only SlowDown is repeated: such a request did nothing. */
+/** Waits while the browser has no session, or one that may be of somebody else. */
+function tokenOfUser(signal?: AbortSignal): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const look = () => {
+      const token = checkedToken.get();
+      if (signal?.aborted) reject(signal.reason as Error);
+      else if (token !== undefined && token === credentials.get()?.token) resolve(token);
+      else return;
+      stop();
+      signal?.removeEventListener("abort", look);
+    };
+    const stop = checkedToken.subscribe(look);
+    signal?.addEventListener("abort", look);
+    look();
+  });
+}
+
+/** A request that was refused for its session did nothing. */
+async function sendAsUser(request: HttpRequest): Promise<Response> {
+  if (request.isAboutSession) return sendOnce(request, credentials.get()?.token);
+  for (;;) {
+    try {
+      return await sendOnce(request, await tokenOfUser(request.signal));
+    } catch (error) {
+      if (!(error instanceof RequestError && error.status === 401)) throw error;
+    }
+  }
+}
+
+/** A good answer, with its body unread. SlowDown is repeated: such a request did nothing. */
 export async function send(request: HttpRequest): Promise<Response> {
   for (const pause of PAUSES_AFTER_SLOW_DOWN_MS) {
     try {
-      return await sendOnce(request);
+      return await sendAsUser(request);
     } catch (error) {
       if (!hasCode(error, "SlowDown")) throw error;
     }
     await sleep(pause * (0.5 + Math.random()), request.signal);
   }
-  return sendOnce(request);
+  return sendAsUser(request);
 }
 
 export async function sendAndRead(request: HttpRequest) {

@@ -7,12 +7,15 @@ import { notUnderstood, sendAndRead } from "./http";
 export type AdminAnswer<Route extends keyof AdminRoutes> = AdminRoutes[Route]["answer"];
 export type CallAnswer<Name extends keyof ConsoleRoutes> = ConsoleRoutes[Name]["answer"];
 
+const ABOUT_SESSION = /^api\/(welcome|session|renew|sign-.*)$/;
+
 async function exchange<T>(method: string, url: string, request: object, signal?: AbortSignal) {
   const content =
     method === "GET"
       ? {}
       : { body: JSON.stringify(request), headers: { "Content-Type": "application/json" } };
-  const { text } = await sendAndRead({ method, url, signal, ...content });
+  const isAboutSession = ABOUT_SESSION.test(url);
+  const { text } = await sendAndRead({ method, url, signal, isAboutSession, ...content });
   try {
     return JSON.parse(text) as T;
   } catch {

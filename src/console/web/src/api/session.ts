@@ -6,7 +6,7 @@ import { Remembered } from "../storage";
 import { Store } from "../store";
 import { t } from "../texts";
 import { RequestError } from "./errors";
-import { credentials, refusedToken } from "./http";
+import { checkedToken, credentials, refusedToken } from "./http";
 import { type CallAnswer, call } from "./json";
 
 export type Session = CallAnswer<"session">;
@@ -23,7 +23,13 @@ const RENEW_EVERY_MS = 5 * 60_000;
 export const sessionState = new Store<SessionState>({ is: "opening" });
 
 /** What the page keeps while the user is at the provider. */
-const signingOn = new Remembered<{ proof: string; fragment: string }>("sign-on", "tab");
+const signingOn = new Remembered<{ proof: string; fragment: string; closes?: boolean }>(
+  "sign-on",
+  "tab",
+);
+
+/** Tells the other tabs that the session has not ended by itself. */
+const signedOut = new Remembered<true>("signed-out");
 
 let latest: Session | undefined; // stays when the session ends
 let renewedAt = 0;
@@ -69,23 +75,30 @@ function renewIfDue(): void {
   call("renew", {}).catch(() => (renewedAt -= RENEW_EVERY_MS - CHECK_EVERY_MS));
 }
 
+/** Two people can get one ARN. A node before 0.15.0 tells only that. */
+function isSameUser(one: Session, other: Session): boolean {
+  return one.arn === other.arn && (!one.person || !other.person || one.person === other.person);
+}
+
 /** Asks the server whose session this browser has. */
 export async function checkSession(): Promise<void> {
   const token = credentials.get()?.token;
   if (token === undefined) {
-    if (sessionState.get().is !== "out") sessionState.set({ is: "out" });
+    const hasEnded = latest !== undefined && !signedOut.get();
+    if (sessionState.get().is !== "out") sessionState.set({ is: "out", hasEnded });
     return;
   }
   try {
     const found = await call("session", {});
     if (credentials.get()?.token !== token) return;
     // Nothing that the page holds of one user may reach the next.
-    if (latest && latest.arn !== found.arn) return location.reload();
+    if (latest && !isSameUser(latest, found)) return location.reload();
     const isSame =
       sessionState.get().is === "in" &&
       latest?.actions.join() === found.actions.join() &&
       latest.is_read_only === found.is_read_only;
     latest = found;
+    checkedToken.set(token);
     if (isSame) return;
     sessionState.set({ is: "in", session: found });
     renewIfDue();
@@ -96,6 +109,7 @@ export async function checkSession(): Promise<void> {
 }
 
 async function enter({ token, ticket }: CallAnswer<"sign-in">): Promise<void> {
+  signedOut.set(undefined);
   credentials.set({ token, ticket });
   renewedAt = Date.now();
   await checkSession();
@@ -112,16 +126,28 @@ export function redirectUri(): string {
   return location.origin + location.pathname;
 }
 
-/** Leaves for the provider, which sends the user back with a query. */
+/**
+ * Leaves for the provider, which sends the user back with a query. A page that holds the user's
+ * work stays, and sends a new tab. Call it at the click, or the browser opens none.
+ */
 export async function beginSignOn(provider: string): Promise<void> {
-  const { url, proof } = await call("sign-on-begin", { provider, redirect_uri: redirectUri() });
-  if (!/^https?:\/\//i.test(url)) throw new Error(t.errors.notUnderstood);
-  signingOn.set({ proof, fragment: location.hash });
-  location.assign(url);
+  const stays = latest !== undefined && !signedOut.get();
+  const tab = stays ? window.open() : window;
+  if (!tab) throw new Error(t.signIn.noTab);
+  try {
+    const { url, proof } = await call("sign-on-begin", { provider, redirect_uri: redirectUri() });
+    if (!/^https?:\/\//i.test(url)) throw new Error(t.errors.notUnderstood);
+    signingOn.set({ proof, fragment: location.hash, closes: stays }, tab);
+    tab.opener = null; // the provider's page must not steer this one
+    tab.location.assign(url);
+  } catch (error) {
+    if (stays) tab.close();
+    throw error;
+  }
 }
 
 async function finishSignOn(query: URLSearchParams, state: string): Promise<void> {
-  const { proof = "", fragment = "" } = signingOn.get() ?? {};
+  const { proof = "", fragment = "", closes } = signingOn.get() ?? {};
   signingOn.set(undefined);
   history.replaceState(null, "", location.pathname + fragment);
   dispatchEvent(new HashChangeEvent("hashchange"));
@@ -132,6 +158,7 @@ async function finishSignOn(query: URLSearchParams, state: string): Promise<void
     await enter(
       await call("sign-on-finish", { proof, state, code, iss, error, error_description }),
     );
+    if (closes) window.close();
   } catch (error) {
     // Back can lead here once more, when the user is signed in already.
     if (credentials.get()) await checkSession();
@@ -142,6 +169,7 @@ async function finishSignOn(query: URLSearchParams, state: string): Promise<void
 /** Also when the server cannot be reached: without its token, the cookie opens nothing. */
 export async function signOut(): Promise<void> {
   const told = call("sign-out", {}, AbortSignal.timeout(5000)).catch(() => undefined);
+  signedOut.set(true);
   credentials.set(undefined); // at once: the tab may be closed before the server answers
   history.replaceState(null, "", location.pathname);
   sessionState.set({ is: "opening" });

@@ -45,7 +45,7 @@ export function Dialog(props: DialogProps) {
   useLayoutEffect(() => {
     const dialog = ref.current;
     if (!dialog) return;
-    dialog.showModal();
+    if (dialog.isConnected) dialog.showModal(); // else frame/put_away.ts does, later
     FIRST_FOCUS.map((selector) => dialog.querySelector<HTMLElement>(selector))
       .find(Boolean)
       ?.focus();

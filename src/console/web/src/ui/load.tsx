@@ -4,6 +4,8 @@ import type { ComponentChildren } from "preact";
 import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 
 import { isAbort } from "../api/errors";
+import { checkedToken } from "../api/http";
+import { useStore } from "../store";
 import { t } from "../texts";
 import { ErrorBox, Loading } from "./status";
 
@@ -45,6 +47,8 @@ export function useLoad<T>(
   const [last, setLast] = useState<Outcome<T> | undefined>(undefined);
   const [polls, setPolls] = useState(0);
   const isAsking = useRef(false);
+  // A new session asks again: the data is old, and the tickets in its URLs have ended.
+  const token = useStore(checkedToken);
 
   useLayoutEffect(() => {
     const asking = new AbortController();
@@ -63,7 +67,7 @@ export function useLoad<T>(
       (error: unknown) => settle({ error }),
     );
     return () => asking.abort();
-  }, [attempt, polls]);
+  }, [attempt, polls, token]);
 
   useEffect(() => {
     if (every === undefined || last === undefined) return;
