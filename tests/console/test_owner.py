@@ -160,6 +160,7 @@ def test_versions_locks_and_encryption(s3, root, console):
     }
 
     console.button("Change: Encryption").click()
+    field(console, "The key of the cluster").check()
     console.button("Save").click()
     expect(setting(console, "Encryption")).to_contain_text("with the key of the cluster")
     all_closed(console)
@@ -260,6 +261,7 @@ def test_lifecycle_rules(s3, console):
     console.choose("Actions for logs", "Edit")
     theirs = logs | {"Expiration": {"Days": 99}}
     store(theirs | {"ID": "logs"})
+    field(console, "Days after they were written").fill("4")
     press(console, "Save", "Edit the rule")
     expect(console.dialog.get_by_role("alert")).to_contain_text("Somebody else has changed")
     assert rules() == {"logs": theirs}

@@ -249,10 +249,11 @@ Result<void> check_export_request(const AuditExportRequest& request) {
 }
 
 Task<Result<AuditExportState>> set_audit_export(FeedCall* node, AuditExportRequest request) {
-    CO_TRY_ASSIGN(proto::FeedTarget target, plan_export(request));
     auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
     CO_TRY_ASSIGN(StoredExport old, stored_export(*viewed));
+    if (request.keep_ca && request.ca.empty()) request.ca = old.target.ca();
+    CO_TRY_ASSIGN(proto::FeedTarget target, plan_export(request));
     CO_TRY_ASSIGN(proto::TargetSecrets secrets,
                   plan_export_secrets(node->feed->context(), old,
                                       std::move(request.secret_access_key), &target));

@@ -77,6 +77,7 @@ struct AuditExportRequest {
     std::string region{};  // empty: the one that the store names, else us-east-1
     std::string ca{};      // PEM
     bool is_virtual_hosted = false;
+    bool keep_ca = false;  // without `ca`, the stored one stays
     Fields fields() {
         return {{"bucket", &bucket, kRequired},
                 {"prefix", &prefix},
@@ -87,7 +88,8 @@ struct AuditExportRequest {
                 {"secret_access_key", &secret_access_key, kSecret},
                 {"region", &region},
                 {"ca", &ca, kSecret},  // the file may hold its key too
-                {"virtual_hosted", &is_virtual_hosted}};
+                {"virtual_hosted", &is_virtual_hosted},
+                {"keep_ca", &keep_ca, kIfSet}};
     }
 };
 // What is wrong with the request, whichever node is asked. Pure.

@@ -88,7 +88,8 @@ Result<ImportJob> job_of_import(const meta::View& view, const proto::Import& row
                   .accept = {row.accepted().begin(), row.accepted().end()},
                   .undecided = {progress.undecided().begin(), progress.undecided().end()},
                   .mirror = row.mirrors(),
-                  .fetch_back = row.fetches_back()};
+                  .fetch_back = row.fetches_back(),
+                  .unmarked = row.takes_unmarked()};
     if (job.is_running() && progress.seconds_left() > 0) job.seconds_left = progress.seconds_left();
     if (row.state() == proto::Import::DONE && !transfer::has_faults(job.counts)) {
         TRY_ASSIGN(const bool lacks_bucket, import_left_a_bucket_out(view, row.number()));

@@ -54,6 +54,7 @@ struct ImportJob {
     std::vector<std::string> undecided{};  // the others that were found
     bool mirror = false;
     bool fetch_back = false;
+    bool unmarked = false;  // it also mirrors imported versions whose source is not known
     Fields fields() {
         return {{"number", &number},
                 {"url", &url},
@@ -80,7 +81,8 @@ struct ImportJob {
                 {"accept", &accept},
                 {"undecided", &undecided},
                 {"mirror", &mirror},
-                {"fetch_back", &fetch_back}};
+                {"fetch_back", &fetch_back},
+                {"unmarked", &unmarked}};
     }
     [[nodiscard]] bool is_running() const { return state == "running"; }
 };

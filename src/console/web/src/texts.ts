@@ -2601,7 +2601,6 @@ export const t = {
 
     // The export.
     bucketDefault: "The default of the bucket",
-    caAgain: "One is stored. Enter it again, or it is removed.",
     caHint: "In PEM format. Needed if no public CA has signed the certificate of the store.",
     complianceHint: "Nobody can delete the files before that time, not even root.",
     elsewhere: "Another S3 store",

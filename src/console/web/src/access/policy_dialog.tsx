@@ -34,6 +34,7 @@ export function PolicyDialog({ old, holders, save, draft = "", ...dialog }: Poli
   const user = holders.find(({ kind }) => kind === "User")?.name;
   return (
     <Dialog
+      edits={old && document}
       {...dialog}
       size="wide"
       submit={old ? t.access.save : t.access.create}

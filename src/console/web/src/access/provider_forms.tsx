@@ -107,6 +107,7 @@ export function EditClient({ provider, onClose }: { provider: Provider; onClose:
   return (
     <Dialog
       size="wide"
+      edits={[client, dropsSecret]}
       title={t.access.signOn}
       submit={t.access.save}
       onSubmit={() => change(save)}
@@ -142,6 +143,7 @@ export function TokenDialog({ provider, onClose }: { provider?: Provider; onClos
     <Dialog
       title={provider ? t.access.editThis(visible(bareName(provider.name))) : t.access.addProvider}
       description={t.access.tokensAbout}
+      edits={provider && [audiences, givesKeys, keys]}
       submit={provider ? t.access.save : t.access.add}
       onSubmit={() => change(save)}
       onClose={onClose}

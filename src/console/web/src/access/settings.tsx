@@ -62,6 +62,7 @@ function OwnershipDialog({ old, onClose }: { old: string; onClose: () => void })
   }));
   return (
     <Dialog
+      edits={value}
       title={t.access.ownership}
       description={t.access.ownershipDialogAbout}
       submit={t.access.save}

@@ -62,7 +62,7 @@ function SetUp({ state, onClose }: { state: AuditExportState; onClose: () => voi
 
 function ExportForm({ before, onClose }: { before: AuditExportState; onClose: () => void }) {
   const [where, setWhere] = useState(before.url ? "elsewhere" : "here");
-  const [form, setForm] = useState({ ...before, secret: "", ca: "" });
+  const [form, setForm] = useState({ ...before, secret: "", ca: "", dropsCa: false });
   const set = (part: Partial<typeof form>) => setForm({ ...form, ...part });
   const text = (name: "bucket" | "prefix" | "retain" | "url" | "region" | "access_key_id") => ({
     value: form[name],
@@ -70,6 +70,7 @@ function ExportForm({ before, onClose }: { before: AuditExportState; onClose: ()
   });
   const [url, retain, keyId] = [form.url.trim(), form.retain.trim(), form.access_key_id.trim()];
   const keepsSecret = before.url !== "" && url === before.url && keyId === before.access_key_id;
+  const mayKeepCa = before.has_ca && /^https:/i.test(url) && form.ca === "";
   const mode = form.mode || "COMPLIANCE";
   const submit = async () => {
     const state = await change("POST /v1/audit/export/set", {
@@ -82,6 +83,7 @@ function ExportForm({ before, onClose }: { before: AuditExportState; onClose: ()
         secret_access_key: form.secret.trim(),
         region: form.region.trim(),
         ca: form.ca,
+        keep_ca: mayKeepCa && !form.dropsCa,
         virtual_hosted: form.virtual_hosted,
       }),
     });
@@ -149,10 +151,17 @@ function ExportForm({ before, onClose }: { before: AuditExportState; onClose: ()
           <Field
             optional
             label={t.webhooks.ca}
-            hint={before.has_ca ? t.audit.caAgain : t.audit.caHint}
+            hint={mayKeepCa ? t.webhooks.keptHint : t.audit.caHint}
           >
             <TextArea mono rows={3} value={form.ca} onChange={(ca) => set({ ca })} />
           </Field>
+          {mayKeepCa && (
+            <Checkbox
+              label={t.webhooks.dropCa}
+              checked={form.dropsCa}
+              onChange={(dropsCa) => set({ dropsCa })}
+            />
+          )}
           <Checkbox
             label={t.audit.virtualHosted}
             checked={form.virtual_hosted}

@@ -48,6 +48,7 @@ function LimitsDialog({ feed, onClose }: { feed: FeedExtent; onClose: () => void
   };
   return (
     <Dialog
+      edits={[days, bytes]}
       title={t.audit.limits}
       description={t.audit.limitsAbout}
       submit={t.owner.save}

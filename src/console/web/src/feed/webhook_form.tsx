@@ -17,6 +17,7 @@ import {
   Secret,
   Select,
   TextArea,
+  changedFields,
   openDialog,
   toast,
 } from "../ui";
@@ -82,7 +83,7 @@ function WebhookForm({ before, onClose }: { before?: WebhookInfo; onClose: () =>
     const saved = await change(before ? "POST /v1/webhooks/change" : "POST /v1/webhooks/add", {
       name: name.trim(),
       url: url.trim() || undefined,
-      dialect,
+      ...changedFields(before, { dialect }),
       token: token?.trim(),
       ca,
       signing_secret: signing === "none" && !before?.is_signed ? undefined : secrets[signing],
@@ -98,6 +99,7 @@ function WebhookForm({ before, onClose }: { before?: WebhookInfo; onClose: () =>
     .map((value) => ({ value, label: t.webhooks.signings[value] }));
   return (
     <Dialog
+      edits={before && [url, dialect, token, ca, signing]}
       title={before ? t.webhooks.changeTitle(before.name) : t.webhooks.add}
       submit={t.owner.save}
       onSubmit={submit}

@@ -57,7 +57,13 @@ function LimitDialog({ job, onClose }: { job: ImportJob; onClose: () => void }) 
   const submit = () =>
     change("POST /v1/imports/limit", { number: job.number, limit_bytes_per_s: limit });
   return (
-    <Dialog title={t.imports.changeLimit} submit={t.owner.save} onSubmit={submit} onClose={onClose}>
+    <Dialog
+      edits={limit}
+      title={t.imports.changeLimit}
+      submit={t.owner.save}
+      onSubmit={submit}
+      onClose={onClose}
+    >
       <LimitField limit={limit} onChange={setLimit} />
     </Dialog>
   );

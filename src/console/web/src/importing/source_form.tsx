@@ -45,8 +45,13 @@ let typed: { number: number; source: Source } | undefined;
 export function sourceOf(job: ImportJob): Source {
   const known = typed?.number === job.number ? typed.source.store : NO_STORE;
   const store = { ...known, url: job.url, limit: job.limit_bytes_per_s };
-  const unmarked = typed?.number === job.number && typed.source.choices.unmarked;
-  const choices = { accept: job.accept, mirror: job.mirror, unmarked, fetchBack: job.fetch_back };
+
+  const choices = {
+    accept: job.accept,
+    mirror: job.mirror,
+    unmarked: job.unmarked,
+    fetchBack: job.fetch_back,
+  };
   return { store, buckets: job.buckets, parallel: job.parallel, choices, shown: job };
 }
 

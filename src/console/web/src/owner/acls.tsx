@@ -55,6 +55,7 @@ function AclDialog({
   };
   return (
     <Dialog
+      edits={ownership}
       title={t.owner.acls}
       description={t.owner.aclsMean}
       submit={t.owner.save}

@@ -51,8 +51,17 @@ function valuesOf(rule: Xml | undefined, name: string): string[] {
   return rule?.all(name).map(({ value }) => value) ?? [];
 }
 
-function wordsIn(text: string): string[] {
-  return text.split(/[\s,]+/).filter(Boolean);
+/** A stored value may have a space or a comma. Cut there, it would allow more. */
+function wordsIn(text: string, stored: readonly string[], between: string): string[] {
+  const words = [];
+  for (let rest = text + between; rest !== "";) {
+    const whole = stored.filter((one) => rest.startsWith(one + between));
+    const [kept] = whole.sort((a, b) => b.length - a.length);
+    const word = kept ?? rest.split(/[\s,]/, 1).join();
+    if (word !== "" || kept !== undefined) words.push(word);
+    rest = rest.slice(word.length + (kept === undefined ? 1 : between.length));
+  }
+  return words;
 }
 
 /** A browser sends only scheme, host and port, so anything else would never match. */
@@ -94,23 +103,24 @@ function CorsDialog({
     );
     setAllowed({ ...allowed, methods });
   };
-  const wrong = wordsIn(origins).find((one) => !isOrigin(one) && !storedOrigins.includes(one));
+  const wrong = wordsIn(origins, storedOrigins, "\n").find(
+    (one) => !isOrigin(one) && !storedOrigins.includes(one),
+  );
   const submit = async () => {
     setSent(true);
     if (wrong !== undefined) return false;
     if (allowed.methods.length === 0) throw new Error(t.owner.noMethod);
-    // A stored value may have a space or a comma. Cut there, it would allow more.
-    const each = (name: string, values: string[]) => {
+    const each = (name: string, text: string, between = ", ") => {
       const old = valuesOf(before, name);
-      const isUnchanged = wordsIn(old.join()).join() === values.join();
-      return (isUnchanged ? old : values).map((value) => xml(name, value));
+      const values = text === old.join(between) ? old : wordsIn(text, old, between);
+      return values.map((value) => xml(name, value));
     };
     const after = xml("CORSRule", [
       id !== "" && xml("ID", id),
-      ...each("AllowedOrigin", wordsIn(origins)),
-      ...each("AllowedMethod", allowed.methods),
-      ...each("AllowedHeader", wordsIn(allowed.headers)),
-      ...each("ExposeHeader", wordsIn(allowed.exposed)),
+      ...each("AllowedOrigin", origins, "\n"),
+      ...allowed.methods.map((method) => xml("AllowedMethod", method)),
+      ...each("AllowedHeader", allowed.headers),
+      ...each("ExposeHeader", allowed.exposed),
       seconds !== undefined && xml("MaxAgeSeconds", seconds),
       ...unknownIn(before, PARTS),
     ]);
@@ -120,6 +130,7 @@ function CorsDialog({
   };
   return (
     <Dialog
+      edits={before && [allowed, origins, id, seconds]}
       title={before ? t.owner.editRule : t.owner.newCorsRule}
       submit={t.owner.save}
       onSubmit={submit}

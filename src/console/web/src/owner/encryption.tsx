@@ -26,6 +26,8 @@ interface Encryption {
   key: string;
   /** Without a setting: the cluster encrypts everything. */
   byCluster: boolean;
+  /** It has no effect here and no field, but other tools compare it. */
+  hasBucketKey: boolean;
 }
 
 async function read(bucket: string, signal?: AbortSignal): Promise<Encryption> {
@@ -38,6 +40,7 @@ async function read(bucket: string, signal?: AbortSignal): Promise<Encryption> {
     kind: key ? "named" : by === "bucket" ? "cluster" : "",
     key,
     byCluster: by === "cluster",
+    hasBucketKey: stored?.flag("Rule", "BucketKeyEnabled") ?? false,
   };
 }
 
@@ -97,7 +100,7 @@ function EncryptionDialog({
   seen: Encryption;
   onClose: () => void;
 }) {
-  const [kind, setKind] = useState<Encryption["kind"]>(seen.kind || "cluster");
+  const [kind, setKind] = useState(seen.kind);
   const [key, setKey] = useState(seen.key);
   const listsKeys = may("admin:ListMasterKeys");
   const write = async () => {
@@ -107,7 +110,10 @@ function EncryptionDialog({
       xml("SSEAlgorithm", isNamed ? "aws:kms" : "AES256"),
       isNamed && xml("KMSMasterKeyID", key.trim()),
     ];
-    const rule = xml("Rule", [xml("ApplyServerSideEncryptionByDefault", wanted)]);
+    const rule = xml("Rule", [
+      xml("ApplyServerSideEncryptionByDefault", wanted),
+      xml("BucketKeyEnabled", seen.hasBucketKey),
+    ]);
     await writePart(
       scope.bucket,
       "encryption",
@@ -117,6 +123,7 @@ function EncryptionDialog({
   };
   return (
     <Dialog
+      edits={[kind, kind === "named" && key]}
       title={t.owner.encryption}
       description={t.owner.encryptionScope}
       submit={t.owner.save}

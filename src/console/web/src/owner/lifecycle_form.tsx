@@ -33,7 +33,7 @@ import {
   withFilter,
 } from "./lifecycle_rule";
 import { NumberInput } from "./number_input";
-import { type Scope, changeRule } from "./scope";
+import { type Scope, changeRule, patched } from "./scope";
 
 const MOST_KEPT = 100;
 const MOST_EXAMPLES = 3;
@@ -107,7 +107,14 @@ export async function saveRule(
   );
   const question = { title: t.owner.askRule, body, action: t.owner.applyRule, danger: true };
   if (rule.isEnabled && !(await confirm(question))) return false;
-  await changeRule(scope, "lifecycle", { before, after: elementOf(rule), tidy: withFilter });
+  const after = before
+    ? patched(before, elementOf(ruleOf(before)), elementOf(rule))
+    : elementOf(rule);
+  await changeRule(scope, "lifecycle", {
+    before,
+    after,
+    tidy: after.child("Filter") && withFilter,
+  });
   toast(t.owner.ruleSaved);
   return true;
 }
@@ -151,7 +158,8 @@ function RuleDialog({ scope, before, start, onClose }: RuleDialogProps) {
     ...typed,
     days: ending === "days" ? typed.days : undefined,
     date: (ending === "date" && typed.date) || undefined,
-    removesMarkers: ending === "markers" || undefined,
+    removesMarkers:
+      ending === endingOf(start) ? start.removesMarkers : ending === "markers" || undefined,
     oldDays: endsOld ? typed.oldDays : undefined,
     kept: endsOld ? typed.kept : undefined,
     uploadDays: endsUploads ? typed.uploadDays : undefined,
@@ -159,7 +167,7 @@ function RuleDialog({ scope, before, start, onClose }: RuleDialogProps) {
   const problem = problemOf(rule);
   const submit = () => {
     const isIdle = ending === "never" && !endsOld && !endsUploads && rule.otherParts.length === 0;
-    if (isIdle) throw new Error(t.owner.ruleIdle);
+    if (isIdle && rule.removesMarkers === undefined) throw new Error(t.owner.ruleIdle);
     return saveRule(scope, before, rule);
   };
   const endings = (["never", "days", "date", "markers"] as const).map((value) => ({
@@ -168,6 +176,7 @@ function RuleDialog({ scope, before, start, onClose }: RuleDialogProps) {
   }));
   return (
     <Dialog
+      edits={before && rule}
       size="wide"
       title={before ? t.owner.editRule : t.owner.newLifecycleRule}
       submit={t.owner.save}

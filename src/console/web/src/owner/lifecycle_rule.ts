@@ -23,6 +23,8 @@ export interface Rule {
   id: string;
   isEnabled: boolean;
   prefix: string;
+  /** It has its prefix outside of a Filter, and keeps that form while it can. */
+  isOldForm: boolean;
   tags: Pair[];
   larger?: number;
   smaller?: number;
@@ -48,6 +50,7 @@ export function ruleOf(element: Xml): Rule {
     id: element.text("ID"),
     isEnabled: element.text("Status") !== "Disabled",
     prefix: (filter ?? element).text("Prefix"),
+    isOldForm: element.child("Prefix") !== undefined,
     tags: filter?.all("Tag").map(pairOf) ?? [],
     larger: filter?.number("ObjectSizeGreaterThan"),
     smaller: filter?.number("ObjectSizeLessThan"),
@@ -93,7 +96,9 @@ export function elementOf(rule: Rule): Xml {
   ];
   return xml("Rule", [
     rule.id !== "" && xml("ID", rule.id),
-    xml("Filter", conditions.length > 1 ? [xml("And", conditions)] : conditions),
+    rule.isOldForm && !hasConditions(rule) && rule.kept === undefined
+      ? xml("Prefix", rule.prefix)
+      : xml("Filter", conditions.length > 1 ? [xml("And", conditions)] : conditions),
     xml("Status", rule.isEnabled ? "Enabled" : "Disabled"),
     ...actionsOf(rule),
     ...rule.otherParts,
@@ -102,7 +107,7 @@ export function elementOf(rule: Rule): Xml {
 
 /** S3 has an older form without a Filter, which says the same but cannot stand beside the newer. */
 export function withFilter(element: Xml): Xml {
-  return element.child("Filter") ? element : elementOf(ruleOf(element));
+  return element.child("Filter") ? element : elementOf({ ...ruleOf(element), isOldForm: false });
 }
 
 export function hasConditions({ tags, larger, smaller }: Rule): boolean {

@@ -87,6 +87,7 @@ function RetentionDialog({ scope, onClose }: { scope: Scope; onClose: () => void
   };
   return (
     <Dialog
+      edits={mode && [mode, unit, amount]}
       title={t.owner.retention}
       description={t.owner.retentionScope}
       submit={t.owner.save}

@@ -28,7 +28,7 @@ import {
   visible,
 } from "../ui";
 import { FolderField } from "./folder_field";
-import { type Scope, changeRule, unknownIn, useStored } from "./scope";
+import { type Scope, changeRule, patched, unknownIn, useStored } from "./scope";
 import { readPart, writePart } from "./stored";
 
 /** The element of a rule, and the one in it that holds the ARN. */
@@ -105,7 +105,9 @@ function RuleDialog(props: RuleProps & { before?: Xml; onClose: () => void }) {
   const change = (part: Partial<typeof rule>) => setRule({ ...rule, ...part });
   const submit = async () => {
     if (rule.events.length === 0) throw new Error(t.events.noEvent);
-    await changeRule(scope, "notification", { before, after: xmlOf(rule, before) });
+    const wanted = xmlOf(rule, before);
+    const after = before ? patched(before, xmlOf(stored, before), wanted) : wanted;
+    await changeRule(scope, "notification", { before, after });
     toast(t.owner.ruleSaved);
   };
   const box = (event: string) => (
@@ -122,6 +124,7 @@ function RuleDialog(props: RuleProps & { before?: Xml; onClose: () => void }) {
   const names = new Set([...webhooks.map(({ name }) => name), stored.webhook].filter(Boolean));
   return (
     <Dialog
+      edits={before && rule}
       title={before ? t.owner.editRule : t.events.newRule}
       description={t.events.testHint}
       submit={t.owner.save}

@@ -55,6 +55,7 @@ function BlockDialog({
   const closes = isPublicPolicy && !seen.RestrictPublicBuckets && block.RestrictPublicBuckets;
   return (
     <Dialog
+      edits={block}
       title={t.owner.block}
       description={t.owner.blockMeans}
       submit={t.owner.save}

@@ -100,6 +100,25 @@ export function unknownIn(element: Xml | undefined, known: readonly string[]): X
   return element?.children.filter(({ name }) => !known.includes(name)) ?? [];
 }
 
+/**
+ * `stored` with what differs between `shown` and `wanted`, which a form has written before and
+ * after the edit. So what the form rounds or spells in another way stays.
+ */
+export function patched(stored: Xml, shown: Xml, wanted: Xml): Xml {
+  const namesIn = (...all: Xml[]) => [
+    ...new Set(all.flatMap((one) => one.children.map(({ name }) => name))),
+  ];
+  const children = namesIn(wanted, stored).flatMap((name) => {
+    const [kept, before, after] = [stored.all(name), shown.all(name), wanted.all(name)];
+    if (before.join() === after.join()) return kept;
+    const [[old], [from], [to]] = [kept, before, after];
+    if (!old || !from || !to?.children.length || before.length + after.length > 2) return after;
+    const hasSameShape = namesIn(old).sort().join() === namesIn(from).sort().join();
+    return hasSameShape ? [patched(old, from, to)] : after;
+  });
+  return xml(wanted.name, children);
+}
+
 interface StoredSettingProps<T> {
   title: string;
   load: Load<T>;

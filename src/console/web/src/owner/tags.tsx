@@ -39,6 +39,7 @@ function TagsDialog({ scope, seen, onClose }: { scope: Scope; seen: Pair[]; onCl
   };
   return (
     <Dialog
+      edits={tags}
       title={t.owner.bucketTags}
       submit={t.owner.save}
       onClose={onClose}

@@ -12,13 +12,14 @@ import {
   Setting,
   SizeInput,
   Stat,
+  changedFields,
   formatBytes,
   formatCount,
   openDialog,
   toast,
 } from "../ui";
 import { NumberInput } from "./number_input";
-import { ChangeButton, type Scope, replace } from "./scope";
+import { ChangeButton, type Scope } from "./scope";
 
 export type Usage = NonNullable<Scope["info"]["usage"]>;
 
@@ -86,10 +87,6 @@ function limitsOf(usage: Usage | undefined): Limits {
   return { bytes: usage?.quota_bytes, objects: usage?.quota_objects };
 }
 
-async function readLimits(bucket: string): Promise<Limits> {
-  return limitsOf(await readUsage(bucket));
-}
-
 function limitWords({ bytes, objects }: Limits): string {
   const parts = [
     bytes !== undefined && formatBytes(bytes),
@@ -110,8 +107,12 @@ function QuotaDialog({
   const seen = limitsOf(usage);
   const [limits, setLimits] = useState(seen);
   const write = async () => {
-    const remove = (["bytes", "objects"] as const).filter((name) => limits[name] === undefined);
-    await admin("POST /v1/quotas/set", { of: "bucket", name: scope.bucket, ...limits, remove });
+    const changed = changedFields(seen, limits);
+    const remove = (["bytes", "objects"] as const).filter(
+      (name) => name in changed && limits[name] === undefined,
+    );
+    await admin("POST /v1/quotas/set", { of: "bucket", name: scope.bucket, ...changed, remove });
+    scope.changed();
     toast(t.owner.saved(t.owner.quota));
   };
   const isBelow =
@@ -119,11 +120,12 @@ function QuotaDialog({
     (limits.objects ?? Infinity) < (usage.versions ?? 0);
   return (
     <Dialog
+      edits={limits}
       title={t.owner.quota}
       description={t.owner.quotaEmpty}
       submit={t.owner.save}
       onClose={onClose}
-      onSubmit={() => replace(scope, { seen, read: readLimits, show: limitWords, write })}
+      onSubmit={write}
     >
       <Field optional label={t.owner.mostSize} hint={t.owner.sizeMeans}>
         <SizeInput value={limits.bytes} onChange={(bytes) => setLimits({ ...limits, bytes })} />
@@ -131,7 +133,7 @@ function QuotaDialog({
       <Field optional label={t.owner.mostFiles} hint={t.owner.mostFilesHint}>
         <NumberInput
           min={0}
-          max={Number.MAX_SAFE_INTEGER}
+          max={Math.max(Number.MAX_SAFE_INTEGER, seen.objects ?? 0)}
           value={limits.objects}
           onChange={(objects) => setLimits({ ...limits, objects })}
         />

@@ -54,6 +54,7 @@ function AcceptDialog({ scope, onClose }: { scope: Scope; onClose: () => void })
   };
   return (
     <Dialog
+      edits={before?.user ? [user, unlocks] : undefined}
       title={t.replication.accept}
       description={t.replication.acceptHint}
       submit={t.owner.save}

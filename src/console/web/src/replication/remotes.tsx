@@ -27,6 +27,7 @@ import {
   Name,
   Section,
   Table,
+  changedFields,
   confirm,
   formatCount,
   openDialog,
@@ -53,11 +54,14 @@ function RemoteForm({ before, onClose }: { before?: RemoteInfo; onClose: () => v
       access_key_id: store.accessKey.trim() || undefined,
       secret_access_key: store.secretKey.trim() || undefined,
       session_token: store.sessionToken.trim() || undefined,
-      region: store.region.trim(),
       ca: store.ca.trim() || (dropsCa ? "" : undefined),
-      virtual_hosted: store.isVirtualHosted,
-      bytes_per_second: store.limit,
-      accept: accepted.length > 0 || before?.accepted.length ? ["none", ...accepted] : undefined,
+      ...changedFields(before, {
+        region: store.region.trim(),
+        virtual_hosted: store.isVirtualHosted,
+        bytes_per_second: store.limit,
+      }),
+      accept:
+        accepted.join() === (before?.accepted.join() ?? "") ? undefined : ["none", ...accepted],
     });
     if (!saved.warning) return toast(t.replication.saved(saved.name));
     const why = <p class="replication-text">{sentenceOf(saved.warning)}</p>;
@@ -67,6 +71,7 @@ function RemoteForm({ before, onClose }: { before?: RemoteInfo; onClose: () => v
   };
   return (
     <Dialog
+      edits={before && [store, dropsCa, accepted]}
       title={before ? t.replication.changeRemote(before.name) : t.replication.addRemote}
       submit={t.owner.save}
       onSubmit={submit}

@@ -31,11 +31,21 @@ const NOTHING: Allowance = {
   deletes: false,
 };
 
-function AllowDialog({ before, onClose }: { before?: SiteAllowance; onClose: () => void }) {
-  const [allowed, setAllowed] = useState({ ...NOTHING, ...before });
+interface AllowProps {
+  /** What the buckets allow now. */
+  all: readonly SiteAllowance[];
+  before?: SiteAllowance;
+  onClose: () => void;
+}
+
+function AllowDialog({ all, before, onClose }: AllowProps) {
+  const [typed, setTyped] = useState<Partial<Allowance>>({ ...before });
+  const stored = all.find(({ bucket }) => bucket === typed.bucket?.trim());
+  const allowed = { ...NOTHING, ...stored, ...typed };
   const submit = () => change("POST /v1/site/allow", { ...allowed, bucket: allowed.bucket.trim() });
   return (
     <Dialog
+      edits={before && allowed}
       title={before ? t.sites.changeAllowed(before.bucket) : t.sites.allow}
       description={t.sites.allowMeans}
       submit={t.owner.save}
@@ -47,7 +57,7 @@ function AllowDialog({ before, onClose }: { before?: SiteAllowance; onClose: () 
           <Input
             required
             value={allowed.bucket}
-            onChange={(bucket) => setAllowed({ ...allowed, bucket })}
+            onChange={(bucket) => setTyped({ ...typed, bucket })}
           />
         </Field>
       )}
@@ -56,22 +66,21 @@ function AllowDialog({ before, onClose }: { before?: SiteAllowance; onClose: () 
           key={kind}
           label={t.sites.allowances[kind]}
           checked={allowed[kind]}
-          onChange={(isOn) => setAllowed({ ...allowed, [kind]: isOn })}
+          onChange={(isOn) => setTyped({ ...typed, [kind]: isOn })}
         />
       ))}
     </Dialog>
   );
 }
 
-function askAllow(before?: SiteAllowance): void {
-  void openDialog((close) => <AllowDialog before={before} onClose={close} />);
-}
-
 export function Allowances() {
   const load = useLoad((signal) => admin("GET /v1/site/allowances", {}, signal), [], {
     refresh: useStore(changes),
   });
-  const steers = may("admin:AllowAtSite");
+  const all = load.data?.buckets ?? [];
+  const askAllow = (before?: SiteAllowance) =>
+    void openDialog((close) => <AllowDialog all={all} before={before} onClose={close} />);
+  const steers = load.hasData && may("admin:AllowAtSite");
   const edit = (one: SiteAllowance) => (
     <Button
       small

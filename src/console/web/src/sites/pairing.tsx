@@ -15,6 +15,7 @@ import {
   Notice,
   Secret,
   TextArea,
+  changedFields,
   openDialog,
   sentenceOf,
   visible,
@@ -68,12 +69,13 @@ export function WayDialog({ site, onClose, isNew }: DialogProps & { isNew?: bool
     const way = {
       url: isNew || url.trim() !== site.peer_url ? url.trim() : undefined,
       ca: ca.trim() || (dropsCa ? "" : undefined),
-      bytes_per_second: limit,
+      ...changedFields(isNew ? undefined : site, { bytes_per_second: limit }),
     };
     showOutcome(await change(isNew ? "POST /v1/site/pair" : "POST /v1/site/set", way));
   };
   return (
     <Dialog
+      edits={isNew ? undefined : [url, ca, dropsCa, limit]}
       title={isNew ? t.sites.lead : t.sites.changeWay}
       description={isNew && t.sites.leadMeans}
       submit={isNew ? t.sites.makeToken : t.owner.save}

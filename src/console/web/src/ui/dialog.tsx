@@ -20,6 +20,11 @@ interface DialogProps {
   submit?: string;
   /** The dialog closes afterwards, unless this throws or returns false. */
   onSubmit?: () => unknown;
+  /**
+   * Of a dialog that changes something stored: the state of all its fields. While that is as it was
+   * at first, the filled button only closes.
+   */
+  edits?: unknown;
   /** Of the filled button. */
   disabled?: boolean;
   danger?: boolean;
@@ -57,6 +62,11 @@ export function Dialog(props: DialogProps) {
   const action = useAction(async () => {
     if ((await props.onSubmit?.()) !== false) onClose();
   });
+  const edits = JSON.stringify(props.edits);
+  const [atFirst] = useState(edits);
+  // Work that has failed may have stored a part.
+  const isUnchanged = props.edits !== undefined && edits === atFirst && action.error === undefined;
+  const send = isUnchanged ? onClose : action.run;
   return (
     <dialog
       ref={ref}
@@ -66,7 +76,7 @@ export function Dialog(props: DialogProps) {
       onCancel={(event) => action.busy && event.preventDefault()}
       onClose={() => ref.current && onClose()}
     >
-      <Form class="dialog-form" onSubmit={() => submit && !props.disabled && action.run()}>
+      <Form class="dialog-form" onSubmit={() => submit && !props.disabled && send()}>
         <div class="dialog-head">
           <h2 id={id}>{title}</h2>
           {description && (

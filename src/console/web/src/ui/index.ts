@@ -7,6 +7,7 @@ import "./table.css";
 import "./overlays.css";
 
 export * from "./button";
+export * from "./changed";
 export * from "./choices";
 export * from "./classes";
 export * from "./copy";
