@@ -232,6 +232,7 @@ PolicyReview review_of(const access::Policy& policy) {
     for (const Statement& statement : policy.statements) {
         warnings.look_at(statement);
         review.statements.push_back(statement_as_shown(statement));
+        review.statements.back().no_variables = !policy.has_variables;
     }
     review.warnings = warnings.take();
     return review;

@@ -46,6 +46,7 @@ struct PolicyStatement {
     bool not_principal = false;
     bool not_action = false;
     bool not_resource = false;
+    bool no_variables = false;  // in this version of policies, ${...} is plain text
     std::vector<PolicyCondition> conditions;
     admin::Fields fields() {
         return {{"sid", &sid},
@@ -57,6 +58,7 @@ struct PolicyStatement {
                 {"not_principal", &not_principal},
                 {"not_action", &not_action},
                 {"not_resource", &not_resource},
+                {"no_variables", &no_variables},
                 {"conditions", &conditions}};
     }
 };

@@ -5,7 +5,8 @@ export type PolicyKind = "bucket" | "identity" | "trust" | "key";
 export type Statement = Partial<Record<string, unknown>>;
 
 export const S3_ARN = "arn:aws:s3:::";
-export const IAM_ARN = "arn:aws:iam::000000000000:";
+export const ACCOUNT = "000000000000";
+export const IAM_ARN = `arn:aws:iam::${ACCOUNT}:`;
 
 const VERSION = "2012-10-17";
 const TOKEN = /"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g;
@@ -112,6 +113,20 @@ export function hasVariables(policy: string): boolean {
 /** An element that may be one text or a list of them. */
 export function listOf(element: unknown): string[] {
   return [element].flat().filter((one) => typeof one === "string");
+}
+
+/** Whether a pattern in Action has this action. */
+export function namesAction(pattern: string, action: string): boolean {
+  // Piece by piece: one expression with many stars could take for ever.
+  const pieces = `<${pattern}>`.split("*");
+  let rest = `<${action}>`;
+  return pieces.every((piece) => {
+    const at = rest.search(
+      new RegExp(piece.replace(/[^\w?]/g, "\\$&").replaceAll("?", "[^<>]"), "i"),
+    );
+    rest = rest.slice(at + piece.length);
+    return at >= 0;
+  });
 }
 
 /** The resource for all keys that begin with `prefix`, letter for letter. */

@@ -2,7 +2,9 @@
 import { type CallAnswer, call } from "../api";
 import { t } from "../texts";
 import { Code, Disclosure, Icon, Loaded, Notice, formatList, useLoad, visible } from "../ui";
-import { IAM_ARN, type PolicyKind, S3_ARN, formatPolicy, prefixOf } from "./policy_text";
+import { conditionWords, withNeeds } from "./policy_conditions";
+import { whoWords } from "./policy_principals";
+import { type PolicyKind, S3_ARN, formatPolicy, namesAction, prefixOf } from "./policy_text";
 
 export type Review = CallAnswer<"check-policy">;
 export type Reviewed = Review["statements"][number];
@@ -17,26 +19,26 @@ function wordsFor(words: Partial<Record<string, string>>, name: string): string 
   return Object.hasOwn(words, name) ? words[name] : undefined;
 }
 
-function principalWords(principal: string): string {
-  if (principal === "*") return t.owner.everybody;
-  if (principal === `${IAM_ARN}root` || /^0{12}$/.test(principal)) return t.owner.theAccount;
-  const [, kind, name = ""] = /^arn:aws:iam::0{12}:([\w-]+)\/(.+)$/s.exec(principal) ?? [];
-  const bare = visible(name.slice(name.lastIndexOf("/") + 1));
-  if (kind === "user") return t.owner.theUser(bare);
-  if (kind === "role") return t.owner.theRole(bare);
-  return kind === "oidc-provider" ? t.owner.usersOf(visible(name)) : visible(principal);
+/** Such actions have the resource of all buckets. */
+function mayRunCluster({ effect, principals, actions, not_action }: Reviewed): boolean {
+  const names = (pattern: RegExp) => actions.some((one) => pattern.test(one));
+  if (principals.length > 0) return false;
+  return effect === "Allow"
+    ? !not_action && names(/^admin:/i)
+    : not_action || names(/^(\*|admin:)/i);
 }
 
-function resourceWords(resource: string): string {
+function resourceWords(resource: string, statement: Reviewed): string {
   if (resource === "*") return t.owner.everything;
   if (!resource.startsWith(S3_ARN)) return visible(resource);
   const path = resource.slice(S3_ARN.length);
-  if (path === "*") return t.owner.allBuckets;
+  if (path === "*") return mayRunCluster(statement) ? t.owner.wholeCluster : t.owner.allBuckets;
   const [bucket = ""] = path.split("/");
   if (/[*?$]/.test(bucket)) return t.owner.matching(visible(path));
   if (bucket === path) return t.owner.theBucket(visible(bucket));
   const prefix = prefixOf(bucket, resource);
-  if (prefix === undefined) return t.owner.matching(visible(path));
+  if (prefix === undefined || (statement.no_variables && path.includes("$")))
+    return t.owner.matching(visible(path));
   return t.owner.filesIn(filesWords(prefix), visible(bucket));
 }
 
@@ -50,35 +52,66 @@ function actionWords(action: string): string {
   return wordsFor(t.owner.actionWords, action.toLowerCase()) ?? t.owner.useAction(visible(action));
 }
 
-function conditionWords({ operator, key, values }: Reviewed["conditions"][number]): string {
-  const relation = wordsFor(t.owner.operatorWords, operator) ?? operator;
-  return t.owner.condition(visible(key), relation, values.map(visible));
-}
-
 function listed(items: string[], words: (item: string) => string): string {
   return formatList([...new Set(items.map(words))]);
 }
 
+/** A Deny reaches the actions that run the cluster; an Allow only by naming them. */
+function whatWords({ effect, actions, not_action }: Reviewed): string {
+  const allows = effect === "Allow";
+  const anything = allows ? t.owner.anythingGiven : t.owner.anything;
+  if (not_action) return t.owner.anythingBut(anything, listed(actions, visible));
+  const words = new Set(actions.map((one) => (one === "*" ? anything : actionWords(one))));
+  return formatList([...words], allows ? "conjunction" : "disjunction");
+}
+
+/** The actions that a statement seems to decide, and does not. */
+function exceptionsOf(statement: Reviewed): (string | false)[] {
+  const { effect, principals, actions, not_action, resources, not_resource } = statement;
+  const covers = (action: string) => actions.some((one) => namesAction(one, action)) !== not_action;
+  const isOnBucket =
+    principals.length > 0 && (not_resource || resources.some((one) => !one.includes("/")));
+  if (effect !== "Allow") {
+    const coversPolicy = ["Get", "Put", "Delete"].some((verb) => covers(`s3:${verb}BucketPolicy`));
+    return [isOnBucket && coversPolicy && t.owner.keepsPolicy];
+  }
+  const joining = actions.filter(
+    (one) => /^admin:/i.test(one) && namesAction(one, "admin:CreateJoinToken"),
+  );
+  return [
+    isOnBucket && covers("s3:PutReplicationConfiguration") && t.owner.notReplication,
+    !not_action &&
+      joining.length > 0 &&
+      joining.every((one) => /[*?]/.test(one)) &&
+      t.owner.notJoining,
+  ];
+}
+
 function Sentence({ statement }: { statement: Reviewed }) {
-  const { principals, actions, resources, conditions } = statement;
+  const { resources, conditions } = statement;
   const allows = statement.effect === "Allow";
-  const named = listed(principals, principalWords);
-  const who = statement.not_principal ? t.owner.everybodyBut(named) : named || t.owner.holder;
-  const what = statement.not_action
-    ? t.owner.anythingBut(listed(actions, visible))
-    : listed(actions, actionWords);
-  const where = listed(resources, resourceWords);
+  const { who, note } = whoWords(statement);
+  const what = whatWords(statement);
+  const where = listed(resources, (one) => resourceWords(one, statement));
+  const patterns = [...resources, ...conditions.flatMap(({ values }) => values)];
+  const details = [
+    where &&
+      (statement.not_resource
+        ? withNeeds(t.owner.onAllBut(where), resources, statement)
+        : t.owner.on(where)),
+    ...conditions.map((one, at) =>
+      (at === 0 ? t.owner.onlyIf : t.owner.andIf)(conditionWords(one, statement)),
+    ),
+    statement.no_variables && patterns.some((one) => one.includes("${")) && t.owner.noVariables,
+    note,
+    ...exceptionsOf(statement),
+  ];
   return (
     <li class="owner-item">
       <Icon name={allows ? "ok" : "error"} class={`toned tone-${allows ? "ok" : "danger"}`} />
       <div class="grow">
         <div>{(allows ? t.owner.may : t.owner.mayNever)(who, what)}</div>
-        <div class="muted small">
-          {where && <div>{(statement.not_resource ? t.owner.onAllBut : t.owner.on)(where)}</div>}
-          {conditions.length > 0 && (
-            <div>{t.owner.onlyIf(formatList(conditions.map(conditionWords)))}</div>
-          )}
-        </div>
+        <div class="muted small">{details.map((line) => line && <div>{line}</div>)}</div>
       </div>
     </li>
   );

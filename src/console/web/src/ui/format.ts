@@ -18,7 +18,10 @@ const day = new Intl.DateTimeFormat(locale, { dateStyle: "medium" });
 const minute = new Intl.DateTimeFormat(locale, { dateStyle: "medium", timeStyle: "short" });
 const second = new Intl.DateTimeFormat(locale, { dateStyle: "medium", timeStyle: "long" });
 const relative = new Intl.RelativeTimeFormat(locale);
-const list = new Intl.ListFormat(locale);
+const lists = {
+  conjunction: new Intl.ListFormat(locale),
+  disjunction: new Intl.ListFormat(locale, { type: "disjunction" }),
+};
 
 const DAY_S = 86400;
 const TIME_UNITS = [
@@ -74,6 +77,9 @@ export function formatRelative(time: Time, now = Date.now()): string {
 }
 
 /** "a, b, and c" */
-export function formatList(items: readonly string[]): string {
-  return list.format(items);
+export function formatList(
+  items: readonly string[],
+  type: keyof typeof lists = "conjunction",
+): string {
+  return lists[type].format(items);
 }
