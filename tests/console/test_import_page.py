@@ -57,6 +57,8 @@ def test_from_the_dry_run_to_the_report(hamster, s3, fresh, open_console):
 
     # The limit holds it in the second step.
     console.button("Start the import").click()
+    expect(console.dialog).to_contain_text("It makes the buckets here")
+    expect(console.dialog).not_to_contain_text("Locks are real")
     submit(console, "Start the import")
     expect(page.get_by_role("progressbar", name="Step 2 of 3: copying")).to_be_visible()
     console.look("import-running")

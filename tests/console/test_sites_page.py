@@ -80,8 +80,7 @@ def test_from_pairing_to_a_planned_switch(fresh, second, open_console):
     expect(far.page.get_by_text(READ_ONLY)).to_have_count(0)
     far.choose("More actions", "Change the address or limit")
     fill(far.dialog, {"Limit per second": "20"})
-    far.button("Save").click()
-    submit(far, "Done")  # the warning about plain HTTP
+    submit(far, "Save")  # plain HTTP on loopback needs no warning
     far.go("health")
     expect(box(far, "The other site")).to_contain_text("20 MiB/s")
 

@@ -9,6 +9,7 @@
 #include "admin/ops/site/site_rules.h"
 #include "admin/ops/site/site_verdict.h"
 #include "admin/ops/transfer/remotes.h"
+#include "http/url.h"
 #include "iam/giving.h"
 #include "iam/keys.h"
 #include "meta/replica/sealed_proposal.h"
@@ -81,7 +82,8 @@ Task<PairedSite> try_remote(TransferCall* node, proto::Remote remote, std::strin
     const auto answer = co_await transfer::ask_second_site(context_of(node), remote, peer);
     if (!answer && (answer.error().code != Code::kDenied || !peer.empty())) {
         paired.warning = answer.error().context;
-    } else if (remote.url().starts_with("http:")) {
+    } else if (const auto way = http::parse_url(remote.url());
+               way && !way->origin.tls && !way->origin.is_loopback()) {
         paired.warning = "without https, objects can be read on their way. Secrets cannot";
     }
     co_return paired;

@@ -7,6 +7,7 @@ import { Dialog, useLoad } from "../ui";
 import { OwnRightsWarning, change, concernsMe } from "./changes";
 import type { Holder } from "./entities";
 import { NameField } from "./listing";
+import { myUser } from "./rights";
 
 interface PolicyDialogProps {
   title: string;
@@ -27,7 +28,10 @@ export function PolicyDialog({ old, holders, save, draft = "", ...dialog }: Poli
   const [first] = useState(holders);
   const isMine = useLoad(() => concernsMe(...first), [first]).data;
   const submit = async () => {
-    if (!(await confirmPolicy({ kind: "identity", document }))) return false;
+    // Not everybody may list their own groups.
+    const mayBeMine =
+      isMine !== false || (myUser() !== undefined && first.some(({ kind }) => kind === "Group"));
+    if (!(await confirmPolicy({ kind: "identity", document }, { mayBeMine }))) return false;
     await change(() => save(name, document));
     return true;
   };
@@ -40,7 +44,7 @@ export function PolicyDialog({ old, holders, save, draft = "", ...dialog }: Poli
       submit={old ? t.access.save : t.access.create}
       onSubmit={submit}
     >
-      {isMine && <OwnRightsWarning />}
+      {isMine && old && <OwnRightsWarning />}
       {!old && <NameField value={name} onChange={setName} />}
       <PolicyEditor kind="identity" value={document} onChange={setDocument} user={user} />
     </Dialog>

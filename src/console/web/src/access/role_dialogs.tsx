@@ -127,7 +127,9 @@ export function EditRole({ role, providers, onClose }: RoleDialogProps & { role:
       onSubmit={async () => (!hasNewTrust || (await isAgreed(trust))) && change(save)}
       onClose={onClose}
     >
-      {RoleName === myRole() && <Notice tone="warning">{t.access.ownTrustWarning}</Notice>}
+      {hasNewTrust && RoleName === myRole() && (
+        <Notice tone="warning">{t.access.ownTrustWarning}</Notice>
+      )}
       <TrustFields value={trust} onChange={setTrust} providers={providers} />
       <SessionField value={seconds} onChange={setSeconds} />
       <Field optional label={t.access.description}>

@@ -3,6 +3,7 @@
 import type { ImportJob } from "api-types";
 import { useState } from "preact/hooks";
 
+import { admin } from "../api";
 import { change } from "../operator/status";
 import { go, links } from "../router";
 import { t } from "../texts";
@@ -18,6 +19,7 @@ import {
   Notice,
   confirm,
   useAction,
+  useLoad,
 } from "../ui";
 import { ChoiceFields, type Choices, NO_CHOICES, RareChoices } from "./choices";
 import {
@@ -82,6 +84,18 @@ async function begin(source: Source, isDryRun: boolean): Promise<void> {
   go(links.imports(String(number)));
 }
 
+/** False only if a dry run has seen all buckets, and none with object lock. */
+async function mayBringLocks(shown: ImportJob | undefined, signal: AbortSignal): Promise<boolean> {
+  if (!shown?.dry_run || shown.state !== "done") return true;
+  const page = await admin("POST /v1/imports/buckets", { number: shown.number }, signal);
+  return !!page.next || page.buckets.some((bucket) => bucket.has_lock);
+}
+
+function LockWarning({ shown }: { shown?: ImportJob }) {
+  const load = useLoad((signal) => mayBringLocks(shown, signal), [shown]);
+  return load.data === false ? null : <p>{t.imports.locksAreReal}</p>;
+}
+
 export function askStart(source: Source, warning?: string): Promise<boolean> {
   const removals = source.choices.mirror ? (source.shown?.counts.to_remove ?? 0) : 0;
   return confirm({
@@ -89,7 +103,7 @@ export function askStart(source: Source, warning?: string): Promise<boolean> {
     body: (
       <div class="stack tight">
         <p>{t.imports.startMeans}</p>
-        <p>{t.imports.locksAreReal}</p>
+        <LockWarning shown={source.shown} />
         {removals > 0 && (
           <Notice tone="danger" title={t.imports.removes(removals)}>
             {t.imports.removesHint}

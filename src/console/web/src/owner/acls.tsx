@@ -10,7 +10,7 @@ import { readPart, writePart } from "./stored";
 const RULES = ["BucketOwnerEnforced", "BucketOwnerPreferred", "ObjectWriter"] as const;
 type Ownership = (typeof RULES)[number];
 
-async function read(bucket: string, signal?: AbortSignal): Promise<Ownership> {
+export async function readOwnership(bucket: string, signal?: AbortSignal): Promise<Ownership> {
   const stored = (await readPart(bucket, "ownershipControls", signal))?.text(
     "Rule",
     "ObjectOwnership",
@@ -30,7 +30,7 @@ function granteeOf(grant: Xml): string {
 }
 
 async function readWithGrants(bucket: string, signal: AbortSignal) {
-  const ownership = await read(bucket, signal);
+  const ownership = await readOwnership(bucket, signal);
   const acl =
     ownership === "BucketOwnerEnforced"
       ? undefined
@@ -60,7 +60,7 @@ function AclDialog({
       description={t.owner.aclsMean}
       submit={t.owner.save}
       onClose={onClose}
-      onSubmit={() => replace(scope, { seen, read, show, write })}
+      onSubmit={() => replace(scope, { seen, read: readOwnership, show, write })}
     >
       <RadioCards
         label={t.owner.ownership}
@@ -72,7 +72,7 @@ function AclDialog({
           hint: show(value),
         }))}
       />
-      {seen === "BucketOwnerEnforced" && ownership !== seen && (
+      {seen === "BucketOwnerEnforced" && ownership !== seen && scope.info.usage?.versions !== 0 && (
         <Notice tone="warning">{t.owner.aclsReturn}</Notice>
       )}
     </Dialog>

@@ -58,7 +58,7 @@ function Editor({ scope, stored }: { scope: Scope; stored: string }) {
       danger: true,
     };
     const isAgreed = await (document
-      ? confirmPolicy({ kind: "bucket", bucket, document }, info.owner)
+      ? confirmPolicy({ kind: "bucket", bucket, document }, { owner: info.owner })
       : confirm(removal));
     if (isAgreed) await store(document);
   });

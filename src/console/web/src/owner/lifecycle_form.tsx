@@ -82,7 +82,7 @@ function DueFiles({ bucket, rule }: { bucket: string; rule: Rule }) {
   );
 }
 
-/** Asks first, unless the rule is paused. */
+/** Asks first, unless the rule is paused or only gets another name. */
 export async function saveRule(
   scope: Scope,
   before: Xml | undefined,
@@ -90,7 +90,7 @@ export async function saveRule(
 ): Promise<boolean> {
   const { bucket, info } = scope;
   const endsFiles = rule.days !== undefined || rule.date !== undefined;
-  const endsVersions = (rule.oldDays ?? rule.kept) !== undefined;
+  const endsVersions = info.versioning !== "never" && (rule.oldDays ?? rule.kept) !== undefined;
   const body = (
     <div class="stack owner-question">
       <div class="card">
@@ -99,14 +99,17 @@ export async function saveRule(
       <p>
         {t.owner.ruleCountsNow}{" "}
         {endsFiles && (info.versioning === "enabled" ? t.owner.ruleHides : t.owner.ruleDestroys)}{" "}
-        {endsVersions && t.owner.ruleDestroysOld} {info.has_lock && t.owner.ruleSparesLocked}
+        {endsVersions && t.owner.ruleDestroysOld}{" "}
+        {(endsFiles || endsVersions) && info.has_lock && t.owner.ruleSparesLocked}
       </p>
       {endsFiles && info.versioning === "suspended" && <p>{t.transfer.nullGoes.suspended}</p>}
       {endsFiles && <DueFiles bucket={bucket} rule={rule} />}
     </div>
   );
   const question = { title: t.owner.askRule, body, action: t.owner.applyRule, danger: true };
-  if (rule.isEnabled && !(await confirm(question))) return false;
+  const doesSame =
+    before && String(elementOf({ ...ruleOf(before), id: rule.id })) === String(elementOf(rule));
+  if (rule.isEnabled && !doesSame && !(await confirm(question))) return false;
   const after = before
     ? patched(before, elementOf(ruleOf(before)), elementOf(rule))
     : elementOf(rule);

@@ -3,22 +3,27 @@
 import { call, session } from "../api";
 import { t } from "../texts";
 import { Notice, confirm } from "../ui";
-import { IAM_ARN } from "./policy_text";
+import { deniesTo } from "./policy_principals";
+import { IAM_ARN, S3_ARN } from "./policy_text";
 import { type Policy, type Reviewed, Sentences, reviewOf, warnedOf } from "./policy_words";
 
 /** Conditions are not judged: they may be met tomorrow, or from another machine. */
-function mayDeny(statement: Reviewed, arns: readonly string[]): boolean {
-  if (statement.effect !== "Deny") return false;
-  if (statement.not_principal) return true;
-  const nameIn = (arn: string) => arn.slice(arn.lastIndexOf("/"));
-  const names = arns.flatMap((arn) => arn.split("/").slice(1)).map((name) => `/${name}`);
-  return statement.principals.some(
-    (one) => ["*", `${IAM_ARN}root`, "000000000000"].includes(one) || names.includes(nameIn(one)),
+function mayDeny(statement: Reviewed, owner: string | undefined): boolean {
+  const owners = owner ? [IAM_ARN + (owner === "root" ? owner : `user/${owner}`)] : [];
+  return (
+    statement.effect === "Deny" &&
+    [session().arn, ...owners].some((arn) => deniesTo(statement, arn))
   );
 }
 
-function deniesAdministration({ effect, not_action, actions }: Reviewed): boolean {
-  return effect === "Deny" && (not_action || actions.some((one) => /^(\*|iam:|admin:)/i.test(one)));
+/** The resource of admin actions is `arn:aws:s3:::*`. */
+function deniesAdministration(statement: Reviewed): boolean {
+  const { effect, not_action, actions, not_resource, resources } = statement;
+  return (
+    effect === "Deny" &&
+    (not_action || actions.some((one) => /^(\*|iam:|admin:)/i.test(one))) &&
+    (not_resource || resources.some((one) => !one.startsWith(S3_ARN) || /:::[*?]+$/.test(one)))
+  );
 }
 
 /** For a user who may change the policy only because the stored policy says so. */
@@ -31,22 +36,24 @@ async function losesPolicy({ bucket, document }: Policy): Promise<boolean> {
 
 /**
  * Whether to save it. Throws the problem of a policy that is not valid. `owner` is the name of the
- * bucket's owner.
+ * bucket's owner. `mayBeMine`: the session may have its rights from this policy of identities.
  */
-export async function confirmPolicy(policy: Policy, owner = ""): Promise<boolean> {
+export async function confirmPolicy(
+  policy: Policy,
+  { owner, mayBeMine }: { owner?: string; mayBeMine?: boolean } = {},
+): Promise<boolean> {
   const { kind } = policy;
   const review = await reviewOf(policy);
   if (review.problem) throw new Error(review.problem.message);
   const opening = warnedOf(review, kind === "trust" ? "no-condition" : "public");
   const closing = review.statements.filter((one) =>
-    kind === "bucket"
-      ? mayDeny(one, [session().arn, `/${owner}`])
-      : kind === "identity" && session().kind !== "root" && deniesAdministration(one),
+    kind === "bucket" ? mayDeny(one, owner) : mayBeMine && deniesAdministration(one),
   );
   const isLost = kind === "bucket" && (await losesPolicy(policy));
   if (opening.length === 0 && closing.length === 0 && !isLost) return true;
 
-  const opens = kind === "trust" ? t.owner.opensRole : t.owner.opensBucket;
+  const blocked = review.warnings.find(({ code }) => code === "blocked");
+  const opens = kind === "trust" ? t.owner.opensRole : (blocked?.message ?? t.owner.opensBucket);
   const body = (
     <div class="stack owner-question">
       {opening.length > 0 && (

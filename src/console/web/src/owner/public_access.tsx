@@ -21,7 +21,7 @@ import {
   toast,
   visible,
 } from "../ui";
-import { AclSetting } from "./acls";
+import { AclSetting, readOwnership } from "./acls";
 import { Sentences } from "./policy_words";
 import { PublicFolder, askPrivate } from "./public_folder";
 import { type Publicity, isHeldBack, publicUrl, readPublicity } from "./public_folders";
@@ -49,9 +49,15 @@ function BlockDialog({
     await writeBlock(scope.bucket, block);
     toast(t.owner.saved(t.owner.block));
   };
-  const isPublicPolicy = now.folders.length + now.others.length > 0;
+  const decides = now.obstacle !== "cluster";
+  const ownership = useStored(scope, readOwnership).data;
+  const isPublicPolicy = decides && now.folders.length + now.others.length > 0;
   const wakes = isPublicPolicy && seen.RestrictPublicBuckets && !block.RestrictPublicBuckets;
-  const wakesAcls = seen.IgnorePublicAcls && !block.IgnorePublicAcls;
+  const wakesAcls =
+    decides &&
+    ownership !== "BucketOwnerEnforced" &&
+    seen.IgnorePublicAcls &&
+    !block.IgnorePublicAcls;
   const closes = isPublicPolicy && !seen.RestrictPublicBuckets && block.RestrictPublicBuckets;
   return (
     <Dialog

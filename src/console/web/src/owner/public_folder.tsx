@@ -40,11 +40,11 @@ export async function askPrivate(bucket: string, folder: string, now: Publicity)
   const body = (
     <div class="stack tight">
       <p>
-        {parent === undefined
+        {parent === undefined || isHeldBack(now)
           ? t.owner.privateMeans(filesWords(folder))
           : t.owner.parentPublic(filesWords(parent))}
       </p>
-      {isLastPublic(folder, now) && <p>{t.owner.blockReturns}</p>}
+      {isLastPublic(folder, now) && !now.block?.BlockPublicPolicy && <p>{t.owner.blockReturns}</p>}
     </div>
   );
   const run = () => makePrivate(bucket, folder);

@@ -17,6 +17,8 @@ function OldVersionsHint({ scope }: { scope: Scope }) {
       </div>
     );
   }
+  const { versioning, usage } = scope.info;
+  if (versioning === "suspended" && usage && usage.versions === usage.objects) return null;
   const add = scope.info.may.lifecycle.write && (
     <Button small onClick={() => void addRule(scope, { oldDays: 30, removesMarkers: true })}>
       {t.owner.addRule}
