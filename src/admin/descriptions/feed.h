@@ -103,6 +103,7 @@ AuditExportRequest AuditExportState
   mode [|COMPLIANCE|GOVERNANCE]: The mode that goes with `retain`; COMPLIANCE unless it is given.
   url: The store that has the bucket. Empty: this cluster.
   secret_access_key: Its secret. Empty keeps the old one, if `url` and `access_key_id` stay.
+  keep_ca: Without `ca`, the stored one stays.
 AuditExportState
   on: The export is running. If not, the other fields name its last destination.
   public_key: The key with which the files can be verified.
