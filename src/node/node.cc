@@ -303,6 +303,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
                       "Connections of the I/O loops with other nodes, for slices",
                       [this] { return static_cast<double>(cluster_->links().body_connections()); });
     options_.meta.wire = cluster_->wire();
+    options_.meta.copy_mark = [this] { return copy_guard_.mark(); };
     auto group = co_await meta::open_group(control_, std::string(kMetaDir), options_.meta, nullptr,
                                            &metrics_);
     CO_TRY_ASSIGN(group_, group);

@@ -13,6 +13,7 @@ from hamster_process import ACCESS_KEY, MORE_ENVIRONMENT, SECRET_KEY
 from marks import only_full
 from paired_sites import client_at, pair_sites, site_call, wait_site
 from s3_client import Client
+from test_audit_export import download, findings
 from test_replication import ROOT_PAIR, Site, connect
 from webhook_receiver import Receiver
 
@@ -129,6 +130,37 @@ def test_all_waits_until_the_move_is_confirmed(linked, tmp_path, monkeypatch):
             copy.kill()
             assert copy.start().status()["copy"] is None
             assert not alarms(copy) | alarms(second)
+
+
+def test_an_older_backup_contradicts_no_audit_file(tmp_path, monkeypatch):
+    monkeypatch.setitem(MORE_ENVIRONMENT, "HAMSTER_EXPORT_SECRET_KEY", SECRET_KEY)
+    with Site() as first, Site() as vault:
+
+        def wait_for_file_with(key):
+            folder = tmp_path / "files"
+            wait_for(key, lambda: any(key in one.read_text() for one in download(vault.s3, folder)))
+
+        first.s3.create_bucket(Bucket="data", ObjectLockEnabledForBucket=True)
+        vault.s3.create_bucket(Bucket="audit-log", ObjectLockEnabledForBucket=True)
+        first.run(
+            f"audit export set audit-log -url {vault.endpoint} -access-key {ACCESS_KEY} -retain 1y"
+        )
+        assert first.stop() == 0
+        backup = copy_of(first, tmp_path / "backup")
+        first.start().put("after-the-backup")
+        wait_for_file_with("after-the-backup")
+        first.kill()
+        with Site(backup) as copy:
+            copy.put("at-once")
+            copy.kill()
+            copy.start().put("after-a-restart")
+            copy.run("confirm-move -force")
+            wait_for_file_with("after-a-restart")
+            key = copy.json("audit", "export")["public_key"]
+            code, found = findings(tmp_path / "files", "-public-key", key)
+            assert (code, [kind for kind, _ in found]) == (0, ["recovery"])
+            assert "undone" in copy.run(f"events -from {found[0][1] + 1}", 4)
+            assert copy.run("audit").count("went on from a copy") == 1
 
 
 def test_isolation_outlasts_its_flag(linked):

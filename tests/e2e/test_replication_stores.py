@@ -5,8 +5,9 @@ import os
 
 import pytest
 from other_stores import ceph, minio, put_in_parts
+from test_copies import copy_of
 from test_replication import LATER, Site, write_all_kinds
-from test_replication_equal import KEY, PUBLIC, TEAM, check_that_recovered_tags_stay_here
+from test_replication_equal import KEY, PUBLIC, TEAM, check_that_recovered_tags_stay_here, tags
 from test_replication_minio import history
 
 pytestmark = pytest.mark.full
@@ -118,3 +119,23 @@ def test_no_version_overtakes_one_whose_key_is_disabled(tmp_path):
 def test_a_recovery_overwrites_no_tags_at_minio(tmp_path):
     with linked_to(minio(tmp_path)) as (site, there):
         check_that_recovered_tags_stay_here(site, there, tmp_path / "backup")
+
+
+@pytest.mark.parametrize("tool", ["cp", "blocks"])
+def test_an_older_backup_overwrites_no_tags_at_minio(tmp_path, tool):
+    with linked_to(minio(tmp_path)) as (site, there):
+        site.put("k", Tagging="a=old")
+        site.catch_up()
+        site.stop()
+        backup = copy_of(site, tmp_path / "backup", tool)
+        site.start().s3.put_object_tagging(**KEY, Tagging=tags("new"))
+        site.catch_up()
+        site.stop()
+        with Site(backup) as restored:
+            restored.run("confirm-move -force")
+            restored.s3.put_object_legal_hold(**KEY, LegalHold={"Status": "ON"})
+            assert "tags" in restored.fails()
+            assert there.get_object_tagging(**KEY)["TagSet"] == tags("new")["TagSet"]
+            restored.s3.put_object_tagging(**KEY, Tagging=tags("chosen"))
+            restored.catch_up()
+            assert there.get_object_tagging(**KEY)["TagSet"] == tags("chosen")["TagSet"]

@@ -26,7 +26,8 @@ Task<Result<void>> commit_move(ClusterCall* node) {
     const auto view = co_await node->metadata->view();
     CO_TRY(view);
     CO_TRY_ASSIGN(auto move, meta::put_baton_of_move(*view, node->control->random.next()));
-    // Not through changes(): this command leaves no record, so the operation must get its own.
+    // Not through changes(): this command names no caller in the feed, so the operation must get a
+    // record of its own.
     const auto put = co_await node->metadata->propose(std::move(move));
     CO_TRY(put);
     co_return Result<void>{};

@@ -313,6 +313,10 @@ Sentence deed_of(const AuditRecord& record) {
         case RecordKind::RESTORE:
             return deed_of_restore(record);
         case RecordKind::RECOVERED:
+            if (!record.subject) {
+                return say("went on from a copy of its files, with their state of {}",
+                           {as_time(record.value)});
+            }
             return say("took the metadata back to its state of {}, from the node {}",
                        {as_time(record.value), subject});
         default:

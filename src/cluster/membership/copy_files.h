@@ -2,6 +2,7 @@
 // answers for itself.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -22,6 +23,7 @@ struct CopyFacts {
     rpc::Provenance provenance = rpc::Provenance::kOriginal;
     bool lacks_birth = false;           // that file is missing or damaged
     std::string original_address = {};  // as mark_copy() was told
+    std::uint64_t mark = 1;             // the same at each start, another in each copy; never 0
 };
 // Changes nothing.
 runtime::Task<Result<CopyFacts>> read_copy_facts(runtime::Disk* disk);

@@ -40,6 +40,7 @@ Task<Result<void>> CopyGuard::examine(Start start) {
     auto read = co_await read_copy_facts(&control_->disk);
     CO_TRY_ASSIGN(const CopyFacts facts, read);
     provenance_ = facts.provenance;
+    mark_ = facts.mark;
     has_flag_ = start.is_isolated;
     bool isolates = has_flag_;
     if (!isolates && provenance_ == Provenance::kCopied) {

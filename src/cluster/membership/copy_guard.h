@@ -5,6 +5,7 @@
 //   kIsolated   it is shut, and no original talks to the node, until the operator confirms a move
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "cluster/trust/trust.h"
@@ -39,6 +40,8 @@ class CopyGuard {
     [[nodiscard]] jobs::Spec chore();
 
     [[nodiscard]] rpc::Provenance provenance() const { return provenance_; }
+    // For Command.copy. 0: this is the original.
+    [[nodiscard]] std::uint64_t mark() const { return outlet_.is_open() ? 0 : mark_; }
     [[nodiscard]] const jobs::Outlet* outlet() const { return &outlet_; }
 
   private:
@@ -49,6 +52,7 @@ class CopyGuard {
 
     runtime::World* control_;
     rpc::Provenance provenance_;
+    std::uint64_t mark_ = 0;
     bool has_flag_ = false;
     bool is_noted_ = false;
     runtime::Semaphore turn_{1};  // to write

@@ -51,7 +51,7 @@ Result<std::uint64_t> Removals::first_to_read(const meta::View& view, const prot
     }
     // The changes between these two times were given up, with their records.
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
-    for (const proto::Recovery& recovery : recoveries.all()) {
+    for (const proto::Recovery& recovery : meta::feed_leaps(recoveries)) {
         if (recovery.state_ms() < moment_.at_ms) note_unknown_before(recovery.at_ms());
     }
     return meta::first_sequence_since(view, head, moment_.at_ms + 1);

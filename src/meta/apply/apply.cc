@@ -10,6 +10,7 @@
 #include "meta/apply/txn.h"
 #include "meta/feed/append.h"
 #include "meta/feed/command_record.h"
+#include "meta/feed/moves.h"
 #include "meta/feed/targets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
@@ -282,6 +283,7 @@ Answered answer_of(Txn& txn, proto::Applied& state, const Command& command) {
         answer ? dispatch_at_level(txn, command) : Answered(std::unexpected(answer.error()));
     TRY_ASSIGN(auto known, refuse_contradiction(txn, std::move(judged)));
     if (known.status() != Answer::OK) txn.discard();
+    TRY(note_move(txn, command, known, state.stamp_ms()));
     TRY(append_records(txn, command));
     txn.put(row, known);
     forget_requests(txn, state);

@@ -145,7 +145,9 @@ Result<void> append_records(Txn& txn, const proto::Command& command) {
         TRY(trim_feed(txn, *head));
     }
     for (FeedRecord& record : records) {
-        TRY(complete(txn, command, &record));
+        // A move is noted with whichever command comes first.
+        const bool is_of_command = record.kind() != FeedRecord::RECOVERED;
+        TRY(complete(txn, is_of_command ? command : proto::Command::default_instance(), &record));
         TRY(append(txn, *head, &record));
     }
     txn.put(system_row("feed"), *head);

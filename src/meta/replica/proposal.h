@@ -27,8 +27,10 @@ class Proposal {
 
     // For the leader, when that is another node.
     [[nodiscard]] std::string unstamped() const;
-    // For the log. `steady_ms`: 0 where the cluster does not count lock time.
-    [[nodiscard]] std::string stamped(std::uint64_t stamp_ms, std::uint64_t steady_ms) const;
+    // For the log. `steady_ms`: 0 where the cluster does not count lock time. `copy`: as in
+    // Command; only this field may stand out of order.
+    [[nodiscard]] std::string stamped(std::uint64_t stamp_ms, std::uint64_t steady_ms,
+                                      std::uint64_t copy = 0) const;
 
   private:
     [[nodiscard]] std::string behind(proto::Command& head) const;

@@ -146,7 +146,7 @@ std::uint64_t records_between(const proto::Recoveries& recoveries, std::uint64_t
                               std::uint64_t to) {
     if (from >= to) return 0;
     std::uint64_t count = to - from;
-    for (const proto::Recovery& recovery : recoveries.all()) {
+    for (const proto::Recovery& recovery : feed_leaps(recoveries)) {
         const std::uint64_t low = std::max(from, recovery.feed_end());
         const std::uint64_t end = std::min(to, recovery.feed_next());
         if (low < end) count -= std::min(count, end - low);
@@ -161,7 +161,7 @@ Result<FeedPosition> feed_position(const View& view, const proto::FeedHead& head
     position.next = std::min(std::max(from, head.first()), head.next());
     if (from == 0 || position.is_ahead) return position;
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
-    for (const proto::Recovery& recovery : recoveries.all()) {
+    for (const proto::Recovery& recovery : feed_leaps(recoveries)) {
         if (recovery.feed_end() < from && from < recovery.feed_next())
             position.undone_by = recovery;
     }

@@ -10,6 +10,7 @@
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
 #include "meta/schema/site.h"
+#include "meta/view/batons.h"
 #include "meta/view/named_versions.h"
 #include "s3/ops/encryption.h"
 #include "s3/ops/foreign/open_access.h"
@@ -29,6 +30,16 @@ Result<std::string> rows_behind(const meta::View& view, const base::BucketId& bu
                                        ? view.newest(bucket, one.key)
                                        : meta::named_version(view, bucket, one.key, name));
     return version ? version->SerializeAsString() : std::string();
+}
+
+// Its time; 0: the store has never gone back. What was moved may be an old backup.
+Result<std::uint64_t> last_state_gone_back_to(const meta::View& view) {
+    TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
+    TRY_ASSIGN(const proto::Baton move, meta::baton_named(view, meta::kBatonOfMove));
+    const std::uint64_t moved_ms =
+        recoveries.moves().empty() ? move.noted_ms() : recoveries.moves().rbegin()->state_ms();
+    if (recoveries.all().empty()) return moved_ms;
+    return std::max(moved_ms, recoveries.all().rbegin()->state_ms());
 }
 
 Difference difference_of_risk(reconcile::Risk risk) {
@@ -55,12 +66,11 @@ Outcome<LinkTerms> LinkTerms::read(const meta::View& view, const LinkParts& part
     if (remote) terms.accepted_ = remote->accepted();
     if (use == For::kSending) {
         TRY_ASSIGN(const auto level, outcome_here(view.level()));
-        TRY_ASSIGN(const auto recoveries, outcome_here(view.recoveries()));
         if (level.level() <
             meta::kHasSitesFrom) {  // nothing can be accepted yet, and changes have no dates
             terms.accepted_ |= bit_of(Acceptable::kEncryption);
-        } else if (!recoveries.all().empty()) {
-            terms.recovered_to_ms_ = recoveries.all().rbegin()->state_ms();
+        } else {
+            TRY_ASSIGN(terms.recovered_to_ms_, outcome_here(last_state_gone_back_to(view)));
         }
         terms.accepted_ |= bit_of(Acceptable::kAccess);
 

@@ -450,8 +450,8 @@ class OtherStore final : public Destination {
         if (tags && !has_these_tags(*version, *tags)) {
             if (may_be_old)
                 co_return std::string(
-                    "those there may be newer than the recovered ones here. Set the right ones "
-                    "here");
+                    "those there may be newer than the recovered or moved ones here. Set the right "
+                    "ones here");
             const auto& wanted = version->headers().tags();
             std::string document = wanted.empty() ? "" : s3::ops::render_tags(wanted);
             const auto tagged = co_await set_there(name, "tagging", std::move(document));

@@ -94,7 +94,7 @@ std::optional<Events> break_at(const meta::FeedPosition& position, std::uint64_t
 // The record of the first recovery at `from` or later; nullopt: there is none.
 Result<std::optional<meta::FeedEntry>> next_recovery(const meta::View& view, std::uint64_t from) {
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
-    for (const proto::Recovery& recovery : recoveries.all()) {
+    for (const proto::Recovery& recovery : meta::feed_leaps(recoveries)) {
         if (recovery.feed_next() < from) continue;
         auto entry = meta::feed_entry(view, recovery.feed_next());
         if (!entry && entry.error().code == Code::kContradiction) continue;
@@ -249,7 +249,7 @@ Result<AuditPage> audit_page_in(const meta::View& view, const AuditRequest& requ
         page.bucket_exists = bucket.has_value();
     }
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
-    for (const proto::Recovery& recovery : recoveries.all()) {
+    for (const proto::Recovery& recovery : meta::feed_leaps(recoveries)) {
         if (recovery.feed_next() < among.from) continue;
         page.recoveries.push_back(base::iso8601(recovery.at_ms()));
     }

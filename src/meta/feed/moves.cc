@@ -1,0 +1,56 @@
+#include "meta/feed/moves.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "meta/feed/append.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/level.h"
+#include "meta/view/batons.h"
+
+namespace hamster::meta {
+
+namespace {
+
+// 0: it tells of none. Only the operator knows that a snapshot of the volume was put back.
+std::uint64_t id_of_move(const proto::Command& command, const proto::Answer& answer) {
+    if (command.copy() != 0) return command.copy();
+    const bool confirms =
+        command.put_baton().name() == kBatonOfMove && answer.status() == proto::Answer::OK;
+    return confirms ? command.put_baton().baton().value() : 0;
+}
+
+Result<void> add_move(Txn& txn, std::uint64_t id, std::uint64_t state_ms) {
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    if (level < kRecordsMovesFrom) return {};
+    TRY_ASSIGN(proto::Recoveries recoveries, load_recoveries(txn));
+    const auto is_it = [id](const proto::Recovery& one) { return one.id() == id; };
+    if (std::ranges::any_of(recoveries.moves(), is_it)) return {};
+    proto::Recovery& move = *recoveries.add_moves();
+    move.set_id(id);
+    move.set_at_ms(txn.stamp_ms());
+    move.set_state_ms(state_ms);
+    TRY(continue_feed_after(txn, &move));
+    if (txn.has_records()) {
+        txn.last_record().set_cause(proto::CAUSE_CLUSTER);
+        txn.last_record().set_operation("Move");
+    }
+    txn.put(system_row("recoveries"), recoveries);
+    return {};
+}
+
+}  // namespace
+
+Result<void> note_move(Txn& txn, const proto::Command& command, const proto::Answer& answer,
+                       std::uint64_t state_ms) {
+    const std::uint64_t id = id_of_move(command, answer);
+    if (id == 0) return {};
+    // The record of the move is the first one behind the leap.
+    std::vector<proto::FeedRecord> of_command = txn.take_records();
+    TRY(txn.attempt([&](Txn& part) { return add_move(part, id, state_ms); }));
+    for (proto::FeedRecord& record : of_command) txn.record(record.kind()).Swap(&record);
+    return {};
+}
+
+}  // namespace hamster::meta
