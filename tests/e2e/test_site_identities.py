@@ -283,6 +283,36 @@ def test_what_the_old_first_site_has_switched_off_unheard_stays_off():
         client_at(old, bob).list_buckets()
 
 
+def test_what_the_old_first_site_has_taken_away_unheard_waits_for_a_decision():
+    with paired_sites() as (old, new):
+        alice, bob, carol, dave = (
+            old.json("user", "create", name) for name in ("alice", "bob", "carol", "dave")
+        )
+        versioned_bucket(client_at(old), "data")
+        old.json("policy", "attach", "carol", "readonly")
+        wait_site(old, ready=True)
+
+        def take_away(site):
+            site.json("user", "delete", "alice")
+            site.json("key", "revoke", bob["access_key_id"])
+            site.json("policy", "detach", "carol", "readonly")
+
+        new.stop()
+        take_away(old)
+        old.kill()
+        site_call(new.start(), "promote", agreed=True)
+        new.json("policy", "attach", "dave", "readonly")
+        pair_sites(new, old.start())
+        wait_site(new, ready=False, waiting=3)
+        assert {name for name, _ in waiting(old)} == {"alice", bob["access_key_id"], "carol"}
+        for keys in alice, bob:
+            assert refusal(client_at(old, keys).list_buckets) == "InvalidAccessKeyId"
+        assert refusal(client_at(old, carol).list_objects_v2, Bucket="data") == "AccessDenied"
+        client_at(old, dave).list_objects_v2(Bucket="data")
+        take_away(new)
+        wait_site(new, ready=True)
+
+
 def test_a_promoted_site_is_no_admin_at_the_old_one_unasked():
     with paired_sites() as (old, new):
         boss = old.json("user", "create", "boss")

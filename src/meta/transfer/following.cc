@@ -8,6 +8,7 @@
 #include "meta/apply/usage_counts.h"
 #include "meta/schema/following.h"
 #include "meta/transfer/site.h"
+#include "meta/transfer/unsent.h"
 #include "meta/view/batons.h"
 
 namespace hamster::meta {
@@ -167,6 +168,7 @@ Answered count_revision(Txn& txn, const proto::Command& command) {
     TRY_ASSIGN(const proto::Site site, load_site(txn));
     const bool follows = command.follows_at() != 0;
     if (follows && !is_second_site(site)) return following_parts::outdated();
+    TRY(note_unsent(txn, site, command));
     if (site.role() == proto::Site::ALONE && !following_parts::changes_pairing(command)) {
         return proto::Answer{};
     }
@@ -216,7 +218,10 @@ Answered apply_note_following(Txn& txn, const proto::NoteFollowing& command) {
     if (command.has_state()) {
         TRY_ASSIGN(proto::Following head, following_parts::load_head(txn));
         *head.mutable_state() = command.state();
-        if (command.state().pairing() == site.pairing()) head.set_was_first(false);
+        if (command.state().pairing() == site.pairing()) {
+            head.set_was_first(false);
+            head.clear_unsent();  // the differences name them now
+        }
         txn.put(following_head_row(), head);
     }
     if (command.bucket_id().empty()) return proto::Answer{};

@@ -3,6 +3,7 @@
 
 #include "meta/schema/replication.h"
 #include "meta/transfer/site.h"
+#include "meta/transfer/unsent.h"
 
 namespace hamster::meta {
 
@@ -68,6 +69,7 @@ Answered apply_note_site(Txn& txn, const proto::NoteSite& command) {
         news.set_heard_ms(txn.stamp_ms());
         news.clear_error();
         news.clear_failing_since_ms();
+        TRY(forget_followed_changes(txn, command.followed()));
     } else if (command.has_error()) {
         if (news.error().empty()) news.set_failing_since_ms(txn.stamp_ms());
         news.set_error(command.error().substr(0, kMaxFailureBytes));

@@ -37,6 +37,7 @@ Goal::Goal(const Situation* situation)
     });
     for (const auto& [name, why] : at.unread) conflict({name, "item", name}, why);
     if (adopts()) adopt_shared(this);
+    find_own_changes(this);
     follow_cluster(this);
     follow_entities(this);
     follow_buckets(this);

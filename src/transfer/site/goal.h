@@ -47,6 +47,9 @@ struct Matter {
     }
 };
 Matter matter_of(const proto::Described& entity_or_key);
+inline Matter matter_of_bucket(const std::string& name) {
+    return {bucket_item_name(name), "bucket", name};
+}
 
 // A decision holds only while all three stay the same.
 struct Proposal {
@@ -86,6 +89,12 @@ class Goal {
     // A user or key that is off here, and on at the first site.
     bool may_switch_on(const proto::Described& here);
 
+    // This site changed the item while it was the first, and that may not have arrived.
+    [[nodiscard]] bool has_own_change(const Matter& matter) const;
+    void end_own_change(const Matter& matter);
+    // The entity or key must stay as it is `here`, because of such a change. Null: it is not here.
+    bool keeps_own_change(const proto::Described* here, const proto::Described& wanted);
+
   private:
     const proto::Difference& add(proto::Difference::Sort sort, const Matter& matter,
                                  std::string_view why, const Proposal& proposal);
@@ -93,9 +102,13 @@ class Goal {
 
 inline constexpr std::string_view kWentBack =
     "The first site has gone back to older metadata. This may undo a later change.";
+inline constexpr std::string_view kUndoesOwnChange =
+    "This may undo a change that was made here before the other site took over. To keep that "
+    "change, make it at the first site too.";
 
 // The rules, in their order. Each has a file goal_*.cc.
 void adopt_shared(Goal* goal);
+void find_own_changes(Goal* goal);
 void follow_cluster(Goal* goal);
 void follow_entities(Goal* goal);
 void follow_buckets(Goal* goal);

@@ -26,8 +26,6 @@ using proto::DescribedBucket;
 // A longer default retention waits: after a promotion it would lock all new versions for good.
 constexpr std::uint64_t kUsualRetentionDays = 3660;
 
-Matter about(const std::string& name) { return {bucket_item_name(name), "bucket", name}; }
-
 std::uint64_t days_of(const proto::ObjectLock& lock) {
     return lock.days() + std::uint64_t{lock.years()} * 365;
 }
@@ -55,8 +53,8 @@ class Follower {
           wanted_(*wanted),
           id_(goal->description.bucket_ids.at(wanted->name())),
           next_(goal->description.buckets.at(wanted->name())),
-          matter_(about(wanted->name())),
-          caution_{goal->doubts(id_), own_names} {}
+          matter_(matter_of_bucket(wanted->name())),
+          caution_{goal->doubts(id_) || goal->has_own_change(matter_), own_names} {}
 
     // False: it must take no replicas.
     bool follow() {
@@ -71,7 +69,10 @@ class Follower {
         next_.set_lifecycle_rests(wanted_.lifecycle_rests());
         *next_.mutable_quota() = wanted_.quota();
         for (const SettingKind kind : setting_kinds()) follow_setting(kind);
-        if (!is_in_doubt_) goal_->end_doubt(id_);
+        if (!is_in_doubt_) {
+            goal_->end_doubt(id_);
+            goal_->end_own_change(matter_);
+        }
         return is_safe_;
     }
 
@@ -141,8 +142,9 @@ class Follower {
             const Caution usual{false, caution_.own_names};
             const bool is_by_doubt = !are_alike(part, harmless_setting(next_, kind, wanted, usual));
             is_in_doubt_ = is_in_doubt_ || is_by_doubt;
+            const std::string_view doubt = goal_->doubts(id_) ? kWentBack : kUndoesOwnChange;
             if (goal_->has_consent(
-                    matter, is_by_doubt ? kWentBack : harm_of(kind),
+                    matter, is_by_doubt ? doubt : harm_of(kind),
                     {setting_text(part), setting_text(wanted), wanted.SerializeAsString()})) {
                 part = wanted;
             }
@@ -186,7 +188,7 @@ bool may_join(Goal* goal, const DescribedBucket& here, const DescribedBucket& wa
         "the versions of the first site. Until then it takes no replicas.",
         goal->follows(id) ? "The first site has deleted this bucket, and made another of its name."
                           : "This site has another bucket of this name.");
-    return goal->has_consent(about(here.name()), why,
+    return goal->has_consent(matter_of_bucket(here.name()), why,
                              {"owner: " + name_by_id(here.owner(), goal->at.here),
                               "owner: " + name_by_id(wanted.owner(), goal->at.wanted),
                               id + wanted.origin() + wanted.owner()});
@@ -197,13 +199,14 @@ bool follow(Goal* goal, const DescribedBucket& wanted, const std::set<std::strin
     const std::string& name = wanted.name();
     const DescribedBucket* const here = found_in(goal->at.here.buckets, name);
     if (const std::string flaw = flaw_of(wanted); !flaw.empty()) {
-        goal->conflict(about(name), flaw);
+        goal->conflict(matter_of_bucket(name), flaw);
         return false;
     }
     const bool is_known = here != nullptr && here->origin() == wanted.origin();
     if (wanted.is_left_out() || (wanted.versioning() != proto::VERSIONING_ENABLED && !is_known)) {
-        goal->note(about(name), wanted.is_left_out() ? "The first site leaves it out."
-                                                     : "It follows when it gets versioning.");
+        goal->note(matter_of_bucket(name), wanted.is_left_out()
+                                               ? "The first site leaves it out."
+                                               : "It follows when it gets versioning.");
         return false;
     }
     if (here == nullptr) {
@@ -234,8 +237,7 @@ void follow_buckets(Goal* goal) {
         const std::string& id = goal->description.bucket_ids.at(name);
         if (goal->follows(id)) set_setting(&bucket, BucketSetting::kReplicas, {});
         if ((goal->follows(id) || goal->keeps(id)) && !goal->at.wanted.buckets.contains(name)) {
-            goal->note(bucket_rules::about(name),
-                       "The first site does not have it. It stays here.");
+            goal->note(matter_of_bucket(name), "The first site does not have it. It stays here.");
         }
     }
     BucketSetting replicas;

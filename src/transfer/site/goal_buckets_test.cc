@@ -202,5 +202,25 @@ TEST_F(FollowedBucket, AfterARecoveryAnOlderPolicyOpensNothing) {
     EXPECT_EQ(policy(), document(kForOps));
 }
 
+TEST_F(FollowedBucket, AnOldFirstSiteKeepsThePolicyThatItHasNarrowedUnheard) {
+    const auto for_ops = [](const std::string& from, const std::string& to) {
+        return std::string(kForOps).replace(kForOps.find(from), from.size(), to);
+    };
+    const std::string narrow = for_ops("data/*", "data/logs/*") + "," + kDenial;
+    set_policy(kForOps);
+    first->must(mt::put_policy(id(), document(narrow + "," + for_ops("GetObject", "PutObject"))));
+    promote();
+    pair();
+    sync();
+    EXPECT_EQ(waiting(), Names{"bucket data policy"});
+    EXPECT_TRUE(policy().contains("data/logs/*") && policy().contains("Deny")) << policy();
+    EXPECT_FALSE(policy().contains("data/*")) << "it is no wider than at either site";
+    EXPECT_TRUE(takes_replicas());
+    set_policy(narrow);
+    EXPECT_TRUE(differences().empty());
+    set_policy(kForOps);
+    EXPECT_EQ(policy(), document(kForOps));
+}
+
 }  // namespace
 }  // namespace hamster::transfer::following_scene

@@ -75,6 +75,7 @@ class Rules {
         if (here != nullptr && here->entity().disabled() && !wanted.entity().disabled()) {
             wanted.mutable_entity()->set_disabled(!goal_->may_switch_on(*here));
         }
+        if (goal_->keeps_own_change(here, wanted)) return follow_only_status(here, wanted);
         if (!settle_consent(here, &wanted)) return;
         if (const std::string why = obstacle_to(entity_in(wanted)); !why.empty()) {
             return stop(wanted, why);
@@ -110,6 +111,16 @@ class Rules {
     void offer(const Entity& entity) {
         if (entity.kind() == Entity::POLICY) policies_.insert(s3::arn_of(entity));
         if (entity.kind() == Entity::GROUP) groups_.insert(entity.id());
+    }
+
+    void follow_only_status(const Described* here, const Described& wanted) {
+        if (here == nullptr) return;
+        Described& next = goal_->description.entities.at(entity_in(wanted).id());
+        if (wanted.entity().disabled() || !goal_->doubts(entity_in(wanted).id())) {
+            next.mutable_entity()->set_disabled(wanted.entity().disabled());
+        }
+        if (!entity_in(wanted).is_approved()) entity_of(next).set_is_approved(false);
+        offer(entity_in(*here));
     }
 
     // It may have lost rights at the first site, so what is here of it must not be used.
@@ -194,6 +205,7 @@ class Rules {
     void compare_kept(const Described& here, const Described& wanted) {
         const Entity& entity = entity_in(here);
         const Matter matter = matter_of(here);
+        goal_->end_own_change(matter);  // it stays as it is anyway
         proto::DescribedEntity& next =
             *goal_->description.entities.at(entity.id()).mutable_entity();
         const bool disables = wanted.entity().disabled();

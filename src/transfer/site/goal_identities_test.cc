@@ -241,5 +241,66 @@ TEST_F(FollowedIdentity, AnOldFirstSiteAdoptsWhatBothHaveAndKeepsItsAdmins) {
     EXPECT_FALSE(second->rights("new-key") || is_admin(second, "alice"));
 }
 
+TEST_F(FollowedIdentity, AnOldFirstSiteKeepsWhatItHasTakenAwayUnheard) {
+    for (const char* name : {"alice", "bob"}) add_member(first, name, R"("Action":"s3:*")");
+    first->add_user("left");
+    for (const char* key : {"leaked", "rotated"}) first->put_key("alice", key);
+    first->put_key("left", "stolen");
+    sync();
+    const std::string reads = R"("Action":"s3:GetObject")";
+    first->put(policy_of("alice-policy", reads));
+    first->put(named(Entity::USER, "bob"));
+    for (const char* key : {"leaked", "stolen"}) first->revoke(key);
+    first->put_key("alice", "rotated", "another secret");
+    first->must(mt::erase_entity(id_of("left")));
+    promote();
+    first->add_user("later");
+    first->put(policy_of("bob-policy", reads));
+    for (int pairing = 0; pairing < 2; ++pairing) {
+        pair();
+        sync();
+        EXPECT_EQ(waiting(), (Names{"key leaked own change", "key rotated own change",
+                                    "policy alice-policy own change", "user bob own change",
+                                    "user left own change"}));
+        EXPECT_EQ(conflicts(), Names{});
+        for (const char* key : {"leaked", "rotated", "left"})
+            EXPECT_FALSE(second->rights(key)) << key;
+        for (const char* key : {"alice", "bob", "later"}) EXPECT_TRUE(second->rights(key)) << key;
+        for (const char* name : {"alice-policy", "bob-policy"}) {
+            EXPECT_TRUE(second->entity(name).versions(0).document().contains("GetObject"));
+        }
+        EXPECT_TRUE(second->entity("bob").groups().empty());
+    }
+    decide("user left own change");
+    EXPECT_TRUE(second->rights("left"));
+    decide("key stolen own change", Difference::REFUSED);
+    for (const char* key : {"leaked", "rotated"}) first->revoke(key);
+    first->put(policy_of("alice-policy", reads));
+    Command disable = mt::put_user(id_of("bob"), "bob");
+    disable.mutable_put_user()->mutable_user()->set_disabled(true);
+    first->must(disable);
+    sync();
+    EXPECT_FALSE(second->rights("stolen") || second->rights("bob"));
+    first->put(policy_of("alice-policy", R"("Action":"s3:*")"));
+    sync();
+    EXPECT_EQ(waiting(), Names{"user bob own change"});
+}
+
+TEST_F(FollowedIdentity, AfterTooManyUnheardChangesEachDifferenceWaits) {
+    for (const char* name : {"leaked", "same"}) first->add_user(name);
+    sync();
+    first->revoke("leaked");
+    for (int i = 0; i < 1000; ++i) {
+        first->put_key("same", "brief" + std::to_string(i));
+        first->revoke("brief" + std::to_string(i));
+    }
+    EXPECT_EQ(meta::following(first->here())->unsent_size(), 1);
+    promote();
+    pair();
+    sync();
+    EXPECT_EQ(waiting(), Names{"key leaked own change"});
+    EXPECT_EQ(notes(), Names{});
+}
+
 }  // namespace
 }  // namespace hamster::transfer::following_scene

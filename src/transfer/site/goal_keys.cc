@@ -110,6 +110,8 @@ void follow(Goal* goal, Described wanted) {
     if (const std::string why = obstacle_to(*goal, here, wanted); !why.empty()) {
         return goal->conflict(matter_of(wanted), why);
     }
+    if (goal->keeps(user)) goal->end_own_change(matter_of(wanted));  // each change waits anyway
+    const bool keeps_own_change = goal->keeps_own_change(here, wanted);
     const bool is_old = goal->may_be_revoked(wanted.key().created_ms());
     if (here != nullptr) {
         wanted.mutable_key()->set_created_ms(here->key().created_ms());  // apply sets it
@@ -121,6 +123,7 @@ void follow(Goal* goal, Described wanted) {
         }
         if (are_alike(*here, wanted)) return;
     }
+    if (keeps_own_change) return;
     if (goal->keeps(user)) {
         if (!has_consent(goal, here, wanted, kOfOwnUser)) return;
     } else if (is_old && (here == nullptr || renews_doubt(goal, here->key().user_id()))) {

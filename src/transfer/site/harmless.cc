@@ -54,17 +54,50 @@ bool has_statement(const access::Policy& policy, Statement statement) {
     });
 }
 
+// False also where that is not plain to see.
+bool allows_part_of(const Statement& part, const Statement& whole) {
+    const auto is_plain = [](const Statement& one) {
+        return allows(one) && !one.not_principal && !one.not_action && !one.not_resource;
+    };
+    const auto are_among = [](const auto& some, const auto& all, auto fits) {
+        return std::ranges::all_of(some, [&](const auto& one) {
+            return std::ranges::any_of(all, [&](const auto& other) { return fits(one, other); });
+        });
+    };
+    const auto is_same = [](const auto& one, const auto& other) { return one == other; };
+    const auto is_within = [](const access::Pattern& narrow, const access::Pattern& wide) {
+        const std::string_view text = wide.text();
+        return narrow == wide || (text.ends_with('*') && !text.contains('$') &&
+                                  narrow.text().starts_with(text.substr(0, text.size() - 1)));
+    };
+    return is_plain(part) && is_plain(whole) &&
+           (names(whole, Principal::Kind::kEveryone) ||
+            are_among(part.principals, whole.principals, is_same)) &&
+           are_among(part.actions, whole.actions, is_within) &&
+           are_among(part.resources, whole.resources, is_within) &&
+           are_among(whole.conditions, part.conditions, is_same);
+}
+
 // Takes the new delicate statements out of `next`. False: it stays as it is.
 template <class IsDelicate>
 bool hold_back(const access::Policy& old, IsDelicate is_delicate, bool doubts,
                access::Policy* next) {
+    // In doubt, the narrower form of an Allow that waits stays in force.
+    std::vector<Statement> narrower;
+    for (const Statement& one : old.statements) {
+        const auto widens_it = [&](const Statement& other) {
+            return allows_part_of(one, other) && !has_statement(old, other);
+        };
+        if (doubts && std::ranges::any_of(next->statements, widens_it)) narrower.push_back(one);
+    }
     std::size_t changes = std::erase_if(next->statements, [&](const Statement& one) {
         return is_delicate(one) && !has_statement(old, one);
     });
     // Without a Deny, what was consented to would reach further.
     const bool keeps_denials = doubts || std::ranges::any_of(next->statements, is_delicate);
     for (const Statement& one : old.statements) {
-        if (!keeps_denials || allows(one) || has_statement(*next, one)) continue;
+        const bool stays = allows(one) ? std::ranges::contains(narrower, one) : keeps_denials;
+        if (!stays || has_statement(*next, one)) continue;
         next->statements.emplace_back(one).sid.clear();
         next->has_variables = next->has_variables || old.has_variables;
         ++changes;
@@ -88,7 +121,11 @@ BucketSetting of_policy(const BucketSetting& now, const BucketSetting& wanted,
     if (!is_set(wanted)) next.statements.clear();
     const auto is_delicate = [&](const Statement& one) { return needs_consent(one, caution); };
     if (!hold_back(old, is_delicate, caution.doubts, &next)) return wanted;
-    return next.statements == old.statements ? now : as_setting(next);
+    const auto is_in = [](const access::Policy& some, const access::Policy& all) {
+        return std::ranges::all_of(
+            some.statements, [&all](const Statement& one) { return has_statement(all, one); });
+    };
+    return is_in(next, old) && is_in(old, next) ? now : as_setting(next);
 }
 
 BucketSetting of_lifecycle(const BucketSetting& now, const BucketSetting& wanted) {

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "meta/schema/level.h"
 #include "meta/view/links.h"
 #include "transfer/site/alterations.h"
 #include "transfer/site/pairing.h"
@@ -174,6 +175,11 @@ Task<Result<void>> SiteSpeaker::note(const SiteStanding* here) {
     if (!is_worth_noting(*context_, here->news, report)) co_return Result<void>{};
     proto::Command command = site_note(here->site, here->news);
     command.mutable_note_site()->set_report(report);
+    CO_TRY_ASSIGN(const proto::Level level, context_->metadata->here().level());
+    if (level.level() >= meta::kOutlastsPromotionFrom && has_description_followed(here->report) &&
+        heard.second().waiting() == 0 && heard.second().conflicts() == 0) {
+        command.mutable_note_site()->set_followed(heard.told_revision());
+    }
     const auto noted = co_await commit_for_site(context_->metadata, std::move(command));
     CO_TRY(noted);
     co_return Result<void>{};

@@ -206,6 +206,11 @@ class TwoSites : public ::testing::Test {
         if (pairings_ == 0) pair();
         tell();
         settle();
+        Command heard = site_note(meta::site_of(first->here()).value(),
+                                  meta::site_news_of(first->here()).value());
+        heard.mutable_note_site()->set_report("");
+        heard.mutable_note_site()->set_followed(teller.told_revision().value_or(0));
+        first->must(heard);
     }
 
     static std::string label_of(const Difference& one) {

@@ -1,0 +1,57 @@
+// What this site changed while it was the first, and the promoted one may never have heard of. Each
+// such item has a difference "own change", until the rules find it the same at both sites.
+#include <set>
+
+#include "transfer/site/description_text.h"
+#include "transfer/site/goal.h"
+
+namespace hamster::transfer {
+
+namespace {
+
+Matter own_change_of(const Matter& matter) { return matter.part("own change"); }
+
+}  // namespace
+
+void find_own_changes(Goal* goal) {
+    const Situation& at = goal->at;
+    std::set<std::string> unsent;
+    for (const proto::UnsentChange& one : at.head.unsent()) unsent.insert(one.id());
+    const auto look_at = [&](const std::string& id, const Matter& item) {
+        const Matter matter = own_change_of(item);
+        if (unsent.contains(id) || unsent.contains("") ||
+            at.differences.contains(matter.subject())) {
+            goal->note(matter, "It was changed while this site was the first.");
+        }
+    };
+    for (const auto& [id, item] : at.wanted.entities) look_at(id, matter_of(item));
+    for (const auto& [id, item] : at.wanted.keys) look_at(id, matter_of(item));
+    for (const auto& [name, id] : at.here.bucket_ids) {
+        if (at.wanted.buckets.contains(name)) look_at(id, matter_of_bucket(name));
+    }
+}
+
+bool Goal::has_own_change(const Matter& matter) const {
+    return differences.contains(own_change_of(matter).subject());
+}
+
+void Goal::end_own_change(const Matter& matter) {
+    differences.erase(own_change_of(matter).subject());
+}
+
+bool Goal::keeps_own_change(const proto::Described* here, const proto::Described& wanted) {
+    const Matter matter = matter_of(wanted);
+    // Whether it is switched off is for may_switch_on().
+    if (here != nullptr && here->secret() == wanted.secret() &&
+        are_alike(entity_in(*here), entity_in(wanted)) &&
+        here->key().policy() == wanted.key().policy() &&
+        here->key().expires_ms() == wanted.key().expires_ms()) {
+        end_own_change(matter);
+    }
+    return has_own_change(matter) &&
+           !has_consent(own_change_of(matter), kUndoesOwnChange,
+                        {here == nullptr ? "removed" : identity_text(here, at.here),
+                         identity_text(&wanted, at.wanted), at.digests.at(matter.item)});
+}
+
+}  // namespace hamster::transfer
