@@ -61,7 +61,7 @@ def said(node, line, code=0, stdin=subprocess.DEVNULL, **variables):
     """What a verb prints; with its errors, if it is to fail."""
     run = subprocess.run(
         [node.binary, *line.split(), "-data-dir", node.data_dir],
-        env=environment() | variables,
+        env={k: v for k, v in environment().items() if "proxy" not in k.lower()} | variables,
         stdin=stdin,
         capture_output=True,
         timeout=CLI_LIMIT_S,

@@ -3,38 +3,30 @@
 import datetime
 import json
 import random
-import subprocess
 import urllib.error
 import urllib.request
 
 import pytest
 from botocore.exceptions import ClientError
-from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Hamster, environment, wait_for
-from paired_sites import client_at, pair_sites, paired_sites, site_call, versioned_bucket, wait_site
-
-from cluster import CLI_LIMIT_S
+from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster, wait_for
+from paired_sites import (
+    client_at,
+    pair_sites,
+    paired_sites,
+    said,
+    site_call,
+    versioned_bucket,
+    wait_site,
+)
 
 LATER = datetime.datetime(2099, 1, 1, tzinfo=datetime.UTC)
 DATA = {"Bucket": "data"}
 K = {"Bucket": "data", "Key": "k"}
 CLIENTS_KEY = {"SSECustomerAlgorithm": "AES256", "SSECustomerKey": "k" * 32}
-
-
-def run(node, line, code=0, keys=(ACCESS_KEY, SECRET_KEY)):
-    variables = {k: v for k, v in environment().items() if "proxy" not in k.lower()}
-    of = "SOURCE" if line.startswith("import") else "REMOTE"
-    variables[f"HAMSTER_{of}_ACCESS_KEY_ID"], variables[f"HAMSTER_{of}_SECRET_ACCESS_KEY"] = keys
-    done = subprocess.run(
-        [BINARY, *line.split(), "-data-dir", node.data_dir],
-        env=variables,
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        timeout=CLI_LIMIT_S,
-        encoding="utf-8",
-        check=False,
-    )
-    assert done.returncode == code, done
-    return done.stdout + (done.stderr if code else "")
+OF_SOURCE = {
+    "HAMSTER_SOURCE_ACCESS_KEY_ID": ACCESS_KEY,
+    "HAMSTER_SOURCE_SECRET_ACCESS_KEY": SECRET_KEY,
+}
 
 
 def listing(node):
@@ -98,7 +90,7 @@ def test_every_version_arrives_and_a_promoted_site_passes_it_on():
         s3.create_bucket(**DATA, ObjectOwnership="ObjectWriter")
         s3.put_object(**K, Body=b"null")
         s3.put_bucket_versioning(**DATA, VersioningConfiguration={"Status": "Enabled"})
-        ada = json.loads(run(first, "user create ada -json"))
+        ada = json.loads(said(first, "user create ada -json"))
         ada_id = client_at(first, ada).list_buckets()["Owner"]["ID"]
         s3.put_bucket_acl(**DATA, GrantWrite=f"id={ada_id}")
         client_at(first, ada).put_object(**DATA, Key="hers", Body=b"hers")
@@ -112,7 +104,7 @@ def test_every_version_arrives_and_a_promoted_site_passes_it_on():
         wait_site(first, ready=True)
         s3.put_object_acl(**K, GrantRead=f"id={ada_id}")
         wait_site(first, ready=True)
-        run(first, "replication verify data")
+        said(first, "replication verify data")
 
         token = site_call(second, "promote", agreed=True, url=third.endpoint)["token"]
         site_call(third, "pair", token=token)
@@ -131,15 +123,19 @@ def test_ordinary_replication_becomes_a_pairing_that_clients_cannot_see_or_drop(
         s3 = client_at(first)
         for node in first, second:
             versioned_bucket(client_at(node), "data")
-        made = json.loads(run(second, "replication accept data -json"))
-        keys = made["access_key_id"], made["secret_access_key"]
-        run(first, f"remote add far {second.endpoint}", keys=keys)
-        run(first, "replication add data far")
+        made = json.loads(said(second, "replication accept data -json"))
+        said(
+            first,
+            f"remote add far {second.endpoint}",
+            HAMSTER_REMOTE_ACCESS_KEY_ID=made["access_key_id"],
+            HAMSTER_REMOTE_SECRET_ACCESS_KEY=made["secret_access_key"],
+        )
+        said(first, "replication add data far")
         s3.put_object(**K)
         wait_for("the replica", lambda: listing(second))
         pair_sites(first, second)
         accept_until_ready(first, second)
-        wait_for("the rule to go", lambda: "far" not in run(first, "replication status -json"))
+        wait_for("the rule to go", lambda: "far" not in said(first, "replication status -json"))
 
         with pytest.raises(ClientError, match="ReplicationConfigurationNotFound"):
             s3.get_bucket_replication(**DATA)
@@ -156,7 +152,7 @@ def test_a_quota_that_has_followed_refuses_no_replica():
     with paired_sites() as (first, second):
         s3 = client_at(first)
         versioned_bucket(s3, "data")
-        run(first, "quota set bucket data -objects 1")
+        said(first, "quota set bucket data -objects 1")
         version = s3.put_object(**K)["VersionId"]
         wait_site(first, ready=True)
         s3.delete_object(**K, VersionId=version)
@@ -187,7 +183,7 @@ def assert_read_only(node, other):
     kind = {"Content-Type": "multipart/form-data; boundary=x"}
     status, text = fetch(form["url"], f"{body}--x--\r\n".encode(), kind)
     assert status == 403 and b"read-only" in text
-    assert "read-only" in run(node, f"import -from {other.endpoint}", code=1)
+    assert "read-only" in said(node, f"import -from {other.endpoint}", code=1, **OF_SOURCE)
     assert s3.get_object(**K)["Body"].read() == b"kept"
     client_at(node, service="sts").get_session_token()
 
@@ -200,7 +196,7 @@ def test_only_the_first_site_takes_writes_and_the_audit_export_goes_on():
         client_at(first).put_object(**K, Body=b"kept")
         pair_sites(first, second)
         wait_site(first, ready=True)
-        run(second, "audit export set audit -retain 1d")
+        said(second, "audit export set audit -retain 1d")
         site_call(first, "hand-over")
         assert_read_only(first, second)
         assert_read_only(second, first)
@@ -209,7 +205,7 @@ def test_only_the_first_site_takes_writes_and_the_audit_export_goes_on():
 
 def test_only_the_second_sites_own_users_remove_what_the_first_has_deleted():
     with paired_sites() as (first, second):
-        ada = json.loads(run(first, "user create ada -json"))
+        ada = json.loads(said(first, "user create ada -json"))
         s3, own = client_at(first, ada), client_at(second)
         versioned_bucket(s3, "data")
         version = s3.put_object(**K)["VersionId"]
@@ -340,6 +336,28 @@ def test_no_version_expires_by_its_old_tag_while_the_new_one_waits():
         assert listing(second)[:2] == kept
 
 
+def test_what_waits_is_decided_after_a_promotion_and_before_a_hand_over():
+    with paired_sites() as (old, new):
+        s3 = client_at(old)
+        versioned_bucket(s3, "data")
+        expire_by_tags(s3, long=30000)
+        s3.put_object(**K, Tagging="brief=yes")
+        accept_until_ready(old, new)
+        tag(s3, "k", "long")
+        wait_site(old, owed=0, waiting=1)
+        site_call(new, "promote", agreed=True)
+        pair_sites(new, old)
+        wait_site(new, owed=0, waiting=1)  # the old site does not take the old tag
+        site_call(old, "consent/decide", refuse=[waiting(old)[0]["digest"]])
+        wait_site(new, waiting=0)
+        assert "Decide them here" in said(new, "site hand-over", 1)
+        assert "tags long=yes" in said(new, "site consent")
+        accept(new, waiting(new))
+        wait_site(new, owed=0, waiting=0, refused=0)
+        for site in old, new:
+            assert client_at(site).get_object_tagging(**K)["TagSet"][0]["Key"] == "long"
+
+
 def test_markers_of_a_lifecycle_rule_come_with_the_consent_to_it():
     with paired_sites("-lifecycle-day", "1s") as (first, second):
         s3 = client_at(first)
@@ -378,7 +396,7 @@ def test_what_only_the_old_first_site_has_is_listed_and_can_be_imported():
         listed = page["versions"] + rest["versions"]
         assert page["total"] == len(listed) == 1201 and rest["next"] == ""
         assert (listed[0]["version_id"], listed[0]["is_current"]) == (unsent, True)
-        run(new, f"import -bucket data -fetch-back -from {old.endpoint}")
+        said(new, f"import -bucket data -fetch-back -from {old.endpoint}", **OF_SOURCE)
         wait_site(old, only_here=1200)
         assert client_at(new).get_object(**K)["Body"].read() == b"unsent"
         assert [one["VersionId"] for one in listing(old)] == [

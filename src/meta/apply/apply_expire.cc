@@ -100,6 +100,7 @@ class Expirer {
         const proto::Lifecycle& rules;
         proto::BucketCounters counters;
         std::uint64_t pairing = 0;  // as SiteExpiry takes it
+        bool has_left_pairing = false;
         [[nodiscard]] std::uint64_t now_ms() const {
             return expiry_time(txn.stamp_ms(), txn.lock_ms());
         }
@@ -111,7 +112,7 @@ class Expirer {
         // The first site may have taken away the tag by which the rule selects it.
         [[nodiscard]] Result<bool> awaits_tags(const proto::Version& version,
                                                const Expiry& expiry) const {
-            if (pairing == 0 || expiry.rule->tags().empty()) return false;
+            if ((pairing == 0 && !has_left_pairing) || expiry.rule->tags().empty()) return false;
             TRY_ASSIGN(const auto row, txn.load<proto::Withheld>(
                                            withheld_row(due.bucket, due.key, name_of(version))));
             return row && (row->kinds() & kWithheldTags) != 0;
@@ -266,6 +267,7 @@ Result<void> Expirer::look_at_versions(Scene scene) {
         if (follows || keeps_surplus(site_, scene.counters))
             scene.pairing = followed_pairing(site_);
     }
+    scene.has_left_pairing = site_.left_pairing() != 0;
     KeyVersions versions(&scene.txn, scene.due.bucket, &scene.due.key, &scene.counters);
     TRY(versions.load());
     // The newest, those that a rule may keep, and one more if there is one.

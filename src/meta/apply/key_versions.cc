@@ -430,6 +430,7 @@ Answered change_version(Txn& txn, const NamedVersion& named, FeedRecord::Kind ki
     const proto::Retention retention = version->retention();
     if (auto refusal = change(*counters, *version)) return *refusal;
     TRY(date_change(txn, kind, retention, &*version));
+    TRY(overtake_withheld(txn, *bucket, named.key, *version, kind));
     if (counters->has_replication() && named.is_passed_on && kind != FeedRecord::OBJECT_ACL) {
         TRY(owe_change(txn, *bucket, named.key, &*version));
     } else if (counters->has_replication()) {

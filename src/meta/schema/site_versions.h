@@ -16,13 +16,19 @@ inline constexpr int kMaxLinkedAtOnce = 31;  // buckets of one LinkSite: an entr
 inline constexpr std::uint32_t kWithheldUnlock = 1U << 0U;
 inline constexpr std::uint32_t kWithheldTags = 1U << 1U;
 inline constexpr std::uint32_t kWithheldPublicAcl = 1U << 2U;
-inline constexpr std::uint32_t kWithheldOldAcl = 1U << 3U;  // a wider one, after a recovery
+inline constexpr std::uint32_t kWithheldOldAcl = 1U << 3U;  // a wider one, which may be outdated
 inline constexpr std::uint32_t kWithheldMarker = 1U << 4U;
+// With kWithheldTags: they would replace those that were set while this site was the first.
+inline constexpr std::uint32_t kWithheldOverOwnTags = 1U << 5U;
 
 // What rows keep of the id of a pairing. 0 only if it is no id.
 std::uint64_t mark_of_pairing(std::string_view pairing);
 // That of the pairing in which this is the second site; 0: there is none.
 std::uint64_t followed_pairing(const proto::Site& site);
+// That of the pairing whose Withheld rows count. They outlast it, until the site follows again.
+inline std::uint64_t consent_pairing(const proto::Site& site) {
+    return is_second_site(site) ? followed_pairing(site) : site.left_pairing();
+}
 
 inline bool is_read_only(const proto::Site& site) {
     return is_second_site(site) || has_stepped_down(site);

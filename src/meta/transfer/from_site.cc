@@ -66,6 +66,16 @@ Answered retry_marker(Txn& txn, const BucketId& bucket, const proto::FollowForei
     if (!counters) return refuse(Answer::NO_SUCH_BUCKET);
     KeyVersions versions(&txn, bucket, &change.key(), &*counters);
     TRY(versions.load());
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    if (!is_second_site(site)) {  // it must not hide what clients have written since
+        const VersionId name =
+            VersionId::from_bytes(change.foreign().older()).value_or(VersionId{});
+        TRY_ASSIGN(const auto below, load_named(txn, bucket, change.key(), name));
+        if (!below || below->pairing() == 0 ||
+            VersionId::from_bytes(below->version_id()) != versions.present_id()) {
+            return refuse(Answer::NO_SUCH_VERSION);
+        }
+    }
     proto::Version marker;
     marker.set_delete_marker(true);
     const ForeignKey at{bucket, change.key(), *counters, versions};
@@ -106,18 +116,21 @@ Result<bool> admit_from_site(Txn& txn, const ForeignKey& at, const proto::Foreig
 
 Answered follow_from_site(Txn& txn, const BucketId& bucket, proto::FollowForeign change,
                           proto::Version here, bool is_accepted) {
+    TRY_ASSIGN(const std::uint32_t undoing, harms_to_own_changes(txn, bucket, here, change));
     TRY(from_site::share(txn, bucket, change, &here));
     if (is_outdated(here, change.foreign().as_of())) return proto::Answer{};
     std::uint32_t kinds = 0;
     if (!is_accepted && !here.delete_marker()) {
         TRY_ASSIGN(kinds, harms_of(txn, bucket, here, change));
+        kinds |= undoing;
     }
     TRY(withhold(txn, bucket, change, kinds));
     if (here.delete_marker()) return proto::Answer{};
 
     TRY_ASSIGN(const proto::Site site, load_site(txn));
     Followable followable;
-    followable.terms.set_user_id(site.pairing());
+    const bool has_left = !is_second_site(site) && !site.former().empty();
+    followable.terms.set_user_id(has_left ? site.former().rbegin()->pairing() : site.pairing());
     followable.terms.set_follows_unlocks((kinds & kWithheldUnlock) == 0);
     followable.news.has_tags = (kinds & kWithheldTags) == 0;
     if (has_legal_hold(here) && change.legal_hold() == proto::LEGAL_HOLD_NEVER) {
@@ -141,6 +154,10 @@ Answered retry_withheld(Txn& txn, const BucketId& bucket, const proto::Withheld&
     const VersionId name = name_of_origin(change.foreign().origin().version());
     TRY_ASSIGN(auto here, load_named(txn, bucket, change.key(), name));
     if (!here) return refuse(proto::Answer::NO_SUCH_VERSION);
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    if (!is_second_site(site) && is_outdated(*here, change.foreign().as_of())) {
+        return refuse(proto::Answer::SETTING_CHANGED);  // ordinary replication has told of it since
+    }
     return follow_from_site(txn, bucket, change, std::move(*here), is_accepted);
 }
 

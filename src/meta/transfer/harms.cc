@@ -3,11 +3,13 @@
 
 #include "base/planted.h"
 #include "meta/feed/values.h"
+#include "meta/schema/level.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/site_versions.h"
 #include "meta/transfer/news.h"
+#include "meta/transfer/site.h"
 #include "meta/transfer/withheld.h"
 
 namespace hamster::meta {
@@ -99,6 +101,30 @@ Result<std::uint32_t> harms_of(const Txn& txn, const BucketId& bucket, const pro
     TRY_ASSIGN(const std::uint32_t before,
                harms::kinds_waiting(txn, withheld_row(bucket, change.key(), name)));
     return kinds | (before & kWithheldOldAcl);
+}
+
+Result<std::uint32_t> harms_to_own_changes(const Txn& txn, const BucketId& bucket,
+                                           const proto::Version& here,
+                                           const proto::FollowForeign& change) {
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    if (!site.was_first()) return 0U;
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    if (level < kOutlastsPromotionFrom) return 0U;
+    const bool is_first_offer = here.pairing() != change.foreign().site().pairing();
+    TRY_ASSIGN(const std::uint32_t before,
+               harms::kinds_waiting(txn, withheld_row(bucket, change.key(), name_of(here))));
+    const bool has_own_tags =
+        is_first_offer ? here.changed().tags_ms() != 0 : (before & kWithheldOverOwnTags) != 0;
+    std::uint32_t kinds = 0;
+    if (has_own_tags && text_of(change.tags()) != text_of(here.headers().tags())) {
+        kinds |= kWithheldTags | kWithheldOverOwnTags;
+    }
+    const proto::Acl& acl = change.foreign().site().acl();
+    if (is_first_offer &&
+        harmless_acl(here.acl(), acl, kWithheldOldAcl).grants_size() < acl.grants_size()) {
+        kinds |= kWithheldOldAcl;
+    }
+    return kinds;
 }
 
 Result<std::uint32_t> harms_of_marker(const Txn& txn, const BucketId& bucket,

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "meta/schema/following.h"
+#include "meta/schema/level.h"
+#include "meta/schema/site_versions.h"
 #include "meta/transfer/links.h"
 #include "meta/transfer/remotes.h"
 
@@ -75,6 +77,8 @@ Result<void> end_pairing(Txn& txn, Site& site) {
         former.set_pairing(site.pairing());
         former.set_peer(site.peer());
         TRY(give_policy(txn, site.pairing(), kFormerPolicy));
+        TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+        if (level >= kOutlastsPromotionFrom) site.set_left_pairing(followed_pairing(site));
     }
     if (!site.peer().empty()) site.set_last_peer(site.peer());
     site.set_role(Site::ALONE);
@@ -123,6 +127,7 @@ Answered follow(Txn& txn, Site& site, const ChangeSite& command) {
     TRY(begin_pairing(txn, site, pairing, Site::SECOND));
     site.set_peer(command.peer());
     site.set_generation(command.generation());
+    site.clear_left_pairing();
     proto::PutUser user;
     user.mutable_user()->set_user_id(pairing);
     user.mutable_user()->set_name(pairing_user_name(pairing));

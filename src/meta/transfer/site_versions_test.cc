@@ -206,7 +206,7 @@ TEST_F(SiteVersions, AWriteThatWasUnderWayAtTheHandOverIsRefusedAndNothingExpire
     EXPECT_EQ(link().owed(), 1U);
 }
 
-TEST_F(SiteVersions, APromotionEndsReplicasAndAllThatWaitedOrWasAllowed) {
+TEST_F(SiteVersions, AtLevel13APromotionEndsReplicasAndAllThatWaitedOrWasAllowed) {
     become_second();
     hold_and_lift("k");
     step(ChangeSite::PROMOTE);
@@ -355,6 +355,107 @@ TEST_F(SiteVersions, WhatOnlyTheOldFirstSiteHasStaysWithTheVersionBelow) {
     let_pass(1);
     EXPECT_EQ(versions(), 1U);
     EXPECT_TRUE(site_surplus(replica.view())->empty());
+}
+
+class PromotedVersions : public SiteVersions {
+  public:
+    PromotedVersions() { ok(raise_level(kOutlastsPromotionFrom)); }
+
+    [[nodiscard]] Command tagged(const std::string& tag, const std::string& key = "k") const {
+        Command command = change(proto::LEGAL_HOLD_NEVER, key);
+        command.mutable_follow_foreign()->add_tags()->set_name(tag);
+        return command;
+    }
+    void tag_here(const std::string& tag, const std::string& key = "k") {
+        Command command;
+        command.mutable_put_tags()->set_bucket_id(kBucket);
+        command.mutable_put_tags()->set_key(key);
+        command.mutable_put_tags()->add_tags()->set_name(tag);
+        ok(command);
+    }
+    std::string tag() {
+        const auto tags = newest().headers().tags();
+        return tags.empty() ? "" : tags[0].name();
+    }
+};
+
+TEST_F(PromotedVersions, NoOldTagEndsAVersionAndTheNewOneCanStillBeAccepted) {
+    proto::Lifecycle rules = rule_of(30'000, 0);
+    rules.mutable_rules(0)->add_tags()->set_name("long");
+    become_second();
+    follow(put_lifecycle(kBucket, rules));
+    for (const char* key : {"k", "set here"}) {
+        ok(version("v", key));
+        for (const char* name : {"brief", "long"}) ok(tagged(name, key));
+    }
+    ok(decision(false));
+    rules = rule_of(1, 0);
+    rules.mutable_rules(0)->add_tags()->set_name("brief");
+    *rules.add_rules() = rule_of(0, 1).rules(0);
+    rules.mutable_rules(1)->add_tags()->set_name("long");
+    follow(put_lifecycle(kBucket, rules));
+    step(ChangeSite::PROMOTE);
+    tag_here("brief", "set here");
+    let_pass(4);
+    EXPECT_TRUE(newest("set here").delete_marker());
+    ASSERT_EQ(tag(), "brief");
+    become_first();
+    step(ChangeSite::BEGIN_HAND_OVER);
+    EXPECT_EQ(replica.status(decision(true)), Answer::SITE_READ_ONLY);
+    step(ChangeSite::BEGIN_TAKE_BACK);
+    ok(decision(true));
+    EXPECT_EQ(tag(), "long");
+    EXPECT_EQ(link().owed(), 1U);
+    EXPECT_TRUE(site_buckets(replica.view())->empty());
+}
+
+TEST_F(PromotedVersions, LateConsentUndoesNothingThatClientsHaveDoneSince) {
+    become_second();
+    for (const char* key : {"k", "held again"}) hold_and_lift(key);
+    for (const char* key : {"expired", "written"}) {
+        ok(version("v", key));
+        ok(expiry(rule_of(1, 0), key));
+    }
+    step(ChangeSite::PROMOTE);
+    tag_here("new");
+    ok(put_legal_hold(kBucket, "held again", true));
+    put("written");
+    ASSERT_EQ(waiting(), 1U);
+    ok(decision(true));
+    keep_up();
+    EXPECT_EQ(newest().legal_hold(), proto::LEGAL_HOLD_OFF);
+    EXPECT_EQ(tag(), "new");
+    EXPECT_EQ(newest("held again").legal_hold(), proto::LEGAL_HOLD_ON);
+    EXPECT_TRUE(newest("expired").delete_marker());
+    EXPECT_FALSE(newest("written").delete_marker());
+    EXPECT_TRUE(rows_of(replica.store(), Table::kWithheld).empty());
+}
+
+TEST_F(PromotedVersions, WhatWaitedGoesWhenTheSiteFollowsAgain) {
+    become_second();
+    hold_and_lift("k");
+    step(ChangeSite::UNPAIR);
+    EXPECT_EQ(waiting(), 1U);
+    become_second();
+    EXPECT_TRUE(rows_of(replica.store(), Table::kWithheld).empty());
+}
+
+TEST_F(PromotedVersions, AnOldFirstSiteKeepsItsLastTagsAndItsNarrowerAcl) {
+    become_first();
+    ok(put_foreign(kBucket, "k", "v", ++date_ms));
+    tag_here("secret");
+    become_second();
+    Command older = tagged("open");
+    proto::Acl::Grant& grant = *foreign_in(older).mutable_site()->mutable_acl()->add_grants();
+    grant.set_grantee(proto::Acl::USER);
+    grant.set_user(id16('u', 1));
+    grant.set_permission(proto::Acl::READ);
+    for (int offer = 0; offer < 2; ++offer) ok(older);
+    ASSERT_EQ(tag(), "secret");
+    EXPECT_TRUE(newest().acl().grants().empty());
+    ok(decision(true));
+    EXPECT_EQ(tag(), "open");
+    EXPECT_EQ(newest().acl().grants_size(), 1);
 }
 
 }  // namespace

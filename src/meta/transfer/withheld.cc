@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/site_versions.h"
 #include "meta/transfer/from_site.h"
@@ -136,14 +137,15 @@ Result<proto::SiteBucket> load_site_bucket(const Txn& txn, const BucketId& bucke
     TRY_ASSIGN(const proto::Site site, load_site(txn));
     TRY_ASSIGN(const auto stored, txn.load<proto::SiteBucket>(site_bucket_row(bucket)));
     proto::SiteBucket state = stored.value_or(proto::SiteBucket());
-    if (stored && state.pairing() != followed_pairing(site)) {
+    if (stored && state.pairing() != consent_pairing(site)) {
         state.clear_allowance();
         state.clear_decision();
         state.clear_refused_rules();
         withholding::begin_review(&state);
     }
+    if (site.left_pairing() != 0) state.clear_allowance();
     state.set_bucket_id(std::string(bucket.view()));
-    state.set_pairing(followed_pairing(site));
+    state.set_pairing(consent_pairing(site));
     return state;
 }
 
@@ -184,6 +186,35 @@ Result<void> forget_withheld(Txn& txn, const BucketId& bucket, const std::string
     return {};
 }
 
+Result<void> overtake_withheld(Txn& txn, const BucketId& bucket, const std::string& key,
+                               const proto::Version& version, proto::FeedRecord::Kind kind) {
+    if (version.pairing() == 0) return {};
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    if (site.left_pairing() != version.pairing()) return {};
+    TRY_ASSIGN(auto row, txn.load<proto::Withheld>(withheld_row(bucket, key, name_of(version))));
+    if (!row) return {};
+    // The row has the whole state of the version: also a part that does not wait would come back.
+    proto::FollowForeign& change = *row->mutable_change();
+    std::uint32_t kinds = row->kinds();
+    if (kind == proto::FeedRecord::OBJECT_TAGS) {
+        *change.mutable_tags() = version.headers().tags();
+        kinds &= ~(kWithheldTags | kWithheldOverOwnTags);
+    } else if (kind == proto::FeedRecord::OBJECT_ACL) {
+        *change.mutable_foreign()->mutable_site()->mutable_acl() = version.acl();
+        kinds &= ~(kWithheldPublicAcl | kWithheldOldAcl);
+    } else if (kind == proto::FeedRecord::LEGAL_HOLD) {
+        change.set_legal_hold(version.legal_hold());
+    } else {
+        change.clear_retention();
+        if (version.has_retention()) *change.mutable_retention() = version.retention();
+    }
+    if ((change.legal_hold() == proto::LEGAL_HOLD_ON) == has_legal_hold(version) &&
+        change.retention().until_ms() == version.retention().until_ms()) {
+        kinds &= ~kWithheldUnlock;
+    }
+    return withhold(txn, bucket, change, kinds);
+}
+
 Result<void> review_withheld(Txn& txn, const BucketId& bucket) {
     TRY_ASSIGN(auto state, txn.load<proto::SiteBucket>(site_bucket_row(bucket)));
     if (!state) return {};
@@ -196,6 +227,11 @@ Answered apply_steer_site_bucket(Txn& txn, const proto::SteerSiteBucket& command
     const auto bucket = BucketId::from_bytes(command.bucket_id());
     if (!bucket || !proto::SiteBucket::Decision_IsValid(command.decision())) {
         return refuse(proto::Answer::INVALID_REQUEST, "malformed bucket id or decision");
+    }
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    if (site.left_pairing() != 0 && has_stepped_down(site) &&
+        command.decision() != proto::SiteBucket::NO_DECISION) {
+        return refuse(proto::Answer::SITE_READ_ONLY, std::string(why_read_only(site)));
     }
     TRY_ASSIGN(proto::SiteBucket state, load_site_bucket(txn, *bucket));
     proto::Answer answer = withholding::steer(command, &state);

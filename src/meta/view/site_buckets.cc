@@ -27,7 +27,7 @@ constexpr KindText kKindTexts[] = {
     {kWithheldUnlock, "holds would be lifted, or retentions shortened"},
     {kWithheldTags, "tags would meet a lifecycle rule or a public policy, or replace newer ones"},
     {kWithheldPublicAcl, "ACLs would make versions public"},
-    {kWithheldOldAcl, "ACLs from before a recovery would give access back"},
+    {kWithheldOldAcl, "ACLs from before a recovery or a promotion would give access back"},
     {kWithheldMarker, "delete markers would hide objects that no lifecycle rule here expires"}};
 
 std::string why_of(std::uint32_t kinds) {
@@ -105,9 +105,9 @@ Result<WithheldChanges> changes_of(const View& view, const proto::SiteBucket& st
 
 Result<std::vector<proto::SiteBucket>> of_this_pairing(const View& view) {
     TRY_ASSIGN(const proto::Site site, site_of(view));
-    if (!is_second_site(site)) return std::vector<proto::SiteBucket>();
+    if (consent_pairing(site) == 0) return std::vector<proto::SiteBucket>();
     TRY_ASSIGN(auto states, site_buckets(view));
-    std::erase_if(states, [&](const auto& one) { return one.pairing() != followed_pairing(site); });
+    std::erase_if(states, [&](const auto& one) { return one.pairing() != consent_pairing(site); });
     return states;
 }
 

@@ -61,7 +61,7 @@ Result<std::vector<proto::Command>> site_upkeep(const View& view) {
     }
     TRY_ASSIGN(const auto states, site_buckets(view));
     for (const proto::SiteBucket& state : states) {
-        if (!state.is_in_review() && state.pairing() == followed_pairing(site)) continue;
+        if (!state.is_in_review() && state.pairing() == consent_pairing(site)) continue;
         commands.emplace_back().mutable_steer_site_bucket()->set_bucket_id(state.bucket_id());
     }
     return commands;

@@ -23,17 +23,17 @@ constexpr int kDecisionsOfCommand = 1000;
 
 std::string hex_of(const std::string& bytes) { return base::hex_encode(base::as_bytes(bytes)); }
 
-std::string state_of(const Difference& one, bool is_second) {
-    if (!is_second || one.sort() == Difference::NOTE) return "note";
+std::string state_of(const Difference& one, bool is_decidable) {
+    if (!is_decidable || one.sort() == Difference::NOTE) return "note";
     if (one.decision() == Difference::ACCEPTED) return "accepted";
     if (one.decision() == Difference::REFUSED) return "refused";
     return one.sort() == Difference::WAITS ? "waiting" : "conflict";
 }
 
-ConsentItem item_of(const Difference& one, bool is_second) {
+ConsentItem item_of(const Difference& one, bool is_decidable) {
     return {.digest = hex_of(one.digest()),
-            .state = state_of(one, is_second),
-            .can_be_accepted = is_second && one.sort() == Difference::WAITS,
+            .state = state_of(one, is_decidable),
+            .can_be_accepted = is_decidable && one.sort() == Difference::WAITS,
             .kind = one.kind(),
             .name = one.name(),
             .what = one.what(),
@@ -61,7 +61,7 @@ Result<ConsentList> page_of(const meta::View& view, const std::string& after) {
         return list;
     }
     TRY_ASSIGN(const auto withheld, meta::withheld_changes(view));
-    for (const auto& changes : withheld) list.items.push_back(item_of(changes.shown, is_second));
+    for (const auto& changes : withheld) list.items.push_back(item_of(changes.shown, true));
     return list;
 }
 
@@ -96,15 +96,15 @@ Result<void> add_decision(const Difference& one, bool accepts,
 
 Result<std::vector<proto::Command>> plan(const meta::View& view, Choices choices) {
     TRY_ASSIGN(const proto::Site site, meta::site_of(view));
-    if (!meta::is_second_site(site)) {
-        return fail(Code::kPrecondition,
-                    "only a second site gives consent. At a promoted one, make the change by hand");
-    }
     std::vector<proto::Command> commands;
     TRY_ASSIGN(const auto rows, meta::site_differences(view, "", SIZE_MAX));
     for (const Difference& one : rows) {
         const auto choice = choices.extract(hex_of(one.digest()));
         if (choice.empty()) continue;
+        if (!meta::is_second_site(site)) {
+            return fail(Code::kPrecondition,
+                        "settings and identities are this site's own now: make the change by hand");
+        }
         TRY(add_decision(one, choice.mapped(), &commands));
     }
     TRY_ASSIGN(const auto withheld, meta::withheld_changes(view));
@@ -114,6 +114,9 @@ Result<std::vector<proto::Command>> plan(const meta::View& view, Choices choices
             commands.push_back(meta::plan_withheld_decision(changes, choice.mapped()));
     }
     if (choices.empty()) return commands;
+    if (!meta::is_second_site(site) && withheld.empty()) {
+        return fail(Code::kPrecondition, "nothing waits here: only a second site gives consent");
+    }
     return fail(
         Code::kNotFound,
         "that is not listed, or has changed since it was shown: see `hamster site consent`");

@@ -42,7 +42,7 @@ struct ConsentList {
     std::string next{};  // empty: this is the last page
     Fields fields() { return {{"items", &items}, {"next", &next}}; }
 };
-// A promoted site still lists what had not followed, as notes.
+// A promoted site still lists what had not followed. Only changes of versions can be decided there.
 runtime::Task<Result<ConsentList>> list_consent(Call* node, ConsentQuery request);
 
 // Whole digests. kNotFound if one is not listed any more: then none is decided.

@@ -281,7 +281,11 @@ std::vector<std::string> missing_at_promotion(const transfer::SiteStanding& here
     }
     site_verdict::add_delays(status, &missing);
     site_verdict::add_faults(status, here.report, &missing);
-    if (status.waiting > 0) missing.emplace_back("Consent can be given only before the promotion.");
+    if (status.waiting > 0) {
+        missing.emplace_back(
+            "After the promotion, `hamster site consent` lists the settings that you must set by "
+            "hand. From level 14 on, you can still decide there about versions.");
+    }
     site_verdict::add_notes(status, &missing);
     return missing;
 }

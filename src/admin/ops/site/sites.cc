@@ -14,6 +14,7 @@
 #include "iam/keys.h"
 #include "meta/replica/sealed_proposal.h"
 #include "meta/schema/level.h"
+#include "meta/view/site_buckets.h"
 #include "transfer/jobs.h"
 #include "transfer/remotes.h"
 #include "transfer/replication/accepted.h"
@@ -317,6 +318,13 @@ Task<Result<Nothing>> hand_over_site(TransferCall* node, HandOverRequest request
     CO_TRY(jobs::pass_outlet(node->transfers->context_for_admin().outlet));
     if (!request.off) {
         CO_TRY(site_ops::judge_hand_over(*here, node->metadata->stamp_now()));
+        CO_TRY_ASSIGN(const auto withheld, meta::withheld_counts(node->metadata->here()));
+        if (withheld.waiting > 0) {
+            co_return fail(
+                Code::kPrecondition,
+                "changes of versions still wait from before this site was promoted, and the other "
+                "site would not get them. Decide them here with `hamster site consent`");
+        }
     }
     const auto step =
         request.off ? proto::ChangeSite::BEGIN_TAKE_BACK : proto::ChangeSite::BEGIN_HAND_OVER;

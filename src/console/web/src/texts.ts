@@ -3096,7 +3096,7 @@ export const t = {
       `This site keeps ${versions(number)} that the first site has not sent. An import there can fetch back what it lacks.`,
     otherSite: "The other site",
     past: "What had not followed",
-    pastAbout: "From the time when this was a second site. Set by hand what you need of it.",
+    pastAbout: "From the time when this was a second site. Set by hand what you cannot accept.",
     promote: "Promote",
     promoteMeans:
       "This cannot be undone. If the first site still runs, hand over there before: then nothing is lost.",

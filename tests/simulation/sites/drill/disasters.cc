@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "admin/ops/site/consent.h"
 #include "admin/ops/site/sites.h"
 #include "node/recover.h"
 #include "sites/author.h"
@@ -135,8 +136,21 @@ Task<void> come_back(Drill* drill, std::string token) {
     co_await judge_only_here(drill, std::move(kept));
 }
 
+// What has waited since its own promotion keeps a first site from handing over.
+Task<void> refuse_what_still_waits(Drill* drill) {
+    const S3Reply reply =
+        co_await drill->stage->demand(drill->first, operation("site/consent", "{}"));
+    const auto list = answer_of<admin::ConsentList>(reply);
+    for (const admin::ConsentItem& item : list.items) {
+        if (item.state != "waiting") continue;
+        const std::string json = fmt::format(R"({{"refuse":["{}"]}})", item.digest);
+        (void)co_await drill->stage->insist(drill->first, operation("site/consent/decide", json));
+    }
+}
+
 // Without `agreed`. The answer is the token, or empty.
 Task<std::string> try_planned_promotion(Drill* drill) {
+    co_await refuse_what_still_waits(drill);
     (void)co_await drill->stage->insist(drill->first, operation("site/hand-over", "{}"));
     for (int i = 0; i < 15; ++i) {
         const S3Reply reply = co_await drill->stage->ask(

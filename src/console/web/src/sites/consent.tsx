@@ -81,7 +81,7 @@ function review(item: ConsentItem): void {
   void openDialog((close) => <Review item={item} onClose={close} />);
 }
 
-/** `isPast`: a promoted site only lists what had not followed. */
+/** `isPast`: a promoted site lists what had not followed, and decides only about versions. */
 export function Consent({ isPast }: { isPast?: boolean }) {
   const [after, setAfter] = useState("");
   const load = useLoad((signal) => admin("POST /v1/site/consent", { after }, signal), [after], {
