@@ -9,7 +9,7 @@ hamster_room(console
         ops/my_keys.cc ops/policies.cc ops/sign_on.cc
         ops/session.cc
     COLD .
-    DEPS hamster_admin)
+    DEPS hamster_admin hamster_console_letters)
 hamster_test(console
     SOURCES
         ops/folder_scan_test.cc ops/named_places_test.cc ops/zip_test.cc

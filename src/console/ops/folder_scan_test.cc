@@ -168,6 +168,23 @@ TEST(FolderScan, LooksIntoNoFolderThatTheCallerMayNotList) {
     EXPECT_FALSE(FolderScan(&view, kScanned, request, never).step(100));
 }
 
+TEST(NameFilter, IgnoresTheUnicodeForm) {
+    for (const auto& [one, other] : std::initializer_list<std::pair<std::string, std::string>>{
+             {"Caf\u00e9", "CAFE\u0301"},
+             {"\u00e9/e\u0301", "e\u0301/\u00e9"},
+             {"VI\u1ec6T", "vi\u00ea\u0323t"},
+             {"\ud55c", "\u1112\u1161\u11ab"},
+             {"\u30ac", "\uff76\uff9e"},
+             {"\ufb01le", "File"},
+             {"at 9\u202fPM", "at 9 pm"},
+             {"Stra\u00dfe", "STRASSE"}}) {
+        EXPECT_TRUE(NameFilter(one).passes("a" + other + "z")) << one;
+        EXPECT_TRUE(NameFilter(other).passes("a" + one + "z")) << one;
+    }
+    EXPECT_FALSE(NameFilter("caf\u00e9").passes("cafe\u0300"));
+    EXPECT_FALSE(NameFilter("\x80\x80\x80\x80\x80\xc3").passes("cafe"));
+}
+
 TEST(NameFilter, IgnoresCase) {
     EXPECT_TRUE(NameFilter("übER").passes("x/Über.txt"));
     EXPECT_TRUE(NameFilter("ОТЧЁТ").passes("отчёт"));

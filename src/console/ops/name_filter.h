@@ -1,5 +1,4 @@
-// Whether a name contains what somebody has typed, whatever the case. It knows the case of Latin,
-// Greek, Cyrillic and Armenian letters. Pure.
+// Whether a name contains what somebody has typed, whatever the case and the Unicode form. Pure.
 #pragma once
 
 #include <string>
@@ -14,7 +13,7 @@ class NameFilter {
     [[nodiscard]] bool is_empty() const { return wanted_.empty(); }
 
   private:
-    std::string wanted_;  // in lower case
+    std::u32string wanted_;  // spelled plainly (letter_table.h)
 };
 
 }  // namespace hamster::console

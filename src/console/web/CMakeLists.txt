@@ -11,3 +11,13 @@ add_custom_command(
     VERBATIM)
 add_library(hamster_console_files STATIC ${built})
 set_target_properties(hamster_console_files PROPERTIES UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF)
+
+set(letters ${CMAKE_CURRENT_BINARY_DIR}/letter_table.cc)
+add_custom_command(
+    OUTPUT ${letters}
+    COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/letters.mjs ${letters}
+    DEPENDS letters.mjs
+    COMMENT "Writing the table of letters"
+    VERBATIM)
+add_library(hamster_console_letters STATIC ${letters})
+set_target_properties(hamster_console_letters PROPERTIES UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF)

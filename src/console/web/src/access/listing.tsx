@@ -19,6 +19,7 @@ import {
   SearchInput,
   Table,
   Tabs,
+  containsTyped,
   formatCount,
   formatList,
   visible,
@@ -145,10 +146,7 @@ export function Listing<Row extends { name: string }>(props: ListingProps<Row>) 
   const [most, setMost] = useState(ROWS_AT_ONCE);
   const sorted = useMemo(() => rows.toSorted((a, b) => byName(a.name, b.name)), [rows]);
   if (rows.length === 0) return <>{props.empty}</>;
-  const wanted = typed.trim().toLowerCase();
-  const found = sorted.filter((row) =>
-    `${row.name} ${words?.(row) ?? ""}`.toLowerCase().includes(wanted),
-  );
+  const found = sorted.filter((row) => containsTyped(`${row.name} ${words?.(row) ?? ""}`, typed));
   if (rank) found.sort((a, b) => rank(a) - rank(b));
   const shown = found.slice(0, most);
   const search = (text: string) => {

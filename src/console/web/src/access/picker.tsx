@@ -10,6 +10,7 @@ import {
   Loading,
   Name,
   SearchInput,
+  containsTyped,
   formatCount,
   openDialog,
   useLoad,
@@ -59,7 +60,7 @@ export function Picker({ label, options, chosen, onChange }: PickerProps) {
   const isBlind = load.error !== undefined && wanted !== "";
   const found = isBlind
     ? [{ value: wanted }]
-    : all.filter((one) => nameOf(one).toLowerCase().includes(wanted.toLowerCase()));
+    : all.filter((one) => containsTyped(nameOf(one), wanted));
   const first: Option[] = found.slice(0, MOST_SHOWN);
   // What is chosen stays in view, whatever the search is.
   const others = chosen

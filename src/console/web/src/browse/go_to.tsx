@@ -1,5 +1,5 @@
 // Going to a path that was typed or pasted. The text counts exactly as it is; only if nothing has
-// that name is it tried without a slash before it and spaces around it.
+// that name is it tried without a slash before it and spaces around it, and in other Unicode forms.
 import { useState } from "preact/hooks";
 
 import { call, isDenied } from "../api";
@@ -45,8 +45,10 @@ async function placeOf(text: string, here: Place | undefined): Promise<Place> {
   const from = here?.bucket === bucket ? here : { bucket, prefix: "" };
   if (from !== here) await call("bucket", { bucket });
   const plain = path.trim().replace(/^\//, "");
-  const found = (await find(from, path)) ?? (plain === path ? undefined : await find(from, plain));
-  if (found) return found;
+  for (const spelling of new Set([path, plain, plain.normalize("NFC"), plain.normalize("NFD")])) {
+    const found = await find(from, spelling);
+    if (found) return found;
+  }
   // A folder needs no making: one can upload into it.
   if (plain.endsWith("/")) return inFolder(from, plain);
   throw new Error(t.browse.pathNotFound(visible(path)));

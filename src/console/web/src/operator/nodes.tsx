@@ -16,6 +16,7 @@ import {
   Page,
   SearchInput,
   classes,
+  containsTyped,
   formatBytes,
   visible,
 } from "../ui";
@@ -111,9 +112,7 @@ function Hosts({ members }: { members: readonly MemberStatus[] }) {
 function Zones({ members }: { members: readonly MemberStatus[] }) {
   const { filter = "" } = useRoute().query;
   const matches = ({ node, host, zone, state, role, version }: MemberStatus) =>
-    [node, host, zone, state, role, version].some((word) =>
-      word.toLowerCase().includes(filter.trim().toLowerCase()),
-    );
+    [node, host, zone, state, role, version].some((word) => containsTyped(word, filter));
   const shown = members.filter(matches).sort((a, b) => collator.compare(a.node, b.node));
   const hasZones = members.some((member) => member.zone);
   return (

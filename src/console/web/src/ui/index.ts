@@ -18,6 +18,7 @@ export * from "./format";
 export * from "./icon";
 export * from "./layout";
 export * from "./load";
+export * from "./matching";
 export * from "./menu";
 export * from "./name";
 export * from "./page";

@@ -1,0 +1,23 @@
+// What Unicode says about letters beyond ASCII. The build writes it: console/web/letters.mjs.
+#pragma once
+
+#include <array>
+#include <span>
+
+namespace hamster::console {
+
+// The bytes of one character in UTF-8, read as a big-endian number.
+using Letter = char32_t;
+
+// A letter taken apart (NFKD), and without its case.
+struct PlainSpelling {
+    Letter letter;
+    std::array<Letter, 4> parts;  // filled up with zeros
+};
+
+// Of the letters that are not plain already, ascending.
+std::span<const PlainSpelling> plain_spellings();
+// The marks that may follow a letter in any order, ascending.
+std::span<const Letter> accents();
+
+}  // namespace hamster::console
