@@ -4,12 +4,13 @@ hamster_room(console
         sessions.cc
         ops/bucket_cards.cc ops/buckets.cc ops/named_places.cc
         ops/browse.cc ops/deputy.cc ops/folder_scan.cc ops/name_filter.cc ops/share.cc
+        ops/copy_plan.cc ops/shelter.cc ops/unpacking.cc
         ops/zip.cc ops/zip_format.cc ops/zip_names.cc ops/zip_selection.cc ops/zip_stream.cc
         app_policy.cc openid.cc policy_review.cc sign_ons.cc
         ops/my_keys.cc ops/policies.cc ops/sign_on.cc
         ops/session.cc
     COLD .
-    DEPS hamster_admin hamster_console_letters)
+    DEPS hamster_admin hamster_console_letters ext_zlib)
 hamster_test(console
     SOURCES
         ops/folder_scan_test.cc ops/named_places_test.cc ops/zip_test.cc

@@ -7,11 +7,13 @@
 #include "admin/request_reader.h"
 #include "console/ops/browse.h"
 #include "console/ops/buckets.h"
+#include "console/ops/copy_plan.h"
 #include "console/ops/my_keys.h"
 #include "console/ops/policies.h"
 #include "console/ops/session.h"
 #include "console/ops/share.h"
 #include "console/ops/sign_on.h"
+#include "console/ops/unpacking.h"
 #include "console/ops/zip.h"
 #include "console/replies.h"
 
@@ -78,6 +80,8 @@ const Operation kOperations[] = {
     row("buckets", kSignedIn, limit::Class::kListing, list_buckets),
     row("bucket", kSignedIn, limit::Class::kControl, describe_bucket),
     row("browse", kSignedIn, limit::Class::kListing, browse),
+    row("plan-copy", kSignedIn, limit::Class::kSmallRead, plan_copy),
+    download("unpacked", limit::Class::kLargeRead, download_unpacked),
     row("zip-check", kSignedIn, limit::Class::kListing, check_zip),
     download("zip", limit::Class::kLargeRead, download_zip),
     row("share", kSignedIn, limit::Class::kControl, share),

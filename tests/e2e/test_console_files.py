@@ -1,5 +1,6 @@
 """The console's operations for buckets and files: buckets, bucket, browse, zip and share."""
 
+import gzip
 import http.client
 import io
 import json
@@ -9,6 +10,7 @@ import subprocess
 import urllib.parse
 import uuid
 import zipfile
+import zlib
 
 import boto3
 import pytest
@@ -469,3 +471,38 @@ def test_a_link_has_the_public_url_and_shows_no_page_at_the_origin_of_the_consol
             status, _, headers = follow(node, link["url"])
             assert (status, link["is_download"]) == (200, is_download)
             assert (headers["Content-Type"] == "text/html") != is_download
+
+
+def test_a_file_with_an_encoding_is_saved_unpacked_or_with_its_ending(store):
+    text = random.Random(1).randbytes(300_000) + bytes(300_000)
+    packed = gzip.compress(text)
+    bomb = gzip.compress(bytes(1 << 20)) * 257
+    cases = [  # key, encoding, stored; then the name and content that are saved
+        ("a.txt", "gzip", packed, "a.txt", text),
+        ("members", "GZIP", packed * 2, "members", text * 2),
+        ("zlib", "deflate", zlib.compress(text), "zlib", text),
+        ("empty", "gzip", gzip.compress(b""), "empty", b""),
+        ("nothing", "gzip", b"", "nothing", b""),
+        ("a.tar.gz", "gzip", packed, "a.tar.gz", packed),
+        ("cut", "gzip", packed[:-1], "cut.gz", packed[:-1]),
+        ("trailed", "gzip", packed + b"more", "trailed.gz", packed + b"more"),
+        ("bomb", "gzip", bomb, "bomb.gz", bomb),
+        ("mislabelled", "gzip", b"plain text", "mislabelled", b"plain text"),
+        ("brotli", "br", b"bytes", "brotli.br", b"bytes"),
+        ("charset", "utf-8", b"bytes", "charset", b"bytes"),
+    ]
+    bucket = store.bucket()
+    for key, encoding, stored, name, content in cases:
+        store.s3.put_object(Bucket=bucket, Key=key, Body=stored, ContentEncoding=encoding)
+        saved = store.root.send("GET", f"api/unpacked?bucket={bucket}&key={key}")
+        assert (saved.headers.get_filename(), saved.body) == (name, content)
+    assert unpacked(zip_of(store.root, bucket).body) == dict(case[3:] for case in cases)
+
+    path = f"api/unpacked?bucket={bucket}&key=a.txt"
+    assert error_of(store.user().send("GET", path)) == (403, "AccessDenied")
+    shown = store.root.send("GET", f"{path}&shown_as=text/html").headers
+    assert (shown["Content-Encoding"], shown["Content-Type"]) == (
+        "gzip",
+        "application/octet-stream",
+    )
+    assert shown["Content-Security-Policy"].startswith("sandbox;")

@@ -103,6 +103,7 @@ S3Result<proto::Bucket> Deputy::ask(const meta::View& view, const S3Request& req
                                  .bucket = request.bucket,
                                  .key = request.key,
                                  .version = version,
+                                 .sent = request.sent.empty() ? nullptr : &request.sent,
                                  .is_optional = is_optional});
     if (bucket) {
         TRY(s3::ops::check_requested_version(verified.request.head(), *bucket));

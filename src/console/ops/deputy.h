@@ -11,6 +11,7 @@
 
 #include "console/call.h"
 #include "meta/view/view.h"
+#include "s3/auth/rights.h"
 
 namespace hamster::console {
 
@@ -20,6 +21,7 @@ struct S3Request {
     std::string key = {};
     std::vector<s3::QueryParam> query = {};
     std::vector<s3::Header> headers = {};
+    s3::SentFacts sent = {};  // as in s3::Question; only for questions
 
     // `version`: as S3 writes it; empty: the newest.
     static S3Request of_object(std::string_view method, std::string bucket, std::string key,

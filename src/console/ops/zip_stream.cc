@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/dates.h"
+#include "console/ops/unpacking.h"
 #include "crypto/crc.h"
 
 namespace hamster::console {
@@ -105,23 +106,24 @@ Task<Outcome<>> ZipStream::open(ZipObject object) {
         gathered_ += writer_.end(0);
         co_return Outcome<>{};
     }
-    auto reply = co_await deputy_.perform(selection_.request_for("GET", object));
+    auto file = co_await open_for_saving(&deputy_, selection_.request_for("GET", object));
     Result<base::Buffer> first;
-    if (reply && reply->stream) first = co_await reply->stream->next();
-    if (!first) reply = std::unexpected(s3::from_error(first.error()));
-    if (!reply) {
-        const iam::Fault fault(reply.error());
-        if (fault.code.status == 503 || reply.error().code == s3::ErrorCode::kInvalidAccessKeyId)
+    if (file && file->reply.stream) first = co_await file->reply.stream->next();
+    if (!first) file = std::unexpected(s3::from_error(first.error()));
+    if (!file) {
+        const iam::Fault fault(file.error());
+        if (fault.code.status == 503 || file.error().code == s3::ErrorCode::kInvalidAccessKeyId)
             co_return std::unexpected(fault);
         missing_ +=
             fmt::format("{}\t{}: {}\n", boost::json::serialize(boost::json::string(object.key)),
                         fault.code.name, fault.message);
         co_return Outcome<>{};
     }
-    body_ = std::move(reply->stream);
-    bytes_left_ = reply->stream_length;
+    body_ = std::move(file->reply.stream);
+    bytes_left_ = file->reply.stream_length;
     crc_ = 0;
-    gathered_ += writer_.begin({names_.of_file(path), bytes_left_, modified_ms_of(*reply)});
+    std::string name = names_.of_file(std::string(path) + file->ending);
+    gathered_ += writer_.begin({std::move(name), bytes_left_, modified_ms_of(file->reply)});
     co_return add_data(std::move(*first));
 }
 

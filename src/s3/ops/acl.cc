@@ -234,19 +234,27 @@ S3Result<Acl> parse_acl(std::string_view body, const meta::View& view,
     return acl;
 }
 
+std::vector<std::pair<std::string, std::string>> grant_headers(const Acl& acl) {
+    std::vector<std::pair<std::string, std::string>> headers;
+    for (const Acl::Grant& grant : acl.grants()) {
+        const auto* const row =
+            std::ranges::find(kPermissions, grant.permission(), &PermissionRow::permission);
+        if (row == kPermissions.end()) continue;  // of a later release
+        const std::string_view group = grant.grantee() == Acl::EVERYBODY ? kEverybody : kSigners;
+        headers.emplace_back(row->header,
+                             grant.grantee() == Acl::USER
+                                 ? "id=" + base::hex_encode(base::as_bytes(grant.user()))
+                                 : "uri=" + std::string(group));
+    }
+    return headers;
+}
+
 SentFacts facts_of_acl(std::string_view body, const meta::View& view) {
     SentFacts facts;
     const auto acl = parse_acl(body, view, std::nullopt);
     if (!acl) return facts;
-    for (const Acl::Grant& grant : acl->grants()) {
-        const auto* const row =
-            std::ranges::find(kPermissions, grant.permission(), &PermissionRow::permission);
-        const std::string_view group = grant.grantee() == Acl::EVERYBODY ? kEverybody : kSigners;
-        facts.emplace_back("s3:" + std::string(row->header),
-                           grant.grantee() == Acl::USER
-                               ? "id=" + base::hex_encode(base::as_bytes(grant.user()))
-                               : "uri=" + std::string(group));
-    }
+    for (const auto& [name, grantee] : grant_headers(*acl))
+        facts.emplace_back("s3:" + name, grantee);
     return facts;
 }
 

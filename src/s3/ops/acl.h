@@ -6,6 +6,8 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "meta/view/view.h"
 #include "s3/front/request.h"
@@ -32,6 +34,9 @@ S3Result<std::optional<proto::Acl>> requested_acl(const RequestHead& head, const
 // it names another owner than `owner`.
 S3Result<proto::Acl> parse_acl(std::string_view body, const meta::View& view,
                                std::optional<std::string_view> owner);
+
+// For each grant, the name and the value of the header x-amz-grant-* that asks for it. Pure.
+std::vector<std::pair<std::string, std::string>> grant_headers(const proto::Acl& acl);
 
 // The grants of such a body as the headers x-amz-grant-* would say them, for Question::sent. None
 // if it cannot be read: the operation refuses it later.

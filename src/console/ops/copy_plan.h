@@ -1,0 +1,58 @@
+// S3 cannot move or change a file: it is written anew, and a plain copy drops its lock, key and
+// ACL. This says which headers give the copy what the file has and what its new bucket gives, and
+// what the user must agree to first. It changes nothing, and needs the rights of the copy.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "admin/fields.h"
+#include "iam/fault.h"
+#include "runtime/task.h"
+
+namespace hamster::console {
+
+struct Call;
+
+struct CopyPlanRequest {
+    std::string bucket;
+    std::string key;
+    std::string version;  // empty: the current one
+    std::string to_bucket;
+    std::string to_key;  // empty: only `etag`, `state` and `needs_client_key` are answered
+    bool moves = false;  // the source will be deleted
+    admin::Fields fields() {
+        return {{"bucket", &bucket, admin::kRequired},
+                {"key", &key, admin::kRequired},
+                {"version", &version},
+                {"to_bucket", &to_bucket},
+                {"to_key", &to_key},
+                {"moves", &moves}};
+    }
+};
+
+struct CopyPlan {
+    std::string etag;
+    std::string state;              // changes with all that the caller may read of the source
+    bool needs_client_key = false;  // SSE-C: nothing else is answered
+    std::map<std::string, std::string> headers;
+    std::vector<std::string> concerns;  // `concerns` in web/src/texts.ts explains each
+    // For a copy in parts, which takes nothing along. With the same parts it gets the same ETag.
+    std::map<std::string, std::string> upload_headers;
+    std::vector<std::uint64_t> part_sizes;
+    admin::Fields fields() {
+        return {{"etag", &etag},
+                {"state", &state},
+                {"needs_client_key", &needs_client_key},
+                {"headers", &headers},
+                {"concerns", &concerns},
+                {"upload_headers", &upload_headers},
+                {"part_sizes", &part_sizes}};
+    }
+};
+
+runtime::Task<iam::Outcome<CopyPlan>> plan_copy(Call* call, CopyPlanRequest request);
+
+}  // namespace hamster::console
