@@ -139,6 +139,7 @@ def test_facts_tags_and_metadata(s3, console):
     assert tags == {"team": "blue", "größe": "大 \u202e+1"}
 
     console.button("Edit metadata").click()
+    page.get_by_label("Cache-Control").fill("max-age=1")
     newer = s3.put_object(**file, Body=b"newer")["VersionId"]
     console.button("Save").click()
     expect(console.dialog.get_by_role("alert")).to_contain_text("changed this file meanwhile")

@@ -89,6 +89,8 @@ def test_a_folder_is_copied_moved_renamed_and_deleted(s3, console):
     console.look("transfer-move")
     console.button("kept").click()
     console.button("Move").click()
+    console.button("Merge").click()
+    expect(console.button("Replace")).to_be_visible()
     console.page.get_by_role("button", name="Skip", exact=True).click()
     ends_with(console, "Moved 8 files, skipped 1")
     assert contents(s3, "here") == {"odd/ ": b" "}
@@ -96,6 +98,7 @@ def test_a_folder_is_copied_moved_renamed_and_deleted(s3, console):
 
     console.go("buckets/there?prefix=kept/")
     send(console, "odd/", "Copy", "", "here")
+    console.button("Merge").click()
     console.page.get_by_role("button", name="Replace").click()
     ends_with(console, "Copied 9 files")
     files[" "] = b"in the way"
@@ -143,6 +146,7 @@ def test_a_move_never_loses_a_file(s3, console):
     # One level up, the inner file would land on the outer one.
     console.go("buckets/moves?prefix=a/")
     send(console, "a/", "Move", "")
+    console.button("Merge").click()
     ends_with(console, "1 file could not be moved")
     moved = {"a/x": b"outer", "a/a/a/x": b"inner"}
     assert contents(s3, "moves") == moved | {"busy": b"new", "to/busy": b"old", "to/mute": b"mute"}
@@ -157,7 +161,7 @@ def test_a_file_that_is_too_large_for_one_copy(s3, console):
         route.fulfill(body=script, content_type="text/javascript")
 
     body = random.Random(3).randbytes(5 * MIB + 1)
-    s3.create_bucket(Bucket="huge")
+    s3.create_bucket(Bucket="huge", ObjectLockEnabledForBucket=True)
     s3.put_object(Bucket="huge", Key="disk", Body=body, Tagging="a%20b=c%2Bd", **DESCRIBED)
     console.page.route("**/console.js", shrink_limits)
     console.sign_in(at="buckets/huge")
@@ -166,6 +170,28 @@ def test_a_file_that_is_too_large_for_one_copy(s3, console):
     assert contents(s3, "huge") == {"old/disk": body}
     assert s3.head_object(Bucket="huge", Key="old/disk")["ETag"].endswith('-2"')
     assert_described(s3, "huge", "old/disk")
+
+    name = {"Bucket": "huge", "Key": "image"}
+    locks = {
+        "ObjectLockMode": "GOVERNANCE",
+        "ObjectLockRetainUntilDate": "2090-01-01T00:00:00Z",
+        "ObjectLockLegalHoldStatus": "ON",
+    }
+    begun = s3.create_multipart_upload(**name, **locks, ChecksumAlgorithm="SHA256")
+    of_upload, parts = name | {"UploadId": begun["UploadId"]}, []
+    for number, piece in enumerate((body, b"end"), 1):
+        part = s3.upload_part(
+            **of_upload, PartNumber=number, Body=piece, ChecksumAlgorithm="SHA256"
+        )
+        parts.append({"PartNumber": number} | {n: part[n] for n in ("ETag", "ChecksumSHA256")})
+    s3.complete_multipart_upload(**of_upload, MultipartUpload={"Parts": parts})
+    before = s3.head_object(**name, ChecksumMode="ENABLED")
+    console.button("Refresh").click()
+    send(console, "image", "Move", "old")
+    ends_with(console, "Moved 1 file")
+    after = s3.head_object(Bucket="huge", Key="old/image", ChecksumMode="ENABLED")
+    for kept in ("ETag", "ChecksumSHA256", *locks):
+        assert after[kept] == before[kept]
 
 
 def test_deleting_is_undone_and_the_past_is_restored(s3, root, console):
@@ -266,6 +292,8 @@ def test_undelete_adds_a_version_with_all_that_the_old_one_has(hamster, s3, cons
     console.sign_in(at="buckets/back?deleted=1")
     console.choose("Actions for in/", "Undelete")
     console.button("Undelete").click()
+    expect(console.dialog).to_contain_text("only its client has its key")
+    console.button("Go on").click()
     ends_with(console, "Undeleted 2 files")
     assert described() == before
     assert s3.get_object(**own)["Body"].read() == b"y"
@@ -279,7 +307,11 @@ def test_undelete_adds_a_version_with_all_that_the_old_one_has(hamster, s3, cons
 
 
 def test_undelete_spares_a_file_that_took_the_place_of_the_marker(s3, console):
-    fill(s3, "paused", {"note": b"old", "a+b %": b"deep"}, versioning="Enabled")
+    fill(s3, "paused", {"a+b %": b"deep"})
+    set_versioning(s3, "paused", "Enabled")
+    for key in ("note", "copied"):
+        s3.put_object(Bucket="paused", Key=key, Body=b"old")
+    s3.delete_object(Bucket="paused", Key="copied")
     for _ in range(21):  # more than one page of a file's versions
         s3.delete_object(Bucket="paused", Key="a+b %")
     set_versioning(s3, "paused", "Suspended")
@@ -291,12 +323,17 @@ def test_undelete_spares_a_file_that_took_the_place_of_the_marker(s3, console):
 
     console.provokes(412)
     console.sign_in(at="buckets/paused?deleted=1")
-    console.choose("Actions for a+b %", "Undelete")
+    console.choose("Actions for copied", "Undelete")
     ends_with(console, "Undeleted 1 file")
-    console.page.route(re.compile("&delete="), write_first)
+    assert len(s3.list_object_versions(Bucket="paused", Prefix="copied")["DeleteMarkers"]) == 1
+    console.choose("Actions for a+b %", "Undelete")
+    expect(console.dialog).to_contain_text("Its delete markers are removed instead")
+    console.button("Go on").click()
+    ends_with(console, "Undeleted 1 file")
+    console.page.route(re.compile("x-key=note.*If-None-Match"), write_first)
     console.choose("Actions for note", "Undelete")
     ends_with(console, "1 file could not be undeleted")
-    assert contents(s3, "paused") == {"note": b"new", "a+b %": b"deep"}
+    assert contents(s3, "paused") == {"note": b"new", "a+b %": b"deep", "copied": b"old"}
 
 
 def test_suspended_versioning_destroys_nothing_unasked(s3, console, tmp_path):
@@ -315,14 +352,24 @@ def test_suspended_versioning_destroys_nothing_unasked(s3, console, tmp_path):
 
     def warns():
         expect(console.dialog).to_contain_text(warning)
-        expect(console.dialog).to_contain_text("it loses its ACL")
+        expect(console.dialog).not_to_contain_text("ACL")
         console.button("Cancel").click()
 
     console.provokes(412)
     console.sign_in(at="buckets/halted")
-    for verb in ("Move", "Rename"):
-        console.choose("Actions for live", verb)
-        warns()
+    send(console, "live", "Move", "to")
+    warns()
+    ends_with(console, "Cancelled: Moving “live”")
+    console.choose("Actions for live", "Rename")
+    console.dialog.get_by_label("New name").fill("other")
+    console.button("Rename").click()
+    warns()
+    ends_with(console, "Cancelled: Renaming “live”")
+    assert null_version("live") == b"first"
+    for name, fate in (("live", "lost for good"), ("from/", "you can undelete later")):
+        console.choose(f"Actions for {name}", "Delete")
+        expect(console.dialog).to_contain_text(fate)
+        console.button("Cancel").click()
     open_file(console, "halted", "live")
     console.link("Metadata").click()
     console.button("Edit metadata").click()
@@ -340,7 +387,7 @@ def test_suspended_versioning_destroys_nothing_unasked(s3, console, tmp_path):
     upload(console, tmp_path / "gone")
     expect(console.dialog).to_contain_text(warning)
     assert null_version("gone") == b"first"
-    console.button("Write").click()
+    console.button("Go on").click()
     ends_with(console, "Uploaded 1 file")
     assert null_version("gone") == b"upload"
 

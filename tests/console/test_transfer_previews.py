@@ -1,6 +1,7 @@
 """Previews and links: each kind is shown, and nothing in a file runs."""
 
 import base64
+import gzip
 import io
 import struct
 import urllib.request
@@ -261,3 +262,30 @@ def test_a_link_works_after_signing_out(s3, console):
     expect(console.title).to_have_text("Sign in to Hamster")
     with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url) as answer:
         assert answer.read() == b"the plan"
+
+
+def test_files_with_a_content_encoding(s3, console):
+    s3.create_bucket(Bucket="packed")
+    console.provokes("ERR_CONTENT_DECODING_FAILED")
+    preview = console.sign_in().page.locator(".transfer-preview")
+
+    def show(key, body, encoding="gzip"):
+        s3.put_object(Bucket="packed", Key=key, Body=body, ContentEncoding=encoding)
+        open_file(console, "packed", key)
+
+    text = b"a line of the log\n" * 10_000
+    show("log.txt", gzip.compress(text))
+    expect(preview).to_contain_text("a line of the log")
+    expect(preview).to_contain_text("The first 128 KiB")
+    with console.page.expect_download() as download:
+        console.button("Download").click()
+    assert download.value.suggested_filename == "log.txt"
+    assert download.value.path().read_bytes() == text
+    show("a.png", gzip.compress(png(30, 20)))
+    expect(preview.get_by_role("img")).to_have_js_property("naturalWidth", 30)
+    show("a.pdf", gzip.compress(pdf_files.pdf(pages=2)))
+    expect(preview).to_contain_text("Page 1 of 2")
+    show("brotli.txt", b"\x0b\x02\x80hello\x03", "br")
+    expect(preview.locator("pre")).to_have_text("hello")
+    show("mislabelled.txt", b"never packed")
+    expect(preview).to_contain_text("never packed")

@@ -81,6 +81,7 @@ def test_a_folder_of_200_files_and_files_that_exist(s3, console, tmp_path):
     again = tmp_path / "again" / "photos"
     write_tree(again, {name: b"new" for name in [*odd, "added"]})
     upload(console, again, "Folder")
+    console.button("Merge").click()
     expect(console.dialog).to_contain_text("lost for good")
     console.look("transfer-replace")
     console.dialog.get_by_label("Do this for all").check()
@@ -90,6 +91,7 @@ def test_a_folder_of_200_files_and_files_that_exist(s3, console, tmp_path):
 
     s3.put_bucket_versioning(Bucket="trip", VersioningConfiguration={"Status": "Enabled"})
     upload(console, again, "Folder")
+    console.button("Merge").click()
     expect(console.dialog).to_contain_text("kept as an earlier version")
     console.dialog.get_by_label("Do this for all").check()
     console.button("Replace").click()

@@ -360,13 +360,10 @@ export const t = {
     },
     headers: "Headers",
     metadata: "Metadata",
-    metadataMakesVersion: (withLock: boolean) =>
-      `Saving makes a new version with the same content, ${withLock ? "tags, encryption and lock" : "tags and encryption"}.`,
-    metadataMissesLock:
-      "You may not read all locks. If this version has a retention or a legal hold, it keeps that, but the new version may not get it.",
+    metadataMakesVersion: "Saving makes a new version with the same content.",
     metadataNameTwice: (name: string) =>
       `“${name}” is there twice. Capital and small letters count as the same.`,
-    metadataRewrites: "Saving gives the file a new date. Its content, tags and encryption stay.",
+    metadataRewrites: "Saving gives the file a new date. Its content stays.",
     metadataSaved: "The metadata is saved",
     metadataUnreadable: (entries: number) =>
       `Saving drops ${count(entries, "entry", "entries")} with a name that cannot be read.`,
@@ -431,22 +428,12 @@ export const t = {
     title: "Transfers",
 
     // Words that several of its parts use.
-    aclGoes: {
-      on: "This bucket uses ACLs. The file is written anew: it loses its ACL, and may get another owner.",
-      unknown: "If this bucket uses ACLs, the file loses its ACL, and may get another owner.",
-    },
     amount: (files: number, folders: number) =>
       files === 0 && folders > 0
         ? count(folders, "folder", "folders")
         : count(files, "file", "files"),
     moreThan: (amount: string) => `more than ${amount}`,
     notCounted: "The files could not be counted",
-    nullGoes: {
-      suspended:
-        "Versioning is suspended. If a file has an old version that was written while versioning was off, this deletes that version for good.",
-      unknown:
-        "If versioning is suspended here, this deletes for good an old version that was written while versioning was off.",
-    },
     oldContent: {
       enabled: "The old content is kept as an earlier version.",
       never: "The old content is lost for good: this bucket keeps no versions.",
@@ -564,58 +551,103 @@ export const t = {
     uploadLost:
       "The upload was discarded, or somebody else has written this file meanwhile. To try again starts it anew.",
 
+    // What a job asks.
+    concerns: {
+      acl: "It loses its ACL: the bucket does not take it, or you may not set it.",
+      all_users: "Every user with a key will be able to read it.",
+      client_key: "It cannot come back as a copy: only its client has its key.",
+      expires: "A lifecycle rule will delete it there, sooner than where it is now.",
+      hold: "It loses its legal hold: you may not set one there.",
+      markers:
+        "Its delete markers are removed instead. Rewind no longer shows that it was deleted, and any replica stays deleted.",
+      metadata: "It loses the metadata whose names cannot be read.",
+      no_copying: "It cannot come back as a copy: you may not read or write it.",
+      no_lock: "It is locked now, but that bucket has no object lock. There it can be deleted.",
+      null_version:
+        "Versioning is suspended. If a file has an old version that was written while versioning was off, this deletes that version for good.",
+      old_acl: "It gets its old ACL back, which gives access that the current one does not.",
+      other_key: "It stays encrypted with its own master key, not with that of its new bucket.",
+      owner: "It gets another owner. The present one may lose access.",
+      public: "It becomes public: anybody can read it without signing in.",
+      replication: "It will be replicated to fewer sites than now, or to none.",
+      retention: "It loses its retention: you may not set it there.",
+      shorter: "Its retention is cut to the longest that this cluster allows today.",
+      stricter:
+        "Its own retention and that of the bucket add up to compliance mode until the later of their dates. Nobody can undo that.",
+      tags: "It loses its tags: you may not read them, or not set them. Policies and rules may depend on them.",
+      unknown_acl: "You may not read its ACL. It loses any that it has, and may get another owner.",
+      unknown_lock:
+        "You may not read all its locks. A retention or legal hold that you cannot see stays only with the old version.",
+      unknown_versioning:
+        "If versioning is suspended here, this deletes for good an old version that was written while versioning was off.",
+      unsafe_copy: "A copy could destroy the version that was written while versioning was off.",
+      versions:
+        "That bucket keeps no versions. There, deleting or overwriting it cannot be undone.",
+    },
+    folderTaken: (other: string) =>
+      `A folder with this name is already here. If you keep both, the new one is “${other}”.`,
+    forAll: "Do this for all",
+    incomingOne: "The new one",
+    keepBoth: "Keep both",
+    mergeHint:
+      "Merging puts the files of both into one folder. You are asked before a file is replaced.",
+    notKnown: "Size and date are not known",
+    openPresent: "Open that folder",
+    presentOne: "Already there",
+    questions: {
+      file: {
+        title: (name: string) => `Replace “${name}”?`,
+        description: "A file with this name is already in",
+        submit: "Replace",
+      },
+      folder: {
+        title: (name: string) => `Merge into “${name}”?`,
+        description: "A folder with this name is already in",
+        submit: "Merge",
+      },
+      protection: {
+        title: (name: string) => `Go on with “${name}”?`,
+        description: "This is what happens to it in",
+        submit: "Go on",
+      },
+    },
+    skip: "Skip",
+
     // Uploads.
     chooseFile: "Choose the file",
     chooseThis: (name: string) => `Choose “${name}” to continue its upload.`,
     discard: "Discard",
     dropHere: "Drop to upload to",
-    fileThere: (size: string, time: string) => `It has ${size} and was written on ${time}.`,
-    forAll: "Do this for all",
     gathering: (files: number) => `Looking for files: ${files.toLocaleString(language)}`,
     notDiscarded: "The upload could not be discarded",
     otherFile: "This is another file",
-    questions: {
-      file: {
-        title: (name: string) => `Replace “${name}”?`,
-        description: (folder: string) => `A file with this name is already in ${folder}`,
-        submit: "Replace",
-      },
-      version: {
-        title: (name: string) => `Write “${name}”?`,
-        description: (folder: string) =>
-          `An old version with this name may still be kept in ${folder}`,
-        submit: "Write",
-      },
-    },
     reading: (name: string, share: string) => `Checking “${name}”: ${share}`,
-    skip: "Skip",
     unfinished: (what: string) => `Unfinished upload: ${what}`,
-    unfinishedBatch: "Some files may be missing. Upload the same again, and skip those that exist.",
+    unfinishedBatch:
+      "Some files may be missing. Upload the same again: merge folders, and skip files that exist.",
     unfinishedFile: (sent: string, size: string) =>
       `${sent} of ${size} has arrived. Choose or drop the same file again to send the rest.`,
 
     // Copy, move and rename.
     bucketsNotListed: "The other buckets could not be listed",
     copy: "Copy",
-    copyHint: "Copies keep their metadata, tags and encryption.",
+    copyHint:
+      "Copies keep all that protects the original, also a retention. If one cannot, you are asked.",
     copyTitle: (what: string) => `Copy ${what}`,
     foldersNotListed: "The folders could not be listed",
     intoItself: "A folder cannot go into itself.",
     moreFolders: "There may be more folders. Type the path to reach them.",
     move: "Move",
-    moveHint: "Each file is copied, then deleted here. Earlier versions do not move with it.",
+    moveHint: "Each file is copied, then deleted here.",
     moveTitle: (what: string) => `Move ${what}`,
     nameOfCopy: "Name of the copy",
     nameOfDots: "Most tools cannot use this name.",
-    nameTaken:
-      "A file with this name is here already. Choose another name, or delete that file first.",
     nameWithSlash: "A name cannot have a slash.",
     newName: "New name",
     noFolders: "No folders in here.",
     rename: "Rename",
-    renameFolderHint:
-      "Each file in it is moved to the new name. Links to them stop working, and earlier versions do not get the new name.",
-    renameHint: "Links to it stop working, and earlier versions do not get the new name.",
+    renameFolderHint: "Each file in it is moved to the new name. Links to them stop working.",
+    renameHint: "Links to it stop working.",
     renameTitle: (what: string) => `Rename ${what}`,
     samePlace: "It is there already. Choose another place.",
     subfolders: "Folders in it",
@@ -624,6 +656,7 @@ export const t = {
     toFolderHint: "Choose one below, or type a path. It need not exist yet.",
     topOfBucket: "The top of the bucket",
     up: "One level up",
+    versionsStay: "Earlier versions stay where they are.",
 
     // Delete, undelete and restore.
     bypass: "Also if it has a retention in governance mode",
@@ -638,8 +671,8 @@ export const t = {
     },
     deleteTitle: (what: string) => `Delete ${what}?`,
     deleteVersion: "Delete for good",
-    deleteVersionHint:
-      "This cannot be undone. If it is the current version, the one before it takes its place.",
+    deleteVersionHint: (isNewest: boolean) =>
+      `This cannot be undone.${isNewest ? " The version before it, if any, takes its place." : ""}`,
     deleteVersionTitle: (name: string) => `Delete this version of “${name}” for good?`,
     deleteWord: "delete",
     isHeld: "Locked until its legal hold is released",
@@ -649,8 +682,8 @@ export const t = {
     nothingThere: "There is nothing to delete in here.",
     othersCanUndelete: "This bucket keeps versions, so an administrator can undelete later.",
     removeMarker: "Remove marker",
-    removeMarkerHint:
-      "No content is lost. If it is the newest entry, the version before it comes back, but not at a second site.",
+    removeMarkerHint: (isNewest: boolean) =>
+      `No content is lost.${isNewest ? " The version before it comes back, but any replica stays deleted." : ""}`,
     removeMarkerTitle: (name: string) => `Remove this delete marker of “${name}”?`,
     restore: "Restore",
     restoreKeeps: "Nothing is lost: the present content is kept as an earlier version.",

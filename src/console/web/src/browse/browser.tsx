@@ -1,6 +1,4 @@
 // The screen of a bucket: where the user is, what can be done there, the rows, and a file's panel.
-import { useState } from "preact/hooks";
-
 import { call, hasCode } from "../api";
 import { notificationRights } from "../owner";
 import { go, links } from "../router";
@@ -8,9 +6,9 @@ import { t } from "../texts";
 import {
   DropZone,
   type Folder,
+  NewFolder,
   RestoreBanner,
   announceChange,
-  createFolder,
   pickFiles,
   pickFolder,
 } from "../transfer";
@@ -18,11 +16,8 @@ import {
   Button,
   Checkbox,
   type Crumb,
-  Dialog,
   Empty,
   ErrorBox,
-  Field,
-  Input,
   LinkButton,
   Loading,
   Menu,
@@ -74,27 +69,16 @@ function trailOf(place: Place): Crumb[] {
   return [bucket, ...(isCut ? [{ ...above, label: "…" }, ...near] : folders)];
 }
 
-function NewFolder({ place, onClose }: { place: Place; onClose: () => void }) {
-  const [text, setText] = useState("");
-  const name = text.trim().replace(/^\/+|\/+$/g, "");
-  const prefix = folderOf(place.prefix);
-  const create = async () => {
-    await createFolder({ bucket: place.bucket, prefix }, name);
-    go(linkTo(inFolder(place, `${prefix}${name}/`)));
-  };
-  return (
-    <Dialog
-      title={t.browse.newFolder}
-      submit={t.browse.create}
-      disabled={name === ""}
-      onSubmit={create}
-      onClose={onClose}
-    >
-      <Field label={t.ui.name}>
-        <Input dir="auto" value={text} onChange={setText} />
-      </Field>
-    </Dialog>
-  );
+function askNewFolder(place: Place): void {
+  const open = (prefix: string) => go(linkTo(inFolder(place, prefix)));
+  void openDialog((close) => (
+    <NewFolder
+      bucket={place.bucket}
+      prefix={folderOf(place.prefix)}
+      onOpen={open}
+      onClose={close}
+    />
+  ));
 }
 
 function HeadActions({
@@ -140,11 +124,7 @@ function HeadActions({
         </LinkButton>
       )}
       {uploadTo && may_list && (
-        <Button
-          icon="newFolder"
-          title={t.browse.newFolder}
-          onClick={() => void openDialog((close) => <NewFolder place={place} onClose={close} />)}
-        >
+        <Button icon="newFolder" title={t.browse.newFolder} onClick={() => askNewFolder(place)}>
           <span class="browse-word">{t.browse.newFolder}</span>
         </Button>
       )}

@@ -1,7 +1,7 @@
 // Downloads. The server is asked first, so that an error is shown here and is not saved as a file.
 import { call, s3Url, ticketUrl } from "../api";
 import { t } from "../texts";
-import type { FileVersion } from "../transfer";
+import { type FileVersion, isPacked } from "../transfer";
 import { confirm, formatBytes, toast, toastError, visible } from "../ui";
 import { readFile } from "./file";
 import { type Place, folderOf, nameOf } from "./place";
@@ -31,7 +31,8 @@ export async function downloadFile(file: FileVersion): Promise<void> {
     const found = await readFile(file);
     if (found.is === "missing") throw new Error(t.browse.fileMissingHint);
     if (found.is === "clientKey") throw new Error(t.browse.clientKeyHint);
-    save(s3Url({ bucket, key, query: { versionId: version } }));
+    if (isPacked(found.head.raw)) save(ticketUrl("unpacked", { bucket, key, version }));
+    else save(s3Url({ bucket, key, query: { versionId: version } }));
   } catch (error) {
     toastError(t.browse.notDownloaded(visible(nameOf(key))), error);
   }

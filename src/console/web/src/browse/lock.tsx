@@ -124,6 +124,7 @@ function EditRetention({ file, present, mayBypass, onClose }: EditProps) {
       title={t.browse.retention}
       description={t.browse.retentionHint}
       submit={t.browse.save}
+      edits={present && [mode, until]}
       disabled={bypasses && !agrees}
       onSubmit={save}
       onClose={onClose}

@@ -4,30 +4,24 @@ import { useState } from "preact/hooks";
 
 import { hasCode } from "../api";
 import { t } from "../texts";
-import {
-  type Head,
-  Losses,
-  announceChange,
-  headObject,
-  replaceMetadata,
-  useRisks,
-} from "../transfer";
+import { Concerns, type Head, announceChange, copyObject, once, planCopy } from "../transfer";
 import {
   Button,
   Dialog,
   Disclosure,
   Field,
   Input,
+  Loaded,
   Notice,
   type Pair,
   PairsEditor,
   Section,
   openDialog,
   toast,
+  useLoad,
   visible,
 } from "../ui";
 import type { Subject } from "./panel";
-import { folderOf } from "./place";
 import { Pairs } from "./tags";
 
 const USUAL_HEADERS = ["content-type", "cache-control"] as const;
@@ -58,6 +52,9 @@ function userMetadataOf(pairs: readonly Pair[]): Record<string, string> {
 const fingerprintOf = ({ etag, version, metadata }: Head) =>
   JSON.stringify([etag, version, metadata]);
 
+const planEdit = (bucket: string, key: string, signal: AbortSignal) =>
+  planCopy(once(signal), { from: { bucket, key }, to: { bucket, key } });
+
 function EditMetadata({
   file,
   details,
@@ -67,19 +64,25 @@ function EditMetadata({
   const { bucket, key } = file;
   const [headers, setHeaders] = useState<Partial<Record<string, string>>>(head.metadata.headers);
   const [pairs, setPairs] = useState(pairsOf(head.metadata.user));
+  const told = useLoad((signal) => planEdit(bucket, key, signal), [bucket, key]);
+  const filled = Object.entries(headers).flatMap(([name, typed]) => {
+    const value = typed === head.metadata.headers[name] ? typed : typed?.trim();
+    return value ? [[name, value] as const] : [];
+  });
   const save = async () => {
-    const filled = Object.entries(headers).flatMap(([name, value]) =>
-      value?.trim() ? [[name, value.trim()] as const] : [],
-    );
     const metadata = { headers: Object.fromEntries(filled), user: userMetadataOf(pairs) };
+    const { signal } = new AbortController();
     try {
+      const plan = await planEdit(bucket, key, signal);
+      const isAgreed = plan.concerns.every((name) => told.data?.concerns.includes(name));
       // The ETag alone would not tell of another's new metadata.
-      if (fingerprintOf(await headObject({ bucket, key })) !== fingerprintOf(head))
+      if (!isAgreed || fingerprintOf(plan.head) !== fingerprintOf(head))
         throw new Error(t.browse.changedMeanwhile);
-      await replaceMetadata({ bucket, key, etag: head.etag }, metadata);
+      await copyObject(once(signal), { ...plan, condition: { "If-Match": head.etag }, metadata });
     } catch (error) {
-      announceChange(bucket, key);
       throw hasCode(error, "PreconditionFailed") ? new Error(t.browse.changedMeanwhile) : error;
+    } finally {
+      announceChange(bucket, key);
     }
     toast(t.browse.metadataSaved);
   };
@@ -92,29 +95,21 @@ function EditMetadata({
       />
     </Field>
   );
-  const risks = useRisks({ bucket, prefix: folderOf(key) });
-  const isNull = (head.version ?? "null") === "null";
-  const versioning = risks.data?.versioning ?? details.versioning;
-  // The server leaves out of a HEAD the locks that the user may not read.
-  const { retention, legal_hold } = details.may;
-  const mayMissLock = (details.has_lock ?? !isNull) && !(retention.read && legal_hold.read);
   const unreadable = Number(head.raw.get("x-amz-missing-meta"));
   return (
     <Dialog
       title={t.browse.editMetadata}
       description={
-        versioning === "enabled"
-          ? t.browse.metadataMakesVersion(!mayMissLock)
-          : t.browse.metadataRewrites
+        details.versioning === "enabled" ? t.browse.metadataMakesVersion : t.browse.metadataRewrites
       }
       submit={t.browse.save}
-      disabled={!risks.data}
-      danger={versioning === "suspended" && !isNull}
+      edits={[filled, pairs]}
+      disabled={!told.data}
+      danger={!!told.data?.concerns.length}
       onSubmit={save}
       onClose={onClose}
     >
-      <Losses load={risks} sparesVersions={isNull} />
-      {mayMissLock && <Notice tone="warning">{t.browse.metadataMissesLock}</Notice>}
+      <Loaded load={told}>{({ concerns }) => <Concerns names={concerns} />}</Loaded>
       {unreadable > 0 && <Notice tone="warning">{t.browse.metadataUnreadable(unreadable)}</Notice>}
       {USUAL_HEADERS.map(field)}
       <PairsEditor

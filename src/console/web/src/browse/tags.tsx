@@ -70,6 +70,7 @@ function EditTags({ file, tags, onTried, onClose }: EditProps) {
       title={t.browse.editTags}
       description={t.browse.tagRules(MOST_TAGS)}
       submit={t.browse.save}
+      edits={pairs}
       onSubmit={save}
       onClose={onClose}
     >

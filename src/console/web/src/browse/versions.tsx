@@ -76,7 +76,7 @@ export function Versions({ file, place, details, changes }: Subject) {
           danger: true,
           onSelect: () =>
             void askDeleteVersion(
-              { ...one, modified: row.modified, size: row.size ?? 0 },
+              { ...one, modified: row.modified, size: row.size ?? 0, isNewest: row.isNewest },
               row.isMarker,
             ),
         },

@@ -102,7 +102,7 @@ export async function saveRule(
         {endsVersions && t.owner.ruleDestroysOld}{" "}
         {(endsFiles || endsVersions) && info.has_lock && t.owner.ruleSparesLocked}
       </p>
-      {endsFiles && info.versioning === "suspended" && <p>{t.transfer.nullGoes.suspended}</p>}
+      {endsFiles && info.versioning === "suspended" && <p>{t.transfer.concerns.null_version}</p>}
       {endsFiles && <DueFiles bucket={bucket} rule={rule} />}
     </div>
   );

@@ -1,10 +1,10 @@
 // Decides how a file is shown, and fetches no more of it than that needs. Whatever a file claims to
 // be, it becomes one of these: plain text, the source of an <img>, <audio> or <video>, or a PDF in
 // a sandboxed frame.
-import { hasCode, s3Stream, s3Url } from "../api";
-import { notUnderstood } from "../api/http";
+import { hasCode, s3Stream, s3Url, ticketUrl } from "../api";
+import { notUnderstood, send } from "../api/http";
 import { t } from "../texts";
-import { etagOf } from "./objects";
+import { etagOf, isPacked } from "./objects";
 import type { FileVersion } from "./places";
 
 export interface Previewed extends FileVersion {
@@ -13,7 +13,7 @@ export interface Previewed extends FileVersion {
 }
 
 export type Content =
-  | { is: "text"; text: string; isPart: boolean; isEnd?: boolean }
+  | { is: "text"; text: string; isPart: boolean; isEnd?: boolean; isPacked?: boolean }
   | { is: "image" | "audio" | "video"; url: string }
   | { is: "pdf"; bytes: Uint8Array }
   | { is: "large" } // it is shown if the user asks
@@ -61,11 +61,7 @@ function typeOf(key: string, stored: string): string {
 }
 
 /** At most `length` bytes, also if a proxy ignores the range. */
-async function fetchBytes(file: FileVersion, start: number, length: number, signal: AbortSignal) {
-  const { bucket, key, version } = file;
-  const headers = { Range: `bytes=${start}-${start + length - 1}` };
-  const query = { versionId: version };
-  const response = await s3Stream({ method: "GET", bucket, key, query, headers, signal });
+async function readStart(response: Response, length: number) {
   const reader = response.body?.getReader();
   if (!reader) throw notUnderstood();
   const bytes = new Uint8Array(length);
@@ -77,6 +73,23 @@ async function fetchBytes(file: FileVersion, start: number, length: number, sign
     if (chunk.value.length > room) await reader.cancel();
   }
   return { bytes: bytes.subarray(0, filled), headers: response.headers };
+}
+
+async function fetchBytes(file: FileVersion, start: number, length: number, signal: AbortSignal) {
+  const { bucket, key, version } = file;
+  const headers = { Range: `bytes=${start}-${start + length - 1}` };
+  const query = { versionId: version };
+  return readStart(await s3Stream({ method: "GET", bucket, key, query, headers, signal }), length);
+}
+
+/** Of a file with a Content-Encoding. Undefined if the browser cannot unpack it. */
+async function fetchUnpacked(url: string, length: number, signal: AbortSignal) {
+  try {
+    return (await readStart(await send({ method: "GET", url, signal }), length)).bytes;
+  } catch {
+    signal.throwIfAborted();
+    return undefined;
+  }
 }
 
 function isValid(bytes: Uint8Array, encoding: string): boolean {
@@ -111,15 +124,29 @@ export async function contentOf(
   const first = await fetchBytes(shown, 0, TEXT_BYTES, signal).catch((error: unknown) => {
     throw hasCode(error, "InvalidRequest") ? new Error(t.transfer.clientKey) : error;
   });
-  const { bytes, headers } = first;
+  const { headers } = first;
   const size = Number(headers.get("content-range")?.split("/")[1] ?? shown.size);
   const stored = headers.get("x-hamster-content-type") ?? "";
   const type = typeOf(key, stored);
+  const unpackedUrl = ticketUrl("unpacked", {
+    bucket,
+    key,
+    version,
+    shown_as: type,
+    etag: etagOf(headers),
+  });
+  const unpacked = isPacked(headers) && (await fetchUnpacked(unpackedUrl, TEXT_BYTES + 1, signal));
+  const bytes = unpacked ? unpacked.subarray(0, TEXT_BYTES) : first.bytes;
   const encoding = encodingOf(bytes, stored);
   const kind = (["image", "audio", "video"] as const).find((name) => type.startsWith(`${name}/`));
   const isPdf = type === "application/pdf";
   if (isPdf && size > MOST_PDF_BYTES) return { is: "none", why: t.transfer.tooLargeToShow };
   if ((isPdf || kind === "image") && size > UNASKED_BYTES && !wishes.large) return { is: "large" };
+  if (isPdf && unpacked) {
+    const whole = await fetchUnpacked(unpackedUrl, MOST_PDF_BYTES + 1, signal);
+    if (whole && whole.length <= MOST_PDF_BYTES) return { is: "pdf", bytes: whole.slice() };
+    return { is: "none", why: whole ? t.transfer.tooLargeToShow : t.transfer.pdfIsDamaged };
+  }
   if (isPdf) {
     const whole = bytes.length < size ? await fetchBytes(shown, 0, size, signal) : first;
     return { is: "pdf", bytes: whole.bytes };
@@ -132,15 +159,16 @@ export async function contentOf(
       "response-content-type": type,
       "If-Match": etagOf(headers),
     };
-    return { is: kind, url: s3Url({ bucket, key, query }) };
+    return { is: kind, url: unpacked ? unpackedUrl : s3Url({ bucket, key, query }) };
   }
   if (encoding === undefined) return { is: "none", why: t.transfer.noPreview };
-  const isPart = size > bytes.length;
+  const isPart = (unpacked ? unpacked.length : size) > bytes.length;
   if (!isPart || !wishes.end) {
     return {
       is: "text",
       text: new TextDecoder(encoding).decode(bytes, { stream: isPart }),
       isPart,
+      isPacked: !!unpacked,
     };
   }
   const end = await fetchBytes(shown, size - TEXT_BYTES, TEXT_BYTES, signal);

@@ -17,9 +17,8 @@ import {
 } from "../ui";
 import { type AskProps, ask } from "./ask";
 import { type Destination, objection, startCopy } from "./copying";
-import { isKnownToExist, once } from "./listing";
-import { Losses, useRisks } from "./losses";
 import { type Folder, type Picked, isFolderKey, keysOf, nameOf, parentOf, titleOf } from "./places";
+import { versioningOf } from "./versioning";
 
 const MOST_BUCKETS = 2000;
 const MOST_FOLDERS = 200;
@@ -82,6 +81,12 @@ function renamed(key: string, to: Folder, name: string): Destination {
   return { ...to, keyFor: (below) => root + below.slice(key.length) };
 }
 
+/** The hint, and a word about earlier versions where there may be some. */
+function useHint(picked: Picked, hint: string): string {
+  const { data } = useLoad((signal) => versioningOf(picked, signal), [picked]);
+  return data && data.versioning !== "never" ? `${hint} ${t.transfer.versionsStay}` : hint;
+}
+
 function CopyDialog({
   picked,
   moves,
@@ -95,7 +100,7 @@ function CopyDialog({
   const [name, setName] = useState(nameOf(first));
   const [isTouched, setTouched] = useState(false);
   const buckets = useLoad(bucketNames, []);
-  const risks = useRisks(picked);
+  const moveHint = useHint(picked, t.transfer.moveHint);
   const prefix = typed === "" || typed.endsWith("/") ? typed : `${typed}/`;
   const listed = useDebounced(prefix);
   const base = picked.prefix.slice(0, picked.prefix.lastIndexOf("/") + 1);
@@ -115,10 +120,9 @@ function CopyDialog({
   return (
     <Dialog
       title={(moves ? t.transfer.moveTitle : t.transfer.copyTitle)(titleOf(picked))}
-      description={moves ? t.transfer.moveHint : t.transfer.copyHint}
+      description={moves ? moveHint : t.transfer.copyHint}
       submit={moves ? t.transfer.move : t.transfer.copy}
-      disabled={problem !== undefined || (moves && !risks.data)}
-      danger={moves && risks.data?.versioning === "suspended"}
+      disabled={problem !== undefined}
       onSubmit={start}
       onClose={onClose}
     >
@@ -146,7 +150,6 @@ function CopyDialog({
           <Input required value={name} onChange={setName} />
         </Field>
       )}
-      {moves && <Losses load={risks} />}
     </Dialog>
   );
 }
@@ -155,17 +158,13 @@ function RenameDialog({ picked, onStart, onClose }: AskProps & { picked: Picked 
   const [key = ""] = keysOf(picked);
   const [name, setName] = useState(nameOf(key));
   const to = renamed(key, picked, name);
-  const risks = useRisks(picked);
-  const [takenName, setTaken] = useState<string | undefined>(undefined);
-  const start = async () => {
-    const asker = once(new AbortController().signal);
-    if (!isFolderKey(key) && (await isKnownToExist(asker, picked.bucket, to.keyFor(key)))) {
-      setTaken(name);
-      return false;
-    }
+  const hint = useHint(
+    picked,
+    isFolderKey(key) ? t.transfer.renameFolderHint : t.transfer.renameHint,
+  );
+  const start = () => {
     startCopy(picked, to, t.transfer.renameWords, true);
     onStart();
-    return true;
   };
   const selectStem = ({ currentTarget: input }: { currentTarget: HTMLInputElement }) => {
     const dot = isFolderKey(key) ? -1 : input.value.lastIndexOf(".");
@@ -174,17 +173,13 @@ function RenameDialog({ picked, onStart, onClose }: AskProps & { picked: Picked 
   return (
     <Dialog
       title={t.transfer.renameTitle(titleOf(picked))}
-      description={isFolderKey(key) ? t.transfer.renameFolderHint : t.transfer.renameHint}
+      description={hint}
       submit={t.transfer.rename}
-      disabled={objection(picked, to) !== undefined || !risks.data}
-      danger={risks.data?.versioning === "suspended"}
+      disabled={objection(picked, to) !== undefined}
       onSubmit={start}
       onClose={onClose}
     >
-      <Field
-        label={t.transfer.newName}
-        error={nameError(name) || (name === takenName && t.transfer.nameTaken)}
-      >
+      <Field label={t.transfer.newName} error={nameError(name)}>
         <Input
           required
           value={name}
@@ -192,7 +187,6 @@ function RenameDialog({ picked, onStart, onClose }: AskProps & { picked: Picked 
           onFocus={name === nameOf(key) ? selectStem : undefined}
         />
       </Field>
-      <Losses load={risks} />
     </Dialog>
   );
 }

@@ -5,7 +5,8 @@ import { t } from "../texts";
 import { formatPercent } from "../ui";
 import { noteChange } from "./changes";
 import { Job, type Outcome, type Words } from "./job";
-import { filesOf, isKnownToExist, measure, totalOf } from "./listing";
+import { Landing, landFolders } from "./landing";
+import { filesOf, measure, totalOf } from "./listing";
 import { type Condition, IF_ABSENT } from "./multipart";
 import { type Head, copyObject, headObject, headOfSource } from "./objects";
 import {
@@ -17,6 +18,7 @@ import {
   keysOf,
   titleOf,
 } from "./places";
+import { type CopyPlan, agreedPlan, hasChanged } from "./plans";
 import { reasonOf } from "./reasons";
 
 export interface Destination extends Folder {
@@ -35,12 +37,19 @@ export function objection(picked: Picked, to: Destination): string | undefined {
   return isInside ? t.transfer.intoItself : undefined;
 }
 
-function isSame(one: Head, other: Head): boolean {
-  const facts = ({ etag, size, metadata }: Head) => JSON.stringify([etag, size, metadata]);
-  return facts(one) === facts(other);
+/** Whether it is what the plan makes: the same content under a weaker lock is not. */
+function isResultOf({ head, headers }: CopyPlan, there: Head): boolean {
+  const facts = ({ etag, size, metadata, raw }: Head) =>
+    JSON.stringify([etag, size, metadata, raw.get("x-amz-tagging-count")]);
+  const shown = Object.keys(headers).filter((name) => /object-lock|encryption$/.test(name));
+  return (
+    facts(there) === facts(head) && shown.every((name) => there.raw.get(name) === headers[name])
+  );
 }
 
-async function copyFile(job: Job, from: FileVersion, head: Head, to: FileVersion) {
+/** False if a file is in the way. */
+async function tryCopy(job: Job, plan: CopyPlan, condition: Condition): Promise<boolean> {
+  const { from, head, to } = plan;
   const doubt = { wasRepeated: false };
   const asker = {
     signal: job.signal,
@@ -50,40 +59,60 @@ async function copyFile(job: Job, from: FileVersion, head: Head, to: FileVersion
         return request();
       }),
   };
-  /** False if a file is in the way. */
-  const copy = async (condition: Condition) => {
-    let copied = 0;
-    const onProgress = (bytes: number) =>
-      (job.note = t.transfer.copiedOf(formatPercent((copied += bytes) / head.size)));
-    try {
-      await copyObject(asker, { from, head, to, condition, onProgress });
-      return true;
-    } catch (error) {
-      if (!hasCode(error, "PreconditionFailed")) throw error;
-      const isOfSource =
-        condition !== IF_ABSENT || (await headOfSource(job, from)).etag !== head.etag;
-      if (isOfSource) throw new Error(t.transfer.changed, { cause: error });
-      return false;
-    } finally {
-      if (copied > 0) job.note = undefined;
-    }
-  };
-  const isFolder = isFolderKey(to.key) && head.size === 0;
-  if (job.answers.file !== true || isFolder) {
-    const isTaken = head.size > LARGE_BYTES && (await isKnownToExist(job, to.bucket, to.key));
-    if ((!isTaken && (await copy(IF_ABSENT))) || isFolder) return true;
+  let copied = 0;
+  const onProgress = (bytes: number) =>
+    (job.note = t.transfer.copiedOf(formatPercent((copied += bytes) / head.size)));
+  try {
+    await copyObject(asker, { ...plan, condition, onProgress });
+    return true;
+  } catch (error) {
+    if (!hasCode(error, "PreconditionFailed")) throw error;
+    const isOfSource =
+      condition !== IF_ABSENT || (await headOfSource(job, from)).etag !== head.etag;
+    if (isOfSource) throw new Error(t.transfer.changed, { cause: error });
     // What is in the way may be this very copy, whose answer was lost.
     const there = doubt.wasRepeated && (await headObject(to).catch(() => undefined));
-    if (there && isSame(there, head)) return true;
-    if (!(await job.mayReplace(to.bucket, to.key))) return false;
+    return !!there && isResultOf(plan, there);
+  } finally {
+    if (copied > 0) job.note = undefined;
   }
-  return copy({});
 }
 
-async function deleteSource(job: Job, { bucket, key }: FileVersion, head: Head): Promise<void> {
+interface Errand {
+  job: Job;
+  moves: boolean;
+  /** Of a key at the destination. */
+  isSource: (key: string) => boolean;
+}
+
+/** The plan that was carried out. Undefined if the file is skipped. */
+async function copyFile({ job, moves, isSource }: Errand, from: FileVersion, landing: Landing) {
+  const agreed = new Set<string>();
+  for (;;) {
+    const to = { bucket: job.plan.place.bucket, key: landing.key };
+    checkLength(to.key);
+    if (isSource(to.key)) throw new Error(t.transfer.amongSources);
+    const plan = (await landing.mayWrite()) && (await agreedPlan(job, { from, to, moves }, agreed));
+    if (!plan) return undefined;
+    const { size, raw } = plan.head;
+    const isInVain = size > LARGE_BYTES && (await landing.seemsTaken());
+    if (!isInVain && (await tryCopy(job, plan, landing.condition))) return plan;
+    if (isFolderKey(to.key) && size === 0) return plan;
+    const modified_ms = Date.parse(raw.get("last-modified") ?? "");
+    if (!(await landing.settle("file", { size, modified_ms }))) return undefined;
+  }
+}
+
+async function deleteSource(job: Job, plan: CopyPlan): Promise<void> {
+  const { head } = plan;
+  const { bucket, key } = plan.from;
   const modified = head.raw.get("last-modified") ?? undefined;
   const query = { "If-Match": head.etag, "x-amz-if-match-last-modified-time": modified };
-  const remove = () => unless(s3({ method: "DELETE", bucket, key, query }), "NoSuchKey");
+  const removeIfSame = async () => {
+    if (await hasChanged(plan)) throw new Error(t.transfer.changedSince);
+    await s3({ method: "DELETE", bucket, key, query });
+  };
+  const remove = () => unless(removeIfSame(), "NoSuchKey");
   try {
     // The first try does not wait for a pause or a cancel, which would leave the file twice.
     await remove().catch(() => job.persist(remove));
@@ -96,25 +125,30 @@ async function deleteSource(job: Job, { bucket, key }: FileVersion, head: Head):
 }
 
 export function startCopy(picked: Picked, to: Destination, words: Words, moves: boolean): void {
-  const job = new Job({ words, what: titleOf(picked), place: to });
+  const job = new Job({ words, what: titleOf(picked), place: to, folders: picked.folders.length });
   const pickedKeys = new Set(picked.files.map((file) => file.key));
-  const isPicked = (key: string) =>
+  const isSource = (key: string) =>
     to.bucket === picked.bucket &&
     (pickedKeys.has(key) || picked.folders.some((prefix) => key.startsWith(prefix)));
-  const transfer = async ({ key }: { key: string }): Promise<Outcome> => {
-    const from = { bucket: picked.bucket, key };
-    const target = { bucket: to.bucket, key: to.keyFor(key) };
-    checkLength(target.key);
-    if (isPicked(target.key)) throw new Error(t.transfer.amongSources);
-    if (!(await job.mayWrite(target.key))) return "skipped";
-    const head = await headOfSource(job, from);
-    if (!(await copyFile(job, from, head, target))) return "skipped";
-    noteChange(target.bucket, target.key);
-    if (moves) await deleteSource(job, from, head);
+  const { bucket } = picked;
+  const transfer = async (key: string, wanted: string | undefined): Promise<Outcome> => {
+    if (wanted === undefined) return "skipped";
+    const plan = await copyFile(
+      { job, moves, isSource },
+      { bucket, key },
+      new Landing(job, wanted),
+    );
+    if (!plan) return "skipped";
+    noteChange(to.bucket, plan.to.key);
+    if (moves) await deleteSource(job, plan);
     return "done";
   };
   void job.run(async () => {
     job.total = totalOf(await measure(filesOf(job, picked)));
-    await job.each(filesOf(job, picked), transfer);
+    const folders = new Map(
+      picked.folders.map((prefix) => [to.keyFor(prefix), { bucket, prefix }]),
+    );
+    const landed = await landFolders(job, folders);
+    await job.each(filesOf(job, picked), ({ key }) => transfer(key, landed(to.keyFor(key))));
   });
 }

@@ -24,7 +24,7 @@ import { headObject } from "./objects";
 import { type FileVersion, type Picked, nameOf, parentOf, titleOf } from "./places";
 import { reasonOf } from "./reasons";
 import { deletedAmong, removeIfSame, startDelete, startUndelete } from "./removal";
-import { versioningOf } from "./versioning";
+import { fateOfOld, versioningOf } from "./versioning";
 
 /** To delete more for good, the user must type a word. */
 const MANY_FILES = 100;
@@ -40,13 +40,17 @@ export function isNothing({ files, folders }: Measure): boolean {
   return files + folders === 0;
 }
 
+function hasContent({ files, bytes, isComplete }: Measure): boolean {
+  return files > 0 || bytes > 0 || !isComplete;
+}
+
 function DeleteDialog({ picked, onStart, onClose }: AskProps & { picked: Picked }) {
   const [typed, setTyped] = useState("");
   const load = useLoad(
     async (signal) => {
       const counting = measure(filesOf(once(signal), picked));
       const [found, facts] = await Promise.all([counting, versioningOf(picked, signal)]);
-      return { found, ...facts };
+      return { found, ...facts, versioning: await fateOfOld(once(signal), facts, picked) };
     },
     [picked],
   );
@@ -79,7 +83,9 @@ function DeleteDialog({ picked, onStart, onClose }: AskProps & { picked: Picked 
                   {mayUndelete ? t.transfer.canUndelete : t.transfer.othersCanUndelete}
                 </Notice>
               ) : (
-                <Notice tone="warning">{t.transfer.deleteIsFinal[versioning]}</Notice>
+                hasContent(found) && (
+                  <Notice tone="warning">{t.transfer.deleteIsFinal[versioning]}</Notice>
+                )
               )}
             </>
           )
@@ -120,7 +126,7 @@ function UndeleteDialog({ picked, onStart, onClose }: AskProps & { picked: Picke
 }
 
 /** The id is not enough: where versioning is suspended, each write takes over the id "null". */
-type Version = FileVersion & { version: string; modified: string; size: number };
+type Version = FileVersion & { version: string; modified: string; size: number; isNewest: boolean };
 
 /** What keeps a version. Where the user may not read that, only the attempt tells. */
 async function readLock(
@@ -173,7 +179,9 @@ function DeleteVersionDialog(props: AskProps & { file: Version; isMarker: boolea
     <Dialog
       danger={!isMarker}
       title={(isMarker ? t.transfer.removeMarkerTitle : t.transfer.deleteVersionTitle)(name)}
-      description={isMarker ? t.transfer.removeMarkerHint : t.transfer.deleteVersionHint}
+      description={(isMarker ? t.transfer.removeMarkerHint : t.transfer.deleteVersionHint)(
+        file.isNewest,
+      )}
       submit={isMarker ? t.transfer.removeMarker : t.transfer.deleteVersion}
       disabled={isKept}
       onSubmit={remove}

@@ -2,16 +2,19 @@
 import "./transfer.css";
 
 export { announceChange, useChanges } from "./changes";
+export { Concerns } from "./concerns";
 export { askCopy, askMove, askRename } from "./copy_dialogs";
 export { askDelete, askDeleteVersion, undelete } from "./delete_dialogs";
-export { Losses, useRisks } from "./losses";
-export { type Head, type Metadata, headObject, replaceMetadata } from "./objects";
+export { once } from "./listing";
+export { NewFolder } from "./new_folder";
+export { type Head, type Metadata, copyObject, headObject, isPacked } from "./objects";
 export type { FileVersion, Folder, Picked } from "./places";
+export { planCopy } from "./plans";
 export { Preview } from "./preview";
 export { emptyBucket } from "./removal";
 export { RestoreBanner, lastRestore } from "./restore_banner";
 export { askRestore, askRestoreVersion } from "./restoring";
 export { askShare } from "./share";
 export { Tray } from "./tray";
-export { DropZone, createFolder, pickFiles, pickFolder } from "./uploads";
+export { DropZone, pickFiles, pickFolder } from "./uploads";
 export { mayUndelete } from "./versioning";

@@ -14,6 +14,7 @@ import { Store } from "../store";
 import { t } from "../texts";
 import { toast } from "../ui";
 import { tellChanges } from "./changes";
+import type { Measure } from "./listing";
 import { type Many, Turns, inParallel } from "./parallel";
 import { type Folder, isFolderKey } from "./places";
 import { type VersioningFacts, endangersDeleted, versioningOf } from "./versioning";
@@ -29,12 +30,20 @@ export interface Failure {
   again: () => Promise<Outcome>;
 }
 
-/** Whether a write may replace a file that exists, or destroy a version of a deleted one. */
+/** What wants a name that is taken: a file, a stored folder, or a folder that is uploaded. */
+export type Incoming = { size: number; modified_ms: number } | Folder | Measure;
+
+export type Choice = "yes" | "both" | "skip";
+
 export interface Question {
-  about: "file" | "version";
-  bucket: string;
+  /** A name that is taken, or protection that would be lost. */
+  about: "file" | "folder" | "protection";
+  /** In the bucket of the job's place. */
   key: string;
-  answer: (replaces: boolean, isForAll: boolean) => void;
+  incoming?: Incoming;
+  /** Of protection: see `t.transfer.concerns`. */
+  concerns?: readonly string[];
+  answer: (choice: Choice, isForAll: boolean) => void;
 }
 
 interface Plan {
@@ -43,6 +52,8 @@ interface Plan {
   what: string;
   /** Where the user can see the result. */
   place: Folder;
+  /** How many folders it brings there, without those in them. */
+  folders?: number;
   /** It stays in the tray when it has succeeded, however short it was. */
   stays?: boolean;
   /** It is more than the work on its files, so to try the failed ones again would not end it. */
@@ -94,8 +105,10 @@ export class Job {
   /** What has stopped the whole job. */
   error: unknown;
   question?: Question;
-  /** What the user has answered for all. */
-  readonly answers: Partial<Record<Question["about"], boolean>> = {};
+  /** What the user has answered for all: about "file", "folder", or one concern. */
+  readonly answers = new Map<string, Choice>();
+  /** The keys that were given out after a clash, each with the key that was wanted. */
+  readonly claims = new Map<string, string>();
   undo?: () => void;
   startedAt = 0;
 
@@ -104,7 +117,7 @@ export class Job {
   private stopper = new AbortController();
   private pauser = new AbortController();
   private pause?: { over: Promise<void>; end: () => void };
-  private samples: { at: number; bytes: number }[] = [];
+  private samples: { at: number; bytes: number; files: number }[] = [];
   private readonly asking = new Turns(1);
 
   constructor(readonly plan: Plan) {}
@@ -132,11 +145,15 @@ export class Job {
     return [...this.troubles][0]?.error;
   }
 
-  /** In bytes a second, lately. */
-  get speed(): number {
+  get handled(): number {
+    return this.files + this.skipped + this.failed;
+  }
+
+  /** So many a second, lately. */
+  speedOf(what: "bytes" | "files"): number {
     const [first, last] = [this.samples[0], this.samples.at(-1)];
     if (!first || !last || last.at - first.at < 1000) return 0;
-    return Math.max(0, (1000 * (last.bytes - first.bytes)) / (last.at - first.at));
+    return Math.max(0, (1000 * (last[what] - first[what])) / (last.at - first.at));
   }
 
   /** "Copied 3 files, skipped 1" */
@@ -240,25 +257,28 @@ export class Job {
     const { place } = this.plan;
     this.versioning ??= this.persist(() => versioningOf(place, this.signal));
     const isAtStake = await endangersDeleted(this, await this.versioning, place.bucket, key);
-    return !isAtStake || this.mayReplace(place.bucket, key, "version");
+    if (!isAtStake) return true;
+    const isSure = (await this.versioning).versioning === "suspended";
+    const concerns = [isSure ? "null_version" : "unknown_versioning"];
+    return (await this.ask({ about: "protection", key, concerns })) === "yes";
   }
 
-  /** Asks the user, one file at a time, unless there is an answer for all. */
-  mayReplace(bucket: string, key: string, about: Question["about"] = "file"): Promise<boolean> {
+  /** Asks the user, one question at a time, unless there is an answer for all. */
+  ask(asked: Omit<Question, "answer">): Promise<Choice> {
     return this.asking.take(async () => {
       this.signal.throwIfAborted();
-      const forAll = this.answers[about];
-      if (forAll !== undefined) return forAll;
-      const replaces = await new Promise<boolean>((resolve) => {
+      const topics = asked.concerns ?? [asked.about];
+      const known = topics.map((topic) => this.answers.get(topic));
+      if (known.includes("skip")) return "skip";
+      if (known[0] && !known.includes(undefined)) return known[0];
+      const choice = await new Promise<Choice>((resolve) => {
         const question: Question = {
-          about,
-          bucket,
-          key,
-          answer: (yes, isForAll) => {
+          ...asked,
+          answer: (chosen, isForAll) => {
             if (this.question !== question) return;
-            if (isForAll) this.answers[about] = yes;
+            if (isForAll) for (const topic of topics) this.answers.set(topic, chosen);
             this.question = undefined;
-            resolve(yes);
+            resolve(chosen);
             redraw();
           },
         };
@@ -266,7 +286,7 @@ export class Job {
         redraw();
       });
       this.signal.throwIfAborted();
-      return replaces;
+      return choice;
     });
   }
 
@@ -290,7 +310,7 @@ export class Job {
   cancel(): void {
     this.stopper.abort();
     this.pauser.abort();
-    this.question?.answer(false, false);
+    this.question?.answer("skip", false);
     this.resume();
   }
 
@@ -318,7 +338,7 @@ export class Job {
   private tick(): void {
     const at = performance.now();
     this.samples = this.samples.filter((sample) => at - sample.at < SPEED_OVER_MS);
-    this.samples.push({ at, bytes: this.bytes - this.savedBytes });
+    this.samples.push({ at, bytes: this.bytes - this.savedBytes, files: this.handled });
     redraw();
   }
 }

@@ -1,5 +1,6 @@
 // Walks through keys and versions page by page, so that their number does not matter.
-import { type CallAnswer, type Xml, call, isDenied, s3 } from "../api";
+import { type CallAnswer, type Xml, call, s3, unless } from "../api";
+import type { Many } from "./parallel";
 import { type Picked, type Seen, isFolderKey } from "./places";
 
 export type Listed = CallAnswer<"browse">["files"][number];
@@ -31,15 +32,13 @@ export async function fileAt(asker: Asker, bucket: string, key: string, at_ms?: 
   return files.find((file) => file.key === key);
 }
 
-/** False also for who may not list. */
-export function isKnownToExist(asker: Asker, bucket: string, key: string): Promise<boolean> {
-  return fileAt(asker, bucket, key).then(
-    (file) => file !== undefined,
-    (error: unknown) => {
-      if (isDenied(error)) return false;
-      throw error;
-    },
-  );
+/** Whether there is such a file, or anything in such a folder. False also for who may not list. */
+export async function isTaken(asker: Asker, bucket: string, key: string): Promise<boolean> {
+  const request = { bucket, prefix: key, limit: 1 };
+  const asking = asker.persist(() => call("browse", request, asker.signal));
+  const page = await unless(asking, "AccessDenied");
+  if (!page) return false;
+  return isFolderKey(key) ? page.examined > 0 : page.files[0]?.key === key;
 }
 
 /** With the objects that stand for folders. */
@@ -63,7 +62,7 @@ export interface Measure {
 
 const MOST_COUNTED = 10_000;
 
-export async function measure(items: AsyncIterable<{ key: string; size?: number }>) {
+export async function measure(items: Many<{ key: string; size?: number }>) {
   const found: Measure = { files: 0, folders: 0, bytes: 0, isComplete: true };
   for await (const { key, size = 0 } of items) {
     if (found.files + found.folders === MOST_COUNTED) return { ...found, isComplete: false };

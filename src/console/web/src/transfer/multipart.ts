@@ -7,11 +7,14 @@ export interface Upload {
   bucket: string;
   key: string;
   uploadId: string;
+  /** Of its checksums, if that is not CRC32. */
+  algorithm?: string;
 }
 
 export interface Part {
   etag: string;
-  crc32: string;
+  /** By the algorithm of its upload. */
+  checksum: string;
 }
 
 /**
@@ -46,16 +49,21 @@ export async function beginUpload(
   key: string,
   { query, headers }: Pick<S3Request, "query" | "headers">,
 ): Promise<Upload> {
-  const checksums = { "x-amz-checksum-algorithm": "CRC32", "x-amz-checksum-type": "FULL_OBJECT" };
+  const algorithm = headers?.["x-amz-checksum-algorithm"];
+  const usual = { "x-amz-checksum-algorithm": "CRC32", "x-amz-checksum-type": "FULL_OBJECT" };
   const answer = await s3({
     method: "POST",
     bucket,
     key,
     query: { ...query, uploads: "" },
-    headers: { ...headers, ...checksums },
+    headers: algorithm ? headers : { ...headers, ...usual },
   });
   expectResult(answer, "InitiateMultipartUploadResult");
-  return { bucket, key, uploadId: answer.xml.text("UploadId") };
+  return { bucket, key, uploadId: answer.xml.text("UploadId"), algorithm };
+}
+
+export function checksumElementOf({ algorithm = "CRC32" }: Upload): string {
+  return `Checksum${algorithm}`;
 }
 
 /** By their numbers. */
@@ -67,7 +75,7 @@ export async function partsOf(asker: Asker, { bucket, key, uploadId }: Upload) {
     for (const part of page.all("Part")) {
       after = part.number("PartNumber") ?? 0;
       const size = part.number("Size") ?? 0;
-      parts.set(after, { etag: part.text("ETag"), crc32: part.text("ChecksumCRC32"), size });
+      parts.set(after, { etag: part.text("ETag"), checksum: part.text("ChecksumCRC32"), size });
     }
     if (!page.flag("IsTruncated")) return parts;
   }
@@ -75,15 +83,20 @@ export async function partsOf(asker: Asker, { bucket, key, uploadId }: Upload) {
 
 /** The server refuses unless it has exactly these parts, and they add up to `size`. */
 export async function completeUpload(
-  { bucket, key, uploadId }: Upload,
+  upload: Upload,
   parts: ReadonlyMap<number, Part>,
   size: number,
   condition: Condition,
 ): Promise<void> {
+  const { bucket, key, uploadId } = upload;
   const list = [...parts]
     .sort(([one], [other]) => one - other)
-    .map(([number, { etag, crc32 }]) =>
-      xml("Part", [xml("PartNumber", number), xml("ETag", etag), xml("ChecksumCRC32", crc32)]),
+    .map(([number, { etag, checksum }]) =>
+      xml("Part", [
+        xml("PartNumber", number),
+        xml("ETag", etag),
+        xml(checksumElementOf(upload), checksum),
+      ]),
     );
   const answer = await s3({
     method: "POST",

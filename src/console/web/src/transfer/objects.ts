@@ -1,20 +1,21 @@
 // Reading what an object is, and copying it on the server with all that belongs to it. A copy is of
 // the object that was looked at: if that has changed meanwhile, nothing is written.
-import { type S3Request, hasCode, s3, unless } from "../api";
+import { type S3Request, hasCode, s3 } from "../api";
 import { t } from "../texts";
-import { announceChange } from "./changes";
-import { type Asker, once } from "./listing";
+import type { Asker } from "./listing";
 import {
   type Condition,
   type Part,
   abortUpload,
   beginUpload,
+  checksumElementOf,
   completeUpload,
   cutIntoParts,
   expectResult,
 } from "./multipart";
 import { inParallel } from "./parallel";
 import type { FileVersion } from "./places";
+import type { CopyPlan } from "./plans";
 
 export interface Metadata {
   /** By their names in lower case: content-type, cache-control and so on. */
@@ -34,6 +35,7 @@ export interface Head {
 
 const LARGEST_PLAIN_COPY = 5_368_709_120;
 const COPIED_PART_BYTES = 268_435_456;
+const SMALLEST_PART_BYTES = 5 * 1024 * 1024;
 
 const STORED = "x-hamster-"; // the console's door puts it before the headers that act in a browser
 const STORED_HEADERS = [
@@ -46,13 +48,7 @@ const STORED_HEADERS = [
 ];
 const USER = "x-amz-meta-";
 // A copy has these only if its request names them.
-const NOT_COPIED = [
-  "x-amz-server-side-encryption",
-  "x-amz-server-side-encryption-aws-kms-key-id",
-  "x-amz-server-side-encryption-bucket-key-enabled",
-  "x-amz-storage-class",
-  "x-amz-website-redirect-location",
-];
+const NOT_COPIED = ["x-amz-storage-class", "x-amz-website-redirect-location"];
 
 /** `bytes` has a letter for each byte, as browsers give and take headers. */
 function textOf(bytes: string): string {
@@ -101,6 +97,11 @@ export function etagOf(headers: Headers): string {
   return (headers.get("etag") ?? "").replace(/^W\/|"/g, "");
 }
 
+/** Whether it has a Content-Encoding that src/console/ops/unpacking.h knows. */
+export function isPacked(headers: Headers): boolean {
+  return /^((x-)?gzip|deflate|br|zstd)$/i.test(headers.get(`${STORED}content-encoding`) ?? "");
+}
+
 /** The answer to a HEAD has no message of its own. */
 export async function headOfSource(asker: Asker, file: FileVersion): Promise<Head> {
   try {
@@ -132,15 +133,10 @@ function requestFor({ headers, user }: Metadata, { metadata: old, raw }: Head) {
   };
 }
 
-interface Copy {
-  from: FileVersion;
-  /** Of `from`. */
-  head: Head;
-  to: { bucket: string; key: string };
+interface Copy extends CopyPlan {
   condition: Condition;
   /** In place of that of the source. */
   metadata?: Metadata;
-  headers?: Record<string, string>;
   /** Told how many more bytes of a large object are copied. */
   onProgress?: (bytes: number) => void;
 }
@@ -153,24 +149,26 @@ function sourceHeaders({ from, head }: Copy): Record<string, string> {
   };
 }
 
-/** It always asks: a HEAD does not count the tags for who may not read them. */
-async function tagsOf({ from: { bucket, key, version } }: Copy): Promise<string> {
-  const query = { tagging: "", versionId: version };
-  const tags = (await s3({ method: "GET", bucket, key, query })).xml.all("TagSet", "Tag");
-  return tags
-    .map((tag) => [tag.text("Key"), tag.text("Value")].map(encodeURIComponent).join("="))
-    .join("&");
+export function isCopiedInParts({ size }: Head): boolean {
+  return size > LARGEST_PLAIN_COPY;
+}
+
+/** Those of the source, if S3 takes them: then ETag and checksum stay the same. */
+function rangesOf({ head, part_sizes: sizes }: Copy) {
+  const fit = sizes.at(-1) && sizes.slice(0, -1).every((size) => size >= SMALLEST_PART_BYTES);
+  if (!fit) return cutIntoParts(head.size, COPIED_PART_BYTES);
+  let end = 0;
+  return sizes.map((size, at) => ({ number: at + 1, start: end, end: (end += size) }));
 }
 
 async function copyInParts(asker: Asker, copy: Copy, kept: Record<string, string>) {
   const { head, to } = copy;
   const { headers, query } = requestFor(copy.metadata ?? head.metadata, head);
-  const tags = await asker.persist(() => tagsOf(copy));
-  const begin = { query, headers: { ...headers, ...kept, ...(tags && { "x-amz-tagging": tags }) } };
+  const begin = { query, headers: { ...headers, ...kept, ...copy.upload_headers } };
   const upload = await asker.persist(() => beginUpload(to.bucket, to.key, begin));
   try {
     const parts = new Map<number, Part>();
-    await inParallel(cutIntoParts(head.size, COPIED_PART_BYTES), async ({ number, start, end }) => {
+    await inParallel(rangesOf(copy), async ({ number, start, end }) => {
       const request: S3Request = {
         method: "PUT",
         ...to,
@@ -179,7 +177,10 @@ async function copyInParts(asker: Asker, copy: Copy, kept: Record<string, string
         signal: asker.signal,
       };
       const result = await asker.persist(async () => (await s3(request)).xml);
-      parts.set(number, { etag: result.text("ETag"), crc32: result.text("ChecksumCRC32") });
+      parts.set(number, {
+        etag: result.text("ETag"),
+        checksum: result.text(checksumElementOf(upload)),
+      });
       copy.onProgress?.(end - start);
     });
     await asker.persist(() => completeUpload(upload, parts, head.size, copy.condition));
@@ -189,67 +190,22 @@ async function copyInParts(asker: Asker, copy: Copy, kept: Record<string, string
   }
 }
 
-/** Keeps metadata, tags, encryption and storage class. */
+/** Keeps all that the source has, but for what the concerns of the plan name. */
 export async function copyObject(asker: Asker, copy: Copy): Promise<void> {
   const { head, metadata } = copy;
   const kept = { ...headersAmong(head, NOT_COPIED), ...copy.headers };
-  if (head.size > LARGEST_PLAIN_COPY) return copyInParts(asker, copy, kept);
+  if (isCopiedInParts(head)) return copyInParts(asker, copy, kept);
   const fresh = metadata && requestFor(metadata, head);
   const request: S3Request = {
     method: "PUT",
     ...copy.to,
-    query: { ...fresh?.query, ...copy.condition, "x-amz-metadata-directive": fresh && "REPLACE" },
+    query: {
+      ...fresh?.query,
+      ...copy.condition,
+      "x-amz-metadata-directive": fresh && "REPLACE",
+      "x-amz-tagging-directive": copy.concerns.includes("tags") ? "REPLACE" : undefined,
+    },
     headers: { ...fresh?.headers, ...kept, ...sourceHeaders(copy) },
   };
   await asker.persist(async () => expectResult(await s3(request), "CopyObjectResult"));
-}
-
-/** The headers that give a copy the same ACL. None if it is private, or may not be read. */
-export async function grantsOf({
-  bucket,
-  key,
-  version,
-}: FileVersion): Promise<Record<string, string>> {
-  const query = { acl: "", versionId: version };
-  const acl = (await unless(s3({ method: "GET", bucket, key, query }), "AccessDenied"))?.xml;
-  const grants = acl?.all("AccessControlList", "Grant") ?? [];
-  if (grants.every((grant) => grant.text("Grantee", "ID") === acl?.text("Owner", "ID"))) return {};
-  const headers: Record<string, string> = {};
-  for (const grant of grants) {
-    const name = `x-amz-grant-${grant.text("Permission").toLowerCase().replace("_", "-")}`;
-    const id = grant.text("Grantee", "ID");
-    const grantee = id ? `id="${id}"` : `uri="${grant.text("Grantee", "URI")}"`;
-    headers[name] = [headers[name], grantee].filter(Boolean).join(",");
-  }
-  return headers;
-}
-
-function locksOf(head: Head): Record<string, string> {
-  const until = "x-amz-object-lock-retain-until-date";
-  const hold = "x-amz-object-lock-legal-hold";
-  // By the server's clock: it refuses a date that has passed.
-  const isRetained = Date.parse(head.raw.get(until) ?? "") > Date.parse(head.raw.get("date") ?? "");
-  return headersAmong(head, [
-    ...(isRetained ? [until, "x-amz-object-lock-mode"] : []),
-    ...(head.raw.get(hold) === "ON" ? [hold] : []),
-  ]);
-}
-
-/** Only if the file still has this ETag. The new version is locked as the old one is. */
-export async function replaceMetadata(
-  { bucket, key, etag }: { bucket: string; key: string; etag: string },
-  metadata: Metadata,
-): Promise<void> {
-  const asker = once(new AbortController().signal);
-  const file = { bucket, key };
-  const head = await headOfSource(asker, file);
-  if (head.etag !== etag) throw new Error(t.transfer.changed);
-  const condition = { "If-Match": etag };
-  try {
-    const headers = locksOf(head);
-    await copyObject(asker, { from: file, head, to: file, condition, metadata, headers });
-  } catch (error) {
-    throw hasCode(error, "PreconditionFailed") ? new Error(t.transfer.changed) : error;
-  }
-  announceChange(bucket, key);
 }

@@ -94,7 +94,7 @@ function FilePreview({ file, large = false }: PreviewProps) {
                   {isPart &&
                     (end ? t.transfer.lastBytes : t.transfer.firstBytes)(formatBytes(TEXT_BYTES))}
                 </span>
-                {isPart && (
+                {isPart && !content.isPacked && (
                   <Button small kind="quiet" onClick={() => setEnd(!end)}>
                     {end ? t.transfer.showStart : t.transfer.showEnd}
                   </Button>

@@ -6,9 +6,10 @@ import { noteChange } from "./changes";
 import { Job, type Outcome } from "./job";
 import { type Asker, fileAt, filesOf, uploadsIn, versionsBelow } from "./listing";
 import { IF_ABSENT, abortUpload } from "./multipart";
-import { type Head, copyObject, grantsOf, headObject } from "./objects";
+import { copyObject } from "./objects";
 import { type Many, inParallel } from "./parallel";
-import { type FileVersion, type Picked, titleOf } from "./places";
+import { type Picked, titleOf } from "./places";
+import { NeedsClientKey, agreedPlan } from "./plans";
 import { type VersioningFacts, endangersDeleted, versioningOf } from "./versioning";
 
 interface Target {
@@ -162,20 +163,17 @@ export async function* deletedAmong(asker: Asker, picked: Picked, only?: Readonl
   }
 }
 
-/** Undefined if it is encrypted with its client's key. Only a GET says why a HEAD is refused. */
-async function headIfReadable(file: FileVersion): Promise<Head | undefined> {
-  const { bucket, key, version } = file;
-  const head = await unless(headObject(file), "Http400");
-  if (head) return head;
-  const request = { bucket, key, query: { versionId: version }, headers: { range: "bytes=0-0" } };
-  const answer = await unless(s3({ method: "GET", ...request }), "InvalidRequest");
-  return answer && headObject(file);
+/** That is not replicated, and changes what the past shows. So the user is asked. */
+async function removeMarkers(job: Job, deleted: Removal, why: string): Promise<Outcome> {
+  const choice = await job.ask({
+    about: "protection",
+    key: deleted.key,
+    concerns: [why, "markers"],
+  });
+  return choice === "yes" ? new Remover(job).removeOne(deleted) : "skipped";
 }
 
-/**
- * By a copy: that is replicated, and leaves the past as it was. The markers go only if a copy could
- * destroy a version, or needs the key of a client.
- */
+/** By a copy, unless that is impossible or could destroy a version. */
 async function undeleteFile(
   job: Job,
   facts: VersioningFacts,
@@ -183,17 +181,21 @@ async function undeleteFile(
 ): Promise<Outcome> {
   const { bucket } = job.plan.place;
   const { key, version } = deleted;
-  const from = { bucket, key, version };
-  const isSafe = !(await endangersDeleted(job, facts, bucket, key));
-  const head = isSafe && (await job.persist(() => headIfReadable(from)));
-  if (!head) return new Remover(job).removeOne(deleted);
-  const headers = await job.persist(() => grantsOf(from));
+  const { versioning, may } = facts;
+  if (versioning === "suspended" && !(may.read_versions && may.write))
+    return removeMarkers(job, deleted, "no_copying");
+  if (await endangersDeleted(job, facts, bucket, key))
+    return removeMarkers(job, deleted, "unsafe_copy");
+  let plan;
   try {
-    await copyObject(job, { from, head, to: { bucket, key }, condition: IF_ABSENT, headers });
+    plan = await agreedPlan(job, { from: { bucket, key, version }, to: { bucket, key } });
+    if (!plan) return "skipped";
+    await copyObject(job, { ...plan, condition: IF_ABSENT });
   } catch (error) {
-    if (!hasCode(error, "PreconditionFailed")) throw error;
+    if (error instanceof NeedsClientKey) return removeMarkers(job, deleted, "client_key");
+    if (!plan || !hasCode(error, "PreconditionFailed")) throw error;
     // The answer to an earlier attempt may have been lost.
-    const isBack = (await fileAt(job, bucket, key))?.etag === head.etag;
+    const isBack = (await fileAt(job, bucket, key))?.etag === plan.etag;
     if (!isBack) throw new Error(t.transfer.nothingToUndelete, { cause: error });
   }
   noteChange(bucket, key);
@@ -212,8 +214,7 @@ export function startUndelete(picked: Picked, total?: number, only?: ReadonlySet
       }
     }
     const facts = await job.persist(() => versioningOf(picked, job.signal));
-    if (facts.versioning === "suspended") await new Remover(job).removeAll(found());
-    else await job.each(found(), (deleted) => undeleteFile(job, facts, deleted));
+    await job.each(found(), (deleted) => undeleteFile(job, facts, deleted));
     const nothing = () => Promise.reject(new Error(t.transfer.nothingToUndelete));
     for (const key of missing) await job.one(key, nothing);
   });

@@ -13,9 +13,9 @@ import { amountOf, isNothing } from "./delete_dialogs";
 import { useExactRestore } from "./exact_restore";
 import { Job, type Outcome } from "./job";
 import { fileAt, filesOf, measure, once, totalOf } from "./listing";
-import { Losses, useRisks } from "./losses";
-import { copyObject, headOfSource } from "./objects";
+import { copyObject } from "./objects";
 import { type FileVersion, type Folder, type Picked, parentOf, titleOf } from "./places";
+import { agreedPlan } from "./plans";
 import { versioningOf } from "./versioning";
 
 /** A time, or one version of the one file that is picked. */
@@ -24,9 +24,9 @@ type Past = { atMs: number } | { version: string };
 async function restoreFile(job: Job, key: string, version: string | undefined): Promise<Outcome> {
   const { bucket } = job.plan.place;
   if (version === undefined) throw new Error(t.transfer.notThereThen);
-  const from = { bucket, key, version };
-  const head = await headOfSource(job, from);
-  await copyObject(job, { from, head, to: { bucket, key }, condition: {} });
+  const plan = await agreedPlan(job, { from: { bucket, key, version }, to: { bucket, key } });
+  if (!plan) return "skipped";
+  await copyObject(job, { ...plan, condition: {} });
   noteChange(bucket, key);
   return "done";
 }
@@ -65,7 +65,6 @@ function useCopies(picked: Picked, past: Past, isWanted: boolean): Offer {
     [picked, atMs, isWanted],
   );
   const { data } = load;
-  const risks = useRisks(picked);
   const explain = ({ found, versioning, isSafe }: NonNullable<typeof data>) => {
     if (!isSafe) return <Notice tone="warning">{t.transfer.restoreNeedsVersioning}</Notice>;
     if (isNothing(found)) return <p>{t.transfer.nothingThen}</p>;
@@ -79,11 +78,10 @@ function useCopies(picked: Picked, past: Past, isWanted: boolean): Offer {
         <Notice tone={versioning === "enabled" ? "info" : "warning"}>
           {versioning === "enabled" ? t.transfer.restoreKeeps : t.transfer.oldContent.unknown}
         </Notice>
-        <Losses sparesVersions load={risks} />
       </>
     );
   };
-  const canStart = data?.isSafe && !isNothing(data.found) && risks.data;
+  const canStart = data?.isSafe && !isNothing(data.found);
   return {
     body: (
       <Loaded load={load} failed={t.transfer.notCounted}>

@@ -15,10 +15,9 @@ import { notUnderstood } from "../api/http";
 import { t } from "../texts";
 import { formatPercent, visible } from "../ui";
 import type { Job, Outcome } from "./job";
-import { isKnownToExist } from "./listing";
+import { Landing } from "./landing";
 import {
   type Condition,
-  IF_ABSENT,
   type Part,
   type Upload,
   abortUpload,
@@ -37,6 +36,9 @@ const STALLED_MS = 120_000;
 
 /** For all uploads together. */
 const connections = new Turns(AT_ONCE);
+
+/** "renamed": the user keeps both files, so it must be sent under another name. */
+type Attempt = Outcome | "renamed";
 
 interface Piece {
   number: number;
@@ -66,32 +68,42 @@ export async function discard({ bucket, key, id }: UnfinishedFile): Promise<void
 export class FileUpload {
   /** What it has added to the bytes of the job. */
   private counted = 0;
-  private replaces = false;
+  private landing: Landing;
 
   constructor(
     private readonly job: Job,
     private readonly bucket: string,
-    private readonly key: string,
+    private readonly wanted: string,
     private readonly file: File,
-  ) {}
+  ) {
+    this.landing = new Landing(job, wanted);
+  }
+
+  get key(): string {
+    return this.landing.key;
+  }
 
   async run(): Promise<Outcome> {
-    const { job, bucket, key, file } = this;
-    this.save(-this.counted);
+    this.landing = new Landing(this.job, this.wanted);
     try {
-      checkLength(key);
-      if (!(await job.mayWrite(key))) return "skipped";
-      this.replaces = job.answers.file === true && !isFolderKey(key);
-      const isLarge = file.size > PART_BYTES;
-      // This only spares sending in vain. What protects a file is the condition of the write.
-      const looks = !this.replaces && (isLarge || job.answers.file === false);
-      if (looks && (await isKnownToExist(job, bucket, key)) && !(await this.ask())) {
-        return "skipped";
+      checkLength(this.key);
+      for (;;) {
+        this.save(-this.counted);
+        const attempt = await this.attempt();
+        if (attempt !== "renamed") return attempt;
       }
-      return await (isLarge ? this.sendInParts() : this.sendWhole());
     } finally {
-      this.save(file.size - this.counted);
+      this.save(this.file.size - this.counted);
     }
+  }
+
+  private async attempt(): Promise<Attempt> {
+    if (!(await this.landing.mayWrite())) return "skipped";
+    const isLarge = this.file.size > PART_BYTES;
+    // This only spares sending in vain. What protects a file is the condition of the write.
+    const looks = isLarge || (this.job.answers.has("file") && !isFolderKey(this.key));
+    const instead = looks && (await this.landing.seemsTaken()) && (await this.giveWay());
+    return instead || (isLarge ? this.sendInParts() : this.sendWhole());
   }
 
   private get type(): Record<string, string> {
@@ -109,19 +121,21 @@ export class FileUpload {
     this.job.savedBytes += bytes;
   }
 
-  private async ask(): Promise<boolean> {
-    this.replaces = !isFolderKey(this.key) && (await this.job.mayReplace(this.bucket, this.key));
-    return this.replaces;
+  /** False if the file that is in the way is to be replaced. */
+  private async giveWay(): Promise<Attempt | false> {
+    const { key, file } = this;
+    const incoming = { size: file.size, modified_ms: file.lastModified };
+    if (isFolderKey(key) || !(await this.landing.settle("file", incoming))) return "skipped";
+    return this.key !== key && "renamed";
   }
 
   /** Writes if there is no such file, or the user wants it replaced. */
-  private async write(request: (condition: Condition) => Promise<unknown>): Promise<Outcome> {
+  private async write(request: (condition: Condition) => Promise<unknown>): Promise<Attempt> {
     try {
-      await request(this.replaces ? {} : IF_ABSENT);
+      await request(this.landing.condition);
     } catch (error) {
       if (!hasCode(error, "PreconditionFailed")) throw error;
-      if (!(await this.ask())) return "skipped";
-      await request({});
+      return (await this.giveWay()) || this.write(request);
     }
     return "done";
   }
@@ -193,7 +207,7 @@ export class FileUpload {
     }
   }
 
-  private async sendWhole(): Promise<Outcome> {
+  private async sendWhole(): Promise<Attempt> {
     const end = this.file.size;
     const piece = { start: 0, end, crc32: await this.checksumOf(0, end) };
     return this.write((query) =>
@@ -232,7 +246,7 @@ export class FileUpload {
       const parts = await partsOf(this.job, { bucket, key, uploadId: earlier.id });
       const allFit = [...parts].every(([number, part]) => {
         const piece = pieces[number - 1];
-        return piece?.crc32 === part.crc32 && piece.end - piece.start === part.size;
+        return piece?.crc32 === part.checksum && piece.end - piece.start === part.size;
       });
       return allFit ? parts : undefined;
     } catch (error) {
@@ -254,11 +268,14 @@ export class FileUpload {
       await this.job.persist(() => discard(earlier));
     }
     const begun = await this.job.persist(() => beginUpload(bucket, key, { headers: this.type }));
-    const { size, lastModified: modified } = file;
-    return [{ is: "file", id: begun.uploadId, bucket, key, size, modified, sent: 0 }, new Map()];
+    const { name, size, lastModified: modified } = file;
+    return [
+      { is: "file", id: begun.uploadId, bucket, key, name, size, modified, sent: 0 },
+      new Map(),
+    ];
   }
 
-  private async sendInParts(): Promise<Outcome> {
+  private async sendInParts(): Promise<Attempt> {
     const { job, bucket, key, file } = this;
     const pieces = await this.cut();
     const [record, parts] = await this.resumeOrBegin(pieces);
@@ -266,7 +283,7 @@ export class FileUpload {
     const sendPart = async (piece: Piece) => {
       const query = { uploadId: record.id, partNumber: piece.number };
       const etag = await job.persist(() => this.put(piece, { query }));
-      parts.set(piece.number, { etag, crc32: piece.crc32 });
+      parts.set(piece.number, { etag, checksum: piece.crc32 });
       record.sent += piece.end - piece.start;
       remember(record);
     };

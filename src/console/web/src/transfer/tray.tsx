@@ -22,9 +22,10 @@ import {
   visible,
   Name,
 } from "../ui";
+import { FailuresDialog } from "./failures";
 import { type Job, jobs } from "./job";
-import { FailuresDialog, ReplaceDialog } from "./job_dialogs";
 import { type Folder, nameOf, parentOf, pathOf } from "./places";
+import { QuestionDialog } from "./questions";
 import { reasonOf } from "./reasons";
 import { discard } from "./send_file";
 import { type Unfinished, abandoned, forget, unfinishedChanges } from "./unfinished";
@@ -60,15 +61,23 @@ function Entry({ icon, tone = "neutral", title, place, controls, children }: Ent
   );
 }
 
-function shareOf(job: Job): number | undefined {
-  if (job.total === undefined) return undefined;
-  if (job.totalBytes > 0) return job.bytes / job.totalBytes;
-  return job.total > 1 ? (job.files + job.skipped + job.failed) / job.total : undefined;
+/** Files and bytes count half each: either can be what takes the time. */
+function shareOf({ handled, total, bytes, totalBytes }: Job): number | undefined {
+  if (total === undefined) return undefined;
+  const ofBytes = totalBytes > 0 ? bytes / totalBytes : undefined;
+  if (total <= 1) return ofBytes;
+  return (handled / total + (ofBytes ?? handled / total)) / 2;
+}
+
+function secondsLeft(job: Job): number {
+  const filesSpeed = job.speedOf("files");
+  const forFiles = filesSpeed > 0 ? ((job.total ?? 0) - job.handled) / filesSpeed : 0;
+  return Math.max(1, forFiles, (job.totalBytes - job.bytes) / job.speedOf("bytes"));
 }
 
 function figuresOf(job: Job): string {
-  const { total, bytes, totalBytes, speed } = job;
-  const handled = job.files + job.skipped + job.failed;
+  const { handled, total, bytes, totalBytes } = job;
+  const speed = job.speedOf("bytes");
   const moves = totalBytes > 0 && speed > 0 && !job.isPaused && job.trouble === undefined;
   return [
     total === undefined
@@ -76,7 +85,7 @@ function figuresOf(job: Job): string {
       : total > 1 && t.transfer.filesOf(handled, total),
     totalBytes > 0 && t.transfer.bytesOf(formatBytes(bytes), formatBytes(totalBytes)),
     moves && t.transfer.speed(formatBytes(speed)),
-    moves && t.transfer.left(formatDuration(Math.max(1, (totalBytes - bytes) / speed))),
+    moves && t.transfer.left(formatDuration(secondsLeft(job))),
   ]
     .filter(Boolean)
     .join(" · ");
@@ -270,7 +279,7 @@ export function Tray() {
   return (
     <>
       {asking?.question && (
-        <ReplaceDialog key={asking.question} job={asking} question={asking.question} />
+        <QuestionDialog key={asking.question} job={asking} question={asking.question} />
       )}
       {shown.length + cutOff.length > 0 && (
         <section class="transfer-tray" aria-label={t.transfer.title}>

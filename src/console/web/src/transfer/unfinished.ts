@@ -13,6 +13,8 @@ interface Begun {
 export interface UnfinishedFile extends Begun {
   is: "file";
   key: string;
+  /** On the user's disk. It is not that of the key if the user has kept both files. */
+  name?: string;
   size: number;
   modified: number;
   sent: number;

@@ -1,14 +1,14 @@
 // Uploads of files and folders, from the browser's pickers and from a drop.
 import { useEffect, useState } from "preact/hooks";
 
-import { s3, unless } from "../api";
 import { t } from "../texts";
 import { Icon, Name, toastError, visible } from "../ui";
-import { announceChange, noteChange } from "./changes";
+import { noteChange } from "./changes";
 import { Job } from "./job";
-import { IF_ABSENT } from "./multipart";
+import { landFolders } from "./landing";
+import { type Measure, measure } from "./listing";
 import type { Many } from "./parallel";
-import { type Folder, checkLength, isFolderKey, nameOf, parentOf, pathOf, titleOf } from "./places";
+import { type Folder, isFolderKey, nameOf, parentOf, pathOf, titleOf } from "./places";
 import { FileUpload } from "./send_file";
 import { type Source, choose, dropped, sourceOf } from "./sources";
 import { type UnfinishedFile, forget, remember, whileRunning } from "./unfinished";
@@ -18,9 +18,10 @@ async function gather(job: Job, sources: Many<Source>) {
   let files = 0;
   for await (const { path, file } of sources) {
     job.signal.throwIfAborted();
-    all.push({ key: job.plan.place.prefix + path, file });
+    const size = file instanceof File ? file.size : 0;
+    all.push({ key: job.plan.place.prefix + path, file, size });
     if (!isFolderKey(path)) files++;
-    if (file instanceof File) job.totalBytes += file.size;
+    job.totalBytes += size;
     if (files % 100 === 1) job.note = t.transfer.gathering(files);
   }
   job.note = undefined;
@@ -28,16 +29,28 @@ async function gather(job: Job, sources: Many<Source>) {
   return all;
 }
 
-async function sendAll(job: Job, sources: Many<Source>): Promise<void> {
-  const { bucket } = job.plan.place;
-  const uploads = (await gather(job, sources)).map(({ key, file }) => ({
-    key,
-    upload: file instanceof File ? new FileUpload(job, bucket, key, file) : file,
-  }));
-  await job.each(uploads, async ({ key, upload }) => {
+async function sendAll(job: Job, folders: string[], sources: Many<Source>): Promise<void> {
+  const { bucket, prefix } = job.plan.place;
+  const all = await gather(job, sources);
+  const amounts = new Map<string, Measure>();
+  for (const top of folders.map((folder) => prefix + folder))
+    amounts.set(top, await measure(all.filter(({ key }) => key.startsWith(top))));
+  const landed = await landFolders(job, amounts);
+  const uploads = [];
+  for (const { key: wanted, file, size } of all) {
+    const key = landed(wanted);
+    if (key === undefined) {
+      job.count(wanted, "skipped");
+      job.totalBytes -= size;
+      continue;
+    }
+    const upload = file instanceof File ? new FileUpload(job, bucket, key, file) : file;
+    uploads.push({ key, upload });
+  }
+  await job.each(uploads, async ({ upload }) => {
     if ("error" in upload) throw new Error(t.transfer.unreadable, { cause: upload.error });
     const outcome = await upload.run();
-    if (outcome === "done") noteChange(bucket, key);
+    if (outcome === "done") noteChange(bucket, upload.key);
     return outcome;
   });
 }
@@ -51,15 +64,17 @@ function upload({ bucket, prefix }: Folder, tops: string[], sources: Many<Source
     words: t.transfer.uploadWords,
     what,
     place: { bucket, prefix },
+    folders: folders.length,
     stays: true,
   });
-  if (folders.length === 0 && files.length === 1) return void job.run(() => sendAll(job, sources));
+  if (folders.length === 0 && files.length === 1)
+    return void job.run(() => sendAll(job, [], sources));
   // The same choice gets the same id, so that it takes the place of one that was cut off.
   const id = JSON.stringify([bucket, prefix, what, tops[0]]);
   void job.run(() =>
     whileRunning(id, async () => {
       remember({ is: "batch", id, bucket, prefix, what });
-      await sendAll(job, sources).finally(() => forget(id));
+      await sendAll(job, folders, sources).finally(() => forget(id));
     }),
   );
 }
@@ -78,18 +93,10 @@ export function pickFolder(to: Folder): void {
   choose("folder", (files) => uploadChosen(to, files));
 }
 
-/** It is no error if the folder exists. */
-export async function createFolder({ bucket, prefix }: Folder, name: string): Promise<void> {
-  const key = `${prefix}${name}/`;
-  checkLength(key);
-  await unless(s3({ method: "PUT", bucket, key, query: IF_ABSENT }), "PreconditionFailed");
-  announceChange(bucket, key);
-}
-
-export function resume({ bucket, key }: UnfinishedFile): void {
-  choose("file", (files) => {
-    const name = nameOf(key);
-    if (files[0]?.name === name) uploadChosen({ bucket, prefix: parentOf(key) }, files);
+export function resume({ bucket, key, name = nameOf(key) }: UnfinishedFile): void {
+  choose("file", ([file]) => {
+    const path = nameOf(key);
+    if (file?.name === name) upload({ bucket, prefix: parentOf(key) }, [path], [{ path, file }]);
     else toastError(t.transfer.otherFile, t.transfer.chooseThis(visible(name)));
   });
 }

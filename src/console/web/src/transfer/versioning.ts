@@ -2,13 +2,17 @@
 // that is suspended, each write and each delete destroys the version "null", also an old one.
 import { type CallAnswer, call, isDenied } from "../api";
 import { type Asker, versionsBelow } from "./listing";
-import { type Folder, isFolderKey } from "./places";
+import { type Folder, type Picked, isFolderKey } from "./places";
 
 export type Versioning = "enabled" | "suspended" | "never" | "unknown";
 
+/** Beyond so many files and folders, or versions, the warning is given without looking. */
+const MOST_PLACES_EXAMINED = 20;
+const MOST_VERSIONS_EXAMINED = 5000;
+
 export function mayUndelete({ may, versioning }: CallAnswer<"bucket">): boolean {
   if (!may.list_versions) return false;
-  return versioning === "suspended" ? may.delete_versions : may.read_versions && may.write;
+  return (may.read_versions && may.write) || (versioning === "suspended" && may.delete_versions);
 }
 
 /** "unknown" is for who may not read the setting. */
@@ -20,6 +24,31 @@ export async function versioningOf({ bucket, prefix }: Folder, signal?: AbortSig
 }
 
 export type VersioningFacts = Awaited<ReturnType<typeof versioningOf>>;
+
+/** The versioning that counts for these files: without a version "null", suspended is enabled. */
+export async function fateOfOld(
+  asker: Asker,
+  { versioning, may }: VersioningFacts,
+  { bucket, folders, files }: Picked,
+): Promise<Versioning> {
+  const places = [...folders, ...files.map(({ key }) => key)];
+  if (versioning !== "suspended" || !may.list_versions || places.length > MOST_PLACES_EXAMINED)
+    return versioning;
+  let examined = 0;
+  try {
+    for (const place of places) {
+      for await (const { key, version, isMarker } of versionsBelow(asker, bucket, place)) {
+        if (key !== place && !folders.includes(place)) break;
+        if ((version === "null" && !isMarker) || ++examined > MOST_VERSIONS_EXAMINED)
+          return versioning;
+      }
+    }
+    return "enabled";
+  } catch (error) {
+    if (isDenied(error)) return versioning;
+    throw error;
+  }
+}
 
 /** Whether a write may destroy a version, although no file is in its way. */
 export async function endangersDeleted(
