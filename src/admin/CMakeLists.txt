@@ -33,6 +33,7 @@ hamster_room(admin
 hamster_test(admin SOURCES
     ops/site/site_verdict_test.cc
     ops/transfer/reports_test.cc
+    built_in_policies_test.cc
     metrics/activity_test.cc metrics/disk_trend_test.cc metrics/history_test.cc metrics/totals_test.cc
     request_reader_test.cc
     change_log_test.cc fields_test.cc openapi_test.cc operation_test.cc ops/redaction_test.cc

@@ -54,8 +54,7 @@ constexpr std::string_view kOfOperator = R"(
 constexpr std::string_view kOfAuditor = R"(
     "admin:Get*", "admin:List*", "admin:CanStopNode", "admin:TestPolicies",
     "admin:ReadEvents", "admin:SearchAudit",
-    "iam:Get*", "iam:List*", "s3:ListAllMyBuckets", "s3:GetBucket*",
-    "s3:GetEncryptionConfiguration", "s3:GetLifecycleConfiguration")";
+    "iam:Get*", "iam:List*", "s3:ListAllMyBuckets", "s3:GetBucket*", "s3:Get*Configuration")";
 constexpr std::string_view kArnOfBuiltIn = "arn:aws:iam::aws:policy/";
 
 }  // namespace
