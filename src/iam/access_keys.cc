@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "iam/stops.h"
+
 namespace hamster::iam {
 
 namespace {
@@ -9,10 +11,11 @@ namespace {
 // AWS: one in use, and one to change to. The command line makes any number.
 constexpr std::size_t kMaxKeysOfUser = 2;
 
-Outcome<std::string> named_key(const Call& call) {
-    TRY_ASSIGN(std::string id, call.required("AccessKeyId"));
+Outcome<proto::Credential> named_key(const Call& call) {
+    TRY_ASSIGN(const std::string id, call.required("AccessKeyId"));
     TRY_ASSIGN(const auto keys, call.keys_of_subject());
-    if (std::ranges::find(keys, id, &proto::Credential::access_key_id) != keys.end()) return id;
+    const auto found = std::ranges::find(keys, id, &proto::Credential::access_key_id);
+    if (found != keys.end()) return *found;
     return refuse(kNoSuchEntity, "The Access Key with id " + id + " cannot be found.");
 }
 
@@ -70,15 +73,13 @@ Outcome<> update_access_key(Call& call) {
     const auto status = call.param("Status");
     if (status != "Active" && status != "Inactive")
         return invalid("Status", "be Active or Inactive");
-    TRY_ASSIGN(const std::string id, named_key(call));
-    call.change().mutable_key_status()->set_access_key_id(id);
-    call.change().mutable_key_status()->set_is_inactive(status == "Inactive");
-    return {};
+    TRY_ASSIGN(const proto::Credential key, named_key(call));
+    return plan_key_status(*call.view, key, status == "Inactive", call.now_ms, call.command);
 }
 
 Outcome<> delete_access_key(Call& call) {
-    TRY_ASSIGN(const std::string id, named_key(call));
-    call.change().mutable_erase_key()->set_access_key_id(id);
+    TRY_ASSIGN(const proto::Credential key, named_key(call));
+    call.change().mutable_erase_key()->set_access_key_id(key.access_key_id());
     return {};
 }
 

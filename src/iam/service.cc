@@ -4,6 +4,7 @@
 #include "iam/change.h"
 #include "iam/logged.h"
 #include "iam/operations.h"
+#include "iam/stops.h"
 #include "meta/replica/on_behalf.h"
 #include "s3/audit/notes.h"
 
@@ -122,6 +123,7 @@ Task<Outcome<Service::Done>> Service::run(const s3::VerifiedQuery* query,
     }
     meta::Group* const group = context_->metadata;
     Done done;
+    std::uint64_t resumed_ms = 0;
     // Those of IAM may read all users: they run on the pool, without the policies that this loop
     // remembers.
     s3::Context apart{.world = context_->world,
@@ -145,12 +147,14 @@ Task<Outcome<Service::Done>> Service::run(const s3::VerifiedQuery* query,
                   token ? &*token : nullptr};
         TRY_ASSIGN(done.body, response_of(*operation, call));
         done.new_access_key = new_key_in(*command);
+        resumed_ms = resumes_at(*command);
         return {};
     };
     meta::OnBehalf asked(
         group, caller_of_query(*query, *operation, token ? &*token : nullptr, *context_, true));
     auto changed = co_await change(&asked, pool, std::move(plan), &query->identity());
     CO_TRY(changed);
+    co_await outwait_stop(&context_->world->clock, resumed_ms);
     if (!operation->is_of_sts() || done.new_access_key.empty()) co_return done;
     // A key that was revoked meanwhile may be back under its id, with another secret. The temporary
     // key would then work, so nobody gets it.

@@ -204,7 +204,7 @@ TEST_F(NodeTest, UsersLiveThroughTheControlApi) {
 Task<iam::Outcome<>> set_disabled(Process* process, std::string name, bool disabled) {
     iam::Plan plan = [name, disabled](const meta::View& view,
                                       proto::Command* command) -> iam::Outcome<> {
-        return admin::plan_disabling(view, name, disabled, command);
+        return admin::plan_disabling(view, name, disabled, 0, command);
     };
     return iam::change(&process->node->metadata(), nullptr, std::move(plan));
 }

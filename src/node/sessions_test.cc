@@ -63,14 +63,30 @@ TEST(Sessions, EndWithEachKeyOfTheirChain) {
     std::vector<Key> chain{key_of_new_user(&scene, "ada")};
     while (chain.size() <= s3::kMaxChain) chain.push_back(key_in(assume(&scene, chain.back())));
     EXPECT_EQ(element_of(assume(&scene, chain.back()), "Code"), "ValidationError");
-    scene.ask(to_control("/v1/users/disable", R"({"name":"ada"})"));
-    EXPECT_FALSE(works(&scene, chain.back()));
-    scene.ask(to_control("/v1/users/enable", R"({"name":"ada"})"));
     EXPECT_TRUE(works(&scene, chain.back()));
     revoke(&scene, chain[3]);
     for (std::size_t i = 0; i < chain.size(); ++i) EXPECT_EQ(works(&scene, chain[i]), i < 3) << i;
     scene.ask(to_control("/v1/users/delete", R"({"name":"ada"})"));
     EXPECT_FALSE(works(&scene, chain[2]));
+}
+
+TEST(Sessions, StayEndedWhenTheirUserIsEnabledAgain) {
+    for (const std::uint32_t level : {meta::kTracksKeysFrom - 1, meta::kLevel}) {
+        Scene scene(level);
+        scene.start();
+        make_open_role(&scene);
+        const Key lasting = key_of_new_user(&scene, "ada");
+        const Key chained = key_in(assume(&scene, key_in(assume(&scene, lasting))));
+        EXPECT_TRUE(works(&scene, chained));
+        scene.ask(to_control("/v1/users/disable", R"({"name":"ada"})"));
+        EXPECT_FALSE(works(&scene, chained));
+        scene.stop();
+        scene.run_as(meta::kLevel);
+        scene.start();
+        scene.ask(to_control("/v1/users/enable", R"({"name":"ada"})"));
+        EXPECT_FALSE(works(&scene, chained)) << level;
+        EXPECT_TRUE(works(&scene, key_in(assume(&scene, key_in(assume(&scene, lasting))))));
+    }
 }
 
 TEST(Sessions, OfTheLevelBeforeWorkUntilTheyEndAndCannotRenewThemselves) {

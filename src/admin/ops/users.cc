@@ -8,6 +8,7 @@
 #include "admin/ops/metadata_calls.h"
 #include "base/dates.h"
 #include "base/encoding.h"
+#include "iam/stops.h"
 #include "meta/schema/level.h"
 
 namespace hamster::admin {
@@ -68,23 +69,28 @@ iam::Outcome<> plan_deleting(const meta::View& view, std::string_view name,
     return {};
 }
 
-Task<Result<Nothing>> set_user_disabled(UsersCall* node, const UserRequest& request,
-                                        bool disabled) {
-    return plan_and_commit<Nothing>(
-        node, request.caller,
-        [=](const meta::View& view, proto::Command* command) -> iam::Outcome<Nothing> {
-            TRY(plan_disabling(view, request.name, disabled, command));
-            return Nothing{};
-        });
+Task<Result<Nothing>> set_user_disabled(UsersCall* node, UserRequest request, bool disabled) {
+    const std::uint64_t now_ms = node->metadata->clocks_now();
+    const auto plan = [&](const meta::View& view,
+                          proto::Command* command) -> iam::Outcome<std::uint64_t> {
+        TRY(plan_disabling(view, request.name, disabled, now_ms, command));
+        return iam::resumes_at(*command);
+    };
+    auto resumed_ms = co_await plan_and_commit<std::uint64_t>(node, request.caller, plan);
+    CO_TRY(resumed_ms);
+    co_await iam::outwait_stop(&node->control->clock, *resumed_ms);
+    co_return Nothing{};
 }
 
 }  // namespace
 
 iam::Outcome<> plan_disabling(const meta::View& view, std::string_view name, bool disabled,
-                              proto::Command* command) {
+                              std::uint64_t now_ms, proto::Command* command) {
     TRY_ASSIGN(proto::User user, user_named(view, name));
     if (user.disabled() == disabled) return {};
     user.set_disabled(disabled);
+    TRY_ASSIGN(const std::uint64_t stopped_ms, iam::time_of_stop(view, now_ms));
+    user.set_stopped_ms(stopped_ms);
     // Unguarded, it would bring back a user that has just been deleted, or its old name.
     TRY_ASSIGN(const bool is_guarded, guards_changes(view));
     proto::PutUser* const put = is_guarded ? command->mutable_change_access()->mutable_put_user()
@@ -105,11 +111,11 @@ Task<Result<NewKeyPair>> create_user(UsersCall* node, UserRequest request) {
 }
 
 Task<Result<Nothing>> disable_user(UsersCall* node, UserRequest request) {
-    return set_user_disabled(node, request, true);
+    return set_user_disabled(node, std::move(request), true);
 }
 
 Task<Result<Nothing>> enable_user(UsersCall* node, UserRequest request) {
-    return set_user_disabled(node, request, false);
+    return set_user_disabled(node, std::move(request), false);
 }
 
 Task<Result<Nothing>> delete_user(UsersCall* node, UserRequest request) {

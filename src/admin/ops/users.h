@@ -90,6 +90,6 @@ runtime::Task<Result<Nothing>> revoke_key(UsersCall* node, RevokeRequest request
 
 // The plan of disable_user and enable_user, for iam::change(). NoSuchEntity.
 iam::Outcome<> plan_disabling(const meta::View& view, std::string_view name, bool disabled,
-                              proto::Command* command);
+                              std::uint64_t now_ms, proto::Command* command);
 
 }  // namespace hamster::admin

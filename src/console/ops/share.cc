@@ -147,7 +147,9 @@ Task<Outcome<SharedLink>> make_link(const Call* call, const ShareRequest* reques
     auto as_caller = co_await deputy.perform(std::move(read));
     CO_TRY(check_read(as_caller));
 
-    const std::uint64_t now_s = call->now_ms() / 1000;
+    // A link from the second of a stop would have ended with it.
+    const std::uint64_t now_s =
+        std::max(call->now_ms(), s3::rights_of(call->who()).stopped_ms + 1000) / 1000;
     SharedLink link{.url = {}, .ends_ms = (now_s + request->seconds) * 1000};
     s3::Credential key = call->session->caller.key();
     const std::uint64_t key_ends_ms = s3::rights_of(call->who()).expires_ms;

@@ -85,6 +85,10 @@ Answered set_key_status(Txn& txn, const proto::ChangeAccess::KeyStatus& status) 
     const std::string row = credential_row(status.access_key_id());
     TRY_ASSIGN(auto key, txn.load<proto::Credential>(row));
     if (!key) return refuse(Answer::NO_SUCH_CREDENTIAL);
+    TRY_ASSIGN(const std::uint64_t stopped_ms,
+               next_stop(txn, key->stopped_ms(), status.stopped_ms(),
+                         key->is_inactive() != status.is_inactive()));
+    key->set_stopped_ms(stopped_ms);
     key->set_is_inactive(status.is_inactive());
     txn.put(row, *key);
     return next_access_revision(txn);

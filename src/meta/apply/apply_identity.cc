@@ -3,6 +3,7 @@
 #include "meta/apply/apply_parts.h"
 #include "meta/apply/session_counts.h"
 #include "meta/schema/keyspace.h"
+#include "meta/schema/level.h"
 
 namespace hamster::meta {
 
@@ -32,6 +33,18 @@ Answered erase_user_rows(Txn& txn, const std::string& user_id) {
 
 }  // namespace
 
+// The time comes with the command, because cluster time may be far ahead of the clocks by which
+// links are signed. Without a new time the value moves all the same, so that sessions end.
+Result<std::uint64_t> next_stop(const Txn& txn, std::uint64_t old, std::uint64_t given,
+                                bool switches) {
+    if (given != 0 && given != old) return given;
+    if (!switches) return old;
+    // Replicas of older releases do not look at the level here.
+    const auto level = load_level(txn);
+    if (!level && level.error().code != Code::kContradiction) return std::unexpected(level.error());
+    return level && *level >= kTracksKeysFrom ? old + 1 : old;
+}
+
 // Creates a user or changes one: its name, whether it is disabled.
 Answered apply_put_user(Txn& txn, const proto::PutUser& command) {
     proto::User user = command.user();
@@ -44,6 +57,12 @@ Answered apply_put_user(Txn& txn, const proto::PutUser& command) {
     TRY_ASSIGN(const auto old, txn.load<proto::User>(user_row(*id)));
     if (old && old->name() != user.name()) txn.erase(user_name_row(old->name()));
     user.set_created_ms(old ? old->created_ms() : txn.stamp_ms());
+    if (old) {
+        TRY_ASSIGN(const std::uint64_t stopped_ms,
+                   next_stop(txn, old->stopped_ms(), user.stopped_ms(),
+                             old->disabled() != user.disabled()));
+        user.set_stopped_ms(stopped_ms);
+    }
     // Policies have a command of their own: nobody brings back what another one has just taken.
     user.clear_entity();
     if (old && old->has_entity()) *user.mutable_entity() = old->entity();
@@ -105,6 +124,13 @@ Answered apply_put_credential(Txn& txn, const proto::PutCredential& command) {
         return refuse(Answer::INVALID_REQUEST, "the access key id is taken");
     }
     credential.set_created_ms(old ? old->created_ms() : txn.stamp_ms());
+    if (old) {
+        TRY_ASSIGN(const std::uint64_t stopped_ms,
+                   next_stop(txn, old->stopped_ms(), credential.stopped_ms(),
+                             old->is_inactive() != credential.is_inactive()));
+        credential.set_stopped_ms(stopped_ms);
+        if (old->has_use()) *credential.mutable_use() = old->use();
+    }
     txn.put(row, credential);
     return next_access_revision(txn);
 }

@@ -7,6 +7,7 @@
 
 #include "meta/apply/usage_counts.h"
 #include "meta/schema/following.h"
+#include "meta/schema/level.h"
 #include "meta/transfer/site.h"
 #include "meta/transfer/unsent.h"
 #include "meta/view/batons.h"
@@ -39,6 +40,9 @@ bool changes_pairing(const proto::Command& command) {
 
 bool counts(const proto::Command& command) {
     if (command.has_put_baton()) return command.put_baton().name() == kBatonOfMove;
+    // A second site then takes what it could not store before.
+    if (command.has_raise_level())
+        return command.raise_level().level() >= kTracksKeysFrom || command.follows_at() != 0;
     return command.follows_at() != 0 || may_change_description(command) ||
            changes_pairing(command) || command.has_note_following() ||
            command.has_set_encryption() || command.has_put_remote() ||
@@ -67,7 +71,7 @@ Result<std::vector<std::string>> entities_in(const Txn& txn, const proto::Comman
     }
     for (const std::string& id :
          {command.delete_credential().access_key_id(), change.erase_key().access_key_id(),
-          change.key_status().access_key_id()}) {
+          change.key_status().access_key_id(), change.key_name().access_key_id()}) {
         TRY_ASSIGN(const auto key, txn.load<proto::Credential>(credential_row(id)));
         if (key && !key->has_session()) ids.push_back(key->user_id());
     }

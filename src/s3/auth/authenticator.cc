@@ -9,6 +9,7 @@
 #include "crypto/digest.h"
 #include "meta/schema/limits.h"
 #include "s3/auth/post_policy.h"
+#include "s3/auth/rights.h"
 #include "s3/front/amz_headers.h"
 #include "s3/front/operations.h"
 #include "s3/front/query_headers.h"
@@ -30,6 +31,23 @@ bool same_signature(std::string_view a, std::string_view b) {
 std::string mark_of_secret(std::string_view secret) {
     const std::string text = "hamster console session\n" + std::string(secret);
     return crypto::sha256(base::as_bytes(text));
+}
+
+// It changes with the secret, and with each stop of the key or its user.
+std::string mark_of_session(const Credential& key) {
+    const std::uint64_t stop_mark = rights_of(key.identity).stop_mark;
+    return mark_of_secret(stop_mark == 0 ? key.secret
+                                         : key.secret + "\n" + std::to_string(stop_mark));
+}
+
+// The link of a temporary key ends with that key, whatever its date is.
+S3Result<> check_not_stopped(const Identity& signer, const Signing& signing) {
+    if (!signing.is_link() || !signing.signed_ms) return {};
+    const Rights& rights = rights_of(signer);
+    if (rights.stopped_ms == 0 || rights.is_temporary || *signing.signed_ms > rights.stopped_ms)
+        return {};
+    return refuse(ErrorCode::kAccessDenied,
+                  "This link has ended, because its key or user was disabled. Ask for a new one.");
 }
 
 WantedScope scope_of_s3(const Settings& settings) {
@@ -181,6 +199,7 @@ runtime::Task<S3Result<>> Authenticator::prove_v4(RequestHead* head, Proof* proo
     CO_TRY_ASSIGN(proof->identity, identity_if_signed(used, matches, claim.access_key_id));
     proof->signing.place = place_of(claim.presigned);
     proof->signing.signed_ms = claim.signed_ms;
+    CO_TRY(check_not_stopped(proof->identity, proof->signing));
     if (line.starts_with("STREAMING-")) proof->seed = {expected, key.raw(), claim.amz_date, {}};
     proof->seed.scope = std::move(claim.scope);
     co_return S3Result<>();
@@ -283,29 +302,29 @@ runtime::Task<S3Result<SessionClaim>> Authenticator::verify_secret(std::string a
         co_return std::unexpected(used.error());
     }
     const KeyInUse key = used.value_or(KeyInUse{});
-    std::string mark = mark_of_secret(secret);
-    const bool matches = same_signature(mark, mark_of_secret(key.secret));
+    const bool matches = same_signature(mark_of_secret(secret), mark_of_secret(key.secret));
     if (key.credential == nullptr) co_return refuse(ErrorCode::kInvalidAccessKeyId);
     if (!matches) {
         S3Error error{ErrorCode::kInvalidAccessKeyId, {}, {}, {}};
         error.details.emplace_back("AWSAccessKeyId", std::move(access_key_id));
         co_return std::unexpected(std::move(error));
     }
-    co_return SessionClaim{std::move(access_key_id), std::move(mark)};
+    co_return SessionClaim{std::move(access_key_id), mark_of_session(*key.credential)};
 }
 
 runtime::Task<Result<bool>> Authenticator::still_holds(const Identity* signer) {
     auto found = co_await credentials_->find(signer->access_key_id);
     CO_TRY_ASSIGN(const std::optional<Credential> key, found);
     co_return key && !key->has_ended && key->identity.user == signer->user &&
-        key->identity.root_print == signer->root_print;
+        key->identity.root_print == signer->root_print &&
+        rights_of(key->identity).stop_mark == rights_of(*signer).stop_mark;
 }
 
 runtime::Task<S3Result<VerifiedSession>> Authenticator::verify_session(SessionClaim claim) {
     auto found = co_await credentials_->find(std::move(claim.access_key_id));
     if (!found) co_return std::unexpected(from_error(found.error()));
     std::optional<Credential>& key = *found;
-    if (!key || key->has_ended || !same_signature(claim.mark, mark_of_secret(key->secret))) {
+    if (!key || key->has_ended || !same_signature(claim.mark, mark_of_session(*key))) {
         co_return refuse(ErrorCode::kInvalidAccessKeyId);
     }
     co_return VerifiedSession(std::move(*key));
@@ -383,6 +402,9 @@ runtime::Task<S3Result<Authenticated>> Authenticator::verify_form(RequestHead he
     S3Result<Identity> proved = Identity::anonymous();
     if (claim) proved = co_await prove_form(&*claim, policy, field_of(fields, kTokenHeader));
     CO_TRY_ASSIGN(Identity identity, proved);
+    if (claim) {
+        CO_TRY(check_not_stopped(identity, signing_of(*claim)));
+    }
 
     CO_TRY(substitute_file_name(fields, file_name));
     S3Result<PolicyLimits> limits = PolicyLimits{};

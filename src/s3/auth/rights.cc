@@ -134,6 +134,7 @@ class RightsReader {
         if (!is_usable || !lasting || lasting->is_inactive()) return std::nullopt;
         if (lasting->user_id() != key.user_id())
             return std::nullopt;  // another key has that id now
+        if (user && !read_stops(*user, *lasting, key)) return std::nullopt;
         if (!lasting->policy().empty()) rights_.of_key.add("", parse(lasting->policy()));
         if (key.has_session()) {
             TRY_ASSIGN(const Chain chain, whole_chain(*view_, key.session()));
@@ -162,6 +163,15 @@ class RightsReader {
     }
 
   private:
+    // False: it is a temporary key from before the last stop.
+    bool read_stops(const proto::User& user, const proto::Credential& lasting,
+                    const proto::Credential& key) {
+        rights_.lasting_created_ms = lasting.created_ms();
+        rights_.stopped_ms = std::max(user.stopped_ms(), lasting.stopped_ms());
+        rights_.stop_mark = user.stopped_ms() + lasting.stopped_ms();
+        return !key.has_session() || key.session().stop_mark() == rights_.stop_mark;
+    }
+
     // False: a user or provider of the first site has assumed a role of the second site's own.
     Result<bool> read_site(const proto::Credential& key) {
         TRY_ASSIGN(rights_.is_followed, is_of_first_site(*view_, identity_.user.view()));

@@ -60,6 +60,7 @@ Result<void> add_users(const meta::View& view, Description* out) {
         proto::DescribedEntity& one = *out->entities[user.user_id()].mutable_entity();
         *one.mutable_entity() = meta::entity_of(user);
         one.set_disabled(user.disabled());
+        one.set_stopped_ms(user.stopped_ms());
         const auto id = base::UserId::from_bytes(user.user_id());
         if (!id) return fail(Code::kCorrupt, "a user row holds a malformed id");
         TRY_ASSIGN(*one.mutable_quota(), meta::quota_of(view, *id));
@@ -97,6 +98,7 @@ Result<void> add_keys(const meta::View& view, const crypto::SecretRing& secrets,
         item.set_secret(std::move(*secret));
         key.clear_sealed_secret();
         key.clear_secret();
+        key.clear_use();
         *item.mutable_key() = std::move(key);
     }
     return {};

@@ -41,6 +41,7 @@ bool is_good_entity(const proto::Described& item) {
         return false;
     }
     if (!is_user && (item.entity().disabled() || item.entity().has_quota())) return false;
+    if (item.entity().stopped_ms() > (is_user ? kLastDateMs : 0)) return false;
     if (entity.kind() == Entity::PROVIDER) {
         Entity named;
         if (!iam::set_issuer(&named, entity.issuer()) || named.name() != entity.name())
@@ -64,6 +65,7 @@ bool is_good_key(const proto::Described& item) {
     return !id.empty() && id.size() <= s3::kMaxAccessKeyBytes && is_one_line(id) &&
            !id.starts_with(meta::kTemporaryKey) && !key.has_session() && !item.secret().empty() &&
            key.sealed_secret().empty() && key.secret() == 0 && is_date(key.expires_ms()) &&
+           is_date(key.stopped_ms()) && !key.has_use() &&
            (key.policy().empty() || parses(key.policy()));
 }
 

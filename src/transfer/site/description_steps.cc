@@ -28,6 +28,10 @@ bool is_same_pair(const Described* a, const Described& b) {
     return a != nullptr && a->secret() == b.secret() && a->key().user_id() == b.key().user_id();
 }
 
+bool switches_on(const Described& old, const Described& next) {
+    return old.entity().disabled() && !next.entity().disabled();
+}
+
 class Stepper {
   public:
     Stepper(const Description* now, const Description* goal, const iam::KeyMaker* maker)
@@ -72,8 +76,10 @@ class Stepper {
         }
         for (const auto& [id, item] : now_->entities) {
             const Described* const next = found_in(goal_->entities, id);
-            if (next != nullptr && next->entity().disabled() && !item.entity().disabled()) {
-                set_disabled(item, true);
+            if (next == nullptr || switches_on(item, *next)) continue;
+            if (next->entity().disabled() != item.entity().disabled() ||
+                next->entity().stopped_ms() != item.entity().stopped_ms()) {
+                set_status(item, next->entity());
             }
         }
     }
@@ -85,11 +91,12 @@ class Stepper {
         put.MergeFrom(maker_->sealed({key.access_key_id(), item.secret()}, key.user_id()));
     }
 
-    void set_disabled(const Described& item, bool is_disabled) {
+    void set_status(const Described& item, const proto::DescribedEntity& next) {
         proto::User& user = *change(item).mutable_put_user()->mutable_user();
         user.set_user_id(entity_in(item).id());
         user.set_name(entity_in(item).name());
-        user.set_disabled(is_disabled);
+        user.set_disabled(next.disabled());
+        user.set_stopped_ms(next.stopped_ms());
     }
 
     void erase_entities(Entity::Kind kind) {
@@ -138,9 +145,9 @@ class Stepper {
         if (!are_alike(entity_in(old), entity_in(item)) || old.secret() != item.secret()) {
             put_entity(item);
         }
-        const bool is_disabled = item.entity().disabled();
-        if (found == nullptr ? is_disabled : old.entity().disabled() && !is_disabled) {
-            set_disabled(item, is_disabled);
+        const bool has_status = item.entity().disabled() || item.entity().stopped_ms() != 0;
+        if (found == nullptr ? has_status : switches_on(old, item)) {
+            set_status(item, item.entity());
         }
         if (auto* set =
                 change_quota(item_name(item), old.entity().quota(), item.entity().quota())) {

@@ -72,6 +72,7 @@ class Rules {
         if (own_ids_.contains(id) || meta::is_user_of_any_pairing(at_.site, id)) {
             return stop(wanted, kIdTaken);
         }
+        if (here != nullptr) take_stop(&wanted);
         if (here != nullptr && here->entity().disabled() && !wanted.entity().disabled()) {
             wanted.mutable_entity()->set_disabled(!goal_->may_switch_on(*here));
         }
@@ -98,6 +99,15 @@ class Rules {
   private:
     static constexpr std::string_view kIdTaken =
         "Something of this site's own has its id. Make it anew at the first site.";
+
+    // The later one counts, and at once: it only ends sessions and links.
+    void take_stop(Described* wanted) {
+        const auto found = goal_->description.entities.find(entity_in(*wanted).id());
+        if (found == goal_->description.entities.end()) return;
+        proto::DescribedEntity& next = *found->second.mutable_entity();
+        next.set_stopped_ms(std::max(next.stopped_ms(), wanted->entity().stopped_ms()));
+        wanted->mutable_entity()->set_stopped_ms(next.stopped_ms());
+    }
 
     void strip(Described* wanted) {
         Entity stripped = without_admin_grants(entity_in(*wanted));

@@ -81,6 +81,11 @@ void judge_present(Goal* goal, const Described& here) {
     if (wanted == nullptr || wanted->key().user_id() != user || wanted->secret() != here.secret()) {
         return revoke(goal, here);
     }
+    // The later stop counts, and at once: it only ends sessions and links.
+    if (goal->follows(user) && wanted->key().stopped_ms() > here.key().stopped_ms() &&
+        flaw_of(*wanted).empty()) {
+        goal->description.keys.at(id).mutable_key()->set_stopped_ms(wanted->key().stopped_ms());
+    }
     const bool stops = wanted->key().is_inactive() || !flaw_of(*wanted).empty();
     if (stops && (goal->follows(user) || goal->adopts())) deactivate(goal, here);
     if (!stops && goal->keeps(user)) ask_about_shared(goal, here);
@@ -115,6 +120,7 @@ void follow(Goal* goal, Described wanted) {
     const bool is_old = goal->may_be_revoked(wanted.key().created_ms());
     if (here != nullptr) {
         wanted.mutable_key()->set_created_ms(here->key().created_ms());  // apply sets it
+        wanted.mutable_key()->set_stopped_ms(here->key().stopped_ms());
         if (goal->follows(user) && here->key().is_inactive() && !wanted.key().is_inactive()) {
             wanted.mutable_key()->set_is_inactive(!goal->may_switch_on(*here));
         }

@@ -6,6 +6,7 @@
 #include "crypto/digest.h"
 #include "crypto/hmac.h"
 #include "crypto/seal.h"
+#include "meta/schema/level.h"
 #include "meta/view/following.h"
 #include "meta/view/site.h"
 #include "transfer/site/description_check.h"
@@ -108,6 +109,14 @@ Result<Situation> read_situation(const meta::View& view, const crypto::SecretRin
         at.digests[item.name()] = crypto::sha256(base::as_bytes(item.SerializeAsString()));
         std::string why = heard_parts::take(item, key, &at.wanted);
         if (!why.empty()) at.unread[item.name()] = std::move(why);
+    }
+    TRY_ASSIGN(const proto::Level level, view.level());
+    if (level.level() < meta::kTracksKeysFrom) {  // they must not hold up a revocation
+        for (auto& [id, user] : at.wanted.entities) user.mutable_entity()->clear_stopped_ms();
+        for (auto& [id, pair] : at.wanted.keys) {
+            pair.mutable_key()->clear_stopped_ms();
+            pair.mutable_key()->clear_name();
+        }
     }
     TRY_ASSIGN(const auto marks, meta::followed_marks(view));
     for (const proto::FollowedMark& mark : marks) at.marks[mark.id()] = mark;

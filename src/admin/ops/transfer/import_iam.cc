@@ -11,6 +11,7 @@
 #include "admin/ops/users.h"
 #include "base/encoding.h"
 #include "iam/rules.h"
+#include "iam/stops.h"
 #include "meta/schema/level.h"
 #include "transfer/import/minio_iam_plan.h"
 
@@ -60,7 +61,8 @@ Result<transfer::IamPlan> plan_iam_import(const UsersCall& node, const meta::Vie
 }
 
 // Each checks again what another change may have made untrue since the plan.
-std::vector<iam::Plan> steps_before_imported_keys(const transfer::IamPlan& plan) {
+std::vector<iam::Plan> steps_before_imported_keys(const transfer::IamPlan& plan,
+                                                  std::uint64_t now_ms) {
     std::vector<iam::Plan> steps;
     steps.reserve(plan.entities.size() + plan.users_to_disable.size() +
                   plan.keys_to_deactivate.size());
@@ -71,17 +73,17 @@ std::vector<iam::Plan> steps_before_imported_keys(const transfer::IamPlan& plan)
         });
     }
     for (const std::string& name : plan.users_to_disable) {
-        steps.emplace_back([&name](const meta::View& view, proto::Command* command) {
-            return plan_disabling(view, name, true, command);
+        steps.emplace_back([&name, now_ms](const meta::View& view, proto::Command* command) {
+            return plan_disabling(view, name, true, now_ms, command);
         });
     }
     for (const std::string& id : plan.keys_to_deactivate) {
-        steps.emplace_back([&id](const meta::View&, proto::Command* command) {
-            auto& status = *command->mutable_change_access()->mutable_key_status();
-            status.set_access_key_id(id);
-            status.set_is_inactive(true);
-            return iam::Outcome<>{};
-        });
+        steps.emplace_back(
+            [&id, now_ms](const meta::View& view, proto::Command* command) -> iam::Outcome<> {
+                TRY_ASSIGN(const auto key, view.credential(id));
+                if (!key) return {};
+                return iam::plan_key_status(view, *key, true, now_ms, command);
+            });
     }
     return steps;
 }
@@ -102,7 +104,7 @@ iam::Plan step_of_imported_key(const iam::KeyMaker* maker, const transfer::IamPl
 
 Task<Result<void>> carry_out_iam_import(UsersCall* node, const transfer::IamPlan* plan,
                                         Caller caller) {
-    std::vector<iam::Plan> steps = steps_before_imported_keys(*plan);
+    std::vector<iam::Plan> steps = steps_before_imported_keys(*plan, node->metadata->clocks_now());
     for (const transfer::IamPlan::NewKey& key : plan->keys) {
         auto cleared = co_await clear_key_id(node, key.pair.access_key_id);
         CO_TRY(cleared);

@@ -2057,7 +2057,7 @@ export const t = {
     createUser: "Create a user",
     deactivate: "Deactivate",
     deactivateBody:
-      "It is refused until somebody activates it again, and so are the links and temporary keys that were made with it.",
+      "It is refused until somebody activates it again. The sessions, links and temporary keys that were made with it end for good.",
     deactivateTitle: (key: string) => `Deactivate ${key}?`,
     deleteUserBody:
       "The user and all their keys are gone for good. A user who owns a bucket cannot be deleted. Take the name out of the policies of buckets and roles: a new user of this name would get that access.",
@@ -2065,7 +2065,7 @@ export const t = {
       "First the keys, groups and policies of the user are taken away for good, then the user is deleted, unless they own a bucket. Take the name out of the policies of buckets and roles: a new user of this name would get that access.",
     disable: "Disable",
     disableBody:
-      "All keys and links of this user are refused until you enable the user again. Buckets and keys stay.",
+      "All keys of this user are refused until you enable the user again. Their sessions, links and temporary keys end for good. Buckets and keys stay.",
     disableTitle: (name: string) => `Disable “${name}”?`,
     disabled: "Disabled",
     disabledHint: "All keys of this user are refused.",
