@@ -78,7 +78,7 @@ bool is_about_policy(const FeedRecord& record) {
 bool is_about_access(const FeedRecord& record) {
     return is_of_policy_holder(record) ||
            is_of_kind(record, {FeedRecord::KEY, FeedRecord::POLICY, FeedRecord::PROVIDER,
-                               FeedRecord::SESSION, FeedRecord::OBJECT_ACL}) ||
+                               FeedRecord::SESSION, FeedRecord::SHARE, FeedRecord::OBJECT_ACL}) ||
            is_of_setting(record, {"policy", "acl", "public-access", "ownership"});
 }
 

@@ -273,6 +273,8 @@ Sentence deed_on_object(const AuditRecord& record, RecordKind::Kind kind) {
         case RecordKind::RETENTION:
             return say(record.retention ? "locked {} {}" : "removed the retention of {}",
                        {version, retention_in(record)});
+        case RecordKind::SHARE:
+            return say("shared {} by a link until {}", {version, as_time(record.value)});
         case RecordKind::LEGAL_HOLD:
             return say(record.legal_hold == "ON" ? "put a legal hold on {}"
                                                  : "lifted the legal hold of {}",

@@ -14,6 +14,8 @@
 #include "iam/change.h"
 #include "iam/sessions.h"
 #include "meta/replica/on_behalf.h"
+#include "meta/schema/origin.h"
+#include "s3/ops/version_ids.h"
 
 namespace hamster::console {
 
@@ -191,11 +193,52 @@ Task<Outcome<SharedLink>> make_link(const Call* call, const ShareRequest* reques
     co_return std::unexpected(works.error());
 }
 
+proto::Command note_of_link(const ShareRequest& request, const std::string& signer,
+                            const std::string& ends) {
+    proto::Command command;
+    proto::NoteShare& note = *command.mutable_note_share();
+    note.set_bucket(request.bucket);
+    note.set_key(request.key);
+    note.set_signer(signer);
+    note.set_ends(ends);
+    if (request.version.empty()) return command;
+    if (request.version != "null" && meta::looks_foreign(request.version)) {
+        note.set_origin_version(request.version);
+    } else if (const auto id = s3::ops::parse_version_text(request.version)) {
+        note.set_version_id(std::string(id->view()));
+    }
+    return command;
+}
+
+// Nobody gets a link that the audit log lacks.
+Task<Outcome<>> record_link(const Call* call, const ShareRequest* request, std::string signer,
+                            std::string ends) {
+    iam::Plan plan = [&](const meta::View& view, proto::Command* command) -> Outcome<> {
+        TRY_ASSIGN(const proto::Level level, view.level());
+        boost::json::object details;
+        if (level.level() >= meta::kTracksKeysFrom) {
+            *command = note_of_link(*request, signer, ends);
+        } else if (level.level() >= meta::kHasFeedFrom) {
+            command->mutable_note_operation()->set_subject(request->bucket + "/" + request->key);
+            details["expires"] = ends;
+            if (!request->version.empty()) details["version_id"] = request->version;
+        }
+        *command->mutable_caller() = call->caller("ShareObject", &call->who(), details);
+        return {};
+    };
+    auto recorded = co_await iam::change(call->context->metadata, nullptr, std::move(plan));
+    co_return recorded;
+}
+
 }  // namespace
 
 Task<Outcome<SharedLink>> share(Call* call, ShareRequest request) {
     std::string key_id;
     auto link = co_await make_link(call, &request, &key_id);
+    if (link) {
+        auto recorded = co_await record_link(call, &request, key_id, base::iso8601(link->ends_ms));
+        if (!recorded) link = std::unexpected(std::move(recorded).error());
+    }
     if (auto record =
             call->change_record("ShareObject", link ? "" : link.error().code.name, call->who())) {
         record->text("bucket", request.bucket).text("target", request.key);

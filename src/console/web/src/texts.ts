@@ -2584,6 +2584,7 @@ export const t = {
       bucket: "Buckets and their settings",
       policy: "Policies",
       access: "Users, keys and other access",
+      share: "Shared links",
       restore: "Restores",
       "cluster,recovered": "The cluster",
     } as Partial<Record<string, string>>,
