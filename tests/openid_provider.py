@@ -66,13 +66,13 @@ class Provider:
         login = {"Authorization": b"Basic " + base64.b64encode(f"{name}:secret".encode())}
         return self.ask("/token", b"grant_type=client_credentials", login)["access_token"]
 
-    def trusting(self, group):
+    def trusting(self, group, claim="groups"):
         """The trust policy of a role for the people of this group."""
         statement = {
             "Effect": "Allow",
             "Action": "sts:AssumeRoleWithWebIdentity",
             "Principal": {"Federated": f"arn:aws:iam::000000000000:oidc-provider/{self.name}"},
-            "Condition": {"ForAnyValue:StringEquals": {f"{self.name}:groups": group}},
+            "Condition": {"ForAnyValue:StringEquals": {f"{self.name}:{claim}": group}},
         }
         return json.dumps({"Version": "2012-10-17", "Statement": [statement]})
 

@@ -22,14 +22,15 @@ Task<Result<iam::ProviderAnswer>> fetch_from_provider(http::ClientOptions option
     http::Request request;
     CO_TRY_ASSIGN(request.url, http::parse_url(question.url));
     request.headers = {{"Accept", "application/json, */*"}};
-    if (question.form.empty()) {
+    if (!question.authorization.empty()) {
+        request.headers.emplace_back("Authorization", std::move(question.authorization));
+    } else if (question.form.empty()) {
         request.redirects = http::Redirects::kPublic;
-    } else {
+    }
+    if (!question.form.empty()) {
         request.method = "POST";
         request.body = std::move(question.form);
         request.headers.emplace_back("Content-Type", "application/x-www-form-urlencoded");
-        if (!question.authorization.empty())
-            request.headers.emplace_back("Authorization", std::move(question.authorization));
     }
     request.deadline = world->clock.now() + kProviderPatience;
     http::Client client(world, std::move(options));

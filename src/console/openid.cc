@@ -6,8 +6,10 @@
 #include <array>
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
+#include <set>
 
 #include "base/encoding.h"
+#include "base/letters.h"
 #include "crypto/digest.h"
 
 namespace hamster::console {
@@ -61,6 +63,14 @@ std::string_view first_claim(const iam::WebToken& token, std::string_view name) 
     return found == token.claims.end() ? std::string_view() : found->second;
 }
 
+// And not about the person.
+bool is_about_token(std::string_view claim) {
+    constexpr auto kOfTheToken = std::to_array<std::string_view>(
+        {"at_hash", "auth_time", "azp", "c_hash", "exp", "iat", "iss", "jti", "nbf", "nonce",
+         "s_hash", "session_state", "sid", "typ"});
+    return std::ranges::find(kOfTheToken, claim) != kOfTheToken.end();
+}
+
 std::string advice_about(std::string_view error, const CodeFlow& flow) {
     if (error == "invalid_client" || error == "unauthorized_client") {
         return fmt::format(
@@ -92,6 +102,7 @@ Outcome<Endpoints> endpoints_in(std::string_view configuration, std::string_view
     Endpoints endpoints;
     TRY_ASSIGN(endpoints.authorization, endpoint_in(object, "authorization_endpoint", issuer));
     TRY_ASSIGN(endpoints.token, endpoint_in(object, "token_endpoint", issuer));
+    endpoints.userinfo = endpoint_in(object, "userinfo_endpoint", issuer).value_or("");
     const auto offers = [&object](const char* method) {
         const auto* const methods = object.if_contains("token_endpoint_auth_methods_supported");
         return methods != nullptr && methods->is_array() &&
@@ -142,10 +153,11 @@ iam::ProviderQuestion code_exchange(const Endpoints& endpoints, const CodeFlow& 
     return question;
 }
 
-Outcome<std::string> id_token_in(const iam::ProviderAnswer& answer, const CodeFlow& flow) {
+Outcome<Tokens> tokens_in(const iam::ProviderAnswer& answer, const CodeFlow& flow) {
     const boost::json::object object = provider_object(answer.body);
-    std::string token = member_text(object, "id_token");
-    if (answer.status == 200 && !token.empty()) return token;
+    Tokens tokens{member_text(object, "id_token"), member_text(object, "access_token")};
+    if (!is_plain_url(tokens.access)) tokens.access.clear();  // it goes into a header
+    if (answer.status == 200 && !tokens.id.empty()) return tokens;
     std::string error = member_text(object, "error");
     if (error.empty() && answer.status == 401) error = "invalid_client";
     if (!error.empty()) {
@@ -167,6 +179,65 @@ Outcome<> check_made_for(const iam::WebToken& token, const CodeFlow& flow) {
     if (!is_ours) return iam::refuse(kSignOnRefused, "The ID token was made for another client.");
     if (first_claim(token, "nonce") == flow.nonce) return {};
     return iam::refuse(kSignOnRefused, "The ID token was made for another sign-in. Try again.");
+}
+
+std::optional<iam::WebToken> roles_token(std::string_view access_token,
+                                         const iam::WebToken& id_token, const CodeFlow& flow) {
+    auto token = iam::parse_web_token(access_token);
+    if (!token || token->issuer != id_token.issuer || token->subject != id_token.subject ||
+        first_claim(*token, "azp") != flow.client_id) {
+        return std::nullopt;
+    }
+    std::erase_if(token->claims, [](const auto& claim) {
+        return claim.first != "realm_access.roles" && !claim.first.starts_with("resource_access.");
+    });
+    if (token->claims.empty()) return std::nullopt;
+    return std::move(*token);
+}
+
+Outcome<s3::SentFacts> userinfo_in(const iam::ProviderAnswer& answer,
+                                   const iam::WebToken& id_token) {
+    if (answer.status != 200)
+        return iam::refuse(kProviderFailed, fmt::format("it answers {}", answer.status));
+    auto claims = iam::claims_in(answer.body);
+    if (!claims) return iam::refuse(kProviderFailed, claims.error().message);
+    const auto subject =
+        std::ranges::find(*claims, std::string_view("sub"), &s3::SentFacts::value_type::first);
+    if (subject == claims->end())
+        return iam::refuse(kProviderFailed, "its answer has no claim sub");
+    if (subject->second == id_token.subject) return claims;
+    return iam::refuse(kSignOnRefused,
+                       "The provider's userinfo is about another person than its ID token. Ask who "
+                       "runs the provider.");
+}
+
+void add_claims(iam::WebToken* token, const s3::SentFacts& more) {
+    std::set<std::string> settled;
+    for (const auto& [name, value] : token->claims) settled.insert(name);
+    // One address must not count as verified because another one is.
+    for (const auto& [name, value] : more) {
+        if (settled.contains(name) && (name == "email" || name == "phone_number") &&
+            first_claim(*token, name) != value) {
+            settled.insert(name + "_verified");
+        }
+    }
+    for (const auto& [name, value] : more) {
+        if (!settled.contains(name) && !is_about_token(name))
+            token->claims.emplace_back(name, value);
+    }
+}
+
+std::string missing_claim(const access::Policy& trust, std::string_view provider,
+                          const iam::WebToken& token) {
+    const std::string prefix = base::lower_case(provider) + ":";
+    for (const access::Statement& statement : trust.statements) {
+        for (const access::Condition& condition : statement.conditions) {
+            if (!condition.key.starts_with(prefix)) continue;
+            std::string claim = condition.key.substr(prefix.size());
+            if (claim != "aud" && first_claim(token, claim).empty()) return claim;
+        }
+    }
+    return {};
 }
 
 iam::Fault refusal_of_provider(std::string_view error, std::string_view description,
@@ -194,12 +265,9 @@ std::string session_name_of(const iam::WebToken& token) {
 }
 
 std::string claims_seen(const iam::WebToken& token) {
-    constexpr auto kOfTheToken = std::to_array<std::string_view>(
-        {"at_hash", "auth_time", "azp", "c_hash", "exp", "iat", "iss", "jti", "nbf", "nonce",
-         "s_hash", "session_state", "sid", "typ"});
     std::string text;
     for (const auto& [name, value] : token.claims) {
-        if (std::ranges::find(kOfTheToken, name) != kOfTheToken.end()) continue;
+        if (is_about_token(name)) continue;
         if (text.size() > kMaxClaimsTextBytes) return text + ", ...";
         text += fmt::format("{}{}={}", text.empty() ? "" : ", ", cut_short(name), cut_short(value));
     }

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/encoding.h"
+
 namespace hamster::console {
 namespace {
 
@@ -60,6 +62,54 @@ TEST(OpenId, TakesOnlyTokensOfThisClientAndFlow) {
     EXPECT_FALSE(is_taken({"x"}, {{"nonce", "nonce"}}));
     EXPECT_FALSE(is_taken({"a:b", "x"}, {{"azp", "a:b"}, {"nonce", "nonce"}}));
     EXPECT_FALSE(is_taken({"x", "a:b"}, {{"azp", "x"}, {"nonce", "nonce"}}));
+}
+
+std::string unsigned_token(const std::string& claims) {
+    const auto part = [](const std::string& text) {
+        return base::base64url_encode(base::as_bytes(text));
+    };
+    return part(R"({"alg":"RS256"})") + "." + part(R"({"exp":1,)" + claims + "}") + ".AA";
+}
+
+TEST(OpenId, NamesNestedClaimsByTheirPath) {
+    const auto claims = iam::claims_in(R"({"a": {"b": "inner", "c": ["1", 2], "C": "other"},
+        "a.b": "flat", "https://x.org/y": [{"z": true}, {"z": false}], "aud": "us"})");
+    const s3::SentFacts expected{{"a.b", "flat"},
+                                 {"a.c", "1"},
+                                 {"a.c", "2"},
+                                 {"https://x.org/y.z", "true"},
+                                 {"https://x.org/y.z", "false"}};
+    EXPECT_EQ(claims.value(), expected);
+    std::string many = "{\"" + std::string(1000, 'n') + "\": [0";
+    for (int i = 0; i < 1000; ++i) many += ",0";
+    EXPECT_FALSE(iam::claims_in(many + "]}"));
+}
+
+TEST(OpenId, AddsOnlyWhatTheIdTokenLacks) {
+    iam::WebToken token;
+    token.subject = "ada";
+    token.claims = {{"sub", "ada"}, {"email", "a@x"}};
+    const std::string more =
+        R"("sub":"ada","email":"b@x","email_verified":true,"groups":["1","2"])";
+    add_claims(&token, userinfo_in({200, unsigned_token(more)}, token).value());
+    EXPECT_EQ(claims_seen(token), "sub=ada, email=a@x, groups=1, groups=2");
+    EXPECT_FALSE(userinfo_in({200, R"({"groups":"1"})"}, token));
+}
+
+TEST(OpenId, TakesRolesOnlyOfThisPersonAndClient) {
+    iam::WebToken id_token;
+    id_token.issuer = "i";
+    id_token.subject = "s";
+    const auto roles = [&](const std::string& claims) {
+        const auto token =
+            roles_token(unsigned_token(claims + R"(,"groups":"g","realm_access":{"roles":["r"]})"),
+                        id_token, kFlow);
+        return token ? claims_seen(*token) : "";
+    };
+    EXPECT_EQ(roles(R"("iss":"i","sub":"s","azp":"a:b")"), "realm_access.roles=r");
+    EXPECT_EQ(roles(R"("iss":"x","sub":"s","azp":"a:b")"), "");
+    EXPECT_EQ(roles(R"("iss":"i","sub":"x","azp":"a:b")"), "");
+    EXPECT_EQ(roles(R"("iss":"i","sub":"s","azp":"x")"), "");
 }
 
 TEST(OpenId, NamesTheSessionAfterThePerson) {

@@ -4,6 +4,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
+#include <set>
 #include <utility>
 
 #include "base/encoding.h"
@@ -19,6 +20,9 @@ namespace {
 constexpr std::size_t kMaxTokenBytes = 20'000;  // AWS
 constexpr std::size_t kMaxWebKeys = 100;        // AWS
 constexpr double kClockSkewS = 60;              // by which a provider may be ahead
+// Of the names of all values, which a session stores. It must fit into a command.
+constexpr std::size_t kMaxClaimsBytes = 256U << 10U;
+constexpr std::size_t kBytesOfEachClaim = 64;
 
 // Empty when it is none.
 json::object object_in(std::string_view text) {
@@ -51,18 +55,64 @@ void add_values(s3::SentFacts* out, const std::string& name, const json::value& 
     for (const json::value& one : value.get_array()) add_values(out, name, one);
 }
 
-void read_claims(const json::object& claims, WebToken* token) {
-    s3::SentFacts audiences;
-    for (const auto& claim : claims) {
-        const std::string name(claim.key());
-        // Condition keys have no case: `Sub` must not stand in for `sub`.
-        if (name != base::lower_case(name)) continue;
-        add_values(name == "aud" ? &audiences : &token->claims, name, claim.value());
-        if (name != "https://aws.amazon.com/tags" || !claim.value().is_object()) continue;
-        const json::value* tags = claim.value().get_object().if_contains("principal_tags");
-        if (tags == nullptr || !tags->is_object()) continue;
-        for (const auto& tag : tags->get_object()) add_values(&token->tags, tag.key(), tag.value());
+// Reads claims level by level, so that a name which holds a dot wins over a path that is spelled
+// the same.
+class ClaimReader {
+  public:
+    Outcome<s3::SentFacts> read(const json::object& claims) && {
+        enter("", claims);
+        while (!level_.empty()) {
+            const std::size_t before = facts_.size();
+            for (const auto& [name, value] : std::exchange(level_, {})) take(name, *value);
+            for (std::size_t i = before; i < facts_.size(); ++i) above_.insert(facts_[i].first);
+        }
+        if (bytes_ <= kMaxClaimsBytes) return std::move(facts_);
+        return refuse(kInvalidIdentityToken,
+                      "The provider sends too many claims. Let it send fewer groups or roles.");
     }
+
+  private:
+    bool has_room(std::size_t bytes) {
+        bytes_ += bytes + kBytesOfEachClaim;
+        return bytes_ <= kMaxClaimsBytes;
+    }
+    void enter(const std::string& prefix, const json::object& object) {
+        for (const auto& claim : object) {
+            if (!has_room(prefix.size() + claim.key().size())) return;
+            std::string name = prefix + std::string(claim.key());
+            // Condition keys have no case: `Sub` must not stand in for `sub`.
+            if (name == base::lower_case(name) && name != "aud")
+                level_.emplace_back(std::move(name), &claim.value());
+        }
+    }
+    void take(const std::string& name, const json::value& value) {
+        if (!has_room(name.size())) return;
+        if (value.is_object()) return enter(name + ".", value.get_object());
+        if (value.is_array()) {
+            for (const json::value& one : value.get_array()) take(name, one);
+        } else if (!above_.contains(name)) {
+            add_values(&facts_, name, value);
+        }
+    }
+
+    std::vector<std::pair<std::string, const json::value*>> level_;
+    std::set<std::string> above_;
+    s3::SentFacts facts_;
+    std::size_t bytes_ = 0;
+};
+
+void read_tags(const json::object& claims, WebToken* token) {
+    const json::value* const outer = claims.if_contains("https://aws.amazon.com/tags");
+    if (outer == nullptr || !outer->is_object()) return;
+    const json::value* const tags = outer->get_object().if_contains("principal_tags");
+    if (tags == nullptr || !tags->is_object()) return;
+    for (const auto& tag : tags->get_object()) add_values(&token->tags, tag.key(), tag.value());
+}
+
+void read_audiences(const json::object& claims, WebToken* token) {
+    s3::SentFacts audiences;
+    if (const json::value* const named = claims.if_contains("aud"))
+        add_values(&audiences, "aud", *named);
     // As in AWS, the client that the token was issued to counts as its audience.
     if (claims.contains("azp")) token->audiences.push_back(text_in(claims, "azp"));
     for (const auto& audience : audiences) token->audiences.push_back(audience.second);
@@ -96,8 +146,19 @@ Outcome<WebToken> parse_web_token(std::string_view text) {
     if (token.issuer.empty() || token.subject.empty() || token.expires_s <= 0) {
         return refuse(kInvalidIdentityToken, "The token must have the claims iss, sub and exp.");
     }
-    read_claims(claims, &token);
+    TRY_ASSIGN(token.claims, ClaimReader().read(claims));
+    read_tags(claims, &token);
+    read_audiences(claims, &token);
     return token;
+}
+
+Outcome<s3::SentFacts> claims_in(std::string_view text) {
+    json::object claims = object_in(text);
+    if (claims.empty() && std::ranges::count(text, '.') == 2) {
+        text.remove_prefix(text.find('.') + 1);
+        claims = object_in(decoded(text.substr(0, text.find('.'))));
+    }
+    return ClaimReader().read(claims);
 }
 
 Result<std::vector<crypto::WebKey>> parse_key_set(std::string_view text) {

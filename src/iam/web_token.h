@@ -30,6 +30,10 @@ struct WebToken {
 };
 // InvalidIdentityToken.
 Outcome<WebToken> parse_web_token(std::string_view text);
+// Of a JSON object, or of a JWT, whose signature is not checked. All that have a name in lower
+// case, but `aud`. One inside another is named OUTER.INNER. InvalidIdentityToken: there are too
+// many.
+Outcome<s3::SentFacts> claims_in(std::string_view text);
 
 // Those of a JWK set that are for signatures. kInvalid: there is none.
 Result<std::vector<crypto::WebKey>> parse_key_set(std::string_view text);

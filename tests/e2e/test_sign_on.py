@@ -5,8 +5,10 @@ import urllib.parse
 import urllib.request
 
 import pytest
+from botocore.exceptions import ClientError
 from console_client import Console
 from openid_provider import CLIENT, CLIENT_SECRET, PUBLIC_CLIENT, Provider
+from paired_sites import client_at
 
 from cluster import Cluster, wait_for
 
@@ -220,3 +222,30 @@ def test_the_settings_outlast_other_changes_and_a_new_cluster_secret(site):
     listed = site.node.json("oidc", "list")
     assert listed["providers"][0]["sign_on"]["has_client_secret"]
     assert "s3cret" not in json.dumps(listed) + site.node.log()
+
+
+def test_groups_come_from_userinfo_if_it_is_about_the_same_person(site):
+    amy = site.page()
+    facts = amy.enter(site.sign_on(amy, "amy")).call("session").ok()
+    assert facts["name"] == "staff/amy@example.com"
+    fails(site.sign_on(site.page(), "mixed"), "SignOnRefused", "another person")
+    fails(site.sign_on(site.page(), "down"), "ProviderFailed", "admins asks for the claim groups")
+
+
+@pytest.mark.parametrize(
+    ("role", "claim"), [("chief", "realm_access.roles"), ("writer", "resource_access.my.app.roles")]
+)
+def test_nested_roles_count_in_the_console_and_at_sts(site, role, claim):
+    trust = site.provider.trusting(role, claim)
+    site.iam("CreateRole", RoleName=role, AssumeRolePolicyDocument=trust)
+    site.node.json("oidc", "add", site.provider.url, "-audience", "hamster", "-roles", role)
+    kim = site.page()  # userinfo refuses this access token, and is not needed
+    assert kim.enter(site.sign_on(kim, "kim")).call("session").ok()["name"].startswith(role)
+    fails(site.sign_on(site.page(), "torn"), "ProviderFailed", claim)
+    fails(site.sign_on(site.page(), "ada"), "NoRoleForYou")
+
+    assume = client_at(site.node, service="sts").assume_role_with_web_identity
+    wanted = {"RoleArn": f"arn:aws:iam::000000000000:role/{role}", "RoleSessionName": "job"}
+    assume(**wanted, WebIdentityToken=site.provider.token("builder"))
+    with pytest.raises(ClientError, match="AccessDenied"):
+        assume(**wanted, WebIdentityToken=site.provider.token("visitor"))

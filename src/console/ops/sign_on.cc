@@ -129,25 +129,24 @@ Outcome<FlowRecord> take_flow(Call* call, const SignOnFinishRequest& request) {
                        "This sign-in has taken too long, or was not begun in this tab. Try again.");
 }
 
-Task<Outcome<std::string>> exchange_code(const Call* call, const proto::Entity* provider,
-                                         const CodeFlow* flow, std::string code) {
+Task<Outcome<Tokens>> exchange_code(const Call* call, const proto::Entity* provider,
+                                    const Endpoints* endpoints, const CodeFlow* flow,
+                                    std::string code) {
     std::string secret;
     if (const std::string& sealed = provider->sign_in().sealed_secret(); !sealed.empty()) {
         const std::string context = crypto::for_client_secret(provider->issuer(), flow->client_id);
         CO_TRY_ASSIGN(secret, call->site->keys.secrets->open(base::as_bytes(sealed),
                                                              base::as_bytes(context)));
     }
-    auto endpoints = co_await discover(call, provider->issuer());
-    CO_TRY(endpoints);
     iam::ProviderQuestion question = code_exchange(*endpoints, *flow, code, secret);
     auto answer = co_await call->site->fetch(call->context->world, std::move(question));
     if (!answer) co_return unreachable(provider->issuer(), answer.error().context);
-    co_return id_token_in(*answer, *flow);
+    co_return tokens_in(*answer, *flow);
 }
 
-Task<Outcome<iam::WebToken>> verify_id_token(const Call* call, const proto::Entity* provider,
-                                             const CodeFlow* flow, std::string text) {
-    auto token = iam::parse_web_token(text);
+Task<Outcome<iam::WebToken>> verify_tokens(const Call* call, const proto::Entity* provider,
+                                           const CodeFlow* flow, const Tokens* tokens) {
+    auto token = iam::parse_web_token(tokens->id);
     if (!token) co_return iam::refuse(kSignOnRefused, token.error().message);
     if (token->issuer != provider->issuer())
         co_return iam::refuse(kSignOnRefused, "The ID token names another issuer.");
@@ -168,7 +167,44 @@ Task<Outcome<iam::WebToken>> verify_id_token(const Call* call, const proto::Enti
                         "({}) is wrong. The operator must set it.",
                         valid.error().message, base::iso8601(call->now_ms())));
     }
+    if (const auto roles = roles_token(tokens->access, *token, *flow)) {
+        auto is_signed = co_await keys.verify(&*roles, *provider);
+        if (is_signed) add_claims(&*token, roles->claims);
+    }
     co_return std::move(*token);
+}
+
+// Adds its claims to the token. False: the endpoint has failed, so claims may be missing.
+Task<Outcome<bool>> ask_userinfo(const Call* call, std::string url, std::string access_token,
+                                 iam::WebToken* token) {
+    if (url.empty() || access_token.empty()) co_return true;
+    iam::ProviderQuestion question{.url = std::move(url),
+                                   .authorization = "Bearer " + access_token};
+    auto answer = co_await call->site->fetch(call->context->world, std::move(question));
+    const Outcome<s3::SentFacts> claims =
+        answer ? userinfo_in(*answer, *token)
+               : iam::refuse(kProviderFailed, answer.error().context);
+    if (claims) {
+        add_claims(token, *claims);
+        co_return true;
+    }
+    if (claims.error().code.name != kProviderFailed.name) co_return std::unexpected(claims.error());
+    LOG_WARN("console", "no userinfo from the provider {}: {}", token->issuer,
+             claims.error().message);
+    co_return false;
+}
+
+// Or the person would get another role than usual, or pass a Deny.
+Outcome<> check_needs_no_userinfo(const Call& call, const proto::Entity& provider,
+                                  const proto::Entity& role, const iam::WebToken& token) {
+    const auto trust = call.context->policies.find(role.trust_policy(), access::PolicyKind::kTrust);
+    const std::string claim = trust ? missing_claim(trust->policy, provider.name(), token) : "";
+    if (claim.empty()) return {};
+    return iam::refuse(
+        kProviderFailed,
+        fmt::format("The role {} asks for the claim {}. The ID token lacks it, and the provider's "
+                    "userinfo endpoint has failed. Try again. The log of this node says more.",
+                    role.name(), claim));
 }
 
 // As AssumeRoleWithWebIdentity does it. AccessDenied: the role does not trust the person.
@@ -202,12 +238,15 @@ Task<Outcome<iam::KeyPair>> assume_for(const Call* call, const iam::WebToken* to
 }
 
 Task<Outcome<iam::KeyPair>> assume_first_role(const Call* call, const proto::Entity* provider,
-                                              const iam::WebToken* token) {
+                                              const iam::WebToken* token, bool has_all_claims) {
     std::vector<std::string> tried;
     for (const std::string& name : provider->sign_in().roles()) {
         CO_TRY_ASSIGN(auto role, call->context->metadata->here().entity(proto::Entity::ROLE, name));
         tried.push_back(role ? name : name + " (there is no such role)");
         if (!role) continue;
+        if (!has_all_claims) {
+            CO_TRY(check_needs_no_userinfo(*call, *provider, *role, *token));
+        }
         auto pair = co_await assume_for(call, token, std::move(*role));
         if (pair || pair.error().code.name != iam::kAccessDenied.name) co_return pair;
     }
@@ -219,8 +258,8 @@ Task<Outcome<iam::KeyPair>> assume_first_role(const Call* call, const proto::Ent
     co_return iam::refuse(
         kNoRoleForYou,
         fmt::format("The provider knows you, but no role trusts you. Ask the operator to change "
-                    "the trust policy of one of these: {}. Conditions see the claims of the ID "
-                    "token as {}:NAME. Yours are: {}",
+                    "the trust policy of one of these: {}. Conditions see claims "
+                    "as {}:NAME. Yours are: {}",
                     fmt::join(tried, ", "), provider->name(), claims_seen(*token)));
 }
 
@@ -271,12 +310,17 @@ Task<Outcome<Entry>> finish_sign_on(Call* call, SignOnFinishRequest request) {
     }
     const Asking asking(call->site->sign_ons);
     CO_TRY(asking.check());
-    auto text = co_await exchange_code(call, &*provider, &record.flow, std::move(request.code));
-    CO_TRY(text);
-    auto token = co_await verify_id_token(call, &*provider, &record.flow, std::move(*text));
+    auto endpoints = co_await discover(call, provider->issuer());
+    CO_TRY(endpoints);
+    auto tokens = co_await exchange_code(call, &*provider, &*endpoints, &record.flow,
+                                         std::move(request.code));
+    CO_TRY(tokens);
+    auto token = co_await verify_tokens(call, &*provider, &record.flow, &*tokens);
     CO_TRY(token);
     call->vouched_for = iam::person_of(*token);
-    auto pair = co_await assume_first_role(call, &*provider, &*token);
+    auto has_all_claims = co_await ask_userinfo(call, endpoints->userinfo, tokens->access, &*token);
+    CO_TRY(has_all_claims);
+    auto pair = co_await assume_first_role(call, &*provider, &*token, *has_all_claims);
     CO_TRY(pair);
     auto claim = co_await call->visit->authenticator().verify_secret(
         pair->access_key_id, pair->secret_access_key, iam::session_token(pair->secret_access_key));

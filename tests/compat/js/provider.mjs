@@ -1,7 +1,7 @@
 // An OpenID provider (the package oidc-provider) with a new key. Programs get tokens that name them.
 // People sign in by their name alone, on a page that needs no other host.
 // usage: node provider.mjs PORT ALGORITHM CERTIFICATE KEY [REDIRECT_URI...]
-import { generateKeyPairSync } from "node:crypto";
+import { generateKeyPairSync, sign } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:https";
 import { text } from "node:stream/consumers";
@@ -25,6 +25,12 @@ const consoles = [
   { client_id: "console:secret", client_secret: "s3cret +%/:&" },
 ].map((client) => ({ ...client, redirect_uris: redirects, id_token_signed_response_alg: alg }));
 const groups = { ada: ["staff", "admins"], bob: ["staff"], eve: ["guests"] };
+// These have their groups only in userinfo, as at Authelia. For two of them, that goes wrong.
+const discreet = ["amy", "mixed", "down"];
+for (const name of discreet) groups[name] = ["staff"];
+// These have roles only in the access token, as at Keycloak. That of the second has a bad signature.
+groups.kim = groups.torn = ["guests"];
+const roles = { realm_access: { roles: ["chief"] }, resource_access: { "my.app": { roles: ["writer"] } } };
 const page = (body) =>
   `<!doctype html><html lang="en"><title>Provider</title><link rel="icon" href="data:,">
    <main><h1>Provider</h1>${body}</main></html>`;
@@ -38,7 +44,10 @@ const provider = new Provider(`https://localhost:${port}`, {
   conformIdTokenClaims: false,
   findAccount: (context, sub) => ({
     accountId: sub,
-    claims: () => ({ sub, email: `${sub}@example.com`, groups: groups[sub] }),
+    claims: (use) =>
+      use === "id_token" && discreet.includes(sub)
+        ? { sub }
+        : { sub, email: `${sub}@example.com`, groups: groups[sub] },
   }),
   renderError: (context, out) => {
     context.type = "html";
@@ -53,6 +62,7 @@ const provider = new Provider(`https://localhost:${port}`, {
     Session: 3600,
   },
   extraTokenClaims: (context, token) => ({
+    ...(token.clientId === "builder" && roles),
     groups: token.clientId === "builder" ? ["developers", "staff"] : ["developers", "guests"],
   }),
   features: {
@@ -68,6 +78,21 @@ const provider = new Provider(`https://localhost:${port}`, {
       }),
     },
   },
+});
+
+provider.use(async (context, next) => {
+  await next();
+  const { body } = context;
+  if (body?.sub === "mixed") body.sub = "ada";
+  if (body?.sub === "down") context.status = 503;
+  if (!body?.id_token) return;
+  const [head, payload, signature] = body.id_token.split(".");
+  const { iss, sub, exp, aud } = JSON.parse(Buffer.from(payload, "base64url"));
+  if (sub !== "kim" && sub !== "torn") return;
+  const claims = JSON.stringify({ iss, sub, exp, aud: "account", azp: aud, ...roles });
+  const signed = `${head}.${Buffer.from(claims).toString("base64url")}`;
+  const good = sign("sha256", Buffer.from(signed), privateKey).toString("base64url");
+  body.access_token = `${signed}.${sub === "kim" ? good : signature}`;
 });
 
 // Who is not known is refused.

@@ -2177,7 +2177,7 @@ export const t = {
     claim: "Claim",
     claimCase: "Only claims with names in lower case can be used.",
     claimHint:
-      "Its name in the ID token, such as sub or roles. Use only a claim that people cannot set themselves.",
+      "Such as sub or roles. Keycloak’s roles are realm_access.roles and resource_access.CLIENT.roles. Use only a claim that people cannot set themselves.",
     createRole: "Create a role",
     deleteOwnRoleBody:
       "Its policies are taken away first. As they are your own, you will probably be unable to finish, and the role stays without rights. It is better to ask another administrator.",
@@ -2266,7 +2266,7 @@ export const t = {
     savingApproves:
       "Somebody else has added this provider. When you save, you approve it: nodes then send requests to its URL.",
     scopes: "Scopes",
-    scopesHint: "Some providers send groups only if you add the scope groups.",
+    scopesHint: "Authelia and others send groups only if you add the scope groups.",
     secretHint: "It is stored encrypted, and never shown again.",
     secretKept: "Leave it empty to keep the one that is stored.",
     setUpSignOn: "Set up single sign-on",
@@ -2356,11 +2356,11 @@ export const t = {
     claimValues: {
       groups: {
         label: "Groups",
-        hint: "One on each line, exactly as they stand in the claim “groups” of the ID token.",
+        hint: "One on each line, exactly as they stand in the claim “groups”. For Keycloak’s roles, choose another claim above.",
       },
       email: {
         label: "Email addresses",
-        hint: "One on each line. The ID token must also say that the address is verified.",
+        hint: "One on each line. The provider must also say that the address is verified.",
       },
       claim: { label: "Values", hint: "One on each line. One that matches is enough." },
     },
