@@ -2,7 +2,7 @@ hamster_room(admin
     SOURCES
         api.cc openapi.cc request_reader.cc descriptions/descriptions.cc
         call.cc change_log.cc control.cc credentials.cc dispatch.cc endpoints.cc
-        fields.cc http_server.cc identities.cc
+        fields.cc http_server.cc identities.cc key_uses.cc
         metadata_backup.cc operation.cc root_pairs.cc usage_survey.cc
         alarms/alarm.cc alarms/alarm_watch.cc alarms/assessment.cc alarms/cluster_alarms.cc
         alarms/node_alarms.cc alarms/own_concerns.cc alarms/standing_alarms.cc
@@ -17,7 +17,7 @@ hamster_room(admin
         ops/losses.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/sign_on.cc ops/status.cc
         ops/transfer/import_iam.cc
         ops/ask_members.cc ops/jobs.cc ops/redaction.cc ops/report.cc
-        ops/unsafe_objects.cc ops/usage.cc ops/users.cc
+        ops/unsafe_objects.cc ops/usage.cc ops/user_keys.cc ops/users.cc
         ops/feed/target_status.cc ops/feed/webhooks.cc
         wording/records.cc wording/restores.cc wording/sentence.cc
         ops/site/site_versions.cc

@@ -48,6 +48,28 @@ Task<Result<std::optional<s3::Credential>>> Credentials::find(std::string access
     co_return as_of_now(*found);
 }
 
+void Credentials::note_use(const s3::Identity& who, std::string_view service) {
+    if (who.rights == nullptr || who.rights->person.is_zero()) return;
+    KeyUses& uses = identities_->uses();
+    if (round_ != uses.round() || noted_.size() >= kMaxKnown) {
+        round_ = uses.round();
+        noted_.clear();
+    }
+    const std::string& id = who.rights->is_temporary ? who.rights->parent_key : who.access_key_id;
+    const std::uint64_t created_ms = who.rights->lasting_created_ms;
+    const auto noted = noted_.find(id);
+    if (noted != noted_.end() && noted->second == created_ms) return;
+    KeyUses::Use use;
+    use.set_access_key_id(id);
+    use.set_created_ms(created_ms);
+    use.set_at_ms(metadata_->clocks_now());
+    // A client can write anything into the scope of its signature.
+    for (const char* const known : {"s3", "iam", "sts", "admin", "console"}) {
+        if (service == known) use.set_service(known);
+    }
+    if (uses.note(std::move(use))) noted_[id] = created_ms;
+}
+
 void Credentials::follow_root() {
     auto pairs = root_->all();
     if (pairs == root_pairs_) return;

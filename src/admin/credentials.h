@@ -24,6 +24,8 @@ class Credentials final : public s3::CredentialSource {
     Credentials(const RootPairs* root, meta::Group* metadata, const Identities* identities)
         : root_(root), metadata_(metadata), identities_(identities) {}
     runtime::Task<Result<std::optional<s3::Credential>>> find(std::string access_key_id) override;
+    // The use of a temporary key counts for the lasting one that it came from.
+    void note_use(const s3::Identity& who, std::string_view service) override;
 
   private:
     [[nodiscard]] Result<std::optional<s3::Credential>> read(const meta::View& view,
@@ -43,6 +45,8 @@ class Credentials final : public s3::CredentialSource {
     std::vector<s3::Credential> roots_;
     std::uint64_t generation_ = 0;  // of everything in known_
     std::map<std::string, s3::Credential, std::less<>> known_;
+    std::uint64_t round_ = 0;                     // of KeyUses, in which it was told of these keys
+    std::map<std::string, std::uint64_t> noted_;  // to when they were made
 };
 
 }  // namespace hamster::admin

@@ -9,6 +9,7 @@
 #include "crypto/sealed_for.h"
 #include "iam/change.h"
 #include "iam/giving.h"
+#include "iam/key_names.h"
 #include "iam/rules.h"
 #include "meta/replica/sealed_proposal.h"
 
@@ -144,6 +145,8 @@ Task<Result<KeyPair>> Identities::create_key(std::string name, KeyLimits limits,
     }
     auto viewed = co_await metadata_->view();
     CO_TRY(viewed);
+    const auto named = iam::check_key_name(*viewed, limits.name);
+    if (!named) co_return std::unexpected(named.error().as_error());
     auto user = user_named(*viewed, name);
     if (!user) co_return std::unexpected(user.error().as_error());
     auto pair =
@@ -159,6 +162,7 @@ Task<Result<KeyPair>> Identities::create_key_for(proto::User user, KeyLimits lim
         proto::Credential& key = *command.mutable_put_credential()->mutable_credential();
         key = maker_.sealed(pair, user.user_id());
         key.set_policy(limits.policy);
+        key.set_name(limits.name);
         key.set_expires_ms(limits.expires_ms);
         return command;
     };

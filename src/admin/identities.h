@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "admin/key_uses.h"
 #include "base/ids.h"
 #include "base/result.h"
 #include "crypto/key.h"
@@ -26,10 +27,11 @@ namespace hamster::admin {
 
 using iam::KeyPair;
 
-// Of a key that may do less than its user.
+// Of a key that may do less than its user, or has a name.
 struct KeyLimits {
     std::string policy = {};       // empty: none
     std::uint64_t expires_ms = 0;  // 0: never
+    std::string name = {};
 };
 
 // `expires` is a date as people write it. kInvalid.
@@ -55,7 +57,7 @@ class Identities {
   public:
     // The pointers outlive it.
     Identities(meta::Group* metadata, crypto::KeySource* keys, const crypto::SecretRing* secrets)
-        : metadata_(metadata), maker_{keys, secrets} {}
+        : metadata_(metadata), maker_{keys, secrets}, uses_(metadata) {}
 
     // Without `chosen` the pair is random. ops/chosen_pairs.h checks a chosen one first.
     runtime::Task<Result<KeyPair>> create_user(std::string name, Giver giver = {},
@@ -70,6 +72,7 @@ class Identities {
     // Any thread.
     [[nodiscard]] const std::atomic<std::uint64_t>& generation() const { return generation_; }
     [[nodiscard]] const iam::KeyMaker& key_maker() const { return maker_; }
+    [[nodiscard]] KeyUses& uses() const { return uses_; }
     // Users or keys were changed by whichever node.
     void note_change() { generation_.fetch_add(1); }
 
@@ -88,6 +91,7 @@ class Identities {
 
     meta::Group* metadata_;
     iam::KeyMaker maker_;
+    mutable KeyUses uses_;
     std::atomic<std::uint64_t> generation_{1};
 };
 

@@ -38,6 +38,7 @@
 #include "admin/ops/transfer/replication.h"
 #include "admin/ops/unsafe_objects.h"
 #include "admin/ops/usage.h"
+#include "admin/ops/user_keys.h"
 #include "admin/ops/users.h"
 #include "admin/request_reader.h"
 #include "base/assert.h"
@@ -245,6 +246,10 @@ const Operation kOperations[] = {
         create_limited_key, "Make a key pair with a policy or an end"),
     row("CreateKeyWithPair", "POST /v1/keys/create-with-pair", "admin:CreateKey", kCluster,
         kChanges, create_key_with_pair, "Give a user a key pair that exists already"),
+    row("ListKeys", "POST /v1/keys", "admin:ListUsers", kCluster, kReads | kLongAnswer,
+        list_user_keys, "List keys, with their names and when they were last used"),
+    row("RenameKey", "POST /v1/keys/rename", "admin:CreateKey", kCluster, kChanges, rename_key,
+        "Give a key another name, or none"),
     row("RevokeKey", "POST /v1/keys/revoke", "admin:RevokeKey", kCluster, kChanges, revoke_key,
         "Delete one key pair"),
 

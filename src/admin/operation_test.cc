@@ -62,7 +62,7 @@ TEST(Operations, EachHasARouteAndAPermission) {
 }
 
 TEST(Operations, OnlyAWholePathFindsOne) {
-    for (const char* path : {"", "/v1/", "/v1/keys", "/v1/keys/", "/v1/status/", "/v1/Status",
+    for (const char* path : {"", "/v1/", "/v1/cluster", "/v1/keys/", "/v1/status/", "/v1/Status",
                              "/v1/keys/revoke-all", "/v1/master-keys/erase"}) {
         EXPECT_EQ(operation_at(path), nullptr) << path;
     }

@@ -25,6 +25,8 @@ constexpr Example kUsersExamples[] = {
     {"user create app"},
     {"policy attach app readonly", "Let this user read all buckets instead"},
     {"key create app -expires 2035-01-01"},
+    {"key list -user app"},
+    {"key rename ACCESS_KEY_ID backups"},
     {"key delete ACCESS_KEY_ID"},
     {"user list"},
     {"user disable app"},

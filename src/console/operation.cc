@@ -89,6 +89,7 @@ const Operation kOperations[] = {
     // The caller's own keys, and policies
     row("my-keys", kSignedIn, limit::Class::kListing, list_my_keys),
     row("create-my-key", kSignedIn, limit::Class::kControl, create_my_key),
+    row("rename-my-key", kSignedIn, limit::Class::kControl, rename_my_key),
     row("revoke-my-key", kSignedIn, limit::Class::kControl, revoke_my_key),
     row("app-policy", kSignedIn, kAtOnce, app_policy),
     row("check-policy", kSignedIn, limit::Class::kControl, check_policy),

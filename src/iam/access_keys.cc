@@ -69,6 +69,20 @@ Outcome<> list_access_keys(Call& call) {
     return {};
 }
 
+// As in AWS, the date is absent also if the last use is older than the record.
+Outcome<> get_access_key_last_used(Call& call) {
+    TRY_ASSIGN(const proto::Credential key, named_key(call));
+    const proto::KeyUse& use = key.use();
+    const std::string none = "N/A";
+    call.xml.element("UserName", call.subject.name());
+    call.xml.open("AccessKeyLastUsed");
+    if (use.last_ms() != 0) call.xml.element("LastUsedDate", s3::xml_time(use.last_ms()));
+    call.xml.element("ServiceName", use.service().empty() ? none : use.service());
+    call.xml.element("Region", use.last_ms() == 0 ? none : call.context->settings->region);
+    call.xml.close();
+    return {};
+}
+
 Outcome<> update_access_key(Call& call) {
     const auto status = call.param("Status");
     if (status != "Active" && status != "Inactive")

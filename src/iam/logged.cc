@@ -63,6 +63,7 @@ std::string target_of_query(const s3::VerifiedQuery& query, const Operation& ope
     if (operation.name.starts_with("AssumeRole")) return param("RoleArn");
     if (operation.name == "GetFederationToken") return "federated-user/" + param("Name");
     if (operation.is_of_sts() || operation.about == About::kAll) return {};
+    if (operation.about == About::kKey) return {};  // it may be a secret in the wrong field
     const std::string word = word_of(operation.kind);
     const bool is_new = operation.about == About::kNew;
     if (operation.kind == Entity::PROVIDER) return param(is_new ? "Url" : word + "Arn");

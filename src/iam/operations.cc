@@ -70,6 +70,7 @@ constexpr Operation kOperations[] = {
     {"ListGroupsForUser", kNamed, Entity::USER, list_groups_for_user},
     {"CreateAccessKey", kCaller, Entity::USER, create_access_key},
     {"ListAccessKeys", kCaller, Entity::USER, list_access_keys},
+    {"GetAccessKeyLastUsed", kKey, Entity::USER, get_access_key_last_used},
     {"UpdateAccessKey", kCaller, Entity::USER, update_access_key},
     {"DeleteAccessKey", kCaller, Entity::USER, delete_access_key},
     {"CreatePolicy", kNew, Entity::POLICY, create_policy},
@@ -191,6 +192,23 @@ Outcome<> open_by_name(const Operation& operation, Call& call) {
     return {};
 }
 
+// Who may not do it learns neither whether the key exists nor whose it is.
+Outcome<> open_by_key(const Operation& operation, Call& call) {
+    TRY_ASSIGN(const std::string id, call.required("AccessKeyId"));
+    TRY_ASSIGN(const auto key, call.view->credential(id));
+    const auto holder = base::UserId::from_bytes(key ? key->user_id() : "");
+    TRY_ASSIGN(const auto user, call.view->user(holder.value_or(base::UserId{})));
+    if (user) call.subject = meta::entity_of(*user);
+    Outcome<> allowed = authorize_operation(operation, call, s3::arn_of(call.subject));
+    if (!allowed) {
+        allowed.error().message =
+            "You are not authorized to perform iam:" + std::string(operation.name) +
+            " on the user of this key.";
+    }
+    if (allowed && !user) return refuse(kNoSuchEntity, "No user has this access key.");
+    return allowed;
+}
+
 Outcome<> open_subject(const Operation& operation, Call& call) {
     const s3::Rights& who = rights_of(*call.who);
     // AWS wants MFA for this: a temporary key of a user cannot make itself a lasting one.
@@ -204,6 +222,7 @@ Outcome<> open_subject(const Operation& operation, Call& call) {
     if (operation.about == kAll)
         return authorize_operation(operation, call, s3::arn_of(call.subject));
     if (operation.about == kNew) return open_new(operation, call);
+    if (operation.about == kKey) return open_by_key(operation, call);
     const bool has_arn = operation.kind == Entity::POLICY || operation.kind == Entity::PROVIDER;
     return has_arn ? open_by_arn(operation, call) : open_by_name(operation, call);
 }

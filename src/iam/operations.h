@@ -14,6 +14,7 @@ enum class About : std::uint8_t {
     kNew,      // an entity that it makes
     kNamed,    // one that exists
     kCaller,   // the same; the caller if it names none
+    kKey,      // the user of an access key
     kAll,      // all of a kind
     kSession,  // of STS
     kToken,    // of STS; a token takes the place of the signature

@@ -28,7 +28,7 @@ hamster_room(meta
         transfer/foreign.cc transfer/news.cc transfer/imports.cc transfer/links.cc transfer/owed.cc transfer/remotes.cc
         transfer/site.cc transfer/site_news.cc view/site.cc
         view/feed.cc view/feed_targets.cc view/imports.cc view/links.cc view/named_versions.cc
-        transfer/following.cc view/following.cc
+        transfer/following.cc view/following.cc view/key_uses.cc
         schema/site_versions.cc transfer/harms.cc transfer/site_expiry.cc transfer/site_guard.cc
         transfer/from_site.cc transfer/site_links.cc transfer/withheld.cc view/site_buckets.cc view/site_links.cc
         view/version_walk.cc view/view.cc view/view_access.cc view/view_cluster.cc view/view_layout.cc

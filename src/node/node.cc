@@ -201,6 +201,7 @@ Task<Result<void>> NodeImpl::start() {
     feed_->start();
     transfers_->start();
     checks_->start(&cluster_chores_);
+    identities_->uses().start(&cluster_chores_);
     disk_watch_->start();
     alarms_->start(&cluster_chores_);
     start_upkeep(&backend_, &upkeep_, options_.on_damaged_index);
@@ -631,6 +632,7 @@ Task<void> NodeImpl::stop() {
     for (const auto& front : fronts_) drains.push_back(front->drain(options_.drain));
     auto drained = co_await runtime::when_all(std::move(drains));
     (void)drained;
+    if (identities_) co_await identities_->uses().finish(&control_->clock);
     if (feed_) co_await feed_->exporter().finish();
     if (control_server_) co_await control_server_->stop();
     if (group_) group_->end_waiting();

@@ -2,6 +2,8 @@
 // number. tests/s3_scripts/sts.script has the rest.
 #include "iam/sessions.h"
 
+#include <set>
+
 #include "node/testing/node_scene.h"
 #include "s3/auth/rights.h"
 
@@ -87,6 +89,33 @@ TEST(Sessions, StayEndedWhenTheirUserIsEnabledAgain) {
         EXPECT_FALSE(works(&scene, chained)) << level;
         EXPECT_TRUE(works(&scene, key_in(assume(&scene, key_in(assume(&scene, lasting))))));
     }
+}
+
+TEST(KeyUses, AreWrittenSeldomAndClaimNothingOfOlderKeys) {
+    Scene scene(meta::kTracksKeysFrom - 1);
+    scene.start();
+    const Key key = key_of_new_user(&scene, "ada");
+    const auto listed = [&] { return scene.ask(to_control("/v1/keys", "{}")); };
+    EXPECT_TRUE(works(&scene, key));
+    EXPECT_TRUE(listed().contains(R"("use":{"never":false})"));
+    EXPECT_TRUE(scene.ask(to_control("/v1/keys/create", R"({"name":"ada","key_name":"a"})"))
+                    .contains("0.15.0"));
+    scene.stop();
+    scene.run_as(meta::kLevel);
+    scene.start();
+    EXPECT_TRUE(listed().contains("none_since") && listed().contains(R"("never":false)"));
+
+    const std::uint64_t generation = scene.node->identities().generation();
+    std::set<std::uint64_t> written;
+    for (int minute = 0; minute < 18; ++minute) {
+        EXPECT_TRUE(works(&scene, key));
+        scene.sim.run_for(std::chrono::minutes(1));
+        written.insert(
+            scene.node->metadata().here().credential(key.id).value().value().use().last_ms());
+    }
+    EXPECT_EQ(written.size(), 2U);
+    EXPECT_FALSE(written.contains(0));
+    EXPECT_EQ(scene.node->identities().generation().load(), generation);
 }
 
 TEST(Sessions, OfTheLevelBeforeWorkUntilTheyEndAndCannotRenewThemselves) {

@@ -23,6 +23,8 @@ SCRIPT = {
     "user disable ada": 0,
     "user enable ada": 0,
     "key create ada -expires 2099-01-01 -policy policy.json -json": 0,
+    "key list -json": 0,
+    "key rename ABSENT backups": 1,
     "key delete ABSENT": 1,
     "key revoke ABSENT": 1,
     "user list -json": 0,

@@ -78,7 +78,8 @@ def fill_users(old):
     old.mc("admin", "group", "add", "old", "contractors", "leaver")
     old.mc("admin", "group", "disable", "old", "contractors")
     pair = "--access-key", "nightly", "--secret-key", PAIRS["nightly"]
-    old.mc("admin", "user", "svcacct", "add", "old", "app", *pair, "--policy", "read.json")
+    more = "--policy", "read.json", "--name", "nightly-job"
+    old.mc("admin", "user", "svcacct", "add", "old", "app", *pair, *more)
     old.mc("admin", "cluster", "iam", "export", "old")
     return old.home / "old-iam-info.zip"
 
@@ -115,6 +116,9 @@ def test_from_minio_with_a_kill_in_the_middle(fresh, tmp_path):
     with minio(tmp_path) as old:
         fill_buckets(old)
         importing(fresh, "-iam", fill_users(old))
+        listed = {key["access_key_id"]: key for key in fresh.json("key", "list")["keys"]}
+        assert listed["nightly"]["key_name"] == "nightly-job"
+        assert not listed["nightly"]["use"]["never"]
 
         keys = old.access_key, old.secret_key
         slowly = "-limit", "512KiB", "-parallel", "2"

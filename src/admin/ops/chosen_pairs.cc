@@ -119,6 +119,7 @@ Task<Result<ChosenKey>> create_key_with_pair(UsersCall* node, KeyWithPair reques
     KeyPair pair{request.access_key_id, std::move(request.secret_access_key)};
     CO_TRY(check_chosen_pair(*node, pair));
     CO_TRY_ASSIGN(KeyLimits limits, limits_of(request.expires, request.policy));
+    limits.name = request.key_name.value_or("");
     auto cleared = co_await clear_key_id(node, pair.access_key_id);
     CO_TRY(cleared);
     const Giver giver{request.caller, &node->control->pool, node->changes()};

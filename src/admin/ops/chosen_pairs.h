@@ -30,9 +30,11 @@ struct KeyWithPair {
     std::string secret_access_key{};
     std::optional<std::string> expires{};
     std::optional<std::string> policy{};
+    std::optional<std::string> key_name{};
     Caller caller = nullptr;
     Fields fields() {
         return {{"name", &name, kRequired},
+                {"key_name", &key_name},
                 {"access_key_id", &access_key_id, kRequired},
                 {"secret_access_key", &secret_access_key, kRequired | kSecret},
                 {"expires", &expires, kPlain, R"("expires" is not a text)"},

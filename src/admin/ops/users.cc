@@ -129,6 +129,7 @@ Task<Result<Nothing>> delete_user(UsersCall* node, UserRequest request) {
 
 Task<Result<NewKeyPair>> create_key(UsersCall* node, KeyRequest request) {
     CO_TRY_ASSIGN(KeyLimits limits, limits_of(request.expires, request.policy));
+    limits.name = request.key_name.value_or("");
     const Giver giver{request.caller, &node->control->pool, node->changes()};
     auto pair = co_await node->identities->create_key(request.name, std::move(limits), giver);
     CO_TRY(pair);

@@ -73,9 +73,13 @@ struct KeyRequest {
     std::string name{};  // of the user
     std::optional<std::string> expires{};
     std::optional<std::string> policy{};
+    std::optional<std::string> key_name{};
     Caller caller = nullptr;
     Fields fields() {
-        return {{"name", &name, kRequired}, {"expires", &expires}, {"policy", &policy}};
+        return {{"name", &name, kRequired},
+                {"expires", &expires},
+                {"key_name", &key_name},
+                {"policy", &policy}};
     }
 };
 runtime::Task<Result<NewKeyPair>> create_key(UsersCall* node, KeyRequest request);

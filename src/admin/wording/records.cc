@@ -185,6 +185,10 @@ Sentence deed_of_setting(const AuditRecord& record) {
 Sentence deed_of_entity(const AuditRecord& record, const Sentence& what) {
     const std::string operation = record.operation.value_or("");
     if (record.is_removed) return say("deleted {}", {what});
+    if (operation == "RenameKey" || operation == "RenameMyKey") {
+        const Text name = asked_in(record, {"key_name"});
+        return say(name ? "renamed {} to {}" : "removed the name of {}", {what, in_quotes(name)});
+    }
     const Text status = operation == "UpdateAccessKey" ? asked_in(record, {"Status"}) : Text();
     if (operation == "DisableUser" || status == "Inactive") return say("disabled {}", {what});
     if (operation == "EnableUser" || status == "Active") return say("enabled {}", {what});

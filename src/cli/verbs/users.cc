@@ -8,9 +8,12 @@
 #include <vector>
 
 #include "admin/ops/chosen_pairs.h"
+#include "admin/ops/user_keys.h"
+#include "base/shown_text.h"
 #include "cli/chosen_secret.h"
 #include "cli/control_client.h"
 #include "cli/document_file.h"
+#include "cli/metrics/figures.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -46,6 +49,26 @@ std::string users_text(const admin::UserList& list) {
                             keys.empty() ? " none" : keys);
     }
     return text;
+}
+
+std::string last_use_text(const admin::KeyUseInfo& use) {
+    const auto minute = [](const std::string& time) {
+        return time.substr(0, time.rfind(':')) + "Z";
+    };
+    if (use.last) return minute(*use.last) + (use.service ? " (" + *use.service + ")" : "");
+    if (use.never) return "never";
+    return use.none_since ? "not here since " + minute(*use.none_since) : "not known";
+}
+
+std::string user_keys_text(const admin::UserKeyList& list) {
+    if (list.keys.empty()) return "There are no keys. Those of root are not listed.";
+    std::vector<figures::Row> rows{{"USER", "ACCESS KEY", "CREATED", "LAST USED", "NAME"}};
+    for (const admin::UserKey& key : list.keys) {
+        rows.push_back({key.user, key.access_key_id + (key.inactive ? " (inactive)" : ""),
+                        key.created.substr(0, key.created.find('T')), last_use_text(key.use),
+                        base::shown_text(key.key_name)});
+    }
+    return fmt::format("{}", fmt::join(figures::aligned(rows, rows.front().size()), "\n"));
 }
 
 std::string chosen_text(const admin::ChosenKey& key) {
@@ -105,6 +128,13 @@ int run_user_delete(const Args& args, Terminal& terminal) {
 
 int run_key_create(const Args& args, Terminal& terminal) {
     admin::KeyRequest wanted{.name = args.operands()[0], .expires = args.value("expires")};
+    if (args.was_given("name")) {
+        wanted.key_name = args.at("name");
+        // A node of an older release would drop the name. It lacks this route.
+        const auto known = ask(args, admin::list_user_keys, {.user = wanted.name});
+        if (!known && known.error().code != Code::kDenied)
+            return report_failure(terminal, known.error());
+    }
     if (args.was_given("policy")) {
         const auto policy = read_policy(args.at("policy"), terminal);
         if (!policy) return report_failure(terminal, policy.error());
@@ -113,12 +143,24 @@ int run_key_create(const Args& args, Terminal& terminal) {
     if (has_chosen_pair(args)) {
         return create_with_pair(
             args, terminal, admin::create_key_with_pair,
-            admin::KeyWithPair{.expires = wanted.expires, .policy = wanted.policy});
+            admin::KeyWithPair{
+                .expires = wanted.expires, .policy = wanted.policy, .key_name = wanted.key_name});
     }
     // A node of an older release would make the key without its limits; it refuses the other route.
     const auto create =
         wanted.expires || wanted.policy ? admin::create_limited_key : admin::create_key;
     return ask_and_show(args, terminal, create, wanted, pair_text);
+}
+
+int run_key_list(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::list_user_keys, {.user = args.value("user")},
+                        user_keys_text);
+}
+
+int run_key_rename(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::rename_key,
+                        {.access_key_id = args.operands()[0], .key_name = args.operands()[1]},
+                        done_text);
 }
 
 int run_key_delete(const Args& args, Terminal& terminal) {
@@ -136,10 +178,13 @@ constexpr std::string_view kChosenLesson =
     "create`.\n";
 
 constexpr Flag kNewUserFlags[] = {kAskedNode, kChosenId, kChosenSecret, kJson};
+constexpr Flag kKeyListFlags[] = {
+    kAskedNode, {"user", "NAME", "only the keys of this user", ""}, kJson};
 constexpr Flag kKeyFlags[] = {
     kAskedNode,
     kChosenId,
     kChosenSecret,
+    {"name", "TEXT", "what the key is for; `key list` shows it", ""},
     {"policy", "FILE", "the key may do only what both this policy and its user allow", ""},
     {"expires", "DATE", "the key stops working then: YYYY-MM-DD, or YYYY-MM-DDThh:mm:ssZ", ""},
     kJson};
@@ -154,6 +199,9 @@ constexpr Verb kUserVerbs[] = {
      run_user_delete},
     {"key create", "USER", "Make another key pair for a user; shows it, once", kKeyFlags,
      run_key_create, kChosenLesson},
+    {"key list", "", "List keys, with their names and when they were last used", kKeyListFlags,
+     run_key_list},
+    {"key rename", "ACCESS_KEY_ID NAME", "Give a key another name", kClientFlags, run_key_rename},
     {"key delete", "ACCESS_KEY_ID", "Delete one key pair", kClientFlags, run_key_delete},
 };
 

@@ -9,6 +9,7 @@
 #include "base/encoding.h"
 #include "console/call.h"
 #include "iam/change.h"
+#include "iam/key_names.h"
 #include "iam/sessions.h"
 #include "s3/auth/principals.h"
 
@@ -29,17 +30,20 @@ struct KeyStanding {
     std::string why_not_list;
     std::string why_not_create;
     std::string why_not_revoke;
+    std::string why_not_rename;
 
-    [[nodiscard]] std::string why_not_revoke_this(const proto::Credential& other) const {
-        if (!why_not_revoke.empty() || other.access_key_id() == key.access_key_id())
-            return why_not_revoke;
+    // `why_not`: one of the last two.
+    [[nodiscard]] std::string why_not_this(const std::string& why_not,
+                                           const proto::Credential& other) const {
+        if (!why_not.empty() || other.access_key_id() == key.access_key_id()) return why_not;
         if (!is_limited && key.expires_ms() == 0) return {};
-        return "You have signed in with a key that has a limit or an end: it revokes only itself.";
+        return "You have signed in with a key that has a limit or an end: it renames and revokes "
+               "only itself.";
     }
 };
 
 KeyStanding without_keys(std::string kind, const std::string& why) {
-    return {std::move(kind), {}, false, why, why, why};
+    return {std::move(kind), {}, false, why, why, why, why};
 }
 
 // Sets the subject of the call, too.
@@ -77,16 +81,17 @@ Outcome<KeyStanding> standing_of(iam::Call& call) {
                            is_limited,
                            why_not("iam:ListAccessKeys"),
                            why_not("iam:CreateAccessKey"),
-                           why_not("iam:DeleteAccessKey")};
+                           why_not("iam:DeleteAccessKey"),
+                           why_not("iam:UpdateAccessKey")};
     }
     const std::string why =
         "After single sign-on your keys are temporary. They are not listed, and end when you sign "
         "out at the latest.";
-    return KeyStanding{"sign-on", std::move(*key), is_limited, why, why_not("iam:CreateAccessKey"),
-                       why};
+    return KeyStanding{
+        "sign-on", std::move(*key), is_limited, why, why_not("iam:CreateAccessKey"), why, why};
 }
 
-// Of the key that the command makes, if it makes one.
+// Of the key that the command makes or renames.
 boost::json::object limits_in(const proto::Command& command) {
     const proto::Credential& key = command.has_put_session()
                                        ? command.put_session().credential()
@@ -94,6 +99,9 @@ boost::json::object limits_in(const proto::Command& command) {
     const std::string& policy = key.has_session() ? key.session().policy() : key.policy();
     boost::json::object limits;
     if (key.expires_ms() != 0) limits["expires"] = base::iso8601(key.expires_ms());
+    const std::string& name =
+        key.name().empty() ? command.change_access().key_name().name() : key.name();
+    if (!name.empty()) limits["key_name"] = name;
     if (!policy.empty()) limits["document"] = policy;
     return limits;
 }
@@ -148,9 +156,10 @@ Outcome<MyKeys> describe_keys(const iam::Call& call, const KeyStanding& standing
     answer.can_create = answer.note.empty();
     answer.can_limit = answer.can_create && !standing.is_limited;
     if (answer.note.empty()) answer.note = standing.why_not_list;
+    TRY_ASSIGN(const meta::UseRecord record, meta::use_record(*call.view));
     answer.keys.reserve(keys.size());
     for (const proto::Credential& key : keys) {
-        const std::string why_not = standing.why_not_revoke_this(key);
+        const std::string why_not = standing.why_not_this(standing.why_not_revoke, key);
         if (answer.note.empty()) answer.note = why_not;
         answer.keys.push_back(
             {.access_key_id = key.access_key_id(),
@@ -160,7 +169,10 @@ Outcome<MyKeys> describe_keys(const iam::Call& call, const KeyStanding& standing
              .is_active = !key.is_inactive(),
              .has_ended = key.expires_ms() != 0 && key.expires_ms() <= call.now_ms,
              .is_current = key.access_key_id() == standing.key.access_key_id(),
-             .can_revoke = why_not.empty()});
+             .can_revoke = why_not.empty(),
+             .can_rename = standing.why_not_this(standing.why_not_rename, key).empty(),
+             .key_name = key.name(),
+             .use = admin::use_of_key(key, record)});
     }
     return answer;
 }
@@ -173,13 +185,15 @@ Outcome<std::string> limit_in(const MyKeyRequest& request) {
 }
 
 // `wanted` has the end and the limit.
-Outcome<MyNewKey> plan_lasting_key(iam::Call& call, MyNewKey wanted) {
+Outcome<MyNewKey> plan_lasting_key(iam::Call& call, MyNewKey wanted, const std::string& name) {
+    TRY(iam::check_key_name(*call.view, name));
     TRY_ASSIGN(const auto keys, call.keys_of_subject());
     if (keys.size() >= kMaxOwnKeys) return iam::refuse(iam::kLimitExceeded, too_many_keys());
     const iam::KeyPair pair = call.keys->lasting_pair();
     proto::Credential key = call.keys->sealed(pair, call.subject.id());
     key.set_expires_ms(wanted.expires_ms);
     key.set_policy(wanted.policy);
+    key.set_name(name);
     *call.change().mutable_put_key()->mutable_credential() = std::move(key);
     wanted.access_key_id = pair.access_key_id;
     wanted.secret_access_key = pair.secret_access_key;
@@ -230,20 +244,33 @@ Outcome<MyNewKey> plan_new_key(iam::Call& call, const KeyStanding& standing,
             wanted.policy, access::PolicyKind::kIdentity,
             own.has_session() ? access::kMostOfSessionPolicy : access::kMostOfManagedPolicy));
     }
-    if (own.has_session()) return plan_temporary_key(call, own.session(), std::move(wanted));
-    return plan_lasting_key(call, std::move(wanted));
+    if (!own.has_session()) return plan_lasting_key(call, std::move(wanted), request.key_name);
+    if (!request.key_name.empty())
+        return iam::refuse(iam::kValidationError, "A temporary key cannot have a name.");
+    return plan_temporary_key(call, own.session(), std::move(wanted));
 }
 
-Outcome<> plan_revoking(const iam::Call& call, const KeyStanding& standing, const std::string& id) {
-    if (!standing.why_not_revoke.empty())
-        return iam::refuse(iam::kAccessDenied, standing.why_not_revoke);
+Outcome<> check_may_change(const iam::Call& call, const KeyStanding& standing,
+                           const std::string& why_not_any, const std::string& id) {
+    if (!why_not_any.empty()) return iam::refuse(iam::kAccessDenied, why_not_any);
     TRY_ASSIGN(const auto key, call.view->credential(id));
     if (!key || key->has_session() || key->user_id() != call.subject.id())
         return iam::refuse(iam::kNoSuchEntity, "You have no such key.");
-    if (std::string why_not = standing.why_not_revoke_this(*key); !why_not.empty())
+    if (std::string why_not = standing.why_not_this(why_not_any, *key); !why_not.empty())
         return iam::refuse(iam::kAccessDenied, std::move(why_not));
-    call.change().mutable_erase_key()->set_access_key_id(id);
     return {};
+}
+
+Task<Outcome<admin::Nothing>> change_own_key(const Call* call, std::string_view operation,
+                                             std::string id, KeyPlan plan) {
+    auto done = co_await plan_own_keys(call, operation, std::move(plan));
+    const std::string_view error_code = done ? "" : done.error().code.name;
+    if (auto record = call->change_record(operation, error_code, call->who())) {
+        if (done) record->text("target", id);
+        record->write();
+    }
+    CO_TRY(done);
+    co_return admin::Nothing{};
 }
 
 }  // namespace
@@ -280,17 +307,20 @@ Task<Outcome<MyNewKey>> create_my_key(Call* call, MyKeyRequest request) {
 }
 
 Task<Outcome<admin::Nothing>> revoke_my_key(Call* call, MyKeyName request) {
-    KeyPlan plan = [&request](iam::Call& own, const KeyStanding& standing) {
-        return plan_revoking(own, standing, request.access_key_id);
+    KeyPlan plan = [&request](iam::Call& own, const KeyStanding& standing) -> Outcome<> {
+        TRY(check_may_change(own, standing, standing.why_not_revoke, request.access_key_id));
+        own.change().mutable_erase_key()->set_access_key_id(request.access_key_id);
+        return {};
     };
-    auto done = co_await plan_own_keys(call, "RevokeMyKey", std::move(plan));
-    const std::string_view error_code = done ? "" : done.error().code.name;
-    if (auto record = call->change_record("RevokeMyKey", error_code, call->who())) {
-        if (done) record->text("target", request.access_key_id);
-        record->write();
-    }
-    CO_TRY(done);
-    co_return admin::Nothing{};
+    co_return co_await change_own_key(call, "RevokeMyKey", request.access_key_id, std::move(plan));
+}
+
+Task<Outcome<admin::Nothing>> rename_my_key(Call* call, admin::KeyRenaming request) {
+    KeyPlan plan = [&request](iam::Call& own, const KeyStanding& standing) -> Outcome<> {
+        TRY(check_may_change(own, standing, standing.why_not_rename, request.access_key_id));
+        return iam::plan_key_name(*own.view, request.access_key_id, request.key_name, own.command);
+    };
+    co_return co_await change_own_key(call, "RenameMyKey", request.access_key_id, std::move(plan));
 }
 
 Task<Outcome<AppPolicy>> app_policy(Call* /*call*/, AppAccess request) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "admin/fields.h"
+#include "admin/ops/user_keys.h"
 #include "console/app_policy.h"
 #include "runtime/task.h"
 
@@ -27,11 +28,21 @@ struct MyKey {
     bool has_ended = false;
     bool is_current = false;  // this session stands on it
     bool can_revoke = false;
+    bool can_rename = false;
+    std::string key_name;
+    admin::KeyUseInfo use;
     admin::Fields fields() {
-        return {{"access_key_id", &access_key_id}, {"created_ms", &created_ms},
-                {"expires_ms", &expires_ms},       {"policy", &policy},
-                {"is_active", &is_active},         {"has_ended", &has_ended},
-                {"is_current", &is_current},       {"can_revoke", &can_revoke}};
+        return {{"access_key_id", &access_key_id},
+                {"created_ms", &created_ms},
+                {"expires_ms", &expires_ms},
+                {"policy", &policy},
+                {"is_active", &is_active},
+                {"has_ended", &has_ended},
+                {"is_current", &is_current},
+                {"can_revoke", &can_revoke},
+                {"can_rename", &can_rename},
+                {"key_name", &key_name},
+                {"use", &use}};
     }
 };
 struct MyKeys {
@@ -57,8 +68,10 @@ struct MyKeyRequest {
     std::uint64_t expires_ms = 0;  // 0: as late as it may
     std::optional<std::string> policy;
     std::optional<AppAccess> access;  // in place of `policy`
+    std::string key_name;
     admin::Fields fields() {
-        return {{"expires_ms", &expires_ms, admin::kPlain, "expires_ms is a whole number"},
+        return {{"key_name", &key_name},
+                {"expires_ms", &expires_ms, admin::kPlain, "expires_ms is a whole number"},
                 {"policy", &policy, admin::kDocument, "policy is a text"},
                 {"access", &access, admin::kPlain, "access has bucket, prefix and access"}};
     }
@@ -85,6 +98,8 @@ struct MyKeyName {
 };
 // NoSuchEntity, also if it is somebody else's.
 runtime::Task<iam::Outcome<admin::Nothing>> revoke_my_key(Call* call, MyKeyName request);
+// The same. A Deny of iam:UpdateAccessKey holds.
+runtime::Task<iam::Outcome<admin::Nothing>> rename_my_key(Call* call, admin::KeyRenaming request);
 
 struct AppPolicy {
     std::string policy;

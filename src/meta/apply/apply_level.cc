@@ -1,5 +1,6 @@
 // Reads and raises the level of the cluster. It never goes down, and rises only when every member
 // has promised to stay at the new level.
+#include "base/encoding.h"
 #include "meta/apply/apply_parts.h"
 #include "meta/feed/append.h"
 #include "meta/schema/keyspace.h"
@@ -35,6 +36,11 @@ Answered apply_raise_level(Txn& txn, const proto::RaiseLevel& command) {
     txn.put(system_row("level"), next);
     if (now < kHasFeedFrom && command.level() >= kHasFeedFrom) {
         TRY(begin_feed(txn));
+    }
+    if (now < kTracksKeysFrom && command.level() >= kTracksKeysFrom) {
+        std::string since;
+        base::put_be64(since, txn.stamp_ms());
+        txn.put(system_row("key-uses"), std::move(since));
     }
     if (now >= kCountsUsageFrom || command.level() < kCountsUsageFrom) return proto::Answer{};
     // The first step of the count: it is the only one for a new or small cluster.

@@ -200,6 +200,7 @@ runtime::Task<S3Result<>> Authenticator::prove_v4(RequestHead* head, Proof* proo
     proof->signing.place = place_of(claim.presigned);
     proof->signing.signed_ms = claim.signed_ms;
     CO_TRY(check_not_stopped(proof->identity, proof->signing));
+    credentials_->note_use(proof->identity, claim.scope.service);
     if (line.starts_with("STREAMING-")) proof->seed = {expected, key.raw(), claim.amz_date, {}};
     proof->seed.scope = std::move(claim.scope);
     co_return S3Result<>();
@@ -228,6 +229,7 @@ runtime::Task<S3Result<>> Authenticator::prove_v2(RequestHead* head, const Addre
     CO_TRY_ASSIGN(proof->identity, identity_if_signed(used, matches, claim.access_key_id));
     proof->signing.place = place_of(claim.presigned);
     proof->signing.is_version_2 = true;
+    credentials_->note_use(proof->identity, "s3");
     if (!claim.presigned) proof->signing.signed_ms = claim.signed_ms;
     // The body is not signed; x-amz-content-sha256 is held against it when it is there.
     proof->signing.payload = head->header("x-amz-content-sha256").value_or(kUnsignedPayload);
@@ -309,6 +311,7 @@ runtime::Task<S3Result<SessionClaim>> Authenticator::verify_secret(std::string a
         error.details.emplace_back("AWSAccessKeyId", std::move(access_key_id));
         co_return std::unexpected(std::move(error));
     }
+    credentials_->note_use(key.credential->identity, "console");
     co_return SessionClaim{std::move(access_key_id), mark_of_session(*key.credential)};
 }
 
@@ -327,6 +330,7 @@ runtime::Task<S3Result<VerifiedSession>> Authenticator::verify_session(SessionCl
     if (!key || key->has_ended || !same_signature(claim.mark, mark_of_session(*key))) {
         co_return refuse(ErrorCode::kInvalidAccessKeyId);
     }
+    credentials_->note_use(key->identity, "console");
     co_return VerifiedSession(std::move(*key));
 }
 
@@ -404,6 +408,7 @@ runtime::Task<S3Result<Authenticated>> Authenticator::verify_form(RequestHead he
     CO_TRY_ASSIGN(Identity identity, proved);
     if (claim) {
         CO_TRY(check_not_stopped(identity, signing_of(*claim)));
+        credentials_->note_use(identity, "s3");
     }
 
     CO_TRY(substitute_file_name(fields, file_name));

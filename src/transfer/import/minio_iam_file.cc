@@ -143,6 +143,7 @@ MinioIam::ServiceAccount service_account(const json::value& from) {
     MinioIam::ServiceAccount account{.parent = text(from, "parent"),
                                      .secret = text(from, "secretKey"),
                                      .is_enabled = is_enabled(from)};
+    account.name = text(from, "name");
     const json::value& claims = member(from, "claims");
     const json::value& policy = member(from, "sessionPolicy");
     if (!member(policy, "Statement").is_null() || text(claims, "sa-policy") != "inherited-policy")

@@ -34,6 +34,7 @@ struct MinioIam {
         std::optional<std::string> policy = {};  // absent: all that its parent may
         std::uint64_t expires_ms = 0;            // 0: never
         std::string obstacle = {};               // why it cannot be taken over
+        std::string name = {};
     };
     std::map<std::string, std::string> policies = {};
     std::map<std::string, User> users = {};

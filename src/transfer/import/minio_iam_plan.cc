@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/letters.h"
+#include "iam/key_names.h"
 #include "iam/rules.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/front/request.h"
@@ -324,6 +325,7 @@ class MinioIamPlanner {
                             .policy = limit.document,
                             .expires_ms = account.expires_ms,
                             .is_inactive = !account.is_enabled};
+        if (here_->keeps_key_names && iam::is_key_name(account.name)) key.name = account.name;
         if (const auto old = here_->keys.find(id); old != here_->keys.end()) {
             compare_key(key, old->second);
         } else if (const std::string why = here_->judge_pair(key.pair); !why.empty()) {
@@ -331,6 +333,7 @@ class MinioIamPlanner {
         } else {
             const char* const outcome = outcome_of(true, limit.losses);
             if (key.is_inactive) limit.losses.emplace_back("it is inactive");
+            if (key.name != account.name) limit.losses.emplace_back("its name is not kept");
             say("key", id, outcome, limit.losses);
             plan_.keys.push_back(std::move(key));
         }
@@ -347,7 +350,10 @@ class MinioIamPlanner {
         } else if (is_same_pair && old.row.policy() == key.policy &&
                    old.row.expires_ms() == key.expires_ms &&
                    old.row.is_inactive() == key.is_inactive) {
-            say("key", id, "unchanged", {});
+            // A name that it has got here stays.
+            if (key.name.empty() || !old.row.name().empty()) return say("key", id, "unchanged", {});
+            plan_.keys_to_name[id] = key.name;
+            say("key", id, "changed", {"it gets its name"});
         } else {
             say("key", id, kLeftOut,
                 {"this access key exists here with another user, secret, limit or state, and stays "

@@ -28,6 +28,7 @@ struct IamHere {
     // Why there cannot be such a user or such a pair. Empty: there can.
     std::function<std::string(const std::string&)> judge_user_name = {};
     std::function<std::string(const iam::KeyPair&)> judge_pair = {};
+    bool keeps_key_names = true;  // by the level of the cluster
 };
 
 struct IamPlan {
@@ -43,12 +44,14 @@ struct IamPlan {
         std::string policy = {};
         std::uint64_t expires_ms = 0;
         bool is_inactive = false;
+        std::string name = {};
     };
     std::vector<Line> lines = {};
     // To be done in this order. So a key never works with more rights than it ends up with.
     std::vector<proto::Entity> entities = {};
     std::vector<std::string> users_to_disable = {};
     std::vector<std::string> keys_to_deactivate = {};
+    std::map<std::string, std::string> keys_to_name = {};  // by their ids
     std::vector<NewKey> keys = {};
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "iam/key_names.h"
 #include "iam/rules.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/limits.h"
@@ -65,7 +66,7 @@ bool is_good_key(const proto::Described& item) {
     return !id.empty() && id.size() <= s3::kMaxAccessKeyBytes && is_one_line(id) &&
            !id.starts_with(meta::kTemporaryKey) && !key.has_session() && !item.secret().empty() &&
            key.sealed_secret().empty() && key.secret() == 0 && is_date(key.expires_ms()) &&
-           is_date(key.stopped_ms()) && !key.has_use() &&
+           is_date(key.stopped_ms()) && !key.has_use() && iam::is_key_name(key.name()) &&
            (key.policy().empty() || parses(key.policy()));
 }
 

@@ -10,6 +10,7 @@
 #include "admin/ops/metadata_calls.h"
 #include "admin/ops/users.h"
 #include "base/encoding.h"
+#include "iam/key_names.h"
 #include "iam/rules.h"
 #include "iam/stops.h"
 #include "meta/schema/level.h"
@@ -40,7 +41,8 @@ Result<transfer::IamPlan> plan_iam_import(const UsersCall& node, const meta::Vie
         .now_ms = now_ms,
         .new_id = [&node] { return node.identities->key_maker().new_id(); },
         .judge_user_name = [&](const std::string& name) { return why_not(check_user_name(name)); },
-        .judge_pair = [&](const KeyPair& pair) { return why_not(check_chosen_pair(node, pair)); }};
+        .judge_pair = [&](const KeyPair& pair) { return why_not(check_chosen_pair(node, pair)); },
+        .keeps_key_names = level.level() >= meta::kTracksKeysFrom};
     for (const auto kind : {proto::Entity::POLICY, proto::Entity::GROUP}) {
         TRY_ASSIGN(auto some, view.entities(kind));
         std::ranges::move(some, std::back_inserter(here.entities));
@@ -85,6 +87,11 @@ std::vector<iam::Plan> steps_before_imported_keys(const transfer::IamPlan& plan,
                 return iam::plan_key_status(view, *key, true, now_ms, command);
             });
     }
+    for (const auto& named : plan.keys_to_name) {
+        steps.emplace_back([&named](const meta::View& view, proto::Command* command) {
+            return iam::plan_key_name(view, named.first, named.second, command);
+        });
+    }
     return steps;
 }
 
@@ -98,6 +105,9 @@ iam::Plan step_of_imported_key(const iam::KeyMaker* maker, const transfer::IamPl
         row.set_policy(key->policy);
         row.set_expires_ms(key->expires_ms);
         row.set_is_inactive(key->is_inactive);
+        row.set_name(key->name);
+        TRY_ASSIGN(const proto::Level level, view.level());
+        if (level.level() >= meta::kTracksKeysFrom) row.mutable_use()->set_is_brought(true);
         return {};
     };
 }

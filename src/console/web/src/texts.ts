@@ -2029,7 +2029,6 @@ export const t = {
     revoke: "Revoke",
     revokeBody:
       "Tools that use it stop working at once, and so do the links and temporary keys that were made with it. This cannot be undone.",
-    revokeThis: (key: string) => `Revoke ${key}`,
     revokeTitle: (key: string) => `Revoke ${key}?`,
     rootKeys: "Root's key is not kept here",
     rootKeysHint:
@@ -2040,6 +2039,15 @@ export const t = {
       `You have signed in through a provider. A key that you create for a tool is not listed here. It works until ${time} at the latest, and ends when you sign out.`,
     someBuckets: (names: string) => `Buckets that exist include ${names}.`,
     thisSession: "This session",
+    keyNameHint: "What the key is for, such as “nightly backup”.",
+    keyNamed: (name: string) => `Its name is “${name}”.`,
+    keyUsedAt: (time: string) => `It was last used around ${time}.`,
+    lastUsed: "Last used",
+    neverUsed: "Never used",
+    rename: "Rename",
+    renameThis: (key: string) => `Rename ${key}`,
+    unusedSince: (time: string) => `Not here since ${time}`,
+    useUnknown: "Not known",
     whatMayTheyDo: "What may they do?",
 
     // Users.

@@ -1,8 +1,11 @@
 // Users, their keys, and groups. Each request goes to the admin API if the user has its action,
 // and else to IAM, so that either kind of right is enough.
+import type { KeyUseInfo } from "api-types";
+
 import { admin, iam, iamList, may } from "../api";
 import { type Holder, WHOLE_PAGES, afterConflict, notFound } from "./entities";
 import { stripPolicies } from "./policy_store";
+import { unlessDenied } from "./rights";
 import type { KeyPair } from "./tools";
 
 export interface Key {
@@ -12,6 +15,8 @@ export interface Key {
   /** Null: never. Undefined: IAM does not tell, nor the limit. */
   ends?: string | number | null;
   policy?: string;
+  name?: string;
+  use?: KeyUseInfo;
 }
 
 /** IAM tells only the name and the date. */
@@ -19,7 +24,7 @@ export interface User {
   name: string;
   created: string;
   disabled?: boolean;
-  keys?: Key[];
+  keyIds?: string[];
 }
 
 export interface Group {
@@ -34,14 +39,11 @@ export async function listUsers(signal?: AbortSignal): Promise<User[]> {
     return all.map((one) => ({ name: one.text("UserName"), created: one.text("CreateDate") }));
   }
   const { users } = await admin("GET /v1/users", {}, signal);
-  return users.map(({ name, created, disabled, access_key_ids, key_limits }) => ({
+  return users.map(({ name, created, disabled, access_key_ids }) => ({
     name,
     created,
     disabled,
-    keys: access_key_ids.map((id) => {
-      const { inactive, expires = null, policy } = key_limits[id] ?? {};
-      return { id, isActive: !inactive, ends: expires, policy };
-    }),
+    keyIds: access_key_ids,
   }));
 }
 
@@ -55,7 +57,7 @@ export async function findUser(name: string, signal: AbortSignal): Promise<User>
   return user;
 }
 
-export async function keysInIam(UserName: string, signal?: AbortSignal): Promise<Key[]> {
+async function keysInIam(UserName: string, signal?: AbortSignal): Promise<Key[]> {
   const all = await iamList("ListAccessKeys", "AccessKeyMetadata", { UserName }, signal);
   return all.map((one) => ({
     id: one.text("AccessKeyId"),
@@ -64,9 +66,35 @@ export async function keysInIam(UserName: string, signal?: AbortSignal): Promise
   }));
 }
 
+export async function keysOf(user: string, signal: AbortSignal): Promise<Key[]> {
+  if (may("admin:ListUsers")) {
+    const { keys } = await admin("POST /v1/keys", { user }, signal);
+    return keys.map(({ access_key_id, key_name, inactive, expires = null, ...rest }) => ({
+      ...rest,
+      id: access_key_id,
+      name: key_name,
+      isActive: !inactive,
+      ends: expires,
+    }));
+  }
+  const withUse = async (key: Key): Promise<Key> => {
+    const answer = await unlessDenied(iam("GetAccessKeyLastUsed", { AccessKeyId: key.id }, signal));
+    const last = answer?.text("AccessKeyLastUsed", "LastUsedDate");
+    return { ...key, use: { last, never: false } };
+  };
+  return Promise.all((await keysInIam(user, signal)).map(withUse));
+}
+
+interface KeyOptions {
+  key_name?: string;
+  expires?: string;
+  policy?: string;
+  chosen?: KeyPair;
+}
+
 export async function createKey(
   name: string,
-  { chosen, ...limits }: { expires?: string; policy?: string; chosen?: KeyPair } = {},
+  { chosen, ...limits }: KeyOptions = {},
 ): Promise<KeyPair> {
   if (chosen) {
     await admin("POST /v1/keys/create-with-pair", { name, ...chosen, ...limits });
@@ -74,7 +102,7 @@ export async function createKey(
   }
   if (limits.expires ?? limits.policy)
     return admin("POST /v1/keys/create-limited", { name, ...limits });
-  if (may("admin:CreateKey")) return admin("POST /v1/keys/create", { name });
+  if (may("admin:CreateKey")) return admin("POST /v1/keys/create", { name, ...limits });
   return createKeyInIam(name);
 }
 

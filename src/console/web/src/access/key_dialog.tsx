@@ -7,10 +7,12 @@ import { Dialog, Field, Input, Select, formatDuration, formatTime, openDialog } 
 import { type BucketAccess, BucketFields, NO_BUCKET, targetOf } from "./bucket_fields";
 import { change } from "./changes";
 import { ChosenPairFields, trimmed } from "./chosen_pair";
+import { KeyNameField } from "./key_name";
 import { NewPairDialog } from "./new_pair";
 import type { KeyPair } from "./tools";
 
 export interface KeyWish {
+  key_name?: string;
   expires_ms?: number;
   policy?: string;
   access?: BucketAccess;
@@ -23,6 +25,7 @@ const LIMITS = ["none", "bucket", "policy"] as const;
 
 interface KeyDialogProps {
   description: string;
+  mayName: boolean;
   mayEnd: boolean;
   mayLimit: boolean;
   mayChoose?: boolean;
@@ -38,6 +41,7 @@ interface KeyDialogProps {
 
 export function KeyDialog(props: KeyDialogProps) {
   const { latestMs } = props;
+  const [name, setName] = useState("");
   // Seconds, "" for as late as can be, or "day".
   const [end, setEnd] = useState("");
   const [day, setDay] = useState("");
@@ -59,6 +63,7 @@ export function KeyDialog(props: KeyDialogProps) {
   const submit = async () => {
     const lifetime = end === "" ? undefined : Date.now() + 1000 * Number(end);
     const wish = {
+      key_name: name.trim() || undefined,
       expires_ms: end === "day" ? endOfDay : lifetime,
       policy: limit === "policy" ? policy : undefined,
       access: limit === "bucket" ? place : undefined,
@@ -87,6 +92,7 @@ export function KeyDialog(props: KeyDialogProps) {
       onSubmit={submit}
       onClose={props.onClose}
     >
+      {props.mayName && <KeyNameField value={name} onChange={setName} />}
       {props.mayEnd && (
         <Field label={t.access.ends}>
           <Select value={end} options={ends} onChange={setEnd} />

@@ -5,7 +5,7 @@ import { session } from "../api";
 import { PolicySummary } from "../owner";
 import { go, useRoute, withQuery } from "../router";
 import { t } from "../texts";
-import { Badge, Empty, Name, SidePanel, Table, When, visible } from "../ui";
+import { Badge, Empty, Name, SidePanel, Table, When, formatTime, visible } from "../ui";
 import { ask } from "./changes";
 import type { Key } from "./directory";
 
@@ -21,10 +21,15 @@ export function isCurrent(key: Key): boolean {
 export function askToRevoke(key: Key, keys: readonly Key[], run: () => Promise<unknown>): void {
   const working = keys.filter((one) => one.isActive && !hasEnded(one));
   const isLast = working.length === 1 && working[0] === key;
-  const body = t.access.revokeBody;
+  const sentences = [
+    key.name && t.access.keyNamed(visible(key.name)),
+    key.use?.last && t.access.keyUsedAt(formatTime(key.use.last)),
+    t.access.revokeBody,
+    isLast && t.access.lastKey,
+  ];
   ask({
     title: t.access.revokeTitle(visible(key.id)),
-    body: isLast ? `${body} ${t.access.lastKey}` : body,
+    body: sentences.filter(Boolean).join(" "),
     action: t.access.revoke,
     endsMySession: isCurrent(key),
     run,
@@ -40,6 +45,13 @@ function KeyName({ of: key }: { of: Key }) {
       {hasEnded(key) && <Badge tone="warning">{t.access.ended}</Badge>}
     </div>
   );
+}
+
+function lastUseOf({ use }: Key): ComponentChildren {
+  if (use?.last) return <When time={use.last} />;
+  if (use?.never) return t.access.neverUsed;
+  if (!use?.none_since) return t.access.useUnknown;
+  return <span class="access-words">{t.access.unusedSince(formatTime(use.none_since))}</span>;
 }
 
 export function KeyTable({
@@ -61,20 +73,26 @@ export function KeyTable({
         current={opened?.id}
         columns={[
           { title: t.access.accessKey, cell: (key) => <KeyName of={key} /> },
+          keys.some(({ name }) => name) && {
+            title: t.ui.name,
+            width: "18%",
+            cell: ({ name }) => !!name && <Name wrap text={name} />,
+          },
+          { title: t.access.lastUsed, width: "14%", cell: lastUseOf },
           knowsLimits && {
             title: t.access.limit,
-            width: "18%",
+            width: "9%",
             cell: ({ id, policy }) =>
               policy ? <a href={withQuery({ key: id })}>{t.access.limited}</a> : t.access.none,
           },
           knowsLimits && {
             title: t.access.ends,
-            width: "18%",
+            width: "12%",
             cell: ({ ends }) => (ends ? <When time={ends} /> : t.access.never),
           },
           keys.some(({ created }) => created) && {
             title: t.access.created,
-            width: "18%",
+            width: "13%",
             cell: ({ created }) =>
               !!created && new Date(created).getTime() > 0 && <When time={created} />,
           },

@@ -3,11 +3,11 @@ import { type CallAnswer, call } from "../api";
 import { go, href, links, useRoute, withQuery } from "../router";
 import { t } from "../texts";
 import {
-  Button,
   Card,
   Empty,
   LinkButton,
   Loaded,
+  Menu,
   NotFound,
   Notice,
   Page,
@@ -22,6 +22,7 @@ import { useChanges } from "./changes";
 import { ClientSettings } from "./client_settings";
 import type { Key } from "./directory";
 import { KeyDialog } from "./key_dialog";
+import { askToRename } from "./key_name";
 import { KeyTable, askToRevoke } from "./key_table";
 import { CreateLink, WhenCreating } from "./listing";
 import { myUser } from "./rights";
@@ -35,18 +36,34 @@ function KeyList({ mine }: { mine: Mine }) {
     created: key.created_ms,
     ends: key.expires_ms || null,
     policy: key.policy,
+    name: key.key_name,
+    use: key.use,
   }));
-  const revoker = (key: Key) =>
-    mine.keys.some((one) => one.access_key_id === key.id && one.can_revoke) && (
-      <Button
-        icon="trash"
-        label={t.access.revokeThis(visible(key.id))}
-        onClick={() =>
-          askToRevoke(key, keys, () => call("revoke-my-key", { access_key_id: key.id }))
-        }
+  const menu = (key: Key) => {
+    const { can_rename = false, can_revoke = false } =
+      mine.keys.find((one) => one.access_key_id === key.id) ?? {};
+    if (!can_rename && !can_revoke) return null;
+    return (
+      <Menu
+        label={t.access.actionsFor(visible(key.id))}
+        items={[
+          can_rename && {
+            label: t.access.rename,
+            icon: "edit",
+            onSelect: () => askToRename(key, (fields) => call("rename-my-key", fields)),
+          },
+          can_revoke && {
+            label: t.access.revoke,
+            icon: "trash",
+            danger: true,
+            onSelect: () =>
+              askToRevoke(key, keys, () => call("revoke-my-key", { access_key_id: key.id })),
+          },
+        ]}
       />
     );
-  return <KeyTable keys={keys} actions={revoker} />;
+  };
+  return <KeyTable keys={keys} actions={menu} />;
 }
 
 function Keys({ mine }: { mine: Mine }) {
@@ -88,6 +105,7 @@ function Keys({ mine }: { mine: Mine }) {
           {(close) => (
             <KeyDialog
               description={about}
+              mayName={!isSignOn}
               mayEnd
               mayLimit={mine.can_limit}
               latestMs={mine.latest_ms}

@@ -25,7 +25,7 @@ import {
   deleteUser,
   findUser,
   groupsOf,
-  keysInIam,
+  keysOf,
   listGroups,
   revokeKey,
   setMember,
@@ -34,6 +34,7 @@ import { type Holder, linkTo } from "./entities";
 import { askToRemove } from "./groups";
 import { HeldPolicies } from "./held_policies";
 import { KeyDialog, type KeyWish } from "./key_dialog";
+import { askToRename } from "./key_name";
 import { KeyTable, askToRevoke, isCurrent } from "./key_table";
 import { CreateLink, NameLink, WhenCreating, crumbsTo, someOf } from "./listing";
 import { namesOf, pick } from "./picker";
@@ -61,33 +62,30 @@ function setActive(UserName: string, key: Key, isActive: boolean): void {
 
 function Keys({ user }: { user: User }) {
   const { name } = user;
-  const inIam = !user.keys || iamRights().reads;
-  const load = useLoad(
-    async (signal) => (inIam ? keysInIam(name, signal) : []),
-    [name, inIam],
-    useChanges(),
-  );
-  // Only IAM knows when a key was made, and only the admin API its limits.
-  const known = user.keys?.map((key) => ({
-    ...key,
-    created: load.data?.find(({ id }) => id === key.id)?.created,
-  }));
-  const make = async ({ expires_ms, policy, access, chosen }: KeyWish) =>
+  const load = useLoad((signal) => keysOf(name, signal), [name], useChanges());
+  const [mayCreate, mayLimit] = [mayChange("admin:CreateKey"), may("admin:CreateKey")];
+  const mayRevoke = mayChange("admin:RevokeKey");
+  const make = async ({ expires_ms, policy, access, ...rest }: KeyWish) =>
     createKey(name, {
       expires: expires_ms ? new Date(expires_ms).toISOString().replace(/\.\d+Z$/, "Z") : undefined,
       policy: access ? (await call("app-policy", access)).policy : policy,
-      chosen,
+      ...rest,
     });
   const menu = (key: Key, keys: Key[]) => (
     <Menu
       label={t.access.actionsFor(visible(key.id))}
       items={[
+        mayLimit && {
+          label: t.access.rename,
+          icon: "edit",
+          onSelect: () => askToRename(key, (fields) => admin("POST /v1/keys/rename", fields)),
+        },
         iamRights().changes && {
           label: key.isActive ? t.access.deactivate : t.access.activate,
           icon: key.isActive ? "pause" : "play",
           onSelect: () => setActive(name, key, !key.isActive),
         },
-        {
+        mayRevoke && {
           label: t.access.revoke,
           icon: "trash",
           danger: true,
@@ -97,29 +95,22 @@ function Keys({ user }: { user: User }) {
     />
   );
   const table = (keys: Key[]) => (
-    <KeyTable
-      keys={keys}
-      actions={mayChange("admin:RevokeKey") ? (key) => menu(key, keys) : undefined}
-    />
+    <KeyTable keys={keys} actions={mayRevoke || mayLimit ? (key) => menu(key, keys) : undefined} />
   );
-  const [mayCreate, mayLimit] = [mayChange("admin:CreateKey"), may("admin:CreateKey")];
   return (
     <Section
       title={t.access.keys}
       actions={mayCreate && <CreateLink>{t.access.createKey}</CreateLink>}
     >
-      {known ? (
-        table(known)
-      ) : (
-        <Loaded load={load} failed={t.access.keysFailed}>
-          {table}
-        </Loaded>
-      )}
+      <Loaded load={load} failed={t.access.keysFailed}>
+        {table}
+      </Loaded>
       {mayCreate && (
         <WhenCreating>
           {(close) => (
             <KeyDialog
               description={t.access.userKeyAbout(visible(name))}
+              mayName={mayLimit}
               mayEnd={mayLimit}
               mayLimit={mayLimit}
               mayChoose={mayLimit}

@@ -118,7 +118,7 @@ export function Users() {
             label={t.access.parts.users}
             search={knowsKeys ? t.access.searchUsers : t.access.search}
             rows={users}
-            words={({ keys }) => keys?.map(({ id }) => id).join(" ")}
+            words={({ keyIds }) => keyIds?.join(" ")}
             columns={[
               {
                 title: t.ui.name,
@@ -136,7 +136,7 @@ export function Users() {
               knowsKeys && {
                 title: t.access.keys,
                 width: "7rem",
-                cell: ({ keys = [] }) => formatCount(keys.length),
+                cell: ({ keyIds = [] }) => formatCount(keyIds.length),
               },
               {
                 title: t.access.created,

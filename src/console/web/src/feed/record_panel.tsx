@@ -89,7 +89,7 @@ function RecordFacts({ worded }: { worded: WordedRecord }) {
           <LinkButton small icon="file" href={href(["buckets", bucket], { file: key })}>
             {t.audit.openFile}
           </LinkButton>
-          {record.version_id !== "null" && (
+          {record.version_id !== "null" && kind !== "share" && (
             <LinkButton small icon="history" href={href(["buckets", bucket], before)}>
               {t.audit.rewindBefore}
             </LinkButton>
@@ -99,7 +99,7 @@ function RecordFacts({ worded }: { worded: WordedRecord }) {
       <Section>
         <Facts facts={factsOf(record)} />
       </Section>
-      {value !== undefined && <Document label={t.audit.value} text={value} />}
+      {value !== undefined && kind !== "share" && <Document label={t.audit.value} text={value} />}
       {details !== undefined && <Document label={t.audit.details} text={details} />}
       <Disclosure title={t.audit.wholeRecord}>
         <Document label={t.audit.json} text={JSON.stringify(record, null, 2)} />

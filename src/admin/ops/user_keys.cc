@@ -1,0 +1,75 @@
+#include "admin/ops/user_keys.h"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "admin/identities.h"
+#include "admin/ops/metadata_calls.h"
+#include "base/encoding.h"
+#include "iam/key_names.h"
+
+namespace hamster::admin {
+
+namespace {
+
+std::optional<std::string> date_of_key(std::uint64_t ms) {
+    return ms == 0 ? std::nullopt : std::optional(base::iso8601(ms));
+}
+
+// Not for a loop.
+iam::Outcome<UserKeyList> user_keys_in(const meta::View& view, const UserKeysRequest& request) {
+    std::vector<proto::User> users;
+    if (request.user) {
+        TRY_ASSIGN(users.emplace_back(), user_named(view, *request.user));
+    } else {
+        TRY_ASSIGN(users, view.users());
+    }
+    std::map<std::string, std::string> names;
+    for (const proto::User& user : users) names[user.user_id()] = user.name();
+    TRY_ASSIGN(const auto keys, view.lasting_credentials());
+    TRY_ASSIGN(const meta::UseRecord record, meta::use_record(view));
+    UserKeyList list;
+    for (const proto::Credential& key : keys) {
+        if (!names.contains(key.user_id())) continue;
+        list.keys.push_back({.access_key_id = key.access_key_id(),
+                             .key_name = key.name(),
+                             .user = names.at(key.user_id()),
+                             .created = base::iso8601(key.created_ms()),
+                             .inactive = key.is_inactive(),
+                             .expires = date_of_key(key.expires_ms()),
+                             .use = use_of_key(key, record)});
+        if (!key.policy().empty()) list.keys.back().policy = key.policy();
+    }
+    std::ranges::sort(list.keys, {}, [](const UserKey& key) {
+        return std::tie(key.user, key.created, key.access_key_id);
+    });
+    return list;
+}
+
+}  // namespace
+
+KeyUseInfo use_of_key(const proto::Credential& key, const meta::UseRecord& record) {
+    KeyUseInfo use{.last = date_of_key(key.use().last_ms()),
+                   .none_since = date_of_key(record.unused_since_ms(key)),
+                   .never = record.was_never_used(key)};
+    if (!key.use().service().empty()) use.service = key.use().service();
+    return use;
+}
+
+runtime::Task<Result<UserKeyList>> list_user_keys(Call* node, UserKeysRequest request) {
+    return plan_to_read<UserKeyList>(
+        node, [request](const meta::View& view) { return user_keys_in(view, request); });
+}
+
+// A name gives no rights, so the caller's own need no check.
+runtime::Task<Result<Nothing>> rename_key(Call* node, KeyRenaming request) {
+    return plan_and_commit<Nothing>(
+        node, nullptr,
+        [request](const meta::View& view, proto::Command* command) -> iam::Outcome<Nothing> {
+            TRY(iam::plan_key_name(view, request.access_key_id, request.key_name, command));
+            return Nothing{};
+        });
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,65 @@
+// Admin operations that tell the lasting keys of users apart: by name, and by last use.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/operation.h"
+#include "meta/view/key_uses.h"
+
+namespace hamster::admin {
+
+// With none of them, nothing is known.
+struct KeyUseInfo {
+    std::optional<std::string> last{};
+    std::optional<std::string> service{};
+    std::optional<std::string> none_since{};
+    bool never = false;
+    Fields fields() {
+        return {
+            {"last", &last}, {"service", &service}, {"none_since", &none_since}, {"never", &never}};
+    }
+};
+KeyUseInfo use_of_key(const proto::Credential& key, const meta::UseRecord& record);
+
+struct UserKey {
+    std::string access_key_id{};
+    std::string key_name{};
+    std::string user{};
+    std::string created{};
+    bool inactive = false;
+    std::optional<std::string> expires{};
+    std::optional<std::string> policy{};
+    KeyUseInfo use{};
+    Fields fields() {
+        return {{"access_key_id", &access_key_id},
+                {"key_name", &key_name},
+                {"user", &user},
+                {"created", &created},
+                {"inactive", &inactive},
+                {"expires", &expires},
+                {"policy", &policy},
+                {"use", &use}};
+    }
+};
+struct UserKeyList {
+    std::vector<UserKey> keys{};  // by user, the oldest first
+    Fields fields() { return {{"keys", &keys}}; }
+};
+struct UserKeysRequest {
+    std::optional<std::string> user{};
+    Fields fields() { return {{"user", &user}}; }
+};
+runtime::Task<Result<UserKeyList>> list_user_keys(Call* node, UserKeysRequest request);
+
+struct KeyRenaming {
+    std::string access_key_id{};
+    std::string key_name{};  // empty: none
+    Fields fields() {
+        return {{"access_key_id", &access_key_id, kRequired}, {"key_name", &key_name, kRequired}};
+    }
+};
+runtime::Task<Result<Nothing>> rename_key(Call* node, KeyRenaming request);
+
+}  // namespace hamster::admin
