@@ -67,11 +67,11 @@ const std::set<std::string_view> kHiddenFromOperator{
     "admin:GetRestore",      "admin:ReadEvents",   "admin:SearchAudit",
     "admin:GetImport",       "admin:ListOnlyHere", "admin:ListSiteAllowances",
     "admin:ListSiteConsent", "admin:ListUsers",    "admin:ListPolicies",
-    "admin:TestPolicies",    "admin:ListGroups",   "admin:ListProviders"};
+    "admin:TestPolicies",    "admin:ListGroups",   "admin:ListProviders",
+    "admin:TraceRequests"};
 
 unsigned deeds_of(const Operation& row) {
-    // A trace shows what people read, which no record does unless the bucket asks for it.
-    if (row.has(kSocketOnly) || row.permission == "admin:TraceRequests") return 0;
+    if (row.has(kSocketOnly)) return 0;
     if (row.has(kChanges)) return kOperatorChanges.contains(row.name) ? kRunsCluster : 0U;
     return kReadsCluster | (kHiddenFromOperator.contains(row.permission) ? 0U : kRunsCluster);
 }

@@ -10,10 +10,25 @@ UserRequest UserWithPair UserInfo KeyRequest KeyWithPair NewKeyPair ChosenKey Re
   name: The name of the user.
   access_key_id: The id of the key pair.
   secret_access_key: The secret of the key pair. It cannot be read again.
-KeyRequest KeyWithPair KeyLimitsInfo
+KeyRequest KeyWithPair KeyLimitsInfo UserKey
   expires: When the key ends: `2030-01-31` or `2030-01-31T12:00:00Z`. Without it: never.
   policy: A policy, as JSON inside a string. The key may do only what both it and its user allow.
   inactive: The key is switched off.
+KeyRequest KeyWithPair KeyRenaming UserKey
+  key_name: What the key is for, in up to 64 characters. Empty: it has no name.
+UserKeysRequest
+  user: Only the keys of this user.
+UserKeyList UserKey KeyRenaming
+  keys: The lasting keys, by user, the oldest first. Not those of root.
+  access_key_id: The id of the key pair.
+  user: The name of its user.
+  created: When the key was made.
+  use: What this cluster knows of its use.
+KeyUseInfo
+  last: When it was last used. This can be 15 minutes behind.
+  service [s3|iam|sts|admin|console]: What it was used for then.
+  none_since: It has not been used here since then, and no earlier use is known.
+  never: It has not been used since it was made. False if that is not known.
 UserList UserInfo
   users: All users but root, by name.
   user_id: It tells users apart who had the same name.
