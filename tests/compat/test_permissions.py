@@ -2,6 +2,7 @@
 
 import botocore
 import pytest
+import urllib3
 from accounts import client, policy_of, refused, statement
 
 ALL = statement("Allow", "s3:*")
@@ -173,3 +174,33 @@ def test_without_a_signature_no_upload_begins_and_nothing_is_copied(hamster, roo
         nobody.create_multipart_upload(**where)
     with refused():
         nobody.copy_object(Bucket=bucket, Key="copy", CopySource=where)
+
+
+@pytest.mark.parametrize("ownership", ["BucketOwnerEnforced", "ObjectWriter"])
+def test_full_control_for_the_owner_needs_no_acl_permission(root, new_bucket, user_that, ownership):
+    rules = {"Rules": [{"ObjectOwnership": ownership}]}
+    root.put_bucket_ownership_controls(Bucket=new_bucket, OwnershipControls=rules)
+    owner = f'id="{root.get_bucket_acl(Bucket=new_bucket)["Owner"]["ID"]}"'
+    user = user_that(statement("Allow", ["s3:PutObject", "s3:GetObject"]))
+    at = {"Bucket": new_bucket, "Key": "k"}
+    root.put_object(Bucket=new_bucket, Key="source")
+    signers = 'uri="http://acs.amazonaws.com/groups/global/AuthenticatedUsers"'
+    for write, more in (
+        (user.put_object, {}),
+        (user.copy_object, {"CopySource": f"{new_bucket}/source"}),
+        (user.create_multipart_upload, {}),
+    ):
+        write(**at, **more, GrantFullControl=owner)
+        for wider in (
+            {"GrantFullControl": f"{owner}, {signers}"},
+            {"GrantFullControl": "id=" + "1" * 32},
+            {"GrantFullControl": owner, "GrantRead": owner},
+        ):
+            with refused():
+                write(**at, **more, **wider)
+    grant = {"x-amz-grant-full-control": owner}
+    form = user.generate_presigned_post(new_bucket, "k", dict(grant), [grant])
+    fields = form["fields"] | {"file": ("f", b"x")}
+    assert urllib3.request("POST", form["url"], fields=fields).status == 204
+    [given] = root.get_object_acl(**at)["Grants"]
+    assert given["Permission"] == "FULL_CONTROL" and given["Grantee"]["ID"] in owner

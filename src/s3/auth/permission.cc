@@ -4,6 +4,7 @@
 
 #include "base/letters.h"
 #include "s3/front/operations.h"
+#include "s3/ops/acl.h"
 #include "s3/ops/lock_headers.h"
 #include "s3/ops/tags.h"
 
@@ -33,13 +34,10 @@ bool stores_tags(const RequestHead& head, const Question& question) {
 }  // namespace
 
 PermissionList more_for_new_object(const RequestHead& head, const Question& question,
-                                   const proto::Bucket*) {
+                                   const proto::Bucket* bucket) {
     PermissionList out;
-    // These two give nobody anything but the owners. Many programs send one with every write.
-    const std::string_view acl = head.header("x-amz-acl").value_or("private");
-    if (has_grants(head) || (acl != "private" && acl != "bucket-owner-full-control")) {
-        out.emplace_back("s3:PutObjectAcl");
-    }
+    // Many programs send such an ACL with every write.
+    if (!ops::grants_only_to_owners(head, bucket->owner())) out.emplace_back("s3:PutObjectAcl");
     if (stores_tags(head, question)) out.emplace_back("s3:PutObjectTagging");
     if (has(head, "x-amz-object-lock-mode")) out.emplace_back("s3:PutObjectRetention");
     if (has(head, "x-amz-object-lock-legal-hold")) out.emplace_back("s3:PutObjectLegalHold");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <utility>
+#include <vector>
 
 #include "base/letters.h"
 #include "meta/schema/limits.h"
@@ -102,9 +103,15 @@ S3Result<> grant_to_group(Acl& acl, Acl::Permission permission, std::string_view
     return {};
 }
 
+struct NamedGrantee {
+    std::string type;  // lower case; empty: `whole` has none
+    std::string_view value;
+    std::string_view whole;
+};
+
 // id="...", uri="..."
-S3Result<> parse_grants(Acl& acl, Acl::Permission permission, std::string_view text,
-                        std::string_view header, const meta::View& view) {
+std::vector<NamedGrantee> split_grantees(std::string_view text) {
+    std::vector<NamedGrantee> out;
     while (!text.empty()) {
         const std::size_t comma = text.find(',');
         std::string_view one = text.substr(0, comma);
@@ -113,12 +120,22 @@ S3Result<> parse_grants(Acl& acl, Acl::Permission permission, std::string_view t
         while (one.ends_with(' ')) one.remove_suffix(1);
         if (one.empty()) continue;
         const std::size_t equals = one.find('=');
-        if (equals == std::string_view::npos) return invalid_argument(header, one, kNoGrant);
-        const std::string type = base::lower_case(one.substr(0, equals));
+        if (equals == std::string_view::npos) {
+            out.push_back({{}, {}, one});
+            continue;
+        }
         std::string_view value = one.substr(equals + 1);
         if (value.size() >= 2 && value.starts_with('"') && value.ends_with('"')) {
             value = value.substr(1, value.size() - 2);
         }
+        out.push_back({base::lower_case(one.substr(0, equals)), value, one});
+    }
+    return out;
+}
+
+S3Result<> parse_grants(Acl& acl, Acl::Permission permission, std::string_view text,
+                        std::string_view header, const meta::View& view) {
+    for (const auto& [type, value, one] : split_grantees(text)) {
         if (type == "emailaddress") return refuse(ErrorCode::kUnresolvableGrant);
         if (type == "id") {
             TRY(grant_to_user(acl, permission, value, view));
@@ -264,6 +281,22 @@ bool is_shared(const Acl& acl, std::string_view owner) {
     });
 }
 
+bool grants_only_to_owners(const RequestHead& head, std::string_view bucket_owner) {
+    const auto is_owner = [bucket_owner](const NamedGrantee& grantee) {
+        const auto id = base::UserId::from_hex(grantee.value);
+        return grantee.type == "id" && id && id->view() == bucket_owner;
+    };
+    return std::ranges::all_of(head.headers, [&](const Header& header) {
+        if (header.name == "x-amz-acl") {
+            return header.value == "private" || header.value == "bucket-owner-full-control";
+        }
+        if (header.name != "x-amz-grant-full-control")
+            return !header.name.starts_with("x-amz-grant-");
+        const std::vector<NamedGrantee> grantees = split_grantees(header.value);
+        return !grantees.empty() && std::ranges::all_of(grantees, is_owner);
+    });
+}
+
 S3Result<> check_public(const BucketAccess& access, const Acl& acl) {
     if (!is_public(acl)) return {};
     TRY_ASSIGN(const proto::PublicAccess blocked, public_access_of(access.view, access.id));
@@ -276,12 +309,7 @@ S3Result<NewAcl> acl_of_new(const BucketAccess& access, const VerifiedRequest& r
     const auto canned = head.header("x-amz-acl");
     const std::string& bucket_owner = access.bucket.owner();
     if (!access.bucket.has_acls()) {
-        const bool is_plain =
-            !canned || canned == "private" || canned == "bucket-owner-full-control";
-        const bool has_grants = std::ranges::any_of(
-            kPermissions,
-            [&head](const PermissionRow& row) { return head.header(row.header).has_value(); });
-        if (is_plain && !has_grants) return NewAcl{bucket_owner, std::nullopt};
+        if (grants_only_to_owners(head, bucket_owner)) return NewAcl{bucket_owner, std::nullopt};
         return refuse_any_acl(access);
     }
     const auto setting = access.view.setting(access.id, proto::BucketSetting::kOwnership);

@@ -45,6 +45,9 @@ SentFacts facts_of_acl(std::string_view body, const meta::View& view);
 // Whether it gives somebody else anything.
 bool is_shared(const proto::Acl& acl, std::string_view owner);
 
+// Whether the headers of a write give nothing away, or only full control to the bucket's owner.
+bool grants_only_to_owners(const RequestHead& head, std::string_view bucket_owner);
+
 // To whom a new object belongs, and who else may use it.
 struct NewAcl {
     std::string owner;
