@@ -11,6 +11,7 @@
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
 #include "meta/transfer/foreign.h"
+#include "meta/view/forced_delete.h"
 
 namespace hamster::meta {
 
@@ -32,6 +33,24 @@ std::uint64_t size_of(const Parts& parts) {
         size += part.size();
     }
     return size;
+}
+
+// nullopt: the plain delete does all that is asked.
+Result<std::optional<Answer>> answer_if_forced(const Txn& txn, const BucketId& bucket,
+                                               const proto::BucketCounters& counters,
+                                               const proto::DeleteObject& command) {
+    std::optional<proto::Version> taken;
+    if (const auto name = name_removed_by(command, counters.versioning())) {
+        TRY_ASSIGN(taken, load_named(txn, bucket, command.key(), *name));
+    }
+    TRY_ASSIGN(const auto rows, txn.rows_before());
+    TRY_ASSIGN(const ForcedDelete outcome,
+               judge_forced_delete(View(rows), bucket, command.key(), taken));
+    if (outcome == ForcedDelete::kTakesAll) return std::nullopt;
+    if (outcome == ForcedDelete::kLeavesSome) {
+        return refuse(Answer::PRECONDITION_FAILED, std::string(kForcedDeleteLeavesSome));
+    }
+    return judge(command.precondition(), nullptr).value_or(Answer{});  // and leaves no marker
 }
 
 }  // namespace
@@ -104,6 +123,10 @@ Answered apply_delete_object(Txn& txn, const proto::DeleteObject& command) {
     if (!counters) return refuse(Answer::NO_SUCH_BUCKET);
     KeyVersions versions(&txn, *bucket, &command.key(), &*counters);
     TRY(versions.load());
+    if (command.is_forced()) {
+        TRY_ASSIGN(const auto early, answer_if_forced(txn, *bucket, *counters, command));
+        if (early) return *early;
+    }
     if (!command.has_version_id()) {
         if (auto refusal = judge(command.precondition(), versions.present())) return *refusal;
         TRY_ASSIGN(auto answer, versions.hide(command.owner()));
