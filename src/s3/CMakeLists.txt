@@ -31,7 +31,7 @@ hamster_room(s3
         ops/bucket/public_access.cc ops/bucket/unset_setting.cc
         ops/listing/list_buckets.cc ops/listing/list_multipart_uploads.cc ops/listing/list_object_versions.cc
         ops/listing/list_objects.cc ops/listing/list_objects_v2.cc ops/listing/list_parts.cc
-        ops/listing/listing.cc ops/listing/object_listing.cc
+        ops/listing/listed_metadata.cc ops/listing/listing.cc ops/listing/object_listing.cc
         ops/multipart/abort_multipart_upload.cc ops/multipart/complete_multipart_upload.cc
         ops/multipart/create_multipart_upload.cc ops/multipart/repeated_headers.cc
         ops/multipart/upload_part.cc ops/multipart/upload_part_copy.cc ops/multipart/uploads.cc

@@ -137,16 +137,6 @@ json::object as_aws(const meta::View& view, const Event& event) {
     return out;
 }
 
-// As Go's HTTP library writes it, and so MinIO: X-Amz-Meta-Color.
-std::string capitalized(std::string name) {
-    char before = '-';
-    for (char& c : name) {
-        if (before == '-') c = base::upper(c);
-        before = c;
-    }
-    return name;
-}
-
 void add_stored_headers(const proto::ObjectHeaders& headers, json::object& object) {
     Reply stored;
     ops::add_object_headers(stored, headers, {});
@@ -155,7 +145,7 @@ void add_stored_headers(const proto::ObjectHeaders& headers, json::object& objec
         const std::string lower = base::lower_case(name);
         if (lower == "content-type") object["contentType"] = base::as_valid_utf8(value);
         if (!lower.starts_with("x-amz-")) metadata[lower] = base::as_valid_utf8(value);
-        if (lower.starts_with("x-amz-meta-")) metadata[capitalized(lower)] = value;
+        if (lower.starts_with("x-amz-meta-")) metadata[ops::capitalized(lower)] = value;
     }
     object["userMetadata"] = std::move(metadata);
 }

@@ -79,7 +79,7 @@ constexpr std::string_view kReadParams =
     "response-content-encoding response-content-language response-content-type response-expires ";
 constexpr std::string_view kListParams =
     " prefix delimiter max-keys encoding-type marker list-type start-after continuation-token "
-    "fetch-owner ";
+    "fetch-owner metadata ";
 constexpr std::string_view kListenParams = " events prefix suffix ping ";
 constexpr std::string_view kVersionParam = " versionId ";
 constexpr std::string_view kIdParams = " id continuation-token ";
@@ -140,7 +140,7 @@ constexpr auto kRows = std::to_array<Operation>({
      needs("s3:ListBucket"), kPrefix | kMaxKeys, Work::kListing, ops::list_objects_v2},
     {"ListObjectVersions",
      bucket("GET", "versions",
-            " prefix delimiter max-keys encoding-type key-marker version-id-marker "),
+            " prefix delimiter max-keys encoding-type key-marker version-id-marker metadata "),
      needs("s3:ListBucketVersions"), kPrefix | kMaxKeys, Work::kListing, ops::list_object_versions},
     {"ListMultipartUploads",
      bucket("GET", "uploads",

@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "base/letters.h"
 #include "meta/schema/limits.h"
 #include "s3/front/request.h"
 #include "s3/ops/arguments.h"
@@ -116,6 +117,15 @@ S3Result<> copy_storage_class(const RequestHead& head, proto::ObjectHeaders& out
 }
 
 }  // namespace
+
+std::string capitalized(std::string name) {
+    char before = '-';
+    for (char& c : name) {
+        if (before == '-') c = base::upper(c);
+        before = c;
+    }
+    return name;
+}
 
 std::string without_aws_chunked(std::string_view content_encoding) {
     if (content_encoding.find("aws-chunked") == std::string_view::npos) {

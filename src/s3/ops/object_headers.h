@@ -36,6 +36,9 @@ S3Result<ResponseOverrides> response_overrides(const RequestHead& head);
 void add_object_headers(Reply& reply, const proto::ObjectHeaders& headers,
                         const ResponseOverrides& overrides);
 
+// As Go's HTTP library writes it, and so MinIO: X-Amz-Meta-Color.
+std::string capitalized(std::string name);
+
 // Without the token aws-chunked, which belongs to the transfer and not to the object.
 std::string without_aws_chunked(std::string_view content_encoding);
 

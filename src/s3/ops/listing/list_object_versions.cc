@@ -7,6 +7,7 @@
 #include "meta/view/named_versions.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
+#include "s3/ops/listing/listed_metadata.h"
 #include "s3/ops/object_headers.h"
 #include "s3/ops/version_ids.h"
 
@@ -15,7 +16,7 @@ namespace hamster::s3::ops {
 namespace {
 
 S3Result<> write_version(XmlWriter& xml, ListingText& text, const meta::VersionEntry& entry,
-                         OwnerNames& owners) {
+                         OwnerNames& owners, std::string_view metadata) {
     const proto::Version& version = entry.version;
     TRY_ASSIGN(const Owner* owner, owners.find(version.owner()));
     xml.open(version.delete_marker() ? "DeleteMarker" : "Version");
@@ -34,6 +35,7 @@ S3Result<> write_version(XmlWriter& xml, ListingText& text, const meta::VersionE
     }
     write_owner(xml, "Owner", *owner);
     if (!version.delete_marker()) xml.element("StorageClass", storage_class_of(version.headers()));
+    xml.raw(metadata);
     xml.close();
     return {};
 }
@@ -72,6 +74,7 @@ S3Result<VersionListing> parse_version_listing(const RequestHead& head) {
     out.key_marker = param_or_empty(head, "key-marker");
     TRY_ASSIGN(out.limit, count_argument("max-keys", head.param("max-keys"), kMaxListed));
     TRY_ASSIGN(out.url, wants_url_encoding(head));
+    TRY_ASSIGN(out.with_metadata, wants_metadata(head));
     out.from = position_after_key(out.key_marker, out.prefix, out.delimiter);
     const auto marker = head.param("version-id-marker");
     if (!marker) return out;
@@ -91,12 +94,12 @@ S3Result<VersionListing> parse_version_listing(const RequestHead& head) {
     return out;
 }
 
-S3Result<std::string> render_versions(const std::string& bucket, const VersionListing& listing,
-                                      const VersionPage& page, const meta::View& view) {
+S3Result<std::string> render_versions(const BucketAccess& access, const VersionListing& listing,
+                                      const VersionPage& page) {
     ListingText text(listing.url);
     XmlWriter xml(1024 + page.entries.size() * 400);
     xml.open_root("ListVersionsResult");
-    xml.element("Name", bucket);
+    xml.element("Name", access.bucket.name());
     text.element(xml, "Prefix", listing.prefix);
     text.element(xml, "KeyMarker", listing.key_marker);
     xml.element("VersionIdMarker", listing.version_marker_text);
@@ -105,9 +108,14 @@ S3Result<std::string> render_versions(const std::string& bucket, const VersionLi
     text.optional_element(xml, "Delimiter", listing.delimiter);
     if (listing.url) xml.element("EncodingType", "url");
     xml.element("IsTruncated", page.truncated);
-    OwnerNames owners(&view);
+    OwnerNames owners(&access.view);
     for (const meta::VersionEntry& entry : page.entries) {
-        TRY(write_version(xml, text, entry, owners));
+        std::string metadata;
+        if (listing.with_metadata && !entry.version.delete_marker()) {
+            TRY_ASSIGN(metadata,
+                       listed_metadata(access, entry.key, entry.version, entry.is_latest));
+        }
+        TRY(write_version(xml, text, entry, owners, metadata));
     }
     text.common_prefixes(xml, page.prefixes);
     xml.close();
@@ -131,7 +139,7 @@ runtime::Task<S3Result<Reply>> list_object_versions(Context* context,
     if (!access.bucket.has_acls()) {  // whoever wrote them while it had some
         for (auto& entry : page.entries) entry.version.set_owner(access.bucket.owner());
     }
-    CO_TRY_ASSIGN(std::string xml, render_versions(request->bucket(), listing, page, access.view));
+    CO_TRY_ASSIGN(std::string xml, render_versions(access, listing, page));
     co_return xml_reply(std::move(xml));
 }
 

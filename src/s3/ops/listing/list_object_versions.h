@@ -25,14 +25,14 @@ struct VersionListing {
     Position from;
     std::uint32_t limit = kMaxListed;
     bool url = false;
+    bool with_metadata = false;
 };
 // A version-id-marker needs a key-marker. Beside a common prefix it says nothing: some clients send
 // the last one that they got. Pure.
 S3Result<VersionListing> parse_version_listing(const RequestHead& head);
 
 using VersionPage = meta::Page<meta::VersionEntry>;
-// The view names the owners.
-S3Result<std::string> render_versions(const std::string& bucket, const VersionListing& listing,
-                                      const VersionPage& page, const meta::View& view);
+S3Result<std::string> render_versions(const BucketAccess& access, const VersionListing& listing,
+                                      const VersionPage& page);
 
 }  // namespace hamster::s3::ops

@@ -8,6 +8,7 @@
 #include "base/encoding.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
+#include "s3/ops/listing/listed_metadata.h"
 
 namespace hamster::s3::ops {
 
@@ -42,14 +43,20 @@ void append_owner(std::string& out, const Owner& owner) {
 class Renderer final : public meta::CurrentVisitor {
   public:
     Renderer(const BucketAccess* access, const ObjectListing* listing)
-        : bucket_(&access->bucket), listing_(listing), owners_(&access->view) {
+        : access_(access), listing_(listing), owners_(&access->view) {
         rows_.contents.reserve(kBytesPerRow * listing->limit / 4);
     }
 
     void on_key(std::string_view key, const proto::Current& current) override {
         ++rows_.count;
         const Owner* owner = listing_->with_owner ? owner_of_row(current.owner()) : nullptr;
-        append_contents(rows_.contents, key, current, owner, listing_->url);
+        S3Result<std::string> metadata;
+        if (listing_->with_metadata && !failure_) metadata = metadata_of_row(key);
+        if (!metadata) {
+            failure_ = std::move(metadata).error();
+            return;
+        }
+        append_contents(rows_.contents, key, current, owner, listing_->url, *metadata);
     }
     void on_prefix(std::string_view prefix) override {
         ++rows_.count;
@@ -64,14 +71,20 @@ class Renderer final : public meta::CurrentVisitor {
     }
 
   private:
+    [[nodiscard]] S3Result<std::string> metadata_of_row(std::string_view key) const {
+        const auto version = access_->view.newest(access_->id, key);
+        if (!version) return std::unexpected(from_error(version.error()));
+        if (!*version) return refuse(ErrorCode::kInternalError);
+        return listed_metadata(*access_, key, **version, true);
+    }
     const Owner* owner_of_row(const std::string& id) {
-        auto owner = owners_.find(owner_in(*bucket_, id));
+        auto owner = owners_.find(owner_in(access_->bucket, id));
         if (owner) return *owner;
         failure_ = std::move(owner).error();
         return nullptr;
     }
 
-    const proto::Bucket* bucket_;
+    const BucketAccess* access_;
     const ObjectListing* listing_;
     ObjectRows rows_;
     OwnerNames owners_;
@@ -81,7 +94,7 @@ class Renderer final : public meta::CurrentVisitor {
 }  // namespace
 
 void append_contents(std::string& out, std::string_view key, const proto::Current& current,
-                     const Owner* owner, bool url) {
+                     const Owner* owner, bool url, std::string_view metadata) {
     out += "<Contents><Key>";
     append_text(out, key, url);
     out += "</Key><LastModified>";
@@ -104,7 +117,9 @@ void append_contents(std::string& out, std::string_view key, const proto::Curren
     out += "<StorageClass>";
     out += current.storage_class().empty() ? std::string_view("STANDARD")
                                            : std::string_view(current.storage_class());
-    out += "</StorageClass></Contents>";
+    out += "</StorageClass>";
+    out += metadata;
+    out += "</Contents>";
 }
 
 S3Result<ObjectListing> parse_object_listing(const RequestHead& head) {
@@ -113,6 +128,7 @@ S3Result<ObjectListing> parse_object_listing(const RequestHead& head) {
     out.delimiter = param_or_empty(head, "delimiter");
     TRY_ASSIGN(out.limit, count_argument("max-keys", head.param("max-keys"), kMaxListed));
     TRY_ASSIGN(out.url, wants_url_encoding(head));
+    TRY_ASSIGN(out.with_metadata, wants_metadata(head));
     return out;
 }
 

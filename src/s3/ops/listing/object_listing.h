@@ -21,8 +21,9 @@ struct ObjectListing {
     std::uint32_t limit = kMaxListed;
     bool url = false;
     bool with_owner = false;
+    bool with_metadata = false;
 };
-// prefix, delimiter, max-keys, encoding-type. Pure.
+// prefix, delimiter, max-keys, encoding-type, metadata. Pure.
 S3Result<ObjectListing> parse_object_listing(const RequestHead& head);
 
 // The rendered rows of one page.
@@ -34,8 +35,8 @@ struct ObjectRows {
 };
 S3Result<ObjectRows> render_objects(const BucketAccess& access, const ObjectListing& listing);
 
-// One <Contents>. Pure; `owner` null: without.
+// One <Contents>. Pure; `owner` null: without. `metadata`: from listed_metadata().
 void append_contents(std::string& out, std::string_view key, const proto::Current& current,
-                     const Owner* owner, bool url);
+                     const Owner* owner, bool url, std::string_view metadata = {});
 
 }  // namespace hamster::s3::ops

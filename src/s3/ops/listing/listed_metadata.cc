@@ -1,0 +1,150 @@
+#include "s3/ops/listing/listed_metadata.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/encoding.h"
+#include "base/letters.h"
+#include "meta/feed/values.h"
+#include "meta/schema/origin.h"
+#include "s3/front/operations.h"
+#include "s3/ops/arguments.h"
+#include "s3/ops/encryption.h"
+#include "s3/ops/lock_headers.h"
+#include "s3/ops/object_headers.h"
+#include "s3/wire/rfc2047.h"
+#include "s3/wire/xml.h"
+
+namespace hamster::s3::ops {
+
+namespace {
+
+struct ListedVersion {
+    const BucketAccess* access;
+    std::string_view key;
+    const proto::Version* version;
+    bool is_latest;
+
+    // The current object can be asked for with its version id, or without.
+    [[nodiscard]] S3Result<bool> allows(const Operation& operation) const {
+        Question question{.operation = &operation,
+                          .bucket = access->bucket.name(),
+                          .key = key,
+                          .is_optional = true};
+        const auto ask = [&] {
+            return authorize(access->context, access->view, *access->request, question);
+        };
+        if (is_latest && ask()) return true;
+        question.version = meta::name_of(*version);
+        const auto allowed = ask();
+        if (allowed || allowed.error().code == ErrorCode::kAccessDenied) return allowed.has_value();
+        return std::unexpected(allowed.error());
+    }
+
+    [[nodiscard]] std::unexpected<S3Error> lacks(const Operation& operation) const {
+        return refuse(ErrorCode::kAccessDenied,
+                      fmt::format("A listing with metadata=true needs {} for {}. Ask for this "
+                                  "permission, or list without metadata.",
+                                  operation.permissions.needed(!is_latest), key));
+    }
+};
+
+// Every object has a content type, so its absence misleads nobody.
+bool has_optional_headers(const proto::ObjectHeaders& stored) {
+    proto::ObjectHeaders rest = stored;
+    rest.clear_content_type();
+    rest.clear_storage_class();
+    rest.clear_tags();
+    return rest.ByteSizeLong() > 0;
+}
+
+bool can_name_element(std::string_view lower_name) {
+    return lower_name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_.") ==
+           std::string_view::npos;
+}
+
+// Parsers refuse a whole document for one character that XML 1.0 lacks.
+bool can_be_xml_text(std::string_view text) {
+    return base::is_valid_utf8(text) && !text.contains("\uFFFE") && !text.contains("\uFFFF") &&
+           std::ranges::none_of(text, [](unsigned char c) { return c < 0x20 && c != '\t'; });
+}
+
+void append_listed(std::string& out, std::string_view name, std::string_view value) {
+    append_all(out, {"<", name, ">"});
+    append_xml_escaped(out, can_be_xml_text(value) ? std::string(value) : encode_rfc2047(value));
+    append_all(out, {"</", name, ">"});
+}
+
+// Clients compare names as they are, so these have MinIO's small and capital letters.
+S3Result<> append_system_headers(std::string& out, const ListedVersion& listed) {
+    const BucketAccess& access = *listed.access;
+    Reply head;
+    add_object_headers(head, listed.version->headers(), {});
+    add_lock_headers(head, *listed.version);
+    TRY_ASSIGN(const auto encryption, encryption_of(access.view, *listed.version));
+    add_encryption_headers(head, RequestHead(), encryption, access.bucket.region());
+    for (const auto& [sent_name, value] : head.headers) {
+        const std::string name = base::lower_case(sent_name);
+        if (name.starts_with("x-amz-meta-") || name == "x-amz-tagging-count") continue;
+        if (name.starts_with("x-amz-object-lock-")) {  // as in HEAD
+            const bool is_hold = name.ends_with("legal-hold");
+            TRY_ASSIGN(const bool is_shown,
+                       listed.allows(is_hold ? kGetObjectLegalHold : kGetObjectRetention));
+            if (!is_shown) continue;
+        }
+        append_listed(out, name.contains("encryption") ? capitalized(name) : name, value);
+    }
+    return {};
+}
+
+S3Result<> append_user_metadata(std::string& out, const ListedVersion& listed) {
+    for (const proto::Pair& pair : listed.version->headers().user_metadata()) {
+        if (!can_name_element(pair.name())) {
+            // After NotImplemented, mc would go on without the older versions.
+            return refuse(
+                ErrorCode::kInvalidRequest,
+                fmt::format("A listing cannot show the metadata {} of {}: XML has no such "
+                            "names. Rename it, or list without metadata.",
+                            base::as_valid_utf8(pair.name()), listed.key));
+        }
+        append_listed(out, capitalized("x-amz-meta-" + pair.name()), pair.value());
+    }
+    return {};
+}
+
+}  // namespace
+
+S3Result<bool> wants_metadata(const RequestHead& head) {
+    const std::string_view value = head.param("metadata").value_or("false");
+    if (base::same_ignoring_case(value, "true")) return true;
+    if (base::same_ignoring_case(value, "false")) return false;
+    return invalid_argument("metadata", value, "metadata must be true or false");
+}
+
+S3Result<std::string> listed_metadata(const BucketAccess& access, std::string_view key,
+                                      const proto::Version& version, bool is_latest) {
+    const Signing& signing = access.request->signing();
+    if (signing.is_version_2 && signing.is_link()) {  // whoever has the link could have added it
+        return refuse(ErrorCode::kAccessDenied,
+                      "Signature version 2 does not cover metadata=true. Use AWS4-HMAC-SHA256.");
+    }
+    const ListedVersion listed{&access, key, &version, is_latest};
+    std::string out;
+    TRY_ASSIGN(const bool may_read, listed.allows(kGetObject));
+    if (may_read) {
+        out += "<UserMetadata>";
+        TRY(append_system_headers(out, listed));
+        TRY(append_user_metadata(out, listed));
+        out += "</UserMetadata>";
+    } else if (has_optional_headers(version.headers())) {
+        return listed.lacks(kGetObject);
+    }
+    if (version.headers().tags().empty()) return out;
+    TRY_ASSIGN(const bool may_read_tags, listed.allows(kGetObjectTagging));
+    if (!may_read_tags) return listed.lacks(kGetObjectTagging);
+    append_listed(out, "UserTags", meta::text_of(version.headers().tags()));
+    return out;
+}
+
+}  // namespace hamster::s3::ops
