@@ -103,6 +103,23 @@ def test_kills_make_no_duplicates_at_minio(linked):
     wait_for(lambda: f"{wanted} at MinIO, not {history(there)}", lambda: history(there) == wanted)
 
 
+def test_minio_does_not_unpack_a_replica(linked):
+    node, here, there = linked
+    name = {"Bucket": BUCKET, "Key": "batch.tar"}
+    plain = here.put_object(Bucket=BUCKET, Key="empty.tar", Body=bytes(1024))
+    arrived(node, here, "empty.tar", plain["VersionId"])
+    made = here.copy_object(
+        **name,
+        CopySource=f"{BUCKET}/empty.tar",
+        Metadata={"snowball-auto-extract": "true"},
+        MetadataDirective="REPLACE",
+    )
+    arrived(node, here, "batch.tar", made["VersionId"])
+    assert there.get_object(**name)["Body"].read() == bytes(1024)
+    verified = node.verb("replication", "verify", BUCKET)
+    assert verified.returncode == 0, verified
+
+
 def test_parts_metadata_tags_and_locks_reach_minio(linked):
     node, here, there = linked
     name = {"Bucket": BUCKET, "Key": "film"}

@@ -519,7 +519,9 @@ std::vector<s3::Header> headers_of_copy(const proto::Version& version, std::uint
         if (pair.name() == kMarkName) continue;
         std::string value = s3::ops::encode_rfc2047(pair.value());
         // Stores do not agree on how to sign a tab, and a header loses the blanks around it.
-        if (value.contains('\t') || value != base::without_blanks(value)) {
+        // MinIO would unpack an object that says snowball-auto-extract in plain text.
+        if (value.contains('\t') || value != base::without_blanks(value) ||
+            pair.name() == "snowball-auto-extract") {
             value = "=?UTF-8?B?" + base::base64_encode(base::as_bytes(pair.value())) + "?=";
         }
         headers.push_back({"x-amz-meta-" + pair.name(), std::move(value)});
