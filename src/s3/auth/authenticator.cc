@@ -14,6 +14,7 @@
 #include "s3/front/operations.h"
 #include "s3/front/query_headers.h"
 #include "s3/front/route.h"
+#include "s3/minio/extensions.h"
 #include "s3/wire/form_fields.h"
 #include "s3/wire/http_parser.h"
 
@@ -145,6 +146,17 @@ Signing signing_of(const FormClaim& claim) {
     return {.place = Signing::Place::kForm, .signed_ms = base::parse_date(v4->amz_date)};
 }
 
+// Before the policy, which would only call such a field an extra one.
+S3Result<> check_minio_form(const RequestHead& head, const FormFields& fields) {
+    for (const Header& header : head.headers) {
+        TRY(check_minio_header(header, head, kPostObject));
+    }
+    for (const auto& [name, value] : fields) {
+        TRY(check_minio_header(Header{name, value}, head, kPostObject));
+    }
+    return {};
+}
+
 S3Result<std::string> key_of_form(const FormFields& fields) {
     const auto key = field_of(fields, "key");
     if (!key) return missing_field("key");
@@ -162,7 +174,7 @@ S3Result<> Authenticator::accept_anonymous(RequestHead& head, Proof& proof) {
     TRY(hoist_params(head, nullptr));
     const bool overrides = std::ranges::any_of(
         head.query, [](const QueryParam& param) { return param.name.starts_with("response-"); });
-    if (overrides) {
+    if (overrides && (head.method == "GET" || head.method == "HEAD")) {
         return refuse(
             ErrorCode::kInvalidRequest,
             "Request specific response headers cannot be used for anonymous GET requests.");
@@ -411,6 +423,7 @@ runtime::Task<S3Result<Authenticated>> Authenticator::verify_form(RequestHead he
         credentials_->note_use(identity, "s3");
     }
 
+    CO_TRY(check_minio_form(head, fields));
     CO_TRY(substitute_file_name(fields, file_name));
     S3Result<PolicyLimits> limits = PolicyLimits{};
     if (claim) limits = check_policy(policy, fields, address.bucket, world_->clock.unix_ms());

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "s3/front/operations.h"
+#include "s3/minio/extensions.h"
 
 namespace hamster::s3 {
 
@@ -141,6 +142,7 @@ S3Result<> check_header(const Header& header, const Operation& operation) {
 
 S3Result<> check_headers(const RequestHead& head, const Operation& operation) {
     for (const Header& header : head.headers) {
+        TRY(check_minio_header(header, head, operation));
         if (!header.name.starts_with("x-amz-")) continue;
         TRY(check_header(header, operation));
     }

@@ -1,6 +1,6 @@
 // Checks the x-amz- headers of a request. A header that could change the meaning of the request or
 // the protection of its object (encryption, locks, ACLs, conditions) is obeyed or refused. Any
-// other header is ignored, also an unknown one. Pure.
+// other header is ignored, also an unknown one, unless it is MinIO's (s3/minio/extensions.h). Pure.
 #pragma once
 
 #include "s3/front/request.h"

@@ -4,20 +4,38 @@
 #include <cctype>
 #include <utility>
 
+#include "base/encoding.h"
 #include "base/letters.h"
+#include "crypto/digest.h"
 #include "s3/auth/auth_header.h"
+#include "s3/minio/extensions.h"
 #include "s3/wire/checksum_names.h"
 
 namespace hamster::s3 {
 
 namespace {
 
-// Of the body that was there when the URL was made, which was none. SDKs put it into the query
-// without a thought; who means it signs it as a header.
-bool is_about_body(std::string_view name) {
+// SDKs put the checksum of the body into each URL that they sign, also when there is no body yet.
+// Then they use CRC32, or name their algorithm. Any other checksum is meant.
+bool is_placeholder(const RequestHead& head, std::string_view name, std::string_view value) {
     constexpr std::string_view kPrefix = "x-amz-checksum-";
-    if (name == "x-amz-sdk-checksum-algorithm") return true;
-    return name.starts_with(kPrefix) && parse_algorithm(name.substr(kPrefix.size())).has_value();
+    static constexpr std::string_view kOfSdk = "x-amz-sdk-checksum-algorithm";
+    if (name == kOfSdk) return true;
+    if (!name.starts_with(kPrefix)) return false;
+    const auto algorithm = parse_algorithm(name.substr(kPrefix.size()));
+    if (!algorithm) return false;
+    const bool is_named = std::ranges::any_of(head.query, [](const QueryParam& param) {
+        return base::same_ignoring_case(param.name, kOfSdk);
+    });
+    return (is_named || *algorithm == proto::CHECKSUM_CRC32) &&
+           base::base64_decode(value) == crypto::Digest(digest_kind(*algorithm)).finish();
+}
+
+bool stands_for_header(const QueryParam& param) {
+    if (is_signature_param(param.name)) return false;
+    if (is_amz_param(param.name) || is_condition_param(param.name)) return true;
+    const std::string lower = base::lower_case(param.name);
+    return lower.starts_with(kMinioPrefix) || (lower == "content-md5" && !param.value.empty());
 }
 
 // Headers come in lines. A name or value that holds the end of one would be signed like two.
@@ -38,14 +56,13 @@ bool is_condition_param(std::string_view name) {
 
 S3Result<> hoist_params(RequestHead& head, const std::vector<std::string_view>* signed_headers) {
     for (const QueryParam& param : head.query) {
-        if (is_signature_param(param.name)) continue;
-        if (!is_amz_param(param.name) && !is_condition_param(param.name)) continue;
+        if (!stands_for_header(param)) continue;
         std::string name = base::lower_case(param.name);
         if (!is_header(name, param.value)) {
             return refuse(ErrorCode::kInvalidArgument,
                           "A query parameter cannot be the header that it stands for.");
         }
-        if (signed_headers != nullptr && is_about_body(name) &&
+        if (signed_headers != nullptr && is_placeholder(head, name, param.value) &&
             !std::ranges::binary_search(*signed_headers, std::string_view(name))) {
             continue;
         }

@@ -15,8 +15,9 @@ namespace hamster::s3 {
 // If-Match, If-None-Match, If-Modified-Since and If-Unmodified-Since, in any case.
 bool is_condition_param(std::string_view name);
 
-// Adds the conditions and the x-amz- parameters to the headers of `head`. A header of the same name
-// must have the same value. `signed_headers`: of version 4, sorted; else null.
+// Adds the conditions, Content-MD5, and the x-amz- and x-minio- parameters to the headers of
+// `head`. A header of the same name must have the same value. `signed_headers`: of version 4,
+// sorted; else null.
 S3Result<> hoist_params(RequestHead& head, const std::vector<std::string_view>* signed_headers);
 
 }  // namespace hamster::s3

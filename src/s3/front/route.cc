@@ -9,6 +9,7 @@
 #include "s3/auth/sigv2.h"
 #include "s3/front/operations.h"
 #include "s3/front/query_headers.h"
+#include "s3/minio/extensions.h"
 
 namespace hamster::s3 {
 
@@ -72,17 +73,26 @@ S3Error not_allowed(const RequestHead& head) {
 }
 
 // Keys that any operation may come with: those of the signature, what begins with x-, which AWS
-// leaves to its users, and headers that older SDKs repeat in the URLs they sign.
+// leaves to its users, overrides of headers that only a read answers with, and headers that older
+// SDKs repeat in the URLs they sign.
 bool is_common(std::string_view name) {
     static constexpr std::array<std::string_view, 7> kHeaders = {
         "cache-control",  "content-disposition", "content-encoding", "content-language",
         "content-length", "content-md5",         "content-type"};
     const std::string lower = base::lower_case(name);
-    return lower.starts_with("x-") || is_signature_v2_param(name) ||
-           std::ranges::find(kHeaders, lower) != kHeaders.end();
+    return lower.starts_with("x-") || name.starts_with("response-") ||
+           is_signature_v2_param(name) || std::ranges::find(kHeaders, lower) != kHeaders.end();
 }
 
-// A read ignores what it does not know, as AWS does, unless it looks like a sub-resource.
+// AWS's sub-resources that have no row. With a value, such a word is the sender's own: ?session=7.
+bool is_lacking_subresource(const QueryParam& param) {
+    static constexpr auto kLacking = std::to_array<std::string_view>(
+        {"annotation", "metadataAnnotationTable", "metadataInventoryTable", "metadataJournalTable",
+         "part", "renameObject", "restore", "select", "session", "torrent"});
+    return param.value.empty() && std::ranges::find(kLacking, param.name) != kLacking.end();
+}
+
+// A read ignores what it does not know, as AWS does: web pages add such keys to get past caches.
 S3Result<> check_params(const RequestHead& head, std::string_view subresource,
                         std::string_view takes) {
     for (const QueryParam& param : head.query) {
@@ -90,7 +100,7 @@ S3Result<> check_params(const RequestHead& head, std::string_view subresource,
         // It has become a header, except in a form.
         if (is_condition_param(param.name) && head.header(base::lower_case(param.name))) continue;
         if (takes.find(" " + param.name + " ") != std::string_view::npos) continue;
-        if (is_write(head.method) || param.value.empty()) {
+        if (is_write(head.method) || is_lacking_subresource(param)) {
             return std::unexpected(not_offered(param.name));
         }
     }
@@ -192,6 +202,7 @@ S3Result<std::string_view> subresource_of(const RequestHead& head) {
 }
 
 S3Result<const Operation*> route(const RequestHead& head, Level level) {
+    TRY(check_minio_params(head));
     TRY_ASSIGN(const std::string_view subresource, subresource_of(head));
     if (is_form_upload(head, level)) {
         if (!subresource.empty()) return std::unexpected(not_offered(subresource));

@@ -1,5 +1,5 @@
 // Finds the operation that a request means, by the routes in the table of operations. A request
-// that fits no route is refused. So is one with a query key that its route does not take: an
+// that fits no route is refused. So is a write with a query key that its route does not take: an
 // operation that Hamster does not know must never run as another one. Pure.
 #pragma once
 

@@ -89,17 +89,21 @@ TEST(Route, RefusesTheRest) {
 // An operation that we do not know must not become the plain PUT, GET or DELETE.
 TEST(Route, TakesNoOperationForAnother) {
     for (const char* method : {"GET", "PUT", "DELETE", "POST"}) {
-        for (const char* query : {"annotation&annotationName=x", "annotation=", "somethingNew"}) {
+        for (const char* query : {"annotation&annotationName=x", "annotation=", "lambdaArn=a"}) {
             EXPECT_EQ(refused(method, std::string("/bkt/k?") + query), ErrorCode::kNotImplemented)
                 << method << " " << query;
         }
+    }
+    for (const char* method : {"PUT", "DELETE", "POST"}) {
+        EXPECT_EQ(refused(method, "/bkt/k?somethingNew"), ErrorCode::kNotImplemented) << method;
     }
     EXPECT_EQ(refused("PUT", "/bkt/k?colour=blue"), ErrorCode::kNotImplemented);
     EXPECT_EQ(refused("DELETE", "/bkt?versionId=null"), ErrorCode::kNotImplemented);
     EXPECT_EQ(
         refused("POST", "/bkt?somethingNew", "Content-Type: multipart/form-data; boundary=x\r\n"),
         ErrorCode::kNotImplemented);
-    // A read ignores what only looks like an argument; empty arguments of its own are fine.
+    // A read ignores what it does not know.
+    EXPECT_EQ(routed("GET", "/bkt/k?somethingNew").value(), "GetObject");
     EXPECT_EQ(routed("GET", "/bkt/k?colour=blue").value(), "GetObject");
     EXPECT_EQ(routed("GET", "/bkt?prefix=&delimiter=&marker=").value(), "ListObjects");
     for (const char* query : {"x-id=PutObject&X-Amz-Date=1&x-amz-acl=private", "Content-Type=a/b",

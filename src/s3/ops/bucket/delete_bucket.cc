@@ -1,5 +1,6 @@
 #include "s3/ops/bucket/delete_bucket.h"
 
+#include "s3/minio/extensions.h"
 #include "s3/ops/access.h"
 #include "s3/ops/answer.h"
 
@@ -20,6 +21,11 @@ runtime::Task<S3Result<Reply>> delete_bucket(Context* context, const VerifiedReq
             error.message =
                 "The bucket you tried to delete is not empty. You must delete all versions in the "
                 "bucket.";
+        }
+        if (error.code == ErrorCode::kBucketNotEmpty && is_forced_delete(request->head())) {
+            error.message =
+                "The bucket you tried to delete is not empty, and x-minio-force-delete does not "
+                "empty it. Delete all its versions first, as `mc rb --force` does.";
         }
         error.details.emplace_back("BucketName", request->bucket());
         co_return std::unexpected(std::move(error));

@@ -14,13 +14,15 @@ namespace hamster::s3::ops {
 
 inline constexpr std::array kLifecycleXml = {
     XmlRule{"LifecycleConfiguration", "Rule*"},
-    XmlRule{"Rule",
-            "ID Status Prefix Filter Expiration NoncurrentVersionExpiration "
-            "AbortIncompleteMultipartUpload Transition! NoncurrentVersionTransition!"},
+    XmlRule{
+        "Rule",
+        "ID Status Prefix Filter Expiration NoncurrentVersionExpiration "
+        "AbortIncompleteMultipartUpload Transition! NoncurrentVersionTransition! "
+        "DelMarkerExpiration! AllVersionsExpiration! Compression! NoncurrentVersionCompression!"},
     XmlRule{"Filter", "And Prefix Tag ObjectSizeGreaterThan ObjectSizeLessThan"},
     XmlRule{"And", "Prefix Tag* ObjectSizeGreaterThan ObjectSizeLessThan"},
     XmlRule{"Tag", "Key Value"},
-    XmlRule{"Expiration", "Days Date ExpiredObjectDeleteMarker"},
+    XmlRule{"Expiration", "Days Date ExpiredObjectDeleteMarker ExpiredObjectAllVersions!"},
     XmlRule{"NoncurrentVersionExpiration", "NoncurrentDays NewerNoncurrentVersions"},
     XmlRule{"AbortIncompleteMultipartUpload", "DaysAfterInitiation"},
 };

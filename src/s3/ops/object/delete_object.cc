@@ -2,13 +2,50 @@
 
 #include <utility>
 
+#include "meta/schema/level.h"
 #include "meta/schema/origin.h"
+#include "meta/view/forced_delete.h"
+#include "meta/view/named_versions.h"
+#include "s3/minio/extensions.h"
 #include "s3/ops/answer.h"
 #include "s3/ops/conditions.h"
 #include "s3/ops/lock_headers.h"
 #include "s3/ops/version_ids.h"
 
 namespace hamster::s3::ops {
+
+namespace {
+
+std::unexpected<S3Error> refuse_forced_delete() {
+    return std::unexpected(S3Error{
+        ErrorCode::kNotImplemented,
+        "x-minio-force-delete is not implemented for a folder or for the versions of a key. "
+        "Nothing was deleted. Delete each version without it, as "
+        "`mc rm --recursive --versions --force` does.",
+        {{"Header", std::string(kForceDelete)}},
+        {}});
+}
+
+// Leaves the question to apply. While older nodes cannot answer it, the view does.
+S3Result<> mark_as_forced(const BucketAccess& access, proto::DeleteObject& command) {
+    const auto level = access.view.level();
+    if (!level) return std::unexpected(from_error(level.error()));
+    if (level->level() >= meta::kJudgesForcedDeletesFrom) {
+        command.set_is_forced(true);
+        return {};
+    }
+    Result<std::optional<proto::Version>> taken;
+    if (const auto name = meta::name_removed_by(command, access.bucket.versioning())) {
+        taken = meta::named_version(access.view, access.id, command.key(), *name);
+    }
+    if (!taken) return std::unexpected(from_error(taken.error()));
+    const auto outcome = meta::judge_forced_delete(access.view, access.id, command.key(), *taken);
+    if (!outcome) return std::unexpected(from_error(outcome.error()));
+    if (*outcome == meta::ForcedDelete::kLeavesSome) return refuse_forced_delete();
+    return {};
+}
+
+}  // namespace
 
 proto::Command plan_delete(const proto::Bucket& bucket, const std::string& key,
                            const std::optional<base::VersionId>& version,
@@ -42,6 +79,9 @@ runtime::Task<S3Result<proto::Answer>> perform_delete(Context* context,
         case proto::Answer::KEY_NOT_FOUND_FOR_IF_MATCH:
             if (!compares) co_return std::move(outcome.answer);
             break;
+        case proto::Answer::PRECONDITION_FAILED:
+            if (outcome.answer.detail() != meta::kForcedDeleteLeavesSome) break;
+            co_return refuse_forced_delete();
         default:
             break;
     }
@@ -57,6 +97,9 @@ runtime::Task<S3Result<Reply>> delete_object(Context* context, const VerifiedReq
     CO_TRY(check_requested_version(request->head(), access.bucket));
     proto::Command command =
         plan_delete(access.bucket, request->key(), version, std::move(precondition), *request);
+    if (is_forced_delete(request->head())) {
+        CO_TRY(mark_as_forced(access, *command.mutable_delete_object()));
+    }
     auto deleted = co_await perform_delete(context, request, std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, deleted);
     Reply reply;
