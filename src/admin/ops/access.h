@@ -55,10 +55,7 @@ struct AttachRequest {
     std::optional<std::string> user{};
     std::optional<std::string> group{};  // in place of a user
     Caller caller = nullptr;
-    Fields fields() {
-        return {
-            {"name", &name}, {"user", &user, kPlain, R"("user" is not a name)"}, {"group", &group}};
-    }
+    Fields fields() { return {{"name", &name}, {"user", &user}, {"group", &group}}; }
 };
 runtime::Task<Result<Noted>> attach_policy(UsersCall* node, AttachRequest request);
 runtime::Task<Result<Noted>> detach_policy(UsersCall* node, AttachRequest request);

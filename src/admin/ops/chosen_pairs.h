@@ -37,8 +37,8 @@ struct KeyWithPair {
                 {"key_name", &key_name},
                 {"access_key_id", &access_key_id, kRequired},
                 {"secret_access_key", &secret_access_key, kRequired | kSecret},
-                {"expires", &expires, kPlain, R"("expires" is not a text)"},
-                {"policy", &policy, kDocument, R"("policy" is not a text)"}};
+                {"expires", &expires},
+                {"policy", &policy, kDocument}};
     }
 };
 // The secret is not sent back.

@@ -90,9 +90,7 @@ struct VersionCursor {
 struct RetentionRequest {
     std::optional<VersionCursor> after{};
     std::string bucket{};
-    Fields fields() {
-        return {{"after", &after, kPlain, kBadCursor}, {"bucket", &bucket, kRequired}};
-    }
+    Fields fields() { return {{"after", &after}, {"bucket", &bucket, kRequired}}; }
 };
 // A page may be empty and still have a next one. Only the last has the bypasses and the hold.
 struct RetentionPage {
@@ -110,12 +108,10 @@ struct RetentionPage {
 runtime::Task<Result<RetentionPage>> get_retention_report(Call* node, RetentionRequest request);
 
 struct ReleaseRequest {
-    static constexpr std::string_view kComplaint =
-        R"(send a JSON object with the number of "rollbacks")";
     std::uint32_t rollbacks = 0;  // how many the operator was shown
     std::string bucket{};
     Fields fields() {
-        return {{"rollbacks", &rollbacks, kRequired, kComplaint}, {"bucket", &bucket, kRequired}};
+        return {{"rollbacks", &rollbacks, kRequired}, {"bucket", &bucket, kRequired}};
     }
 };
 runtime::Task<Result<Nothing>> release_bucket(Call* node, ReleaseRequest request);

@@ -17,14 +17,13 @@ namespace hamster::admin {
 
 struct VersionName {
     using Listed = UnsafeObject;
-    static constexpr std::string_view kComplaint = R"(send "bucket", "key" and "version_id")";
     std::string bucket{};
     std::string key{};
     std::string version_id{};  // as S3 writes it
     Fields fields() {
-        return {{"bucket", &bucket, kRequired, kComplaint},
-                {"key", &key, kRequired, kComplaint},
-                {"version_id", &version_id, kRequired, kComplaint}};
+        return {{"bucket", &bucket, kRequired},
+                {"key", &key, kRequired},
+                {"version_id", &version_id, kRequired}};
     }
 };
 
@@ -85,9 +84,8 @@ struct PutBackRequest {
     std::uint64_t size = 0;                  // of the file
     std::optional<std::string> sse_c_key{};  // in base64
     Fields fields() {
-        return {flattened(&version),
-                {"size", &size, kRequired, R"(send a number as "size")"},
-                {"sse_c_key", &sse_c_key, kSecret}};
+        return {
+            flattened(&version), {"size", &size, kRequired}, {"sse_c_key", &sse_c_key, kSecret}};
     }
 };
 runtime::Task<Result<PutBackStep>> begin_put_back(RepairCall* node, PutBackRequest request);
@@ -97,10 +95,7 @@ struct PieceRequest {
     std::uint64_t session = 0;
     std::uint64_t offset = 0;
     std::string payload{};
-    Fields fields() {
-        return {{"session", &session, kRequired, R"(send a number as "session")"},
-                {"offset", &offset, kRequired, R"(send a number as "offset")"}};
-    }
+    Fields fields() { return {{"session", &session, kRequired}, {"offset", &offset, kRequired}}; }
 };
 runtime::Task<Result<PutBackStep>> put_back_piece(RepairCall* node, PieceRequest request);
 

@@ -25,7 +25,7 @@ struct NodeRequest {
 
 struct TokenRequest {
     std::uint64_t ttl_ms = cluster::kDefaultTokenLifeMs;
-    Fields fields() { return {{"ttl_ms", &ttl_ms, kPlain, R"("ttl_ms" is not a number)"}}; }
+    Fields fields() { return {{"ttl_ms", &ttl_ms}}; }
 };
 struct JoinToken {
     std::string token{};

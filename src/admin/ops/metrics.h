@@ -105,9 +105,7 @@ struct MetricsHistory {
 struct HistoryRequest {
     std::uint64_t seconds = 86'400;  // how far back: a minute to a day
     std::string node{};              // as above
-    Fields fields() {
-        return {{"seconds", &seconds, kPlain, "\"seconds\" is a whole number"}, {"node", &node}};
-    }
+    Fields fields() { return {{"seconds", &seconds}, {"node", &node}}; }
 };
 runtime::Task<Result<MetricsHistory>> get_metrics_history(MetricsCall* node,
                                                           HistoryRequest request);

@@ -40,9 +40,9 @@ struct SignOnChange {
         return !client_id && !client_secret && !roles && !scopes && !label;
     }
     Fields fields() {
-        return {{"client_id", &client_id, kPlain, R"("client_id" is not a text)"},
-                {"client_secret", &client_secret, kSecret, R"("client_secret" is not a text)"},
-                {"roles", &roles, kPlain, R"("roles" is not a list of names)"},
+        return {{"client_id", &client_id},
+                {"client_secret", &client_secret, kSecret},
+                {"roles", &roles},
                 {"scopes", &scopes},
                 {"label", &label}};
     }

@@ -18,9 +18,9 @@ struct ObjectCursor {
     std::string key{};
     std::string version{};
     Fields fields() {
-        return {{"bucket", &bucket, kRequired, kBadCursor},
-                {"key", &key, kRequired, kBadCursor},
-                {"version", &version, kRequired, kBadCursor}};
+        return {{"bucket", &bucket, kRequired},
+                {"key", &key, kRequired},
+                {"version", &version, kRequired}};
     }
 };
 
@@ -28,9 +28,7 @@ struct UnsafeRequest {
     bool at_risk = false;
     bool lost = false;  // all that cannot be read
     std::optional<ObjectCursor> after{};
-    Fields fields() {
-        return {{"at_risk", &at_risk}, {"lost", &lost}, {"after", &after, kPlain, kBadCursor}};
-    }
+    Fields fields() { return {{"at_risk", &at_risk}, {"lost", &lost}, {"after", &after}}; }
 };
 struct UnsafeObject {
     std::string bucket{};

@@ -13,16 +13,15 @@ namespace hamster::admin {
 
 // Absent: no limit.
 struct QuotaLimits {
-    static constexpr std::string_view kComplaint = "a limit is a whole number, 0 or more";
     std::optional<std::uint64_t> bytes{};
     std::optional<std::uint64_t> objects{};  // versions, without delete markers
     std::optional<std::uint64_t> requests_per_second{};
     std::optional<std::uint64_t> bytes_per_second{};
     Fields fields() {
-        return {{"bytes", &bytes, kOrNull, kComplaint},
-                {"objects", &objects, kOrNull, kComplaint},
-                {"requests_per_second", &requests_per_second, kOrNull, kComplaint},
-                {"bytes_per_second", &bytes_per_second, kOrNull, kComplaint}};
+        return {{"bytes", &bytes, kOrNull},
+                {"objects", &objects, kOrNull},
+                {"requests_per_second", &requests_per_second, kOrNull},
+                {"bytes_per_second", &bytes_per_second, kOrNull}};
     }
 };
 

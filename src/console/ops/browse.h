@@ -33,7 +33,7 @@ struct BrowseRequest {
                 {"filter", &filter},
                 {"recursive", &recursive},
                 {"deleted", &deleted},
-                {"at_ms", &at_ms, admin::kPlain, "at_ms must be a whole number of milliseconds"},
+                {"at_ms", &at_ms},
                 {"cursor", &cursor},
                 {"limit", &limit}};
     }

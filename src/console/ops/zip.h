@@ -26,7 +26,7 @@ struct ZipRequest {
         return {{"bucket", &bucket, admin::kRequired},
                 {"prefix", &prefix},
                 {"names", &names},
-                {"at_ms", &at_ms, admin::kPlain, "at_ms must be a whole number of milliseconds"}};
+                {"at_ms", &at_ms}};
     }
 };
 struct ZipEstimate {

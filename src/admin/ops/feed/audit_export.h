@@ -81,9 +81,9 @@ struct AuditExportRequest {
     Fields fields() {
         return {{"bucket", &bucket, kRequired},
                 {"prefix", &prefix},
-                {"retain", &retain, kPlain, R"("retain" is a text, such as "90d" or "7y")"},
+                {"retain", &retain},
                 Field("mode", &mode, kAnyCase).one_of(kModes),
-                {"url", &url, kDocument, R"("url" is a text)"},
+                {"url", &url, kDocument},
                 {"access_key_id", &access_key_id, kDocument},
                 {"secret_access_key", &secret_access_key, kSecret},
                 {"region", &region},

@@ -131,12 +131,9 @@ struct EventsRequest {
     // Without it a break is an error, so that a program that knows of none cannot read past one.
     bool report_breaks = false;
     Fields fields() {
-        return {{"from", &from, kPlain, R"("from" is a number: the "next" of the last answer)"},
-                {"from_now", &from_now, kPlain, R"("from_now" is true or false)"},
-                {"bucket", &bucket, kPlain, R"("bucket" is a text)"},
-                {"limit", &limit, kPlain, R"("limit" is a number)"},
-                {"wait_seconds", &wait_seconds, kPlain, R"("wait_seconds" is a whole number)"},
-                {"report_breaks", &report_breaks, kPlain, R"("report_breaks" is true or false)"}};
+        return {
+            {"from", &from},   {"from_now", &from_now},         {"bucket", &bucket},
+            {"limit", &limit}, {"wait_seconds", &wait_seconds}, {"report_breaks", &report_breaks}};
     }
 };
 // Why a reader cannot simply go on from its position.
@@ -190,22 +187,22 @@ struct AuditRequest {
     bool sentences = false;                 // these two ask for the fields of the same names
     bool csv = false;
     Fields fields() {
-        return {{"user", &user, kPlain, R"("user" is a text)"},
-                {"access_key", &access_key, kPlain, R"("access_key" is a text)"},
-                {"bucket", &bucket, kPlain, R"("bucket" is a text)"},
-                {"key", &key, kPlain, R"("key" is a text)"},
-                {"prefix", &prefix, kPlain, R"("prefix" is a text)"},
-                {"version_id", &version_id, kPlain, R"("version_id" is a text)"},
+        return {{"user", &user},
+                {"access_key", &access_key},
+                {"bucket", &bucket},
+                {"key", &key},
+                {"prefix", &prefix},
+                {"version_id", &version_id},
                 Field("kinds", &kinds).one_of(searchable_kinds()),
-                {"subject", &subject, kPlain, R"("subject" is a text)"},
+                {"subject", &subject},
                 Field("cause", &cause).one_of(searchable_causes()),
-                {"operation", &operation, kPlain, R"("operation" is a text)"},
-                {"since", &since, kPlain, R"("since" is a text)"},
-                {"until", &until, kPlain, R"("until" is a text)"},
-                {"limit", &limit, kPlain, R"("limit" is a number)"},
-                {"before", &before, kPlain, R"("before" is the "next" of the last answer)"},
-                {"sentences", &sentences, kPlain, R"("sentences" is true or false)"},
-                {"csv", &csv, kPlain, R"("csv" is true or false)"}};
+                {"operation", &operation},
+                {"since", &since},
+                {"until", &until},
+                {"limit", &limit},
+                {"before", &before},
+                {"sentences", &sentences},
+                {"csv", &csv}};
     }
 };
 struct AuditPage {

@@ -114,7 +114,7 @@ struct RestorePreviewRequest {
         return {{"bucket", &bucket, kRequired},
                 {"to", &to, kRequired},
                 {"prefix", &prefix},
-                {"after", &after, kPlain, kBadCursor},
+                {"after", &after},
                 {"so_far", &so_far}};
     }
 };

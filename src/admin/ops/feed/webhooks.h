@@ -71,12 +71,12 @@ struct WebhookRequest {
     Caller caller = nullptr;
     Fields fields() {
         return {{"name", &name, kRequired},
-                {"url", &url, kSecret, R"("url" is a text)"},
+                {"url", &url, kSecret},
                 Field("dialect", &dialect, kAnyCase).one_of(kDialects),
-                {"token", &token, kSecret, R"("token" is a text)"},
-                {"signing_secret", &signing_secret, kSecret, R"("signing_secret" is a text)"},
+                {"token", &token, kSecret},
+                {"signing_secret", &signing_secret, kSecret},
                 {"make_signing_secret", &make_signing_secret},
-                {"ca", &ca, kSecret, R"("ca" is a text)"},
+                {"ca", &ca, kSecret},
                 {"arn", &arn}};
     }
 };
@@ -125,11 +125,7 @@ struct SkipRequest {
     std::string name{};
     std::optional<std::uint64_t> event{};  // its sequence; it must be the oldest one that waits
     bool all = false;
-    Fields fields() {
-        return {{"name", &name, kRequired},
-                {"event", &event, kPlain, R"("event" is a number)"},
-                {"all", &all}};
-    }
+    Fields fields() { return {{"name", &name, kRequired}, {"event", &event}, {"all", &all}}; }
 };
 struct SkippedEvents {
     std::uint64_t skipped = 0;

@@ -26,12 +26,11 @@ struct PairSiteRequest {
     bool force = false;  // although this site was promoted no earlier than the other one
     Caller caller = nullptr;
     Fields fields() {
-        return {
-            {"url", &url, kSecret, R"("url" is a text)"},
-            {"ca", &ca, kSecret, R"("ca" is a text)"},
-            {"bytes_per_second", &bytes_per_second, kPlain, R"("bytes_per_second" is a number)"},
-            {"token", &token, kSecret, R"("token" is a text)"},
-            {"force", &force, kPlain, R"("force" is true or false)"}};
+        return {{"url", &url, kSecret},
+                {"ca", &ca, kSecret},
+                {"bytes_per_second", &bytes_per_second},
+                {"token", &token, kSecret},
+                {"force", &force}};
     }
 };
 struct PairedSite {
@@ -57,11 +56,10 @@ struct SetSiteRequest {
     static constexpr std::array<std::string_view, 2> kAcceptable = {"key-names", "none"};
     Caller caller = nullptr;
     Fields fields() {
-        return {
-            {"url", &url, kSecret, R"("url" is a text)"},
-            {"ca", &ca, kSecret, R"("ca" is a text)"},
-            {"bytes_per_second", &bytes_per_second, kPlain, R"("bytes_per_second" is a number)"},
-            Field("accept", &accept).one_of(kAcceptable)};
+        return {{"url", &url, kSecret},
+                {"ca", &ca, kSecret},
+                {"bytes_per_second", &bytes_per_second},
+                Field("accept", &accept).one_of(kAcceptable)};
     }
 };
 runtime::Task<Result<PairedSite>> set_site(TransferCall* node, SetSiteRequest request);
@@ -78,11 +76,7 @@ struct PromoteSiteRequest {
     std::string url{};  // of the next second site; empty: there is none yet
     std::string ca{};
     Caller caller = nullptr;
-    Fields fields() {
-        return {{"agreed", &agreed, kPlain, R"("agreed" is true or false)"},
-                {"url", &url, kSecret, R"("url" is a text)"},
-                {"ca", &ca, kSecret, R"("ca" is a text)"}};
-    }
+    Fields fields() { return {{"agreed", &agreed}, {"url", &url, kSecret}, {"ca", &ca, kSecret}}; }
 };
 struct PromotedSite {
     bool done = false;
@@ -102,7 +96,7 @@ runtime::Task<Result<PromotedSite>> promote_site(TransferCall* node, PromoteSite
 // `off`, when the role is `first`.
 struct HandOverRequest {
     bool off = false;
-    Fields fields() { return {{"off", &off, kPlain, R"("off" is true or false)"}}; }
+    Fields fields() { return {{"off", &off}}; }
 };
 runtime::Task<Result<Nothing>> hand_over_site(TransferCall* node, HandOverRequest request);
 
@@ -110,9 +104,7 @@ runtime::Task<Result<Nothing>> hand_over_site(TransferCall* node, HandOverReques
 struct LeaveOutRequest {
     std::string bucket{};
     bool off = false;
-    Fields fields() {
-        return {{"bucket", &bucket, kRequired}, {"off", &off, kPlain, R"("off" is true or false)"}};
-    }
+    Fields fields() { return {{"bucket", &bucket, kRequired}, {"off", &off}}; }
 };
 runtime::Task<Result<Nothing>> leave_out_of_site(TransferCall* node, LeaveOutRequest request);
 

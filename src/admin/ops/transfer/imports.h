@@ -116,17 +116,17 @@ struct BeginImportRequest {
                 {"region", &region},
                 {"ca", &ca, kSecret},
                 {"is_virtual_hosted", &is_virtual_hosted},
-                {"buckets", &buckets, kPlain, R"("buckets" must be a list of names)"},
-                {"dry_run", &dry_run, kPlain, R"("dry_run" must be true or false)"},
+                {"buckets", &buckets},
+                {"dry_run", &dry_run},
                 {"limit_bytes_per_s", &limit_bytes_per_s},
                 {"parallel", &parallel},
                 {"iam", &iam, kDocument},
                 {"session_token", &session_token, kSecret},
                 Field("accept", &accept).one_of(transfer::difference::kAll),
-                {"mirror", &mirror, kPlain, R"("mirror" must be true or false)"},
-                {"shown_by", &shown_by, kPlain, R"("shown_by" must be a number)"},
-                {"unmarked", &unmarked, kPlain, R"("unmarked" must be true or false)"},
-                {"fetch_back", &fetch_back, kPlain, R"("fetch_back" must be true or false)"}};
+                {"mirror", &mirror},
+                {"shown_by", &shown_by},
+                {"unmarked", &unmarked},
+                {"fetch_back", &fetch_back}};
     }
 };
 // What can be said without the cluster and the source. Pure.
@@ -156,7 +156,7 @@ struct ImportRoom {
 };
 struct ImportRequest {
     std::uint64_t number = 0;  // 0: the newest
-    Fields fields() { return {{"number", &number, kPlain, R"("number" must be a number)"}}; }
+    Fields fields() { return {{"number", &number}}; }
 };
 // How to show a counter, and the findings of the same name.
 struct ImportLabel {
@@ -219,7 +219,7 @@ struct ImportedBucket {
 struct ImportBucketsRequest {
     std::uint64_t number = 0;
     std::string after{};
-    Fields fields() { return {{"number", &number}, {"after", &after, kPlain, kBadCursor}}; }
+    Fields fields() { return {{"number", &number}, {"after", &after}}; }
 };
 struct ImportBucketPage {
     std::vector<ImportedBucket> buckets{};
@@ -245,7 +245,7 @@ struct ImportFinding {
 struct ImportFindingsRequest {
     std::uint64_t number = 0;
     std::uint64_t after = 0;  // so many are passed over
-    Fields fields() { return {{"number", &number}, {"after", &after, kPlain, kBadCursor}}; }
+    Fields fields() { return {{"number", &number}, {"after", &after}}; }
 };
 struct ImportFindingPage {
     std::vector<ImportFinding> findings{};
@@ -259,11 +259,7 @@ struct ImportReportRequest {
     std::uint64_t number = 0;  // 0: the newest, but not with `after`
     bool as_json = false;
     std::string after{};
-    Fields fields() {
-        return {{"number", &number, kPlain, R"("number" must be a number)"},
-                {"as_json", &as_json, kPlain, R"("as_json" must be true or false)"},
-                {"after", &after, kPlain, kBadCursor}};
-    }
+    Fields fields() { return {{"number", &number}, {"as_json", &as_json}, {"after", &after}}; }
 };
 // The texts of all pieces, one after the other, are the file.
 struct ImportReportPiece {

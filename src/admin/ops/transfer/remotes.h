@@ -75,17 +75,16 @@ struct RemoteRequest {
     std::optional<std::vector<std::string>> accept{};
     Caller caller = nullptr;
     Fields fields() {
-        return {
-            {"name", &name, kRequired},
-            {"url", &url, kSecret, R"("url" is a text)"},
-            {"access_key_id", &access_key_id, kPlain, R"("access_key_id" is a text)"},
-            {"secret_access_key", &secret_access_key, kSecret, R"("secret_access_key" is a text)"},
-            {"region", &region, kPlain, R"("region" is a text)"},
-            {"ca", &ca, kSecret, R"("ca" is a text)"},
-            {"virtual_hosted", &virtual_hosted, kPlain, R"("virtual_hosted" is true or false)"},
-            {"bytes_per_second", &bytes_per_second, kPlain, R"("bytes_per_second" is a number)"},
-            Field("accept", &accept).one_of(acceptable_of_remotes()),
-            {"session_token", &session_token, kSecret, R"("session_token" is a text)"}};
+        return {{"name", &name, kRequired},
+                {"url", &url, kSecret},
+                {"access_key_id", &access_key_id},
+                {"secret_access_key", &secret_access_key, kSecret},
+                {"region", &region},
+                {"ca", &ca, kSecret},
+                {"virtual_hosted", &virtual_hosted},
+                {"bytes_per_second", &bytes_per_second},
+                Field("accept", &accept).one_of(acceptable_of_remotes()),
+                {"session_token", &session_token, kSecret}};
     }
 };
 // All of the request but its name and its key pair. kInvalid.

@@ -24,9 +24,8 @@ struct LinkChoice {
     std::string remote{};
     std::string remote_bucket{};
     Fields fields() {
-        return {{"bucket", &bucket, kRequired},
-                {"remote", &remote, kPlain, R"("remote" is a text)"},
-                {"remote_bucket", &remote_bucket, kPlain, R"("remote_bucket" is a text)"}};
+        return {
+            {"bucket", &bucket, kRequired}, {"remote", &remote}, {"remote_bucket", &remote_bucket}};
     }
 };
 
@@ -35,11 +34,7 @@ struct ReplicationRuleRequest {
     LinkChoice link{};  // without a remote bucket: the one with the same name
     std::string prefix{};
     bool markers = false;
-    Fields fields() {
-        return {flattened(&link),
-                {"prefix", &prefix, kPlain, R"("prefix" is a text)"},
-                {"markers", &markers}};
-    }
+    Fields fields() { return {flattened(&link), {"prefix", &prefix}, {"markers", &markers}}; }
 };
 struct AddedReplicationRule {
     std::string id{};
@@ -60,7 +55,7 @@ runtime::Task<Result<RemovedReplication>> remove_replication(TransferCall* node,
 
 struct ReplicationQuery {
     std::string bucket{};  // empty: all
-    Fields fields() { return {{"bucket", &bucket, kPlain, R"("bucket" is a text)"}}; }
+    Fields fields() { return {{"bucket", &bucket}}; }
 };
 struct UnreplicatedVersion {
     std::string key{};
@@ -87,11 +82,7 @@ struct LinkComparisonRequest {
     LinkChoice link{};
     std::string after{};                 // the `next` of the page before
     std::optional<LinkTotals> totals{};  // those of the page before
-    Fields fields() {
-        return {flattened(&link),
-                {"after", &after, kPlain, R"("after" is a text)"},
-                {"totals", &totals}};
-    }
+    Fields fields() { return {flattened(&link), {"after", &after}, {"totals", &totals}}; }
 };
 runtime::Task<Result<LinkComparison>> verify_replication(TransferCall* node,
                                                          LinkComparisonRequest request);
@@ -101,9 +92,7 @@ struct MendRequest {
     LinkChoice link{};
     // Instead of that, this key gets a version that has what is current here, or a delete marker.
     std::optional<std::string> uncover{};
-    Fields fields() {
-        return {flattened(&link), {"uncover", &uncover, kPlain, R"("uncover" is a key)"}};
-    }
+    Fields fields() { return {flattened(&link), {"uncover", &uncover}}; }
 };
 runtime::Task<Result<Nothing>> mend_replication(TransferCall* node, MendRequest request);
 
@@ -111,7 +100,7 @@ runtime::Task<Result<Nothing>> mend_replication(TransferCall* node, MendRequest 
 struct FailedVersionsChoice {
     LinkChoice link{};
     std::optional<std::string> key{};  // without it: all that have failed
-    Fields fields() { return {flattened(&link), {"key", &key, kPlain, R"("key" is a text)"}}; }
+    Fields fields() { return {flattened(&link), {"key", &key}}; }
 };
 struct SkippedVersions {
     std::uint64_t skipped = 0;
@@ -129,10 +118,8 @@ struct ReplicasRequest {
     bool off = false;
     Caller caller = nullptr;
     Fields fields() {
-        return {{"bucket", &bucket, kRequired},
-                {"user", &user, kPlain, R"("user" is a name)"},
-                {"unlocks", &unlocks},
-                {"off", &off, kPlain, R"("off" is true or false)"}};
+        return {
+            {"bucket", &bucket, kRequired}, {"user", &user}, {"unlocks", &unlocks}, {"off", &off}};
     }
 };
 struct AcceptedReplicas {
