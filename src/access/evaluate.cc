@@ -196,7 +196,84 @@ Decision grant(const Question& question, const Found& identity, const Found& ses
     return decision(true, By::kIdentity, identity.allow, question.identity_policies);
 }
 
+// Those of its conditions that hold, or those that do not.
+void note_conditions(const Scene& scene, bool that_hold, Obstacle* obstacle) {
+    for (const Condition& condition : obstacle->statement->conditions) {
+        if (holds(condition, obstacle->statement->effect, scene.facts) != that_hold) continue;
+        const auto values = scene.facts.find(condition.key);
+        obstacle->conditions.emplace_back(&condition,
+                                          std::vector<std::string>(values.begin(), values.end()));
+    }
+}
+
+// What keeps an Allow of this action from applying. kNone: nothing does, or it is far off.
+Obstacle::Kind miss_of(const Statement& statement, const Scene& scene, By by) {
+    using Miss = Obstacle::Kind;
+    if (statement.effect != Effect::kAllow || !covers_action(statement, scene)) return Miss::kNone;
+    const bool is_named =
+        by != By::kResource || named(statement.principals, scene.question.who) != 0;
+    if (!covers_resource(statement, scene)) return is_named ? Miss::kResource : Miss::kNone;
+    if (!is_named) return Miss::kPrincipal;
+    return applies(statement, scene) ? Miss::kNone : Miss::kCondition;
+}
+
+// How many of its first bytes the resource has in common with one that the statement names.
+std::ptrdiff_t shared_start(const Statement& statement, std::string_view resource) {
+    std::ptrdiff_t most = 0;
+    for (const Pattern& pattern : statement.resources)
+        most =
+            std::max(most, std::ranges::mismatch(resource, pattern.text()).in1 - resource.begin());
+    return most;
+}
+
+void find_nearer(std::span<const Attached> policies, By by, const Scene& scene, Obstacle* nearest) {
+    for (std::size_t i = 0; i < policies.size(); ++i) {
+        const std::vector<Statement>& statements = policies[i].policy->statements;
+        for (std::size_t j = 0; j < statements.size(); ++j) {
+            const Obstacle::Kind kind = miss_of(statements[j], scene, by);
+            if (kind == Obstacle::Kind::kNone || kind < nearest->kind) continue;
+            const std::string_view resource = scene.question.resource;
+            if (kind == nearest->kind && shared_start(statements[j], resource) <=
+                                             shared_start(*nearest->statement, resource)) {
+                continue;
+            }
+            const Place place{static_cast<std::int32_t>(i), static_cast<std::int32_t>(j)};
+            *nearest = {kind, decision(false, by, place, policies), &statements[j]};
+        }
+    }
+}
+
 }  // namespace
+
+Obstacle obstacle_of(const Question& question, const Decision& refusal) {
+    const Scene scene{question};
+    const Attached of_resource{question.resource_policy, {}};
+    const auto policies_of = [&](By by) -> std::span<const Attached> {
+        if (by == By::kResource) return {&of_resource, of_resource.policy == nullptr ? 0U : 1U};
+        if (by == By::kSession) return question.session_policies;
+        return by == By::kKey ? question.key_policies : question.identity_policies;
+    };
+    Obstacle found{.place = refusal};
+    if (refusal.statement >= 0) {
+        const Attached& denier = policies_of(refusal.by)[static_cast<std::size_t>(refusal.policy)];
+        found.kind = Obstacle::Kind::kDeny;
+        found.statement = &denier.policy->statements[static_cast<std::size_t>(refusal.statement)];
+        note_conditions(scene, true, &found);
+        return found;
+    }
+    if (refusal.by == By::kNobody) {
+        // A role that does not trust the caller stays closed, whatever the caller's policies say.
+        const bool lacks_trust = of_resource.policy != nullptr &&
+                                 of_resource.policy->kind == PolicyKind::kTrust &&
+                                 search_resource(scene).granted_to == 0;
+        if (!lacks_trust) find_nearer(question.identity_policies, By::kIdentity, scene, &found);
+        find_nearer(policies_of(By::kResource), By::kResource, scene, &found);
+    } else {
+        find_nearer(policies_of(refusal.by), refusal.by, scene, &found);
+    }
+    if (found.kind == Obstacle::Kind::kCondition) note_conditions(scene, false, &found);
+    return found;
+}
 
 Decision judge(const Question& question) {
     HAMSTER_ASSERT(question.facts != nullptr);

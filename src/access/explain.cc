@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <functional>
+
 #include "access/admin_actions.h"
 #include "access/evaluate.h"
 
@@ -57,12 +59,16 @@ std::string_view hint(const Question& question, const Decision& decision) {
     return "; its NotPrincipal must also name the account, and the role of a session";
 }
 
+// "2 (Sid) of policy readonly"
+std::string statement_at(const Question& question, const Decision& place) {
+    const std::string sid = place.sid.empty() ? "" : fmt::format(" ({})", place.sid);
+    return fmt::format("{}{} of {}", place.statement + 1, sid, policy_of(question, place));
+}
+
 std::string reason(const Question& question, const Decision& decision) {
     if (decision.statement >= 0) {
-        const std::string sid = decision.sid.empty() ? "" : fmt::format(" ({})", decision.sid);
-        return fmt::format("statement {}{} of {} {} it{}", decision.statement + 1, sid,
-                           policy_of(question, decision), decision.allowed ? "allows" : "denies",
-                           hint(question, decision));
+        return fmt::format("statement {} {} it{}", statement_at(question, decision),
+                           decision.allowed ? "allows" : "denies", hint(question, decision));
     }
     switch (decision.by) {
         case By::kRoot:
@@ -84,7 +90,65 @@ std::string_view admin_hint(const Question& question, const Decision& decision) 
     return " Only an Action that begins with admin: allows it, not *.";
 }
 
+template <class Items, class TextOf>
+std::string first_few(const Items& items, TextOf text_of) {
+    constexpr std::size_t kMostNamed = 5;
+    std::string text;
+    for (std::size_t i = 0; i < items.size() && i < kMostNamed; ++i)
+        text += fmt::format("{}\"{}\"", i == 0 ? "" : ", ", std::invoke(text_of, items[i]));
+    if (items.size() > kMostNamed) text += fmt::format(" and {} more", items.size() - kMostNamed);
+    return text;
+}
+
+// Policies use the first three as passwords. The tags of an object need a permission of their own.
+bool has_private_values(std::string_view key) {
+    return key == "aws:referer" || key == "aws:useragent" || key == "sts:externalid" ||
+           key.starts_with("s3:existingobjecttag/");
+}
+
+std::string conditions_in(const Obstacle& obstacle) {
+    std::string text;
+    for (const auto& [condition, values] : obstacle.conditions) {
+        const bool is_private = has_private_values(condition->key);
+        const auto text_of = [](const ConditionValue& value) { return value.text.text(); };
+        const std::string has =
+            is_private ? "a value that is not shown" : first_few(values, std::identity());
+        text += fmt::format("{}The condition {} {}{} {}: the request has {}.",
+                            text.empty() ? "" : " ", to_string(condition->op), condition->key,
+                            is_private ? "" : " " + first_few(condition->values, text_of),
+                            obstacle.kind == Obstacle::Kind::kDeny ? "holds" : "fails",
+                            values.empty() ? "no such value" : has);
+    }
+    return text;
+}
+
+std::string policies_held(const Question& question) {
+    const Caller::Kind kind = question.who.kind;
+    if (kind != Caller::Kind::kUser && kind != Caller::Kind::kRoleSession) return {};
+    const std::string_view holder = kind == Caller::Kind::kUser ? "user" : "role";
+    if (question.identity_policies.empty()) return fmt::format("The {} has no policy.", holder);
+    return fmt::format("Policies of the {}: {}.", holder,
+                       first_few(question.identity_policies, &Attached::name));
+}
+
 }  // namespace
+
+std::string explain(const Question& question, const Obstacle& obstacle) {
+    if (obstacle.kind == Obstacle::Kind::kNone)
+        return obstacle.place.by == By::kNobody ? policies_held(question) : "";
+    if (obstacle.kind == Obstacle::Kind::kDeny) return conditions_in(obstacle);
+    const std::string allows =
+        fmt::format("Statement {} allows this action", statement_at(question, obstacle.place));
+    if (obstacle.kind == Obstacle::Kind::kPrincipal) {
+        const std::string held = policies_held(question);
+        return held + (held.empty() ? "" : " ") + allows + ", but only to others.";
+    }
+    if (obstacle.kind == Obstacle::Kind::kCondition)
+        return allows + ", but only under a condition. " + conditions_in(obstacle);
+    return fmt::format("{}, but {} on {}.", allows,
+                       obstacle.statement->not_resource ? "not" : "only",
+                       first_few(obstacle.statement->resources, &Pattern::text));
+}
 
 std::string explain(const Question& question, const Decision& decision) {
     if (is_admin_action(question.action)) {
