@@ -109,10 +109,12 @@ Outcome<> Call::authorize(const s3::Rights& rights, s3::QueryQuestion question,
                           const Entity& resource) const {
     add_tag_facts(&question.facts, "aws:resourcetag", resource.tags());
     add_tag_facts(&question.facts, "iam:resourcetag", resource.tags());
-    if (s3::authorize_query(context, *query, rights, question)) return {};
-    return refuse(kAccessDenied,
-                  fmt::format("User: {} is not authorized to perform: {} on resource: {}",
-                              rights.arn, question.permission, question.resource));
+    const auto allowed = s3::authorize_query(context, *query, rights, question);
+    if (allowed) return {};
+    Fault fault(allowed.error());
+    fault.message = fmt::format("User: {} is not authorized to perform: {} on resource: {}",
+                                rights.arn, question.permission, question.resource);
+    return std::unexpected(std::move(fault));
 }
 
 Outcome<std::vector<std::size_t>> Call::page(const std::vector<std::string>& names) {

@@ -10,7 +10,8 @@ constexpr std::string_view kNotAllowed = "not allowed: ";
 
 Fault::Fault(const s3::S3Error& error)
     : code{row_of(error.code).name, row_of(error.code).status},
-      message(error.message.empty() ? std::string(row_of(error.code).message) : error.message) {
+      message(error.message.empty() ? std::string(row_of(error.code).message) : error.message),
+      reason(error.reason) {
     using enum s3::ErrorCode;
     if (error.code == kInvalidAccessKeyId || error.code == kInvalidToken) {
         code = kInvalidClientTokenId;

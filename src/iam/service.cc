@@ -7,6 +7,7 @@
 #include "iam/stops.h"
 #include "meta/replica/on_behalf.h"
 #include "s3/audit/notes.h"
+#include "s3/trace/trace.h"
 
 namespace hamster::iam {
 
@@ -42,6 +43,16 @@ s3::Reply reply_to(const Fault& fault, bool is_of_sts, std::string_view request_
     xml.close();
     s3::Reply reply = reply_with(fault.code.status, std::move(xml).take(), request_id);
     reply.error_code = fault.code.name;
+    return reply;
+}
+
+s3::Reply traced_reply_to(const s3::Context& context, const Fault& fault, bool is_of_sts,
+                          std::string_view request_id) {
+    s3::Reply reply = reply_to(fault, is_of_sts, request_id);
+    if (!s3::is_traced(context)) return reply;
+    reply.note().reason =
+        fault.reason ? fault.reason
+                     : s3::reason_of_fault(fault.code.name, fault.code.status, fault.message);
     return reply;
 }
 
@@ -89,7 +100,8 @@ Task<s3::Reply> Service::answer(const s3::VerifiedQuery* query) {
     const Operation* const operation = find_operation(name);
     if (operation == nullptr) {
         const Fault unknown(kInvalidAction, "Could not find operation " + name);
-        co_return reply_to(unknown, query->service() == "sts", query->request_id());
+        co_return traced_reply_to(*context_, unknown, query->service() == "sts",
+                                  query->request_id());
     }
     std::optional<WebToken> token;
     auto done = co_await run(query, operation, &token);
@@ -105,7 +117,9 @@ Task<s3::Reply> Service::answer(const s3::VerifiedQuery* query) {
         if (done) record->text("new_access_key", done->new_access_key);
         record->write();
     }
-    if (!done) co_return reply_to(done.error(), operation->is_of_sts(), query->request_id());
+    if (!done)
+        co_return traced_reply_to(*context_, done.error(), operation->is_of_sts(),
+                                  query->request_id());
     s3::Reply reply = reply_with(200, std::move(done->body), query->request_id());
     if (context_->settings->access_log) reply.note().new_access_key = done->new_access_key;
     co_return reply;
@@ -131,7 +145,8 @@ Task<Outcome<Service::Done>> Service::run(const s3::VerifiedQuery* query,
                       .objects = context_->objects,
                       .settings = context_->settings,
                       .metrics = context_->metrics,
-                      .generation = context_->generation};
+                      .generation = context_->generation,
+                      .trace = context_->trace};
     s3::Context* const context = operation->is_of_sts() ? context_ : &apart;
     runtime::BlockingPool* const pool = operation->is_of_sts() ? nullptr : &context_->world->pool;
     Plan plan = [&](const meta::View& view, proto::Command* command) -> Outcome<> {

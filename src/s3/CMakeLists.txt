@@ -2,7 +2,7 @@ hamster_room(s3
     SOURCES
         audit/caller.cc audit/notes.cc
         auth/access_check.cc auth/acl.cc auth/auth_header.cc auth/authenticator.cc auth/authorize.cc
-        auth/built_in_policies.cc auth/explain_access.cc auth/fact_sources.cc auth/payload.cc
+        auth/built_in_policies.cc auth/denial.cc auth/explain_access.cc auth/fact_sources.cc auth/payload.cc
         auth/permission.cc auth/policy_cache.cc auth/post_policy.cc auth/principals.cc auth/request_facts.cc
         auth/read_only.cc auth/rights.cc auth/signature_checks.cc auth/sigv2.cc auth/sigv4.cc auth/stored_acls.cc
         events/event_json.cc events/event_names.cc events/key_filter.cc events/listener_rights.cc events/listening.cc events/rules.cc
@@ -40,6 +40,7 @@ hamster_room(s3
         ops/object/get_object_attributes.cc ops/object/get_object_tagging.cc ops/object/head_object.cc
         ops/object/object_lock.cc ops/object/post_object.cc ops/object/put_object.cc
         ops/object/put_object_tagging.cc ops/object/read_object.cc
+        trace/entry.cc trace/lookups.cc trace/reason.cc trace/trace.cc
         wire/aws_chunked_source.cc wire/aws_chunks.cc wire/checksum_names.cc wire/error.cc wire/form_fields.cc
         wire/form_reader.cc wire/http_body.cc wire/http_parser.cc wire/reply.cc wire/reply_head.cc
         wire/rfc2047.cc wire/transfer_chunks.cc wire/xml.cc
@@ -57,6 +58,7 @@ hamster_test(s3
         ops/foreign/publishing_tags_test.cc
         ops/commit_test.cc ops/end_to_end_test.cc ops/reading_test.cc ops/writing_test.cc
         ops/bucket/replication_xml_test.cc ops/listing/listing_test.cc
+        trace/trace_test.cc
         wire/form_reader_test.cc wire/http_parser_test.cc wire/xml_test.cc
     DEPS hamster_reconcile)
 hamster_fuzz(http_parser SOURCE wire/http_parser_fuzz.cc DEPS hamster_s3)

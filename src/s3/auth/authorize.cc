@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "access/admin_actions.h"
-#include "base/log_record.h"
 #include "base/planted.h"
 #include "meta/schema/level.h"
+#include "s3/auth/denial.h"
 #include "s3/auth/permission.h"
 #include "s3/auth/principals.h"
 #include "s3/auth/read_only.h"
@@ -25,19 +25,6 @@ std::string resource_of(std::string_view bucket, std::string_view key) {
     out.append(kStart).append(bucket);
     if (!key.empty()) out.append("/").append(key);
     return out;
-}
-
-std::unexpected<S3Error> deny(const Context& context, std::string_view request_id,
-                              std::string_view reason) {
-    // Who asks does not learn why; who runs the node can.
-    if (context.settings->access_log) {
-        constexpr auto kShown = base::LogRecord::Shown::kInMessage;
-        base::LogRecord("access", fmt::format("{} denied: {}", request_id, reason))
-            .text("request_id", request_id, kShown)
-            .text("denied", reason, kShown)
-            .write();
-    }
-    return refuse(ErrorCode::kAccessDenied);
 }
 
 RequestFacts::About facts_about(const Context& context, const RequestHead& head,
@@ -76,6 +63,12 @@ S3Result<> check_anonymous(const Identity& who, const Operation& operation) {
                       "Anonymous users cannot copy objects. Please authenticate.");
     }
     return {};
+}
+
+std::string_view words_on_acls(const proto::Bucket& bucket, const BucketRules& rules) {
+    if (!bucket.has_acls()) return {};
+    if (!rules.ignores_public_acls) return "No ACL grants it.";
+    return "No ACL that counts grants it: Block Public Access ignores public ACLs here.";
 }
 
 // The answer to If-Match tells whether the object has that ETag: this is a way to read it.
@@ -156,14 +149,16 @@ S3Result<BucketRules> rules_of(PolicyCache* cache, const meta::View& view,
 S3Result<> authorize_query(Context* context, const VerifiedQuery& query, const Rights& who,
                            const QueryQuestion& question) {
     if (who.is_followed && !question.permission.starts_with("sts:")) {
-        return deny(*context, query.request_id(), "who comes from the first site has no IAM here");
+        return deny(*context, query.request_id(),
+                    {question.permission, question.resource,
+                     "who comes from the first site has no IAM here"});
     }
     RequestFacts::About about = facts_about(*context, query.head(), who);
     about.given = &question.facts;
     const RequestFacts facts(about);
     AccessCheck check(&who, &facts, {.policy = question.trust, .is_owner = question.is_own});
     if (check.allows(question.permission, question.resource)) return {};
-    return deny(*context, query.request_id(), check.reason());
+    return deny(*context, query.request_id(), check);
 }
 
 std::string why_no_admin_actions(const Rights& who, std::uint32_t level) {
@@ -177,12 +172,16 @@ std::string why_no_admin_actions(const Rights& who, std::uint32_t level) {
 S3Result<> authorize_admin(Context* context, const VerifiedQuery& query, const Rights& who,
                            std::uint32_t level, std::string_view action) {
     std::string why = why_no_admin_actions(who, level);
+    S3Error error{ErrorCode::kAccessDenied, {}, {}, {}};
     if (why.empty()) {
         const QueryQuestion question{std::string(action), std::string(access::kAdminResource)};
-        if (authorize_query(context, query, who, question)) return {};
+        const auto allowed = authorize_query(context, query, who, question);
+        if (allowed) return {};
+        error = allowed.error();
         why = "no policy gives you this action, or one denies it";
     }
-    return refuse(ErrorCode::kAccessDenied, fmt::format("this needs {}: {}", action, why));
+    error.message = fmt::format("this needs {}: {}", action, why);
+    return std::unexpected(std::move(error));
 }
 
 std::vector<std::string> admin_actions_of(Context* context, const VerifiedQuery& query,
@@ -214,7 +213,7 @@ S3Result<bool> authorize_service(Context* context, const meta::View& view,
     if (allows_all_of(by_policies, request, question, nullptr, resource)) return true;
     AccessCheck as_owner(&rights, &facts, {.is_owner = rights.has_own_buckets});
     if (allows_all_of(as_owner, request, question, nullptr, resource)) return false;
-    return deny(*context, request.request_id(), as_owner.reason());
+    return deny(*context, request.request_id(), as_owner);
 }
 
 S3Result<> authorize_without_bucket(Context* context, const meta::View& view,
@@ -252,7 +251,7 @@ S3Result<> authorize_key(Context* context, const meta::View& view, const Verifie
     const RequestFacts facts(about);
     AccessCheck check(&rights, &facts, {});
     if (!check.denies(question.permission, question.key_arn)) return {};
-    return deny(*context, request.request_id(), check.reason());
+    return deny(*context, request.request_id(), check);
 }
 
 S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
@@ -279,10 +278,12 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
     if (*question.operation == kDeleteObjects) return std::move(bucket);
     const auto denied = [&](std::string_view reason) {
         if (question.is_optional) return refuse(ErrorCode::kAccessDenied);
-        return deny(*context, request.request_id(), reason);
+        const auto action = question.operation->permissions.needed(question.version.has_value());
+        return deny(*context, request.request_id(),
+                    {action, resource_of(question.bucket, question.key), reason});
     };
     if (!has_policies && is_reserved) return denied("only a policy of the user can allow this");
-    if (!has_policies && !bucket.has_acls()) return denied("the bucket is somebody else's");
+    if (!has_policies && !bucket.has_acls()) return denied(kBucketOfAnother);
     const bool owner_manages_policy = owns && is_about_policy(question.operation->permissions.name);
     if (!rules.refusal.empty() && !owner_manages_policy) return denied(rules.refusal);
     if (question.is_precheck) return std::move(bucket);
@@ -303,7 +304,8 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
     const bool allowed = allows_all_of(check, request, question, &bucket, resource);
     if (question.absent_keys != nullptr) *question.absent_keys = facts.absent();
     if (facts.failure()) return std::unexpected(from_error(*facts.failure()));
-    if (!allowed) return denied(check.reason());
+    if (!allowed && question.is_optional) return refuse(ErrorCode::kAccessDenied);
+    if (!allowed) return deny(*context, request.request_id(), check, words_on_acls(bucket, rules));
     if (!compares_etag(facts, *question.operation)) return std::move(bucket);
     return authorize(context, view, request,
                      {&kGetObject, question.bucket, question.key, question.version});

@@ -7,6 +7,7 @@
 #include "runtime/lent_stream.h"
 #include "s3/auth/rights.h"
 #include "s3/front/operations.h"
+#include "s3/trace/reason.h"
 
 namespace hamster::s3 {
 
@@ -130,7 +131,10 @@ runtime::Task<S3Result<>> Admission::wait_to_be_let_in() {
     is_in_ = co_await wait_for_place();
     (is_in_ ? meters().admitted : meters().refused_for_overload)->add();
     if (is_in_) co_return S3Result<>();
-    co_return refuse(ErrorCode::kSlowDown);
+    static const SharedReason why = reason_saying(
+        "The node is overloaded: it has more requests than it can serve in time, and refuses some. "
+        "The client should try again.");
+    co_return refuse_for(ErrorCode::kSlowDown, why);
 }
 
 runtime::Task<S3Result<>> Admission::wait() {

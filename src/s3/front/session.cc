@@ -39,6 +39,12 @@ void tell_visitor(S3Error& error) {
         "`hamster serve` prints.";
 }
 
+void trace_for_minio(const RequestHead& head, TraceEntry* entry) {
+    if (head.raw_path.starts_with("/minio/health/")) entry->hide();
+    entry->note_name({head.method, head.raw_path});
+    entry->note_reason(reason_saying("This is a route of MinIO that Hamster does not have."));
+}
+
 }  // namespace
 
 Session::Session(Frontend* frontend, std::unique_ptr<runtime::Stream> stream, Place* place)
@@ -107,18 +113,24 @@ Session::Exchange Session::begin_exchange() {
     if (frontend_->context->settings->access_log) {
         exchange.log = std::make_unique<AccessEntry>(stream_->peer(), exchange.request_id);
     }
+    if (is_traced(*frontend_->context)) [[unlikely]] {
+        exchange.trace =
+            std::make_unique<TraceEntry>(frontend_->context, client_, exchange.request_id);
+    }
     return exchange;
 }
 
 void Session::Exchange::note(const Reply& reply) {
     ending.status = reply.status;
     ending.error_code = reply.error_code;
+    if (trace) trace->note_reply(reply);
     if (log) log->note_reply(reply);
 }
 
 runtime::Task<void> Session::refuse_head(S3Error error) {
     Exchange exchange = begin_exchange();
     exchange.ends_by_close = true;  // its client may hold a body back: see serve()
+    if (exchange.trace) exchange.trace->note_reason(reason_of(error));
     Reply reply = error_reply(error, "", exchange.request_id, false);
     exchange.note(reply);
     const bool sent = co_await send(&exchange, &reply, true);
@@ -135,6 +147,7 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
     head->secure = stream_->is_tls();
     head->client = client_;
     if (exchange.log) exchange.log->note_head(*head, frontend_->context->settings->proxies);
+    if (exchange.trace) exchange.trace->note_head(*head);
     Admission admission(frontend_->waiting_room, stream_.get());
     exchange.admission = &admission;
     HttpBody http(&world(), stream_.get(), &received_, *head, frontend_->options.body, &admission);
@@ -203,6 +216,7 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
 }
 
 Reply Session::reply_to(const Exchange& exchange, const S3Error& error) {
+    if (exchange.trace) exchange.trace->note_reason(reason_of(error));
     Reply reply = error_reply(error, exchange.resource, exchange.request_id, exchange.is_head());
     if (error.code == ErrorCode::kSlowDown) {
         describe_slow_down(reply, frontend_->options.shed_status, world().random);
@@ -226,9 +240,13 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
         auto reply = co_await perform_at_door(exchange, std::move(*head), http);
         co_return reply;
     }
-    if (is_ready_check(*head, frontend_->context->settings->domain)) co_return answer_ready_check();
+    if (is_ready_check(*head, frontend_->context->settings->domain)) {
+        if (exchange->trace) exchange->trace->hide();
+        co_return answer_ready_check();
+    }
     if (may_be_for_minio(*head)) {
         auto reply = co_await answer_for_minio(frontend_, head);
+        if (reply && exchange->trace) trace_for_minio(*head, exchange->trace.get());
         if (reply) co_return std::move(*reply);
     }
     if (frontend_->context->is_closed && frontend_->context->is_closed()) {
@@ -239,6 +257,7 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
     CO_TRY_ASSIGN(Address && address, parse_address(*head, frontend_->context->settings->domain));
     exchange->bucket = address.bucket;
     if (exchange->log) exchange->log->note_address(address);
+    if (exchange->trace) exchange->trace->note_address(*head, address);
     if (address.is_in_host) exchange->bucket_host = head->header("host").value_or("");
     exchange->cors = cors_question(*head);
     if (head->method == "OPTIONS" && !address.bucket.empty()) {
@@ -306,6 +325,7 @@ runtime::Task<S3Result<Reply>> Session::perform_form(Exchange* exchange, Request
     FormReader form(http, boundary);
     auto fields = co_await form.read_fields();
     CO_TRY(fields);
+    if (exchange->trace) exchange->trace->note_form(form.fields());
     auto stranger = stranger_of(*exchange, head, kPostObject.name);
     auto verified = co_await frontend_->authenticator->verify_form(
         std::move(head), std::move(address), form.fields(), form.file_name(), exchange->request_id);
@@ -319,6 +339,7 @@ runtime::Task<S3Result<Reply>> Session::perform_form(Exchange* exchange, Request
 }
 
 Reply Session::refusal_of_query(const Exchange& exchange, const S3Error& error) {
+    if (exchange.trace) exchange.trace->note_reason(reason_of(error));
     Reply refusal = frontend_->context->queries->refusal(error, exchange.request_id);
     if (error.code == ErrorCode::kSlowDown) {
         describe_slow_down(refusal, frontend_->options.shed_status, world().random);
@@ -327,6 +348,7 @@ Reply Session::refusal_of_query(const Exchange& exchange, const S3Error& error) 
 }
 
 runtime::Task<Reply> Session::perform_query(Exchange* exchange, RequestHead head, HttpBody* http) {
+    if (exchange->trace) exchange->trace->note_name({"iam:Unknown"});
     const NodeLimits::EarlyBody early(&frontend_->waiting_room->limits());
     if (!early.fits()) co_return refusal_of_query(*exchange, refuse(ErrorCode::kSlowDown).error());
     auto body = co_await read_query_body(http);
@@ -346,6 +368,10 @@ runtime::Task<Reply> Session::answer_query(Exchange* exchange, const VerifiedQue
     const QueryName name = service->name_of(*query);
     exchange->query = name.operation;
     if (exchange->log) exchange->log->note_query(*query, name);
+    if (exchange->trace) {
+        exchange->trace->note_identity(query->identity());
+        exchange->trace->note_name(name);
+    }
     S3Result<> entered = place_->begin_work(query->identity());
     if (entered &&
         !exchange->admission->try_enter(query->identity(), query->head(), limit::Class::kControl)) {
@@ -360,6 +386,7 @@ runtime::Task<S3Result<Reply>> Session::run_handler(Exchange* exchange,
                                                     const Authenticated* verified,
                                                     ByteSource* source) {
     const VerifiedRequest* const request = &verified->request;
+    if (exchange->trace) exchange->trace->note_request(*request);
     auto expected = expectations_of(request->head(), request->operation(), verified->payload);
     CO_TRY(expected);
     exchange->operation = &request->operation();
@@ -431,7 +458,9 @@ runtime::Task<bool> Session::send(Exchange* exchange, Reply* reply, bool close) 
 }
 
 runtime::Task<bool> Session::send_instead(Exchange* exchange, Error error, bool close) {
-    Reply reply = error_reply(from_error(error), exchange->resource, exchange->request_id, false);
+    const S3Error failure = from_error(error);
+    if (exchange->trace) exchange->trace->note_reason(reason_of(failure));
+    Reply reply = error_reply(failure, exchange->resource, exchange->request_id, false);
     exchange->note(reply);
     const bool sent = co_await send(exchange, &reply, close);
     co_return sent;
@@ -548,6 +577,7 @@ void Session::account(Exchange& exchange, bool is_sent, std::uint64_t bytes_in) 
     } else if (!exchange.is_of_door) {
         frontend_->metrics->finished(exchange.operation, exchange.bucket, now, ending);
     }
+    if (exchange.trace) exchange.trace->finish(ending);
     if (!exchange.log) return;
     for (const auto& record : exchange.log->records(exchange.operation, ending)) record.write();
 }

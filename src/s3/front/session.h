@@ -12,6 +12,7 @@
 #include "s3/front/body_verifier.h"
 #include "s3/front/cors.h"
 #include "s3/front/frontend.h"
+#include "s3/trace/entry.h"
 #include "s3/wire/form_reader.h"
 #include "s3/wire/http_body.h"
 #include "s3/wire/http_parser.h"
@@ -49,8 +50,9 @@ class Session {
         bool is_of_door = false;  // a door has answered by itself: it is no request to S3
         std::string reply_head;   // of a reply that is no stream, while it is sent
         Ending ending;
-        std::unique_ptr<AccessEntry> log;  // null while the access log is off
-        Admission* admission = nullptr;    // null: the head was refused
+        std::unique_ptr<AccessEntry> log;   // null while the access log is off
+        std::unique_ptr<TraceEntry> trace;  // null while nobody watches
+        Admission* admission = nullptr;     // null: the head was refused
         // These two of a reply without end.
         std::unique_ptr<NodeLimits::Listening> listening;
         std::optional<runtime::Time> listens_since;

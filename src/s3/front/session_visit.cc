@@ -15,6 +15,7 @@ class Session::Visitor final : public Visit {
         return *session_->frontend_->authenticator;
     }
     [[nodiscard]] const std::string& request_id() const override { return exchange_->request_id; }
+    [[nodiscard]] TraceEntry* traced() const override { return exchange_->trace.get(); }
     runtime::Task<S3Result<std::string>> read_body(std::size_t limit) override {
         return read_query_body(http_, limit);
     }
@@ -40,6 +41,7 @@ class Session::Visitor final : public Visit {
 
     runtime::Task<S3Result<>> enter(const Identity* who, const RequestHead* head,
                                     Work work) override {
+        if (exchange_->trace) exchange_->trace->note_identity(*who);
         if (exchange_->log) exchange_->log->note_visit(*who, std::move(work.name));
         CO_TRY(session_->place_->begin_work(*who));
         if (!work.queue || exchange_->admission->try_enter(*who, *head, *work.queue)) {

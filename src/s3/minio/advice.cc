@@ -62,7 +62,8 @@ constexpr MinioAdvice kMinioAdvice[] = {
     {"get-config set-config del-config help-config list-config clear-config restore-config config",
      "A node has flags, variables and a file: see `hamster config check`. For the whole cluster, "
      "use `hamster settings show`."},
-    {"trace log", "A node logs to standard error. To see each request, start it with -access-log."},
+    {"trace", "Use `hamster trace`."},
+    {"log", "A node logs to standard error. To see each request, use `hamster trace`."},
     {"metrics top", kMetricsInstead},
     {"speedtest", "Use `hamster bench MODE`."},
     {"kms/key/create", "Use `hamster kms key create NAME`."},

@@ -6,6 +6,7 @@
 #include "s3/auth/principals.h"
 #include "s3/front/operations.h"
 #include "s3/ops/version_ids.h"
+#include "s3/trace/reason.h"
 
 namespace hamster::s3::ops {
 
@@ -45,7 +46,11 @@ S3Result<> check_expected_owner(const RequestHead& head, std::string_view owner_
     const bool is_account = expected->size() == kAccount.size() &&
                             expected->find_first_not_of("0123456789") == std::string_view::npos;
     if (!id && !is_account) return refuse(ErrorCode::kInvalidBucketOwner);
-    if (!id || id->view() != bucket.owner()) return refuse(ErrorCode::kAccessDenied);
+    if (!id || id->view() != bucket.owner()) {
+        static const SharedReason why = reason_saying(
+            "The request names an expected bucket owner, and the bucket has another one.");
+        return refuse_for(ErrorCode::kAccessDenied, why);
+    }
     return {};
 }
 

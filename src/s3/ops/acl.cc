@@ -11,6 +11,7 @@
 #include "s3/ops/arguments.h"
 #include "s3/ops/owner.h"
 #include "s3/ops/sharing_errors.h"
+#include "s3/trace/reason.h"
 #include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {
@@ -243,7 +244,11 @@ S3Result<Acl> parse_acl(std::string_view body, const meta::View& view,
     if (id == nullptr) return refuse(ErrorCode::kMalformedXml, "The ACL has no Owner with an ID.");
     const auto user = base::UserId::from_hex(id->text);
     if (!user) return invalid_argument("CanonicalUser/ID", id->text, "Invalid id");
-    if (owner && user->view() != *owner) return refuse(ErrorCode::kAccessDenied);
+    if (owner && user->view() != *owner) {
+        static const SharedReason why =
+            reason_saying("The ACL names another Owner than the real one.");
+        return refuse_for(ErrorCode::kAccessDenied, why);
+    }
     Acl acl;
     for (const XmlElement& grant : list->children) {
         TRY(parse_grant(acl, grant, view));

@@ -13,6 +13,7 @@
 #include "s3/events/rules.h"
 #include "s3/ops/bucket/replication_xml.h"
 #include "s3/ops/conditions.h"
+#include "s3/trace/reason.h"
 
 namespace hamster::s3::ops {
 
@@ -97,8 +98,11 @@ S3Error error_of(const Answer& answer) {
             return plain(ErrorCode::kSiteReadOnly, answer.detail());
         case Answer::OBJECT_LOCKED:
             if (!answer.detail().empty()) return plain(ErrorCode::kAccessDenied, answer.detail());
-            return plain(ErrorCode::kAccessDenied,
-                         "Access Denied because object protected by object lock.");
+            return {ErrorCode::kAccessDenied,
+                    "Access Denied because object protected by object lock.",
+                    {},
+                    {},
+                    reason_of_lock()};
         case Answer::NO_OBJECT_LOCK:
             return plain(ErrorCode::kInvalidRequest, "Bucket is missing Object Lock Configuration");
         case Answer::INVALID_BUCKET_STATE:

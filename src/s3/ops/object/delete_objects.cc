@@ -14,6 +14,7 @@
 #include "s3/ops/lock_headers.h"
 #include "s3/ops/object/delete_object.h"
 #include "s3/ops/version_ids.h"
+#include "s3/trace/trace.h"
 #include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {
@@ -104,8 +105,8 @@ void render_error(XmlWriter& xml, const ObjectToDelete& object, const S3Error& e
     xml.close();
 }
 
-std::vector<DeletedKey> for_access_log(const DeleteList& list,
-                                       const std::vector<DeleteOutcome>& outcomes) {
+std::vector<DeletedKey> noted_keys(const DeleteList& list,
+                                   const std::vector<DeleteOutcome>& outcomes) {
     std::vector<DeletedKey> keys;
     keys.reserve(outcomes.size());
     for (std::size_t i = 0; i < outcomes.size(); ++i) {
@@ -115,6 +116,7 @@ std::vector<DeletedKey> for_access_log(const DeleteList& list,
         if (error) {
             key.status = row_of(error->code).status;
             key.error_code = row_of(error->code).name;
+            key.reason = reason_of(*error);
             continue;
         }
         key.is_delete_marker = answer.delete_marker();
@@ -188,7 +190,8 @@ runtime::Task<S3Result<Reply>> delete_objects(Context* context, const VerifiedRe
         std::ranges::move(finished, std::back_inserter(outcomes));
     }
     Reply reply = xml_reply(render_delete_result(list, outcomes));
-    if (context->settings->access_log) reply.note().deleted = for_access_log(list, outcomes);
+    if (context->settings->access_log || is_traced(*context))
+        reply.note().deleted = noted_keys(list, outcomes);
     co_return reply;
 }
 

@@ -14,6 +14,7 @@
 #include "s3/ops/lock_headers.h"
 #include "s3/ops/range.h"
 #include "s3/ops/version_ids.h"
+#include "s3/trace/reason.h"
 
 namespace hamster::s3::ops {
 
@@ -107,7 +108,12 @@ S3Result<proto::Version> look_up_version(const BucketAccess& access, const std::
                     : access.view.newest(access.id, key);
     if (!found) return std::unexpected(from_error(found.error()));
     const bool is_missing = !*found || (!id && (*found)->delete_marker());
-    if (is_missing && access.hides_missing(key)) return refuse(ErrorCode::kAccessDenied);
+    if (is_missing && access.hides_missing(key)) {
+        static const SharedReason why = reason_saying(
+            "There is no such key or version. The caller may read it, but lacks s3:ListBucket for "
+            "it, and so gets AccessDenied in place of 404.");
+        return refuse_for(ErrorCode::kAccessDenied, why);
+    }
     if (!*found) {
         S3Error error = no_such_key(key);
         if (id) {

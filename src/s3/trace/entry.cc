@@ -1,0 +1,149 @@
+#include "s3/trace/entry.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "base/encoding.h"
+#include "s3/auth/rights.h"
+#include "s3/auth/signature_checks.h"
+#include "s3/front/forwarded.h"
+#include "s3/front/operations.h"
+#include "s3/front/route.h"
+#include "s3/ops/copy_source.h"
+#include "s3/trace/lookups.h"
+
+namespace hamster::s3 {
+
+namespace {
+
+// Empty: it has no signature that can be read.
+std::string key_claimed_by(const RequestHead& head) {
+    if (is_version_2(head)) {
+        const auto claim =
+            is_presigned_v2(head) ? parse_presigned_v2(head) : parse_authorization_v2(head);
+        return claim ? claim->access_key_id : "";
+    }
+    const auto claim = is_presigned(head)
+                           ? parse_presigned(head)
+                           : parse_authorization(head.header("authorization").value_or(""));
+    return std::string(claim ? claim->access_key_id : "");
+}
+
+}  // namespace
+
+TraceEntry::TraceEntry(Context* context, std::string client, std::string request_id)
+    : context_(context),
+      request_{.request_id = std::move(request_id),
+               .client = std::move(client),
+               .via = std::string(context->via("s3")),
+               .operation = "Unknown"} {}
+
+void TraceEntry::note_head(const RequestHead& head) {
+    const std::string_view forwarded = forwarded_client(head, context_->settings->proxies);
+    if (!forwarded.empty()) request_.client = forwarded;
+    request_.operation = head.method;
+    request_.version_id = head.param("versionId").value_or("");
+    claimed_key_ = key_claimed_by(head);
+    if (context_->is_of_console && !claimed_key_.empty()) request_.via = "admin";
+}
+
+void TraceEntry::note_address(const RequestHead& head, const Address& address) {
+    note_place(address.bucket, address.key);
+    if (const auto meant = route(head, address.level)) request_.operation = (*meant)->name;
+}
+
+void TraceEntry::note_form(const FormFields& fields) {
+    request_.key = field_of(fields, "key").value_or("");
+    Claim claim;
+    const bool is_v4 = parse_credential(field_of(fields, "x-amz-credential").value_or(""), claim);
+    note_claim(is_v4 ? claim.access_key_id : field_of(fields, "awsaccesskeyid").value_or(""));
+}
+
+void TraceEntry::note_identity(const Identity& who) {
+    const Rights& rights = rights_of(who);
+    request_.is_verified = true;
+    request_.user = who.name.substr(0, who.name.find('/'));  // without the name of a session
+    if (rights.kind == access::Caller::Kind::kRoleSession)
+        request_.role = std::exchange(request_.user, rights.person_of_role);
+    if (!who.is_anonymous()) request_.access_key = claimed_key_ = who.access_key_id;
+}
+
+void TraceEntry::note_request(const VerifiedRequest& request) {
+    note_identity(request.identity());
+    request_.operation = request.operation().name;
+    note_place(request.bucket(), request.key());
+    if (request.key().empty()) request_.key = request.param("prefix").value_or("");
+    if (request.operation().route.variant != Variant::kCopySource) return;
+    const auto source = ops::parse_copy_source(request.header("x-amz-copy-source").value_or(""));
+    if (source) request_.source = source->bucket + "/" + source->key;
+}
+
+void TraceEntry::note_name(QueryName name) {
+    request_.operation = std::move(name.operation);
+    request_.target = std::move(name.target);
+}
+
+void TraceEntry::note_place(std::string_view bucket, std::string_view key) {
+    request_.bucket = bucket;
+    request_.key = key;
+}
+
+void TraceEntry::note_reason(SharedReason reason) {
+    if (!reason_) reason_ = std::move(reason);
+}
+
+void TraceEntry::note_reply(const Reply& reply) {
+    if (reply.looks_good) hide();  // the console has probed for something, and expects a 404
+    if (!reply.notes) return;
+    note_reason(reply.notes->reason);
+    deleted_ = reply.notes->deleted;
+}
+
+// What cannot be looked up leaves the reason as it is.
+void TraceEntry::explain(const SharedReason& reason, Traced* request) const {
+    if (!reason) return;
+    request->reason = *reason;
+    std::string& text = request->reason.text;
+    if (reason == reason_of_lock()) text = which_lock(*context_, *request).value_or(text);
+    if (reason == reason_of_unusable_key())
+        text = why_key_is_unusable(context_, claimed_key_).value_or(text);
+}
+
+Traced TraceEntry::of_key(const DeletedKey& refused) const {
+    Traced one = request_;
+    one.operation += ".Key";  // as in the access log
+    one.key = refused.key;
+    one.version_id = refused.asked_version;
+    one.status = static_cast<std::uint32_t>(refused.status);
+    one.error = refused.error_code;
+    explain(refused.reason, &one);
+    return one;
+}
+
+void TraceEntry::finish(const Ending& ending) {
+    runtime::Clock& clock = context_->world->clock;
+    request_.time = base::iso8601(clock.unix_ms());
+    request_.duration_us = ending.duration_us;
+    if (!request_.is_verified && !claimed_key_.empty())
+        (void)name_claimed_key(*context_, claimed_key_, &request_);
+    std::vector<Traced> all;
+    for (const DeletedKey& key : deleted_) {
+        if (!key.error_code.empty()) all.push_back(of_key(key));
+    }
+    request_.status = static_cast<std::uint32_t>(ending.status);
+    request_.error = ending.error_code;
+    request_.received_bytes = ending.bytes_in;
+    request_.sent_bytes = ending.bytes_out;
+    if (ending.status >= 400) {
+        explain(reason_, &request_);
+    } else if (!all.empty()) {
+        request_.reason.text = fmt::format("Refused keys: {} of {}.", all.size(), deleted_.size());
+    } else if (!ending.is_whole) {
+        request_.reason.text = "The connection ended before all of the answer was sent.";
+    }
+    if (!is_hidden_) all.push_back(std::move(request_));
+    context_->trace->add(std::move(all), clock.now());
+}
+
+}  // namespace hamster::s3

@@ -1,0 +1,52 @@
+// Collects what the trace shows of one request. A session makes an entry only while somebody
+// watches. Of the query and the headers it takes a few values by name. One loop.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "s3/front/address.h"
+#include "s3/front/query.h"
+#include "s3/front/request_metrics.h"
+#include "s3/trace/trace.h"
+#include "s3/wire/form_fields.h"
+
+namespace hamster::s3 {
+
+class TraceEntry {
+  public:
+    // `context` outlives it.
+    TraceEntry(Context* context, std::string client, std::string request_id);
+
+    // Each adds what is known by then. A request that is refused early skips the later ones.
+    void note_head(const RequestHead& head);
+    void note_address(const RequestHead& head, const Address& address);
+    void note_form(const FormFields& fields);
+    void note_claim(std::string_view access_key_id) { claimed_key_ = access_key_id; }
+    void note_identity(const Identity& who);
+    void note_request(const VerifiedRequest& request);
+    void note_name(QueryName name);  // of what is no operation of S3
+    void note_place(std::string_view bucket, std::string_view key);
+    // The first one counts: it is nearest to the decision. Null is none.
+    void note_reason(SharedReason reason);
+    void note_reply(const Reply& reply);
+    // For what is only noise: health checks, the files of the console, the trace itself.
+    void hide() { is_hidden_ = true; }
+
+    // Hands it to the trace. Call once.
+    void finish(const Ending& ending);
+
+  private:
+    void explain(const SharedReason& reason, Traced* request) const;
+    [[nodiscard]] Traced of_key(const DeletedKey& refused) const;
+
+    Context* context_;
+    Traced request_;
+    std::string claimed_key_;  // may be a secret
+    SharedReason reason_;
+    std::vector<DeletedKey> deleted_;
+    bool is_hidden_ = false;
+};
+
+}  // namespace hamster::s3

@@ -1,0 +1,167 @@
+#include "s3/trace/reason.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "base/encoding.h"
+#include "base/letters.h"
+#include "s3/audit/notes.h"
+#include "s3/auth/access_check.h"
+#include "s3/auth/built_in_policies.h"
+
+namespace hamster::s3 {
+
+namespace {
+
+constexpr std::size_t kMostOfTracedText = 4096;  // bytes; the longest key fits a reason twice
+// An access key may be a secret in the wrong field.
+constexpr std::array<std::string_view, 5> kNamesOfSecrets{"accesskeyid", "credential", "signature",
+                                                          "security-token", "customer-key"};
+// In a query, and in a condition of a form.
+constexpr std::array<std::string_view, 4> kSignsBeforeValue{"=", "%3d", "%253d", "\", \""};
+
+// Where the first such value after `from` begins, or npos.
+std::size_t next_secret(std::string_view lower, std::size_t from) {
+    std::size_t first = std::string_view::npos;
+    for (const std::string_view name : kNamesOfSecrets) {
+        for (std::size_t at = lower.find(name, from); at < first; at = lower.find(name, at + 1)) {
+            for (const std::string_view sign : kSignsBeforeValue) {
+                if (lower.substr(at + name.size()).starts_with(sign))
+                    first = at + name.size() + sign.size();
+            }
+        }
+    }
+    return first;
+}
+
+void name_statement(const access::Question& asked, const access::Decision& place, Reason* reason) {
+    const auto among = [&](std::span<const access::Attached> policies, std::string_view kind) {
+        const access::Attached& one = policies[static_cast<std::size_t>(place.policy)];
+        reason->policy_kind = kind;
+        reason->policy = one.name;
+        if (one.policy == &deny_all())
+            reason->text += " That policy is gone or cannot be read, so it denies everything.";
+    };
+    reason->statement = static_cast<std::uint32_t>(place.statement + 1);
+    if (place.by == access::Decision::By::kIdentity) {
+        among(asked.identity_policies, "identity");
+    } else if (place.by == access::Decision::By::kSession) {
+        among(asked.session_policies, "session");
+    } else if (place.by == access::Decision::By::kKey) {
+        among(asked.key_policies, "key");
+    } else {
+        const bool is_trust = asked.resource_policy->kind == access::PolicyKind::kTrust;
+        reason->policy_kind = is_trust ? "trust" : "bucket";
+    }
+}
+
+// Details are taken only by name: others hold what the client has sent.
+std::string_view detail_named(const S3Error& error, std::string_view name) {
+    for (const auto& [key, value] : error.details) {
+        if (key == name) return value;
+    }
+    return {};
+}
+
+// Empty: the usual message says it well.
+std::string_view words_for_code(ErrorCode code) {
+    switch (code) {
+        case ErrorCode::kSignatureDoesNotMatch:
+            return "The signature is wrong. The client has a wrong secret key, or the request was "
+                   "changed after it was signed, for example its Host header by a proxy.";
+        case ErrorCode::kExpiredToken:
+            return "The temporary key has expired. The client must get a new one.";
+        case ErrorCode::kInvalidToken:
+            return "The session token does not belong to this access key.";
+        case ErrorCode::kSlowDown:
+            return "The node lacks memory or connections now, or the cluster changed during the "
+                   "request. The client should try again.";
+        case ErrorCode::kServiceUnavailable:
+        case ErrorCode::kInternalError:
+            return "The node could not do it. See the health of the cluster, and this node's log.";
+        default:
+            return {};
+    }
+}
+
+std::string words_for_error(const S3Error& error) {
+    const std::string_view now = detail_named(error, "ServerTime");
+    if (error.code == ErrorCode::kRequestTimeTooSkewed) {
+        return fmt::format(
+            "A clock is wrong by more than 15 minutes. The client signed at {}, and "
+            "the node's time was {}.",
+            detail_named(error, "RequestTime"), now);
+    }
+    if (const auto end = detail_named(error, "Expires"); !end.empty())
+        return fmt::format("The link expired at {}. The node's time was {}.", end, now);
+    if (const auto name = detail_named(error, "HeadersNotSigned"); !name.empty())
+        return fmt::format("The header {} was sent, but the signature does not cover it.", name);
+    if (!error.message.empty()) return error.message;
+    const std::string_view words = words_for_code(error.code);
+    return std::string(words.empty() ? row_of(error.code).message : words);
+}
+
+}  // namespace
+
+SharedReason reason_saying(std::string text) {
+    return std::make_shared<const Reason>(Reason{std::move(text)});
+}
+
+std::unexpected<S3Error> refuse_for(ErrorCode code, SharedReason reason) {
+    return std::unexpected(S3Error{code, {}, {}, {}, std::move(reason)});
+}
+
+Reason reason_of(const AccessCheck& check) {
+    const access::Question& asked = check.asked();
+    Reason reason{check.reason(), std::string(asked.action), std::string(asked.resource)};
+    const access::Obstacle obstacle = access::obstacle_of(asked, check.decision());
+    if (const auto more = access::explain(asked, obstacle); !more.empty())
+        reason.text += " " + more;
+    if (obstacle.statement != nullptr) name_statement(asked, obstacle.place, &reason);
+    if (check.decision().by == access::Decision::By::kNobody && needs_identity_policy(asked.action))
+        reason.text += " Only a policy of the user can allow this, no bucket policy.";
+    return reason;
+}
+
+SharedReason reason_of(const S3Error& error) {
+    if (error.reason) return error.reason;
+    if (error.code == ErrorCode::kInvalidAccessKeyId) return reason_of_unusable_key();
+    return reason_saying(words_for_error(error));
+}
+
+SharedReason reason_of_fault(std::string_view code, int status, std::string_view message) {
+    // People paste a secret into the wrong field, and these errors quote it.
+    const bool is_about_input = (status == 400 || status == 404) && !is_refusal(code);
+    if (!is_about_input && !message.empty()) return reason_saying(std::string(message));
+    return reason_saying(
+        fmt::format("{}. Only the sender is told more, because that can quote a secret.", code));
+}
+
+const SharedReason& reason_of_lock() {
+    static const SharedReason reason = reason_saying("Object lock protects this version.");
+    return reason;
+}
+
+const SharedReason& reason_of_unusable_key() {
+    static const SharedReason reason = reason_saying("The access key cannot be used.");
+    return reason;
+}
+
+std::string fit_for_trace(std::string_view text) {
+    const bool is_cut = text.size() > kMostOfTracedText;
+    text = text.substr(0, kMostOfTracedText);
+    const std::string lower = base::lower_case(text);
+    std::string out;
+    for (std::size_t from = 0; from < text.size();) {
+        const std::size_t secret = std::min(next_secret(lower, from), text.size());
+        out += text.substr(from, secret - from);
+        if (secret < text.size()) out += "[hidden]";
+        from = text.find_first_of("&\" ", secret);
+    }
+    return base::as_valid_utf8(out) + (is_cut ? "..." : "");
+}
+
+}  // namespace hamster::s3

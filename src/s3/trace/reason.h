@@ -1,0 +1,47 @@
+// Why a request was refused, for who watches the trace. It travels with the error from the place
+// that decided, and never reaches the client. Pure.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "s3/wire/error.h"
+
+namespace hamster::s3 {
+
+class AccessCheck;
+
+struct Reason {
+    std::string text = {};  // whole sentences
+    // The rest only if a permission was lacking.
+    std::string action = {};
+    std::string resource = {};
+    // The statement that the text names, if it names one.
+    std::string policy_kind = {};  // identity, session, key, bucket or trust
+    std::string policy = {};       // its name, if it has one; of an inline one: NAME of HOLDER
+    std::uint32_t statement = 0;   // from 1
+};
+using SharedReason = std::shared_ptr<const Reason>;
+
+SharedReason reason_saying(std::string text);
+// The client gets only the usual message of `code`. `reason` may be null.
+[[gnu::cold]] std::unexpected<S3Error> refuse_for(ErrorCode code, SharedReason reason);
+
+// Of the last answer of `check`, which was no.
+Reason reason_of(const AccessCheck& check);
+// Its own, or one made of its code and message. Never null.
+SharedReason reason_of(const S3Error& error);
+// Of an error of IAM, STS or the console that has none of its own.
+SharedReason reason_of_fault(std::string_view code, int status, std::string_view message);
+
+// Each is always the same object. The trace adds what the metadata says of the key or the version.
+const SharedReason& reason_of_lock();
+const SharedReason& reason_of_unusable_key();
+
+// Valid UTF-8 of a bounded length, without the value of a signature, a token or a client's key. A
+// link that was escaped once too often has them in its path, and errors quote what was sent.
+std::string fit_for_trace(std::string_view text);
+
+}  // namespace hamster::s3

@@ -1,0 +1,86 @@
+#include "s3/trace/trace.h"
+
+#include <fmt/format.h>
+
+namespace hamster::s3 {
+
+namespace {
+
+// Answers the bytes of all texts that a client can choose.
+std::size_t fit_texts(Traced& one) {
+    std::size_t bytes = 0;
+    for (std::string* text : {&one.client, &one.user, &one.role, &one.access_key, &one.operation,
+                              &one.bucket, &one.key, &one.version_id, &one.source, &one.target,
+                              &one.reason.text, &one.reason.resource, &one.reason.policy}) {
+        if (!text->empty()) *text = fit_for_trace(*text);
+        bytes += text->size();
+    }
+    return bytes;
+}
+
+}  // namespace
+
+bool TraceFilter::matches(const Traced& request) const {
+    return request.status >= least_status && request.status <= most_status &&
+           request.duration_us / 1000 >= least_ms &&
+           (user.empty() || request.user == user || request.role == user) &&
+           (bucket.empty() || request.bucket == bucket || request.source.starts_with(bucket + "/"));
+}
+
+void Trace::Watch::drop_oldest() {
+    bytes -= kept.front().bytes;
+    kept.pop_front();
+    ++first;
+}
+
+void Trace::end_old_watches(runtime::Time now) {
+    std::erase_if(watches_, [now](const auto& watch) { return watch.second.ends < now; });
+    if (watches_.empty()) is_on_.store(false, std::memory_order_relaxed);
+}
+
+void Trace::add(std::vector<Traced> requests, runtime::Time now) {
+    std::vector<Kept> fit;
+    fit.reserve(requests.size());
+    for (Traced& request : requests) {
+        const std::size_t bytes = fit_texts(request);
+        fit.push_back({std::make_shared<const Traced>(std::move(request)), bytes});
+    }
+    const std::lock_guard lock(mutex_);
+    end_old_watches(now);
+    for (auto& [id, watch] : watches_) {
+        for (const Kept& one : fit) {
+            if (!watch.filter.matches(*one.request)) continue;
+            watch.kept.push_back(one);
+            watch.bytes += one.bytes;
+        }
+        while (watch.kept.size() > kMostWatchedRequests || watch.bytes > kMostWatchedBytes)
+            watch.drop_oldest();
+    }
+}
+
+Result<Trace::News> Trace::read(std::uint64_t id, TraceFilter filter, WatchPlace from,
+                                runtime::World* world) {
+    const runtime::Time now = world->clock.now();
+    const std::lock_guard lock(mutex_);
+    end_old_watches(now);
+    if (watches_.size() >= kMostWatches && !watches_.contains(id))
+        return fail(Code::kUnavailable, fmt::format("{} others watch it already", kMostWatches));
+    Watch& watch = watches_[id];
+    if (watch.run == 0) watch.run = world->random.next() | 1U;
+    watch.filter = std::move(filter);
+    watch.ends = now + kWatchLease;
+    is_on_.store(true, std::memory_order_relaxed);
+
+    const std::uint64_t next = from.run == watch.run ? from.next : 0;
+    while (!watch.kept.empty() && watch.first < next) watch.drop_oldest();
+    News news{.place = {watch.run, watch.first + watch.kept.size()},
+              .dropped = watch.first > next ? watch.first - next : 0,
+              .was_interrupted = from.run != 0 && from.run != watch.run};
+    for (const Kept& one : watch.kept) {
+        // The filter may have changed.
+        if (watch.filter.matches(*one.request)) news.requests.push_back(one.request);
+    }
+    return news;
+}
+
+}  // namespace hamster::s3
