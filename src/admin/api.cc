@@ -6,6 +6,7 @@
 #include "admin/dispatch.h"
 #include "iam/giving.h"
 #include "s3/auth/authorize.h"
+#include "s3/trace/reason.h"
 
 namespace hamster::admin {
 
@@ -35,9 +36,12 @@ class Api::SignedEntrance final : public Entrance {
         const auto allowed =
             s3::authorize_admin(&api_->context_, *query_, s3::rights_of(confirmed->identity),
                                 confirmed->level, operation->permission);
-        if (!allowed) co_return access_denied(allowed.error().message);
-        co_return Result<void>{};
+        if (allowed) co_return Result<void>{};
+        reason_ = allowed.error().reason;
+        co_return access_denied(allowed.error().message);
     }
+    // For the trace, if a policy has refused it.
+    [[nodiscard]] const s3::SharedReason& reason() const { return reason_; }
 
     [[nodiscard]] Change change(const Operation& operation, std::string_view body) const override {
         return {operation, body, &changer_, &api_->context_};
@@ -47,6 +51,7 @@ class Api::SignedEntrance final : public Entrance {
     Api* api_;
     const s3::VerifiedQuery* query_;
     s3::Changer changer_;
+    s3::SharedReason reason_;
 };
 
 Task<Result<Api::Confirmed>> Api::confirm(const s3::VerifiedQuery* query) {
@@ -75,10 +80,12 @@ Task<Result<Api::Confirmed>> Api::confirm(const s3::VerifiedQuery* query) {
 Task<HttpAnswer> Api::call(const s3::VerifiedQuery* query, std::string path, std::string body,
                            std::string_view via) {
     context_.world = node_->control;
+    context_.trace = node_->trace;
     SignedEntrance entrance(this, query, via);
     HttpRequest request{query->head().method, std::move(path), std::move(body)};
     for (const s3::QueryParam& one : query->head().query) request.parameters.push_back(one.name);
     HttpAnswer answer = co_await dispatch(node_, &entrance, std::move(request));
+    answer.reason = entrance.reason();
     co_return answer;
 }
 

@@ -32,6 +32,7 @@
 #include "admin/ops/site/site_versions.h"
 #include "admin/ops/site/sites.h"
 #include "admin/ops/status.h"
+#include "admin/ops/trace.h"
 #include "admin/ops/transfer/import_iam.h"
 #include "admin/ops/transfer/imports.h"
 #include "admin/ops/transfer/remotes.h"
@@ -150,6 +151,9 @@ const Operation kOperations[] = {
     // All nodes
     row("ListJobs", "POST /v1/jobs", "admin:ListJobs", kCluster, kReads | kAfterStart | kLongAnswer,
         list_jobs, "Show the background work of all nodes"),
+    row("TraceRequests", "POST /v1/trace", "admin:TraceRequests", kCluster,
+        kReads | kAfterStart | kLongAnswer, trace_requests,
+        "Watch the requests of all nodes, and see why one is refused"),
     row("GetReport", "GET /v1/report", "admin:GetReport", kCluster,
         kReads | kAfterStart | kLongAnswer, get_report,
         "Gather what a bug report needs from all nodes"),

@@ -17,6 +17,7 @@ constexpr Example kDailyExamples[] = {
     {"status -check -quiet", "From cron: print nothing while all is well"},
     {"jobs"},
     {"top"},
+    {"trace -slower-than 1s", "See slow requests as they end"},
     {"usage -bucket photos"},
     {"metrics -history 6h"},
 };
@@ -45,6 +46,7 @@ constexpr Example kAccessExamples[] = {
     {"policy create read-photos read-photos.json"},
     {"policy attach ada read-photos"},
     {"policy test -user ada -action s3:GetObject -resource photos/cat.jpg"},
+    {"trace -user ada -status errors"},
     {"policy detach ada read-photos"},
     {"policy delete read-photos"},
     {"group list"},

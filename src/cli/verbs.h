@@ -49,6 +49,7 @@ std::span<const Verb> layout_verbs();
 std::span<const Verb> loss_verbs();
 std::span<const Verb> maintenance_verbs();
 std::span<const Verb> jobs_verbs();
+std::span<const Verb> trace_verbs();
 std::span<const Verb> report_verbs();
 std::span<const Verb> metrics_verbs();
 std::span<const Verb> minio_verbs();

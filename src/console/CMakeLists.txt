@@ -6,7 +6,7 @@ hamster_room(console
         ops/browse.cc ops/deputy.cc ops/folder_scan.cc ops/name_filter.cc ops/share.cc
         ops/copy_plan.cc ops/shelter.cc ops/unpacking.cc
         ops/zip.cc ops/zip_format.cc ops/zip_names.cc ops/zip_selection.cc ops/zip_stream.cc
-        app_policy.cc openid.cc policy_review.cc sign_ons.cc
+        app_policy.cc openid.cc policy_review.cc sign_ons.cc tracing.cc
         ops/my_keys.cc ops/policies.cc ops/sign_on.cc
         ops/session.cc
     COLD .

@@ -9,9 +9,11 @@
 #include "admin/request_reader.h"
 #include "console/replies.h"
 #include "console/s3_route.h"
+#include "console/tracing.h"
 #include "s3/auth/signature_checks.h"
 #include "s3/front/forwarded.h"
 #include "s3/front/operations.h"
+#include "s3/trace/entry.h"
 
 namespace hamster::console {
 
@@ -63,7 +65,19 @@ Task<Outcome<s3::Reply>> call_iam(Call* call) {
     co_return std::move(reply);
 }
 
-// Of one of the console's own operations. `body` is that of the request.
+// These two of one of the console's own operations. `body` is that of the request.
+std::pair<std::string, std::string> bucket_and_key_of(const Call& call, std::string_view body) {
+    boost::system::error_code ignored;
+    const boost::json::value asked = boost::json::parse(body, ignored);
+    const auto text = [&](std::string_view name) -> std::string_view {
+        const auto* const value =
+            asked.is_object() ? asked.get_object().if_contains(name) : nullptr;
+        if (value != nullptr && value->is_string()) return value->get_string();
+        return call.head->param(name).value_or("");
+    };
+    return {std::string(text("bucket")), std::string(text(text("key").empty() ? "prefix" : "key"))};
+}
+
 void note_failure(const Call& call, const Operation& operation, std::string_view body,
                   const iam::Fault& fault) {
     if (operation.name == "sign-in" || operation.name == "sign-on-finish") {
@@ -74,16 +88,9 @@ void note_failure(const Call& call, const Operation& operation, std::string_view
         return;
     }
     if (call.session == nullptr) return;
-    boost::system::error_code ignored;
-    const boost::json::value asked = boost::json::parse(body, ignored);
-    const auto text = [&](std::string_view name) -> std::string_view {
-        const auto* const value =
-            asked.is_object() ? asked.get_object().if_contains(name) : nullptr;
-        if (value != nullptr && value->is_string()) return value->get_string();
-        return call.head->param(name).value_or("");
-    };
+    const auto [bucket, key] = bucket_and_key_of(call, body);
     s3::note_refusal(*call.context, call.caller(operation.name, &call.who()), fault.code.name,
-                     {text("bucket"), text("key").empty() ? text("prefix") : text("key")});
+                     {bucket, key});
 }
 
 Outcome<> check_no_arguments_in_url(const s3::RequestHead& head) {
@@ -107,6 +114,10 @@ Task<Outcome<s3::Reply>> call_own(Call* call, const Operation* operation) {
     auto body = co_await call->visit->read_body(s3::kMaxQueryBytes);
     CO_TRY(body);
     CO_TRY(check_no_arguments_in_url(*call->head));
+    if (call->session != nullptr && call->visit->traced() != nullptr) {
+        const auto [bucket, key] = bucket_and_key_of(*call, *body);
+        call->visit->traced()->note_place(bucket, key);
+    }
     auto reply = co_await operation->perform(operation, call, *body);
     if (!reply && s3::is_audited(*call->context))
         note_failure(*call, *operation, *body, reply.error());
@@ -120,7 +131,10 @@ Task<Outcome<s3::VerifiedQuery>> verify_signed(const Call* call, std::string_vie
                                                                    call->visit->request_id());
     proto::Caller stranger = call->caller(name, nullptr);
     stranger.set_via("signature");
-    if (!query) s3::note_unverified(*call->context, stranger, query.error());
+    if (!query) {
+        s3::note_unverified(*call->context, stranger, query.error());
+        trace_refusal(*call, query.error());
+    }
     CO_TRY(query);
     if (query->service() != "admin") {
         s3::note_refusal(*call->context, stranger, iam::kSignatureDoesNotMatch.name);
@@ -139,6 +153,16 @@ std::string_view kind_of_route(std::string_view path) {
     return operation == nullptr ? "unknown" : operation->name;
 }
 
+void trace_route(std::string_view path, s3::TraceEntry* entry) {
+    if (!path.starts_with(kApi)) {
+        entry->hide();
+    } else if (const auto* const operation = admin::operation_at(path.substr(kApi.size() - 1))) {
+        entry->note_name({"admin:" + std::string(operation->name)});
+    } else {
+        entry->note_name({"console:" + std::string(kind_of_route(path))});
+    }
+}
+
 }  // namespace
 
 bool is_console_path(const Options& options, std::string_view path) {
@@ -149,6 +173,7 @@ bool is_console_path(const Options& options, std::string_view path) {
 Door::Door(const Site* site, s3::Context* context) : site_(site), context_(context) {}
 
 Task<s3::Reply> Door::answer(s3::RequestHead head, s3::Visit* visit) {
+    if (s3::TraceEntry* const entry = visit->traced()) trace_route(head.raw_path, entry);
     // A proxy uses one connection for all paths of the admin address.
     if (site_->endpoints != nullptr && !is_console_path(*site_->options, head.raw_path)) {
         admin::HttpRequest request{head.method, head.raw_path, {}};
@@ -170,6 +195,7 @@ Task<s3::Reply> Door::answer(s3::RequestHead head, s3::Visit* visit) {
     }
     Call call{.site = site_, .context = context_, .visit = visit, .head = &head};
     auto routed = co_await route(&call);
+    if (!routed) trace_fault(call, routed.error());
     s3::Reply reply = routed ? std::move(*routed) : reply_of(routed.error());
     keep_quiet(reply, head);
     for (std::string& cookie : call.new_cookies) reply.header("Set-Cookie", std::move(cookie));
@@ -263,6 +289,7 @@ Door::Answered Door::call_admin(Call* call) {
     const std::string_view via = call->session == nullptr ? "signature" : "console";
     auto answer = co_await runtime::run_on(site_->control->executor,
                                            site_->api->call(&*query, path, std::move(*body), via));
+    trace_answer(*call, name, answer);
     if (answer.status == iam::kAccessDenied.status) {
         const s3::Changer by{query->head(), query->identity(), query->request_id(), via};
         s3::note_refusal(*context_, s3::caller_of(name, by, *context_->settings),

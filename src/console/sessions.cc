@@ -10,11 +10,13 @@
 #include "base/encoding.h"
 #include "base/letters.h"
 #include "console/call.h"
+#include "console/tracing.h"
 #include "crypto/digest.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
 #include "s3/auth/rights.h"
 #include "s3/front/change_log.h"
+#include "s3/trace/entry.h"
 
 namespace hamster::console {
 
@@ -77,9 +79,11 @@ Task<Result<meta::View>> view_for(const s3::Context* context, bool is_root) {
 
 Task<Outcome<s3::VerifiedSession>> key_of(const Call* call, s3::SessionClaim claim) {
     auto caller = co_await call->visit->authenticator().verify_session(std::move(claim));
+    if (!caller) trace_refusal(*call, caller.error());
     if (!caller && caller.error().code == s3::ErrorCode::kInvalidAccessKeyId)
         co_return not_signed_in();
     CO_TRY(caller);
+    if (auto* const entry = call->visit->traced()) entry->note_identity(caller->identity());
     co_return std::move(*caller);
 }
 
@@ -142,6 +146,7 @@ Task<Outcome<Session>> find_session(const Call* call) {
             record = std::move(*read);
     }
     if (!record) co_return not_signed_in();
+    trace_claim(*call, record->access_key_id);
     // Browsers leave Origin out when a page reads from its own.
     const std::string_view origin =
         head.header("origin").value_or(only_reads(head) ? std::string_view(record->origin) : "");

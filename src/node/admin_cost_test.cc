@@ -89,6 +89,7 @@ std::vector<Verb> with_replication_verbs(std::vector<Verb> verbs) {
          R"({"name":"far","url":"http://a:1","access_key_id":"k","secret_access_key":"of far"})"},
         {"/v1/remotes/set", R"({"name":"far","bytes_per_second":1000})"},
         {"/v1/remotes", ""},
+        {"/v1/trace", "{}"},
         {"/v1/jobs", "{}"},
         {"/v1/report", ""},
         {"/v1/replication/add", link, 409},

@@ -12,6 +12,7 @@
 #include "admin/ops/durability.h"
 #include "admin/ops/jobs.h"
 #include "admin/ops/report.h"
+#include "admin/ops/trace.h"
 #include "base/assert.h"
 #include "base/log.h"
 #include "cluster/membership/copy_guard.h"
@@ -70,6 +71,7 @@ class NodeImpl final : public Node {
           promise_(&control->disk, &identity_, options_.meta.level),
           limits_(std::make_shared<s3::NodeLimits>(options_.limit, &metrics_, &control->clock)) {
         backend_.limits = limits_.get();
+        backend_.trace = &trace_;
         backend_.control = control_;
         options_.on_waiting = [this, tell = options_.on_waiting](const std::string& why) {
             backend_.waits_for = why;
@@ -138,6 +140,10 @@ class NodeImpl final : public Node {
     Forming forming_;
     LevelPromise promise_;
     std::shared_ptr<s3::NodeLimits> limits_;
+    s3::Trace trace_{[this](std::string_view id) {
+        return std::ranges::count(*root_.pairs()->all(), id,
+                                  &admin::RootCredential::access_key_id) > 0;
+    }};
     admin::Backend backend_;
     StopCheck stop_check_{&backend_};
     cluster::CopyGuard copy_guard_{control_};
@@ -526,6 +532,9 @@ void NodeImpl::open_recorder() {
     cluster_->links().answer(cluster::kJobs, [this](base::NodeId, const std::string&) {
         return admin::answer_jobs(admin::JobsCall(&backend_));
     });
+    cluster_->links().answer(cluster::kTrace, [this](base::NodeId, const std::string& question) {
+        return admin::answer_trace(admin::TraceCall(&backend_), question);
+    });
     cluster_->links().answer(cluster::kReport, [this](base::NodeId, const std::string&) {
         return admin::answer_report(&backend_);
     });
@@ -614,6 +623,7 @@ std::unique_ptr<Front> NodeImpl::make_front(runtime::World* world, const s3::Ser
                                          identities_.get(), options_.fetch, server, site);
     front->audit_to(feed_->audit_sink());
     if (site == nullptr) front->answer_sites(transfers_->context_for_admin());
+    front->trace_to(&trace_);
     front->mend_with(reconciler_->lost_bytes());
     return front;
 }

@@ -90,6 +90,7 @@ SCRIPT = {
     "retention report records -csv": 0,
     "audit -user nobody -kind DELETE -cause Request -since Yesterday -limit ALL": 0,
     "audit -user nobody": 0,
+    "trace -status odd": 2,  # test_trace.py lets it watch, both ways
     "events -bucket absent": 0,
     "restore records -to now": 0,
     "restore records -stop": 1,

@@ -86,6 +86,46 @@ SecondSender
 ConfirmedMove
   was_copy: The store counted as a copy until now.
   not_told: The members that could not be told, each with the reason.
+TraceRequest
+  user: Only requests of this user or role, of `root` or of `anonymous`.
+  bucket: Only requests to this bucket, also as the source of a copy.
+  status: Only `errors`, a status such as 403, or a class such as 5xx.
+  slower_than_ms: Only requests that take at least this long.
+  cursor: That of the answer before. Empty: begin to watch.
+TraceNews
+  requests: Those that have ended since the call before, the oldest first.
+  dropped: How many fitted the filter, but came too fast.
+  watched: The nodes that have answered.
+  interrupted: The nodes that kept nothing for a while: they restarted, or were not asked in time.
+  not_known: A sentence for each node whose requests are missing.
+  cursor: For the next call, within 15 seconds, to any node.
+TracedRequest
+  time: When it ended.
+  node: The node that served it.
+  request_id: As the client was told it.
+  client: The address of the client.
+  via: By the address of S3, in the console, or signed to the admin API.
+  user: Who sent it, also behind a role. Empty: not known.
+  role: The role that was assumed.
+  access_key: Its access key, if there is such a key.
+  is_verified: False if it only named a key of this user, and was refused before it counted.
+  operation: What was asked. DeleteObjects.Key is one key that DeleteObjects has refused.
+  bucket: The bucket that it named.
+  key: The key of the object, or the prefix of a listing.
+  version_id: The version that it named.
+  source: Of a copy: BUCKET/KEY.
+  target: What a request to IAM or STS was about.
+  status: The HTTP status of the answer.
+  error: The code of the error. Empty for errors of admin operations.
+  duration_us: How long it took.
+  received_bytes: The bytes of its body that were read.
+  sent_bytes: The bytes of the answer.
+  reason: Why it was refused, for people.
+  action: The permission that was lacking.
+  resource: The ARN on which it was lacking.
+  policy_kind: Whose policy has the statement that denied it or came nearest. Empty: none did.
+  policy: The name of that policy, if it has one. Of an inline policy: NAME of HOLDER.
+  statement: The number of that statement, from 1.
 JobsRequest MetricsRequest HistoryRequest
   node: Ask only the member with this name. Empty: all.
   all: Also list the chores that are in no trouble.

@@ -207,7 +207,8 @@ Task<Outcome<BucketDetails>> describe_bucket(Call* call, BucketRequest request) 
     Deputy deputy(*call);
     CO_TRY_ASSIGN(const bool is_hidden,
                   s3::is_hidden_from(s3::rights_of(deputy.who()), view, bucket->bucket_id()));
-    if (is_hidden) co_return std::unexpected(s3::refuse(s3::ErrorCode::kAccessDenied).error());
+    if (is_hidden)
+        co_return iam::refuse(iam::kAccessDenied, "The bucket is one of the second site's own.");
     BucketCards cards(&deputy, &view);
     CO_TRY_ASSIGN(BucketDetails details, cards.details_of(*bucket, request.prefix));
     CO_TRY(deputy.status());

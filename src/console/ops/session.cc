@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "console/call.h"
+#include "console/tracing.h"
 #include "meta/view/site.h"
 #include "s3/auth/authorize.h"
 #include "s3/auth/principals.h"
@@ -75,6 +76,7 @@ Task<Outcome<Welcome>> welcome(Call* call, admin::Nothing /*request*/) {
 }
 
 Task<Outcome<Entry>> sign_in(Call* call, SignInRequest request) {
+    trace_claim(*call, request.access_key_id);
     CO_TRY(count_attempt(*call, request.access_key_id));
     auto claim = co_await call->visit->authenticator().verify_secret(
         request.access_key_id, std::move(request.secret_access_key),
@@ -82,6 +84,7 @@ Task<Outcome<Entry>> sign_in(Call* call, SignInRequest request) {
     if (!claim && (claim.error().code == s3::ErrorCode::kInvalidAccessKeyId ||
                    claim.error().code == s3::ErrorCode::kExpiredToken)) {
         if (!claim.error().details.empty()) call->claimed_key = request.access_key_id;
+        trace_wrong_pair(*call, claim.error());
         co_return wrong_key(*call);
     }
     CO_TRY(claim);

@@ -53,7 +53,7 @@ constexpr std::string_view kOfOperator = R"(
     "admin:GetReport", "admin:GetSite")";
 constexpr std::string_view kOfAuditor = R"(
     "admin:Get*", "admin:List*", "admin:CanStopNode", "admin:TestPolicies",
-    "admin:ReadEvents", "admin:SearchAudit",
+    "admin:ReadEvents", "admin:SearchAudit", "admin:TraceRequests",
     "iam:Get*", "iam:List*", "s3:ListAllMyBuckets", "s3:GetBucket*", "s3:Get*Configuration")";
 constexpr std::string_view kArnOfBuiltIn = "arn:aws:iam::aws:policy/";
 

@@ -1,0 +1,21 @@
+// Tells the trace what only the console's door knows of a request. Each function does nothing while
+// nobody watches.
+#pragma once
+
+#include <string_view>
+
+#include "admin/http_server.h"
+#include "console/call.h"
+
+namespace hamster::console {
+
+// The sender says that this is its key.
+void trace_claim(const Call& call, std::string_view access_key_id);
+void trace_refusal(const Call& call, const s3::S3Error& error);
+void trace_fault(const Call& call, const iam::Fault& fault);
+// `error`: of Authenticator::verify_secret().
+void trace_wrong_pair(const Call& call, const s3::S3Error& error);
+// `operation`: the name of an admin operation.
+void trace_answer(const Call& call, std::string_view operation, const admin::HttpAnswer& answer);
+
+}  // namespace hamster::console
