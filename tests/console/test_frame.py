@@ -31,8 +31,8 @@ def test_signing_in_and_out(console):
     console.submit_key(f" {ACCESS_KEY} ", f"{SECRET_KEY}\t")
     expect(menu(console)).to_have_text(
         [
-            *("Health", "Buckets", "Nodes", "Access", "Encryption", "Audit log", "Webhooks"),
-            *("Import", "Replication", "Sites", "My keys"),
+            *("Health", "Buckets", "Nodes", "Access", "Encryption", "Requests", "Audit log"),
+            *("Webhooks", "Import", "Replication", "Sites", "My keys"),
         ]
     )
     expect(page).to_have_url(f"{console.url}#/health")

@@ -14,11 +14,12 @@ import pytest
 import urllib3
 from botocore.config import Config
 from botocore.exceptions import ClientError
-from cluster import Cluster
 from console_client import Console
 from hamster_process import ACCESS_KEY, BINARY, LIMIT_S, SECRET_KEY, environment, wait_for
 from paired_sites import paired_sites
 from s3_client import Client, OffClient
+
+from cluster import Cluster
 
 ROOT_PAIR = (ACCESS_KEY, SECRET_KEY)
 ARN = "arn:aws:s3:::"

@@ -12,6 +12,7 @@ import { BucketSettings } from "../owner";
 import { Replication } from "../replication";
 import { Sites } from "../sites";
 import { t } from "../texts";
+import { Trace } from "../trace";
 import { type IconName, NotFound } from "../ui";
 
 interface Place {
@@ -64,6 +65,13 @@ export const PLACES: Place[] = [
     icon: "lock",
     needs: ["admin:ListMasterKeys"],
     screen: (path) => <Encryption path={path} />,
+  },
+  {
+    name: "requests",
+    label: t.frame.requests,
+    icon: "eye",
+    needs: ["admin:TraceRequests"],
+    screen: (path) => (path.length > 0 ? <NotFound /> : <Trace />),
   },
   {
     name: "audit",

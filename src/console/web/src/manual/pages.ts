@@ -19,6 +19,7 @@ const PAGES: Partial<Record<string, string>> = {
   keys: "docs/guides/access.md#your-own-keys",
   nodes: "docs/guides/cluster.md",
   replication: "docs/guides/replication.md",
+  requests: "docs/guides/trace.md",
   settings: "docs/guides/console.md#buckets",
   "settings/access": "docs/guides/access.md",
   "settings/lifecycle": "docs/guides/versions.md#let-objects-expire",
