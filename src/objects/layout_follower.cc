@@ -38,7 +38,7 @@ Task<Result<StoredBody>> LayoutFollower::follow_layout(StoredBody body) {
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
     CO_TRY_ASSIGN(const meta::PartitionPlaces places, view.places(base::partition_of(*blob)));
-    if (places.nodes.size() < shape.width()) {
+    if (places.nodes.size() < shape.width() || shape.m() < layout.m()) {
         auto anew = co_await store_anew(std::move(body), *blob, shape);
         co_return anew;
     }
@@ -72,10 +72,12 @@ Task<Result<StoredBody>> LayoutFollower::follow_layout(StoredBody body) {
     co_return moved;
 }
 
-// For a body that is wider than the layout has become, or whose places went to nodes too many of
-// which are down: it is read where it lies.
+// For a body that is wider than the layout has become, has less parity, or whose places went to
+// nodes too many of which are down: it is read where it lies.
 Task<Result<StoredBody>> LayoutFollower::store_anew(StoredBody body, base::BlobId blob,
                                                     Shape shape) {
+    auto table = co_await layout_->refresh();  // else it could get the old shape again
+    CO_TRY(table);
     meta::PartitionPlaces places;
     places.nodes = body.nodes;
     const proto::Blob& row = body.blob->geometry();

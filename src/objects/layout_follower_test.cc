@@ -105,6 +105,21 @@ TEST(FollowLayout, TheFirstBodyAfterALayoutWithRedundancyHasSome) {
     run_scene({.nodes = 2}, redundancy_comes);
 }
 
+Task<void> parity_grows(SimCluster* cluster) {
+    co_await cluster->lay(2, 1, {1, 2, 3});
+    auto body = co_await store_on(cluster->node(1), 1, 100);
+    co_await cluster->lay(3, 2, {1, 2, 3, 4, 5});
+    const auto refused = co_await propose(cluster, "key", body.value());
+    EXPECT_EQ(refused, proto::Answer::LAYOUT_CHANGED);
+    auto followed = co_await follow_layout_on(cluster->node(1), body.value());
+    EXPECT_EQ(followed.value().nodes.size(), 3U);
+    const auto accepted = co_await propose(cluster, "key", followed.value());
+    EXPECT_EQ(accepted, proto::Answer::OK);
+}
+TEST(FollowLayout, ABodyGetsTheParityThatTheLayoutHasGained) {
+    run_scene({.nodes = 5}, parity_grows);
+}
+
 Task<void> some_cannot(SimCluster* cluster) {
     Pulls pulls;
     pulls.listen(cluster);

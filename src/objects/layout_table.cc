@@ -96,6 +96,11 @@ void LayoutCache::put(std::shared_ptr<const LayoutTable> table, runtime::Time no
 Task<Result<std::shared_ptr<const LayoutTable>>> LayoutSource::current() {
     auto table = cache_.table();
     if (!cache_.wants_refresh(node_->now())) co_return table;
+    auto fresh = co_await refresh();
+    co_return fresh;
+}
+
+Task<Result<std::shared_ptr<const LayoutTable>>> LayoutSource::refresh() {
     auto fresh = co_await read();
     cache_.put(fresh ? *fresh : nullptr, node_->now());
     co_return fresh;

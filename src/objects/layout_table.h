@@ -101,6 +101,8 @@ class LayoutSource {
     runtime::Task<Result<std::shared_ptr<const LayoutTable>>> current();
     // The table as the metadata has it now. It is not put into the cache.
     runtime::Task<Result<std::shared_ptr<const LayoutTable>>> read();
+    // The same, and it is put into the cache.
+    runtime::Task<Result<std::shared_ptr<const LayoutTable>>> refresh();
     // Without waiting; null before the first current().
     [[nodiscard]] std::shared_ptr<const LayoutTable> cached() const { return cache_.table(); }
     // The cached table is known to be old.
