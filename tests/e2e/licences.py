@@ -26,7 +26,7 @@ def assert_licences_in(folder):
     texts = [path.read_bytes() for path in (folder / "licences").rglob("*") if path.is_file()]
     needed = [SYSROOT / f"usr/share/doc/{package}/copyright" for package in linked()]
     needed += [WEB / f"node_modules/{name}/LICENSE" for name in bundled()]
-    needed.append(PACKAGING / "LICENSE.leveldb")
+    needed += [PACKAGING / "LICENSE.leveldb", PACKAGING / "LICENSE.unicode"]
     assert [path for path in needed if path.read_bytes() not in texts] == []
     in_pdfjs = (folder / "licences/pdfjs-dist-parts").read_text()
     assert [n for n in ("Adobe", "PDFium", "Louvain", "qcms", "core-js") if n not in in_pdfjs] == []

@@ -42,7 +42,8 @@ def test_the_list_has_what_the_linker_takes(tmp_path):
 
 def test_the_notice_names_each_library():
     notice = Path(ROOT, "NOTICE").read_text().lower().replace("boost.json", "boost-json")
-    assert [name for name in [*linked().values(), *bundled()] if name not in notice] == []
+    names = [*linked().values(), *bundled(), "unicode"]
+    assert [name for name in names if name not in notice] == []
 
 
 def test_make_install_has_all_licences_and_needs_no_dpkg(tmp_path):
