@@ -4,7 +4,7 @@ hamster_room(console
         sessions.cc
         ops/bucket_cards.cc ops/buckets.cc ops/named_places.cc
         ops/browse.cc ops/deputy.cc ops/folder_scan.cc ops/name_filter.cc ops/share.cc
-        ops/copy_plan.cc ops/shelter.cc ops/unpacking.cc
+        ops/copy_plan.cc ops/newcomers.cc ops/shelter.cc ops/unpacking.cc
         ops/zip.cc ops/zip_format.cc ops/zip_names.cc ops/zip_selection.cc ops/zip_stream.cc
         app_policy.cc openid.cc policy_review.cc sign_ons.cc tracing.cc
         ops/my_keys.cc ops/policies.cc ops/sign_on.cc

@@ -121,6 +121,39 @@ def test_a_move_that_lessens_protection_asks_first(s3, console):
     assert set(contents(s3, "safe")) == {"late", "later"}
 
 
+def test_a_copy_is_not_locked_for_good_unasked(s3, console):
+    s3.create_bucket(Bucket="wills", ObjectLockEnabledForBucket=True)
+    s3.put_object(Bucket="wills", Key="a", **LOCKED)
+    console.sign_in(at="buckets/wills").choose("Actions for a", "Copy")
+    console.dialog.get_by_label("Name of the copy").fill("b")
+    console.button("Copy").click()
+    expect(console.dialog).to_contain_text("Nobody can delete it")
+    console.look("transfer-locked")
+    assert set(contents(s3, "wills")) == {"a"}
+
+
+@pytest.mark.parametrize("bucket", ["source-written", "copy-deleted"])
+def test_a_move_deletes_only_what_its_copy_has(s3, console, bucket):
+    s3.create_bucket(Bucket=bucket)
+    s3.put_object(Bucket=bucket, Key="a", Body=b"old")
+    is_written = bucket == "source-written"
+
+    def before_the_delete(route):
+        if is_written:
+            s3.put_object(Bucket=bucket, Key="a", Body=b"new")
+            route.continue_()
+        else:
+            s3.delete_object(Bucket=bucket, Key="b")
+            route.fulfill(status=502)
+
+    console.provokes(412, 502)
+    console.sign_in(at=f"buckets/{bucket}")
+    console.page.route(re.compile("x-key=a&If-Match"), before_the_delete, times=1)
+    rename(console, "a", "b")
+    expect(tray(console)).to_contain_text("the original stays")
+    assert contents(s3, bucket)["a"] == (b"new" if is_written else b"old")
+
+
 def test_names_that_are_taken(s3, console):
     s3.create_bucket(Bucket="papers")
     keys = ["one/a", "two/b", "two/c", "x.tar.gz", "x (2).tar.gz", "y"]

@@ -79,6 +79,51 @@ def test_the_stronger_retention_wins(store, own, default, result, asked):
     assert (told, lock_of(head)) == (asked, result)
 
 
+def test_a_copy_that_nobody_could_delete_is_asked_about(store):
+    bucket = vault(store)
+    for mode, asked in ((GOVERNANCE, []), (COMPLIANCE, ["locked"])):
+        store.s3.put_object(Bucket=bucket, Key="a", **retained(mode, 2))
+        assert concerns(store.root, bucket, moves=False) == asked
+    assert concerns(store.root, bucket, to_key="a", moves=False) == []
+    assert concerns(store.root, bucket, vault(store, COMPLIANCE, 9), moves=False) == []
+
+
+def test_a_move_into_the_reach_of_others(store):
+    bucket = store.bucket("a", "team/a", "office/a")
+    files = f"{ARN}{bucket}"
+    user = store.user(
+        allow("s3:GetObject", [f"{files}/team/*", files + "/${aws:username}/*"]),
+        allow("s3:DeleteObject", f"{files}/bin/*"),
+    )
+    trust = {"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"AWS": user.arn}}
+    store.iam.create_role(RoleName="staff", AssumeRolePolicyDocument=policy(trust))
+    reads = policy(allow("s3:GetObject", f"{files}/staff/*"))
+    store.iam.put_role_policy(RoleName="staff", PolicyName="p", PolicyDocument=reads)
+    outside = {"NotIpAddress": {"aws:SourceIp": "127.0.0.0/8"}}
+    rules = policy(
+        allow("s3:GetObject", f"{files}/given/*", Principal={"AWS": user.arn}),
+        allow("s3:GetObject", f"{files}/office/*", "Deny", Principal="*", Condition=outside),
+    )
+    store.s3.put_bucket_policy(Bucket=bucket, Policy=rules)
+    for folder in ("team", user.name, "bin", "staff", "given"):
+        assert concerns(store.root, bucket, to_key=f"{folder}/b") == ["others"], folder
+    assert concerns(store.root, bucket, key="office/a") == ["others"]
+    for key, to_key in (("a", "b"), ("team/a", "b"), ("team/a", "given/b"), ("a", "office/b")):
+        assert concerns(store.root, bucket, key=key, to_key=to_key) == []
+
+
+@pytest.mark.full
+def test_a_move_says_when_it_has_not_compared_the_users():
+    with Hamster() as node:
+        crowded = Store(node)
+        bucket = crowded.bucket("a")
+        for number in range(1000):
+            crowded.iam.create_user(UserName=f"u{number}")
+        assert concerns(crowded.root, bucket) == []
+        crowded.user()
+        assert concerns(crowded.root, bucket) == ["unknown_others"]
+
+
 def test_a_retention_beyond_todays_limit_is_cut(store, hamster):
     def limit(value):
         done = hamster.cli("settings", "set", "max-retention", value, "-data-dir", hamster.data_dir)

@@ -6,6 +6,7 @@
 
 #include "base/encoding.h"
 #include "console/ops/deputy.h"
+#include "console/ops/newcomers.h"
 #include "console/ops/shelter.h"
 #include "crypto/digest.h"
 #include "meta/schema/object_lock.h"
@@ -89,28 +90,43 @@ class CopyPlanner {
           request_(std::move(request)),
           now_ms_(deputy->context()->metadata->stamp_now()) {}
 
-    Outcome<CopyPlan> run() {
-        TRY(find_source());
+    Task<Outcome<CopyPlan>> run() {
+        CO_TRY(find_source());
         plan_.needs_client_key = from_.version.encryption().kind() == proto::Encryption::CLIENT;
-        if (plan_.needs_client_key) return plan_;
+        if (plan_.needs_client_key) co_return plan_;
         take_readable();
-        if (request_.to_key.empty()) return plan_;
-        TRY(find_target());
-        TRY(plan_lock());
-        TRY(plan_encryption());
-        TRY(plan_acl());
-        TRY(plan_owner());
-        TRY(keep_what_is_allowed());
-        TRY(compare_places());
-        TRY(look_at_versions());
+        if (request_.to_key.empty()) co_return plan_;
+        CO_TRY(find_target());
+        CO_TRY(plan_lock());
+        CO_TRY(plan_encryption());
+        CO_TRY(plan_acl());
+        CO_TRY(plan_owner());
+        CO_TRY(keep_what_is_allowed());
+        note_if(locks_another_file(), "locked");
+        CO_TRY(compare_places());
+        CO_TRY(look_at_versions());
+        if (request_.moves && !has_noted("public") && !has_noted("all_users")) {
+            auto found = co_await find_newcomers(deputy_, view_, &from_, &to_);
+            CO_TRY(found);
+            note_if(*found == Newcomers::kSome, "others");
+            note_if(*found == Newcomers::kTooManyToAsk, "unknown_others");
+        }
         plan_.headers.merge(headers_asking_for(to_.version));
         describe_parts(to_.version, &plan_);
-        return plan_;
+        co_return plan_;
     }
 
   private:
     void note_if(bool applies, std::string_view concern) {
         if (applies) plan_.concerns.emplace_back(concern);
+    }
+    [[nodiscard]] bool has_noted(std::string_view concern) const {
+        return std::ranges::find(plan_.concerns, concern) != plan_.concerns.end();
+    }
+    // For good, and beyond what its bucket does to every file.
+    [[nodiscard]] bool locks_another_file() const {
+        return !request_.moves && !keeps_name() && !default_suffices_ && !has_noted("stricter") &&
+               to_.version.retention().mode() == proto::RETENTION_COMPLIANCE;
     }
     [[nodiscard]] bool stays_in_bucket() const { return request_.bucket == request_.to_bucket; }
     [[nodiscard]] bool keeps_name() const { return stays_in_bucket() && from_.key == to_.key; }
@@ -358,7 +374,8 @@ Task<Outcome<CopyPlan>> plan_copy(Call* call, CopyPlanRequest request) {
     Deputy deputy(*call);
     auto viewed = co_await deputy.context()->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
-    auto plan = CopyPlanner(&deputy, &view, std::move(request)).run();
+    CopyPlanner planner(&deputy, &view, std::move(request));
+    auto plan = co_await planner.run();
     CO_TRY(deputy.status());
     co_return plan;
 }

@@ -22,11 +22,7 @@ Result<s3::AccessAnswer> policy_for_anybody(const meta::View& view, const Placed
     question.resource = file.bucket.name() + "/" + file.key;
     question.is_anonymous = true;
     question.hides_tags = true;  // those of a file that has this name now
-    question.facts.emplace_back("aws:securetransport", "true");
-    for (const proto::Pair& tag : file.version.headers().tags()) {
-        question.facts.emplace_back("s3:existingobjecttag/" + base::lower_case(tag.name()),
-                                    tag.value());
-    }
+    question.facts = facts_of_reading(file);
     return s3::explain_access(view, question, now_ms);
 }
 
@@ -48,6 +44,14 @@ Outcome<Shelter::Readers> readers_of(const meta::View& view, const PlacedFile& f
 }
 
 }  // namespace
+
+s3::SentFacts facts_of_reading(const PlacedFile& file) {
+    s3::SentFacts facts;
+    facts.emplace_back("aws:securetransport", "true");
+    for (const proto::Pair& tag : file.version.headers().tags())
+        facts.emplace_back("s3:existingobjecttag/" + base::lower_case(tag.name()), tag.value());
+    return facts;
+}
 
 Outcome<Shelter> shelter_of(const meta::View& view, PlacedFile file, std::uint64_t now_ms) {
     file.version.set_modified_ms(now_ms);

@@ -8,6 +8,7 @@
 
 #include "iam/fault.h"
 #include "meta/view/view.h"
+#include "s3/auth/rights.h"
 
 namespace hamster::console {
 
@@ -23,6 +24,9 @@ struct Shelter {
     std::uint64_t expires_ms = UINT64_MAX;  // by a lifecycle rule
     std::size_t replicas = 0;               // at other sites
 };
+
+// What conditions see of a request for it over TLS.
+s3::SentFacts facts_of_reading(const PlacedFile& file);
 
 // As if the file were written now.
 iam::Outcome<Shelter> shelter_of(const meta::View& view, PlacedFile file, std::uint64_t now_ms);

@@ -70,6 +70,7 @@ export const t = {
       504: "The proxy in front of Hamster gave up waiting for an answer.",
     } as Partial<Record<number, string>>,
     denied: "You do not have permission for this. An administrator can give it to you.",
+    late: "This was stopped, because your session had ended. If you still want it, try again.",
     notLoaded: "This could not be loaded",
     notUnderstood:
       "The answer was incomplete or did not come from Hamster. Check the proxy in front of it.",
@@ -535,6 +536,7 @@ export const t = {
     changedSince: "Somebody has changed it meanwhile.",
     clientKey:
       "The file is encrypted with a key that only its client has. Use an S3 tool with that key.",
+    copyIsGone: "Its copy was deleted or replaced meanwhile.",
     copiedOnly: (reason: string) => `It was copied, but the original stays. ${reason}`,
     damaged:
       "The file has changed during the upload, or was damaged on the way. Nothing was stored.",
@@ -559,6 +561,8 @@ export const t = {
       client_key: "It cannot come back as a copy: only its client has its key.",
       expires: "A lifecycle rule will delete it there, sooner than where it is now.",
       hold: "It loses its legal hold: you may not set one there.",
+      locked:
+        "The copy is locked in compliance mode, too. Nobody can delete it until its retention ends, not even root. For a copy without this lock, download the file and upload it.",
       markers:
         "Its delete markers are removed instead. Rewind no longer shows that it was deleted, and any replica stays deleted.",
       metadata: "It loses the metadata whose names cannot be read.",
@@ -568,6 +572,7 @@ export const t = {
         "Versioning is suspended. If a file has an old version that was written while versioning was off, this deletes that version for good.",
       old_acl: "It gets its old ACL back, which gives access that the current one does not.",
       other_key: "It stays encrypted with its own master key, not with that of its new bucket.",
+      others: "Somebody who cannot read or delete it now will be allowed to there.",
       owner: "It gets another owner. The present one may lose access.",
       public: "It becomes public: anybody can read it without signing in.",
       replication: "It will be replicated to fewer sites than now, or to none.",
@@ -579,6 +584,8 @@ export const t = {
       unknown_acl: "You may not read its ACL. It loses any that it has, and may get another owner.",
       unknown_lock:
         "You may not read all its locks. A retention or legal hold that you cannot see stays only with the old version.",
+      unknown_others:
+        "Others may be allowed to read or delete it there. There are too many users and roles to check that.",
       unknown_versioning:
         "If versioning is suspended here, this deletes for good an old version that was written while versioning was off.",
       unsafe_copy: "A copy could destroy the version that was written while versioning was off.",
@@ -879,6 +886,8 @@ export const t = {
     usersOf: (provider: string) => `whoever logs in at ${provider}`,
     whoeverMay: "whoever is also allowed it by their own policies",
     wholeCluster: "the cluster with all buckets and their files",
+    withItsRole: (session: string, ids: string) => `${session} (if its role has the id ${ids})`,
+    withId: (id: string) => `with the id ${id}`,
     withItsMaker: (session: string) => `${session} (if the user who made it is named, too)`,
 
     // The policy editor

@@ -1,6 +1,6 @@
 // Copies, moves and renames. A source is deleted only after its copy is stored, and only if it is
 // still the object that was copied. No copy lands on a key that is itself to be copied.
-import { hasCode, isAbort, s3, unless } from "../api";
+import { hasCode, isAbort, isDenied, s3, unless } from "../api";
 import { t } from "../texts";
 import { formatPercent } from "../ui";
 import { noteChange } from "./changes";
@@ -103,6 +103,16 @@ async function copyFile({ job, moves, isSource }: Errand, from: FileVersion, lan
   }
 }
 
+/** True also for who may not read it. */
+async function isCopyThere({ to, head }: CopyPlan): Promise<boolean> {
+  try {
+    return (await unless(headObject(to), "Http404"))?.size === head.size;
+  } catch (error) {
+    if (isDenied(error)) return true;
+    throw error;
+  }
+}
+
 async function deleteSource(job: Job, plan: CopyPlan): Promise<void> {
   const { head } = plan;
   const { bucket, key } = plan.from;
@@ -113,9 +123,13 @@ async function deleteSource(job: Job, plan: CopyPlan): Promise<void> {
     await s3({ method: "DELETE", bucket, key, query });
   };
   const remove = () => unless(removeIfSame(), "NoSuchKey");
+  const removeLater = async () => {
+    if (!(await isCopyThere(plan))) throw new Error(t.transfer.copyIsGone);
+    await remove();
+  };
   try {
     // The first try does not wait for a pause or a cancel, which would leave the file twice.
-    await remove().catch(() => job.persist(remove));
+    await remove().catch(() => job.persist(removeLater));
   } catch (error) {
     const isChanged = hasCode(error, "PreconditionFailed");
     const why = isChanged ? t.transfer.changedSince : isAbort(error) ? "" : reasonOf(error);

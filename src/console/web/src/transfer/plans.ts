@@ -17,7 +17,7 @@ export interface CopyPlan extends CallAnswer<"plan-copy"> {
 type Wanted = Pick<CopyPlan, "from" | "to"> & { moves?: boolean };
 
 /** The empty object that stands for a folder has no content to lose or to give away. */
-const OF_FOLDERS = ["no_lock", "retention", "hold", "shorter", "stricter"];
+const OF_FOLDERS = ["no_lock", "retention", "hold", "shorter", "stricter", "locked"];
 
 export class NeedsClientKey extends Error {}
 

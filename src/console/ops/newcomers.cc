@@ -1,0 +1,82 @@
+#include "console/ops/newcomers.h"
+
+#include <utility>
+#include <vector>
+
+#include "s3/auth/access_check.h"
+#include "s3/auth/authorize.h"
+#include "s3/auth/request_facts.h"
+
+namespace hamster::console {
+
+using iam::Outcome;
+
+namespace {
+
+// Users and roles. Each file of a move reads the policies of all of them.
+constexpr std::size_t kMostComparedCallers = 1000;
+
+// A bit for each action and address with which `who` reaches the file.
+Outcome<unsigned> ways_to_file(const Deputy& deputy, const meta::View& view,
+                               const s3::Identity& who, const PlacedFile& file) {
+    s3::Context* const context = deputy.context();
+    auto found = s3::rules_of(&context->policies, view, file.bucket, who);
+    if (!found && found.error().code == s3::ErrorCode::kAccessDenied) return 0U;
+    TRY(found);
+    if (!found->refusal.empty()) return 0U;
+    const s3::Rights& rights = s3::rights_of(who);
+    const s3::SentFacts given = facts_of_reading(file);
+    const std::string resource = "arn:aws:s3:::" + file.bucket.name() + "/" + file.key;
+    const bool is_mover = !who.is_anonymous() && who.user == deputy.who().user;
+    const std::uint64_t now_ms = context->metadata->stamp_now();
+    const s3::RequestHead elsewhere;
+    unsigned ways = 0;
+    for (const s3::RequestHead* head : {&deputy.bare_head(), &elsewhere}) {
+        const s3::RequestFacts facts({head, &rights, context->settings, now_ms, &given});
+        s3::AccessCheck check(&rights, &facts, found->with(nullptr));
+        ways <<= 2U;
+        if (check.allows("s3:GetObject", resource)) ways |= 1U;
+        if (!is_mover && check.allows("s3:DeleteObject", resource)) ways |= 2U;
+    }
+    return ways;
+}
+
+// Nullopt: it is disabled.
+Result<std::optional<s3::Identity>> caller_for(const proto::Entity& entity, s3::PolicyCache* cache,
+                                               const meta::View& view) {
+    proto::Credential any_key;
+    any_key.set_user_id(entity.id());
+    if (entity.kind() == proto::Entity::ROLE) {
+        any_key.set_user_id(std::string(base::UserId{}.view()));
+        any_key.mutable_session()->set_kind(proto::KeySession::ROLE);
+        any_key.mutable_session()->set_role_id(entity.id());
+    }
+    return s3::identity_of_key(cache, view, any_key);
+}
+
+}  // namespace
+
+runtime::Task<Outcome<Newcomers>> find_newcomers(const Deputy* deputy, const meta::View* view,
+                                                 const PlacedFile* from, const PlacedFile* to) {
+    CO_TRY_ASSIGN(const std::size_t users, view->count_entities(proto::Entity::USER));
+    CO_TRY_ASSIGN(const std::size_t roles, view->count_entities(proto::Entity::ROLE));
+    if (users + roles > kMostComparedCallers) co_return Newcomers::kTooManyToAsk;
+    std::vector<s3::Identity> callers{s3::Identity::anonymous(), s3::Identity{{}, "root", {}}};
+    for (const auto kind : {proto::Entity::USER, proto::Entity::ROLE}) {
+        CO_TRY_ASSIGN(const auto entities, view->entities(kind));
+        for (const proto::Entity& entity : entities) {
+            CO_TRY_ASSIGN(auto who, caller_for(entity, &deputy->context()->policies, *view));
+            if (who) callers.push_back(std::move(*who));
+            co_await runtime::yield();
+        }
+    }
+    for (const s3::Identity& who : callers) {
+        CO_TRY_ASSIGN(const unsigned before, ways_to_file(*deputy, *view, who, *from));
+        CO_TRY_ASSIGN(const unsigned after, ways_to_file(*deputy, *view, who, *to));
+        if ((after & ~before) != 0) co_return Newcomers::kSome;
+        co_await runtime::yield();
+    }
+    co_return Newcomers::kNone;
+}
+
+}  // namespace hamster::console
