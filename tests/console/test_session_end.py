@@ -2,6 +2,7 @@
 
 from access_steps import SIGN_IN, fill, user_with
 from playwright.sync_api import expect
+from transfer_steps import contents, ends_with, tray
 
 
 def end_session(console):
@@ -38,6 +39,37 @@ def test_a_page_and_dialogs_come_back_as_they_were(s3, console):
     console.button("Apply rule").click()
     console.submit_key()
     expect(page.get_by_role("list", name="Lifecycle rules")).to_contain_text("much work")
+
+
+def test_a_step_does_not_run_by_itself_hours_later(s3, console):
+    def press_and_leave(button):
+        console.context.clear_cookies()
+        console.button(button).click()
+        expect(console.title).to_have_text(SIGN_IN)
+        console.page.clock.fast_forward("03:00:00")
+        console.submit_key()
+
+    s3.create_bucket(Bucket="inbox")
+    s3.put_object(Bucket="inbox", Key="mail/a")
+    console.provokes(401)
+    console.page.clock.install()
+    console.sign_in().button("New bucket").first.click()
+    fill(console.dialog, {"Name": "forgotten"})
+    press_and_leave("Create bucket")
+    expect(console.dialog).to_contain_text("your session had ended")
+    console.look("session-late")
+    assert "forgotten" not in str(s3.list_buckets())
+    console.button("Create bucket").click()
+    expect(console.title).to_have_text("forgotten")
+
+    console.go("buckets/inbox")
+    console.choose("Actions for mail/", "Delete")
+    expect(console.dialog).to_contain_text("This deletes 1 file")
+    press_and_leave("Delete")
+    expect(tray(console)).to_contain_text("Paused")
+    assert set(contents(s3, "inbox")) == {"mail/a"}
+    console.button("Continue").click()
+    ends_with(console, "Deleted 1 file")
 
 
 def test_another_user_of_the_same_name_gets_neither_text_nor_step(root, s3, console):

@@ -1,6 +1,6 @@
 // The one way to the server. Every request carries the session's token, and every failure becomes
 // a RequestError, also if a proxy has answered or nobody. When the session has ended, a request
-// waits until the same user has signed in again.
+// waits until the same user has signed in again, and is sent only if that is soon.
 import { Remembered } from "../storage";
 import { Store } from "../store";
 import { t } from "../texts";
@@ -32,6 +32,8 @@ export interface HttpRequest {
 export type Parameters = Record<string, string | number | boolean | undefined>;
 
 const PAUSES_AFTER_SLOW_DOWN_MS = [250, 1000, 3000];
+/** Time to sign in. What has waited longer rests on what the user saw long ago. */
+export const MOST_ABSENCE_MS = 120_000;
 
 export function encodeQuery(parameters: Parameters): string {
   return Object.entries(parameters)
@@ -167,8 +169,11 @@ function tokenOfUser(signal?: AbortSignal): Promise<string> {
 async function sendAsUser(request: HttpRequest): Promise<Response> {
   if (request.isAboutSession) return sendOnce(request, credentials.get()?.token);
   for (;;) {
+    const since = Date.now();
+    const token = await tokenOfUser(request.signal);
+    if (Date.now() - since > MOST_ABSENCE_MS) throw new RequestError(401, "Late", t.errors.late);
     try {
-      return await sendOnce(request, await tokenOfUser(request.signal));
+      return await sendOnce(request, token);
     } catch (error) {
       if (!(error instanceof RequestError && error.status === 401)) throw error;
     }

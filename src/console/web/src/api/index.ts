@@ -5,5 +5,12 @@ export { sleep, ticketUrl } from "./http";
 export * from "./iam";
 export * from "./json";
 export * from "./s3";
-export { type Session, keepSessionAlive, may, session, whenSignedIn } from "./session";
+export {
+  type Session,
+  keepSessionAlive,
+  may,
+  onLateReturn,
+  session,
+  whenSignedIn,
+} from "./session";
 export * from "./xml";

@@ -6,7 +6,7 @@ import { Remembered } from "../storage";
 import { Store } from "../store";
 import { t } from "../texts";
 import { RequestError } from "./errors";
-import { checkedToken, credentials, refusedToken } from "./http";
+import { MOST_ABSENCE_MS, checkedToken, credentials, refusedToken } from "./http";
 import { type CallAnswer, call } from "./json";
 
 export type Session = CallAnswer<"session">;
@@ -56,6 +56,17 @@ export function whenSignedIn(): Promise<void> {
     };
     const stop = sessionState.subscribe(look);
     look();
+  });
+}
+
+/** Tells when the user signs in long after a session has ended. Returns what stops that. */
+export function onLateReturn(listener: () => void): () => void {
+  let leftAt: number | undefined;
+  return sessionState.subscribe(() => {
+    leftAt ??= Date.now();
+    if (sessionState.get().is !== "in") return;
+    if (Date.now() - leftAt > MOST_ABSENCE_MS) listener();
+    leftAt = undefined;
   });
 }
 

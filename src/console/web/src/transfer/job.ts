@@ -7,6 +7,7 @@ import {
   isAbort,
   isTemporary,
   keepSessionAlive,
+  onLateReturn,
   sleep,
   whenSignedIn,
 } from "../api";
@@ -174,6 +175,7 @@ export class Job {
     jobs.set([this, ...jobs.get().filter((job) => job !== this && !surplus.includes(job))]);
     addEventListener("beforeunload", warnBeforeLeaving);
     const release = keepSessionAlive();
+    const unwatch = onLateReturn(() => this.suspend());
     const ticks = setInterval(() => this.tick(), DRAW_EVERY_MS);
     try {
       await body();
@@ -182,6 +184,7 @@ export class Job {
     }
     clearInterval(ticks);
     release();
+    unwatch();
     this.isRunning = false;
     this.resume();
     tellChanges();
