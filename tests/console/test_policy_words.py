@@ -106,6 +106,21 @@ def test_who(hamster, s3, users, console):
     s3.delete_bucket_policy(Bucket="papers")
 
 
+def test_a_role_that_is_named_by_its_id(console):
+    role = "AROA" + "X" * 17
+    names = [f"{IAM}root", role, "arn:aws:sts::000000000000:assumed-role/team/one"]
+    statements = [
+        {"Effect": "Deny", "NotPrincipal": {"AWS": names}, **READS},
+        {"Effect": "Deny", "NotPrincipal": {"AWS": names[:2]}, **READS},
+        {"Effect": "Deny", "Principal": {"AWS": role}, **READS},
+    ]
+    console.sign_in(at=EDITORS["bucket"])
+    both, alone, plain = (words for _, words in worded(console, "bucket", statements))
+    assert f"but root and the session team/one (if its role has the id {role}) to" in both
+    assert "everybody but root to" in alone
+    assert f"for the role with the id {role} to" in plain
+
+
 @pytest.mark.parametrize("kind", EDITORS)
 def test_what_and_where(kind, root, console):
     draw = random.Random(1)

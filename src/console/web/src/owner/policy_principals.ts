@@ -5,7 +5,11 @@ import { t } from "../texts";
 import { formatList, visible } from "../ui";
 import { ACCOUNT, IAM_ARN } from "./policy_text";
 
+const isIdOfRole = (principal: string) => /^AROA[A-Z\d]+$/.test(principal);
+
 function nameWords(principal: string): string {
+  if (isIdOfRole(principal)) return t.owner.theRole(t.owner.withId(principal));
+  if (/^AIDA[A-Z\d]+$/.test(principal)) return t.owner.theUser(t.owner.withId(principal));
   const [, kind, name = ""] = /^arn:aws:(?:iam|sts)::0{12}:([\w-]+)\/(.+)$/s.exec(principal) ?? [];
   const bare = visible(name.slice(name.lastIndexOf("/") + 1));
   if (kind === "user") return t.owner.theUser(bare);
@@ -50,8 +54,13 @@ function allBut(principals: readonly string[]): Who {
   const words = spared.map((one) =>
     one.includes(":federated-user/") ? t.owner.withItsMaker(visible(one)) : nameWords(one),
   );
+  // The page cannot tell which role has an id.
+  const ids = formatList(names.filter(isIdOfRole), "disjunction");
+  const perhaps = names
+    .filter((one) => ids !== "" && one.includes(":assumed-role/") && !spared.includes(one))
+    .map((one) => t.owner.withItsRole(nameWords(one), ids));
   return {
-    who: t.owner.everybodyBut(formatList([t.owner.root, ...words])),
+    who: t.owner.everybodyBut(formatList([t.owner.root, ...words, ...perhaps])),
     note: spared.length < names.length && t.owner.sparesNoRole,
   };
 }
