@@ -271,6 +271,10 @@ def test_a_node_is_added_and_drained_under_a_sub_path(
     expect(profile).to_contain_text("2+1: 67%")
 
     console.button("Optimize").click()
+    expect(console.dialog).to_contain_text("Store older objects")
+    expect(console.dialog).not_to_contain_text("backup")
+    made = alone.verb("backup-metadata", tmp_path / "backup")
+    assert made.returncode == 0, made
     expect(console.dialog).to_contain_text("hamster backup-metadata")
     answer(console, "Optimize")
 

@@ -1,12 +1,14 @@
 // What can be done to one node, each with its question.
 import type { Drain, DrainQuestion, MemberStatus, ProfileInfo } from "api-types";
 
+import { useStore } from "../store";
 import { t } from "../texts";
 import { Facts, Notice, confirm, formatBytes, toast } from "../ui";
-import { change } from "./status";
+import { change, mayHaveBackup } from "./status";
 import { Manual, Prose } from "./words";
 
 export function OutdatesBackups() {
+  if (!useStore(mayHaveBackup)) return null;
   return (
     <Notice tone="warning">
       <Prose text={t.operator.outdatesBackups} />

@@ -17,6 +17,9 @@ const GIVE_UP_MS = 60_000;
 /** Counts what these screens have changed: what they show is then read again. */
 export const changes = new Store(0);
 
+/** By the last status. */
+export const mayHaveBackup = new Store(true);
+
 export async function change<Route extends keyof AdminRoutes>(
   route: Route,
   request: AdminRoutes[Route]["request"],
@@ -35,7 +38,9 @@ function useStatus() {
       const timer = setTimeout(() => setLate(true), LATE_MS);
       try {
         const limited = AbortSignal.any([signal, AbortSignal.timeout(GIVE_UP_MS)]);
-        return { status: await admin("GET /v1/status", {}, limited), at: Date.now() };
+        const status = await admin("GET /v1/status", {}, limited);
+        mayHaveBackup.set(status.metadata_backup !== null);
+        return { status, at: Date.now() };
       } finally {
         clearTimeout(timer);
         if (!signal.aborted) setLate(false);
