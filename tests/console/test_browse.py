@@ -345,3 +345,21 @@ def test_undelete_and_rewind(hamster, root, s3, open_console):
     console.dialog.get_by_role("button", name="Undelete").click()
     expect(console.row("old/")).not_to_contain_text("Deleted")
     assert keys_in(s3, "past") == ["docs/gone.txt", "docs/new.txt", "docs/plan.txt", "old/a.txt"]
+
+
+def test_a_path_and_a_search_in_another_unicode_form(s3, console):
+    s3.create_bucket(Bucket="accents")
+    forms = {"cafe\u0301": "caf\u00e9", "\u00fcber": "u\u0308ber"}
+    for stored in forms:
+        s3.put_object(Bucket="accents", Key=f"{stored}/menu")
+    console.sign_in(at="buckets/accents")
+    for stored, typed in forms.items():
+        go_to(console, f"{typed}/")
+        expect(console.title).to_have_text(stored)
+        expect(console.row("menu")).to_be_visible()
+
+    console.go("access/policies")
+    expect(console.row("operator")).to_be_visible()
+    console.page.get_by_role("searchbox").fill("\uff21\uff35ditor")  # as wide as Japanese
+    expect(console.row("operator")).to_have_count(0)
+    expect(console.row("auditor")).to_be_visible()
