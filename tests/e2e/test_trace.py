@@ -212,6 +212,12 @@ def test_what_is_wrong_with_a_key_or_a_signature(hamster, watch):
     assert reason(eve) == "The user eve is disabled."
     console.s3("GET", "photos")
     assert watch.next(via="console", status=401)["reason"] == "The user eve is disabled."
+    hamster.json("user", "enable", "eve")
+    aws(hamster, service="iam").update_access_key(
+        UserName="eve", AccessKeyId=eve[0], Status="Active"
+    )
+    console.s3("GET", "photos")
+    assert "before it was disabled" in watch.next(via="console", status=401)["reason"]
     with contextlib.closing(OffClient(hamster.port, 3600)) as early:
         early.request("GET", "/photos/cat")
     assert "clock" in watch.next(error="RequestTimeTooSkewed", user="root")["reason"]

@@ -21,6 +21,7 @@
 #include "s3/ops/lock_headers.h"
 #include "s3/ops/owner.h"
 #include "s3/ops/version_ids.h"
+#include "s3/trace/reason.h"
 #include "s3/wire/checksum_names.h"
 
 namespace hamster::console {
@@ -149,7 +150,10 @@ class CopyPlanner {
         if (!found || found->delete_marker()) {
             const bool may_know =
                 deputy_->may(*view_, Listing{request_.bucket, from_.key}.request());
-            return s3::refuse(may_know ? s3::ErrorCode::kNoSuchKey : s3::ErrorCode::kAccessDenied);
+            if (may_know) return s3::refuse(s3::ErrorCode::kNoSuchKey);
+            static const s3::SharedReason why = s3::reason_saying(
+                "The source is missing, and the caller lacks s3:ListBucket for it.");
+            return s3::refuse_for(s3::ErrorCode::kAccessDenied, why);
         }
         from_.version = std::move(*found);
         return {};

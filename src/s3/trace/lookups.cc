@@ -62,7 +62,10 @@ Result<std::string> why_key_is_unusable(Context* context, const std::string& id)
     if (key->is_inactive()) return "The access key is disabled.";
     if (key->expires_ms() != 0 && key->expires_ms() <= context->metadata->clocks_now())
         return fmt::format("The access key expired at {}.", base::iso8601(key->expires_ms()));
-    if (!key->has_session()) return reason_of_unusable_key()->text;
+    if (!key->has_session()) {
+        return "The key works now, but this began before it was disabled or replaced, or it came "
+               "with a session token. Sign in again.";
+    }
     TRY_ASSIGN(const auto identity, identity_of_key(&context->policies, view, *key));
     if (!identity) {
         return "The temporary key has ended: the user, key, role or provider that it came from "
