@@ -16,7 +16,7 @@ hamster_room(admin
         ops/encryption.cc ops/feed/events.cc ops/feed/feed_settings.cc ops/layout.cc ops/locks.cc ops/feed/restore.cc
         ops/losses.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/sign_on.cc ops/status.cc
         ops/transfer/import_iam.cc
-        ops/ask_members.cc ops/jobs.cc ops/redaction.cc ops/report.cc ops/trace.cc
+        ops/ask_members.cc ops/live/jobs.cc ops/redaction.cc ops/report.cc ops/live/trace.cc
         ops/unsafe_objects.cc ops/usage.cc ops/user_keys.cc ops/users.cc
         ops/feed/target_status.cc ops/feed/webhooks.cc
         wording/records.cc wording/restores.cc wording/sentence.cc

@@ -3,7 +3,7 @@
 #include <boost/json/parse.hpp>
 
 #include "admin/control.h"
-#include "admin/ops/trace.h"
+#include "admin/ops/live/trace.h"
 #include "s3/trace/entry.h"
 
 namespace hamster::console {

@@ -2,7 +2,7 @@
 
 #include "admin/alarms/node_alarms.h"
 #include "admin/backend.h"
-#include "admin/ops/jobs.h"
+#include "admin/ops/live/jobs.h"
 #include "admin/ops/status.h"
 #include "base/node_names.h"
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "admin/operation.h"
-#include "admin/ops/jobs.h"
+#include "admin/ops/live/jobs.h"
 #include "admin/ops/metrics.h"
 #include "admin/ops/settings.h"
 #include "admin/ops/status.h"

@@ -1,5 +1,5 @@
 // jobs: the background work of all nodes.
-#include "admin/ops/jobs.h"
+#include "admin/ops/live/jobs.h"
 
 #include <fmt/format.h>
 

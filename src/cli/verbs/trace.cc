@@ -1,5 +1,5 @@
 // trace: the requests of all nodes as they end, each refusal with its reason.
-#include "admin/ops/trace.h"
+#include "admin/ops/live/trace.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,4 +1,4 @@
-#include "admin/ops/jobs.h"
+#include "admin/ops/live/jobs.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

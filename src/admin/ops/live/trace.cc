@@ -1,4 +1,4 @@
-#include "admin/ops/trace.h"
+#include "admin/ops/live/trace.h"
 
 #include <fmt/format.h>
 
