@@ -186,6 +186,24 @@ def test_a_listener_hears_only_of_keys_that_it_could_list(fresh, listen):
         next(deaf.listen_bucket_notification("bkt"))
 
 
+@pytest.mark.parametrize("fenced", ["before", "meanwhile", "never"])
+def test_what_a_bucket_policy_hid_stays_hidden_when_the_bucket_goes(fresh, listen, fenced):
+    s3 = client(fresh, "s3")
+    fence = policy_of(listing("Deny", StringLike={"s3:prefix": "hr/*"}) | {"Principal": "*"})
+    s3.put_object(Bucket="bkt", Key="hr/pay")
+    if fenced == "before":
+        s3.put_bucket_policy(Bucket="bkt", Policy=fence)
+    heard = listen(user_with(client(fresh, "iam"), statement("Allow", "s3:List*")), 1)
+    if fenced == "meanwhile":
+        s3.put_bucket_policy(Bucket="bkt", Policy=fence)
+    s3.delete_object(Bucket="bkt", Key="hr/pay")
+    s3.delete_bucket(Bucket="bkt")
+    if fenced == "never":
+        assert heard.result(LIMIT_S)[0]["s3"]["object"]["key"] == "hr/pay"
+    else:
+        assert "NoSuchBucket" in str(heard.exception(LIMIT_S))
+
+
 def test_who_may_not_read_hears_no_metadata(fresh, listen):
     key = user_with(client(fresh, "iam"), statement("Allow", "s3:List*"))
     both = listen(ROOT_KEY, 1), listen(key, 1)

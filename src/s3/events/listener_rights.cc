@@ -65,6 +65,7 @@ Result<bool> ListenerRights::hears_of(const proto::FeedRecord& record) const {
     Question listening{.operation = &request->operation(), .bucket = record.bucket()};
     TRY_ASSIGN(const bool listens, ask_for(*this, listening, exists));
     if (!listens || record.key().empty()) return listens;
+    if (!exists && may_have_had_policy && !request->identity().is_root()) return false;
 
     listening.key = record.key();
     listening.needs_no_allow = true;

@@ -14,6 +14,8 @@ struct ListenerRights {
     Context* context;
     const meta::View* view;
     const VerifiedRequest* request;
+    // Of a bucket that has gone. Nobody knows any more which keys that policy hid.
+    bool may_have_had_policy = true;
 
     // To the bucket that the request names, or to all.
     [[nodiscard]] Result<bool> may_listen() const;

@@ -85,12 +85,13 @@ S3Result<> refuse_deaf_listener(Context* context, const meta::View& view,
 
 class Listener final : public EndlessBody {
   public:
-    Listener(Context* context, VerifiedRequest request, Wishes wishes, std::string bucket_id,
+    Listener(Context* context, VerifiedRequest request, Wishes wishes, const proto::Bucket& bucket,
              std::uint64_t next)
         : context_(context),
           request_(std::move(request)),
           wishes_(std::move(wishes)),
-          bucket_id_(std::move(bucket_id)),
+          bucket_id_(bucket.bucket_id()),
+          may_have_policy_(bucket_id_.empty() || bucket.has_policy()),
           next_(next),
           spoke_at_(context->world->clock.now()) {}
 
@@ -140,7 +141,6 @@ class Listener final : public EndlessBody {
                         "a listener reads too slowly: events have left the feed");
         }
         Piece piece;
-        const ListenerRights rights{context_, &view, &request_};
         meta::FeedWalk walk(view, next_);
         for (int i = 0; i < kRecordsPerLook && piece.text.size() < kBytesPerLook; ++i) {
             if (next_ == head.next()) break;
@@ -153,9 +153,13 @@ class Listener final : public EndlessBody {
                 continue;
             }
             TRY_ASSIGN(const auto entry, walk.next());
-            if (!entry || !wishes_.has(entry->record)) continue;
+            if (!entry) continue;
             const proto::FeedRecord& record = entry->record;
             if (!bucket_id_.empty() && record.bucket_id() != bucket_id_) continue;
+            may_have_policy_ |=
+                record.kind() == proto::FeedRecord::BUCKET_SETTING && record.subject() == "policy";
+            if (!wishes_.has(record)) continue;
+            const ListenerRights rights{context_, &view, &request_, may_have_policy_};
             TRY_ASSIGN(const bool hears, rights.hears_of(record));
             if (!hears) continue;
             // Who may only list must not learn what a HEAD would tell.
@@ -175,6 +179,7 @@ class Listener final : public EndlessBody {
     VerifiedRequest request_;
     Wishes wishes_;
     std::string bucket_id_;  // empty: of all buckets
+    bool may_have_policy_;   // its bucket, at some time since the request
     std::uint64_t next_;     // sequence
     runtime::Time spoke_at_;
 };
@@ -188,7 +193,7 @@ runtime::Task<S3Result<Reply>> listen(Context* context, const VerifiedRequest* r
         co_return refuse(ErrorCode::kAccessDenied,
                          "A request for events needs a signature in the Authorization header.");
     }
-    std::string bucket_id;
+    proto::Bucket bucket;
     Result<meta::View> view = fail(Code::kUnavailable, "no view");
     if (request->bucket().empty()) {
         view = co_await context->metadata->view();
@@ -197,7 +202,7 @@ runtime::Task<S3Result<Reply>> listen(Context* context, const VerifiedRequest* r
     } else {
         auto opened = co_await ops::open_bucket(context, request);
         CO_TRY(opened);
-        bucket_id = opened->bucket.bucket_id();
+        bucket = opened->bucket;
         view = opened->view;
         CO_TRY(refuse_deaf_listener(context, *view, *request));
     }
@@ -211,8 +216,8 @@ runtime::Task<S3Result<Reply>> listen(Context* context, const VerifiedRequest* r
     reply.header("Cache-Control", "no-cache");
     reply.header("X-Accel-Buffering", "no");  // nginx would hold the lines back
     reply.stream_length = kUnknownLength;
-    reply.endless = std::make_unique<Listener>(context, *request, std::move(wishes),
-                                               std::move(bucket_id), ends->next());
+    reply.endless =
+        std::make_unique<Listener>(context, *request, std::move(wishes), bucket, ends->next());
     co_return reply;
 }
 
