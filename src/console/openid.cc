@@ -230,11 +230,13 @@ void add_claims(iam::WebToken* token, const s3::SentFacts& more) {
 std::string missing_claim(const access::Policy& trust, std::string_view provider,
                           const iam::WebToken& token) {
     const std::string prefix = base::lower_case(provider) + ":";
+    std::set<std::string> known{"aud"};
+    for (const auto& [name, value] : iam::claims_for_conditions(token)) known.insert(name);
     for (const access::Statement& statement : trust.statements) {
         for (const access::Condition& condition : statement.conditions) {
             if (!condition.key.starts_with(prefix)) continue;
             std::string claim = condition.key.substr(prefix.size());
-            if (claim != "aud" && first_claim(token, claim).empty()) return claim;
+            if (!known.contains(claim)) return claim;
         }
     }
     return {};

@@ -77,6 +77,7 @@ TEST(OpenId, NamesNestedClaimsByTheirPath) {
     const s3::SentFacts expected{{"a.b", "flat"},
                                  {"a.c", "1"},
                                  {"a.c", "2"},
+                                 {"a.C", "other"},
                                  {"https://x.org/y.z", "true"},
                                  {"https://x.org/y.z", "false"}};
     EXPECT_EQ(claims.value(), expected);

@@ -177,7 +177,9 @@ Outcome<> assume_role_with_web_identity(Call& call) {
     TRY_ASSIGN(who.is_followed, meta::is_followed(*call.view, provider.id()));
     const std::string prefix = base::lower_case(provider.name()) + ":";
     who.facts = {{"aws:federatedprovider", who.arn}, {prefix + "aud", audience}};
-    for (const auto& [name, value] : token.claims) who.facts.emplace_back(prefix + name, value);
+    for (const auto& [name, value] : claims_for_conditions(token)) {
+        who.facts.emplace_back(prefix + name, value);
+    }
     Pairs tags;
     for (const auto& [key, value] : token.tags) {
         TRY(add_tag(&tags, key, value));

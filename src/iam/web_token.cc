@@ -4,6 +4,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -80,9 +81,7 @@ class ClaimReader {
         for (const auto& claim : object) {
             if (!has_room(prefix.size() + claim.key().size())) return;
             std::string name = prefix + std::string(claim.key());
-            // Condition keys have no case: `Sub` must not stand in for `sub`.
-            if (name == base::lower_case(name) && name != "aud")
-                level_.emplace_back(std::move(name), &claim.value());
+            if (name != "aud") level_.emplace_back(std::move(name), &claim.value());
         }
     }
     void take(const std::string& name, const json::value& value) {
@@ -159,6 +158,32 @@ Outcome<s3::SentFacts> claims_in(std::string_view text) {
         claims = object_in(decoded(text.substr(0, text.find('.'))));
     }
     return ClaimReader().read(claims);
+}
+
+s3::SentFacts claims_for_conditions(const WebToken& token) {
+    // People may be able to set an attribute `Groups` for themselves.
+    constexpr std::string_view kUsual[] = {"acr",
+                                           "amr",
+                                           "aud",
+                                           "azp",
+                                           "email",
+                                           "email_verified",
+                                           "groups",
+                                           "iss",
+                                           "preferred_username",
+                                           "realm_access.roles",
+                                           "roles",
+                                           "sub"};
+    std::map<std::string, std::set<std::string_view>> spellings;
+    for (const auto& [name, value] : token.claims) spellings[base::lower_case(name)].insert(name);
+    s3::SentFacts facts;
+    for (const auto& [name, value] : token.claims) {
+        std::string key = base::lower_case(name);
+        if (key == name || (spellings.at(key).size() == 1 && !std::ranges::contains(kUsual, key))) {
+            facts.emplace_back(std::move(key), value);
+        }
+    }
+    return facts;
 }
 
 Result<std::vector<crypto::WebKey>> parse_key_set(std::string_view text) {

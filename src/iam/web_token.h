@@ -30,10 +30,12 @@ struct WebToken {
 };
 // InvalidIdentityToken.
 Outcome<WebToken> parse_web_token(std::string_view text);
-// Of a JSON object, or of a JWT, whose signature is not checked. All that have a name in lower
-// case, but `aud`. One inside another is named OUTER.INNER. InvalidIdentityToken: there are too
-// many.
+// Of a JSON object, or of a JWT, whose signature is not checked. All but `aud`. One inside
+// another is named OUTER.INNER. InvalidIdentityToken: there are too many.
 Outcome<s3::SentFacts> claims_in(std::string_view text);
+// With names in lower case, since condition keys have none. A name with capitals stands in neither
+// for another spelling in the token, nor for a usual claim such as `sub`.
+s3::SentFacts claims_for_conditions(const WebToken& token);
 
 // Those of a JWK set that are for signatures. kInvalid: there is none.
 Result<std::vector<crypto::WebKey>> parse_key_set(std::string_view text);

@@ -57,6 +57,20 @@ def soon(wanted, ask):
     assert wanted in ask()
 
 
+def test_a_claim_with_capitals_counts_but_stands_in_for_no_other(node, provider):
+    assume, token = role_for(node, provider), provider.token()
+    verb(node, "oidc", "add", provider.url, "-audience", "hamster")
+
+    def has(claim, value):
+        trust = provider.trusting(value, claim)
+        client(node, "iam").update_assume_role_policy(RoleName="ci", PolicyDocument=trust)
+        return "Credentials" in assume(token)
+
+    assert has("https://x.org/Team", "a")
+    assert has("unit", "b")
+    assert not [claim for claim in ("email", "unit", "site") if has(claim, "a")]
+
+
 def test_only_good_tokens_get_the_role(node, provider):
     assume, good = role_for(node, provider), provider.token()
     assert "No OpenIDConnect provider" in assume(good)

@@ -233,7 +233,12 @@ def test_groups_come_from_userinfo_if_it_is_about_the_same_person(site):
 
 
 @pytest.mark.parametrize(
-    ("role", "claim"), [("chief", "realm_access.roles"), ("writer", "resource_access.my.app.roles")]
+    ("role", "claim"),
+    [
+        ("chief", "realm_access.roles"),
+        ("writer", "resource_access.my.app.roles"),
+        ("seller", "resource_access.MyShop.roles"),
+    ],
 )
 def test_nested_roles_count_in_the_console_and_at_sts(site, role, claim):
     trust = site.provider.trusting(role, claim)
@@ -241,7 +246,7 @@ def test_nested_roles_count_in_the_console_and_at_sts(site, role, claim):
     site.node.json("oidc", "add", site.provider.url, "-audience", "hamster", "-roles", role)
     kim = site.page()  # userinfo refuses this access token, and is not needed
     assert kim.enter(site.sign_on(kim, "kim")).call("session").ok()["name"].startswith(role)
-    fails(site.sign_on(site.page(), "torn"), "ProviderFailed", claim)
+    fails(site.sign_on(site.page(), "torn"), "ProviderFailed", claim.lower())
     fails(site.sign_on(site.page(), "ada"), "NoRoleForYou")
 
     assume = client_at(site.node, service="sts").assume_role_with_web_identity

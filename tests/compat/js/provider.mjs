@@ -30,7 +30,11 @@ const discreet = ["amy", "mixed", "down"];
 for (const name of discreet) groups[name] = ["staff"];
 // These have roles only in the access token, as at Keycloak. That of the second has a bad signature.
 groups.kim = groups.torn = ["guests"];
-const roles = { realm_access: { roles: ["chief"] }, resource_access: { "my.app": { roles: ["writer"] } } };
+const roles = {
+  realm_access: { roles: ["chief"] },
+  resource_access: { "my.app": { roles: ["writer"] }, MyShop: { roles: ["seller"] } },
+};
+const spellings = { "https://x.org/Team": "a", Email: "a", Unit: "a", unit: "b", Site: "a", SITE: "a" };
 const page = (body) =>
   `<!doctype html><html lang="en"><title>Provider</title><link rel="icon" href="data:,">
    <main><h1>Provider</h1>${body}</main></html>`;
@@ -62,7 +66,7 @@ const provider = new Provider(`https://localhost:${port}`, {
     Session: 3600,
   },
   extraTokenClaims: (context, token) => ({
-    ...(token.clientId === "builder" && roles),
+    ...(token.clientId === "builder" && { ...roles, ...spellings }),
     groups: token.clientId === "builder" ? ["developers", "staff"] : ["developers", "guests"],
   }),
   features: {

@@ -47,11 +47,7 @@ export function PeopleFields({ value, onChange }: TrustProps) {
         />
       </Field>
       {who === "claim" && (
-        <Field
-          label={t.access.claim}
-          hint={t.access.claimHint}
-          error={claim !== claim.toLowerCase() && t.access.claimCase}
-        >
+        <Field label={t.access.claim} hint={t.access.claimHint}>
           <Input
             required
             mono
