@@ -111,11 +111,18 @@ def test_a_user_with_a_group_and_a_policy(hamster, root, s3, console):
     submit(console, "Deactivate")
     expect(console.row(second[0])).to_contain_text("Inactive")
     assert refusal(reader.list_objects_v2, Bucket="photos") == "InvalidAccessKeyId"
+    console.choose(f"Actions for {second[0]}", "Activate")
+    expect(console.dialog).to_contain_text("signature version 2")
+    submit(console, "Activate")
+    reader.list_objects_v2(Bucket="photos")
 
     console.button("Disable").click()
     submit(console, "Disable")
     assert refusal(ann.list_objects_v2, Bucket="photos") == "InvalidAccessKeyId"
     console.button("Enable").click()
+    expect(console.dialog).to_contain_text("signature version 2")
+    console.look("user-enable")
+    submit(console, "Enable")
     expect(console.button("Disable")).to_be_visible()
     ann.put_object(Bucket="photos", Key="dog.jpg")
 

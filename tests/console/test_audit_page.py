@@ -28,6 +28,16 @@ def download(console, item):
     return begun.value.path().read_bytes().decode("utf-8-sig")
 
 
+def test_a_shared_link_shows_its_signer_and_its_end(root, s3, console):
+    s3.create_bucket(Bucket="books")
+    s3.put_object(Bucket="books", Key="2026/lease.pdf")
+    root.call("share", bucket="books", key="2026/lease.pdf", seconds=3600).ok()
+    page = console.sign_in(at="audit?kind=share").page
+    sentences(page).click()
+    expect(page.locator(".side-panel")).to_contain_text(re.compile("Link signed by.*Link ends"))
+    console.look("audit-share")
+
+
 def test_who_did_what(hamster, root, s3, console):
     s3.create_bucket(Bucket="books", ObjectLockEnabledForBucket=True)
     root.call("v1/policies/put", name="all", document=allowing("s3:*")).ok()

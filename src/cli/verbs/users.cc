@@ -116,9 +116,15 @@ int run_user_disable(const Args& args, Terminal& terminal) {
                         done_text);
 }
 
+std::string enabled_text(const admin::Nothing& /*answer*/) {
+    return "Done.\nOld links and forms with signature version 2, which boto3 makes by default, "
+           "work "
+           "again.\nIf such a link or a secret has leaked, delete its key: hamster key delete ID";
+}
+
 int run_user_enable(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::enable_user, {.name = args.operands()[0]},
-                        done_text);
+                        enabled_text);
 }
 
 int run_user_delete(const Args& args, Terminal& terminal) {

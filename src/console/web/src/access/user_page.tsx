@@ -13,11 +13,12 @@ import {
   Page,
   Section,
   Table,
+  confirm,
   formatTime,
   useLoad,
   visible,
 } from "../ui";
-import { ask, changeAtOnce, tell, useChanges } from "./changes";
+import { ask, change, tell, useChanges } from "./changes";
 import {
   type Key,
   type User,
@@ -43,6 +44,10 @@ import { iamRights, mayChange, mayRead, myUser } from "./rights";
 import { Trial } from "./trial";
 import { UserBadges } from "./users";
 
+function askToResume(title: string, action: string, run: () => Promise<unknown>): void {
+  void confirm({ title, action, body: t.access.enableBody, run: () => change(run) });
+}
+
 function setActive(UserName: string, key: Key, isActive: boolean): void {
   const run = () =>
     iam("UpdateAccessKey", {
@@ -50,7 +55,7 @@ function setActive(UserName: string, key: Key, isActive: boolean): void {
       AccessKeyId: key.id,
       Status: isActive ? "Active" : "Inactive",
     });
-  if (isActive) return changeAtOnce(run, t.access.keyActive);
+  if (isActive) return askToResume(t.access.activateTitle(visible(key.id)), t.access.activate, run);
   ask({
     title: t.access.deactivateTitle(visible(key.id)),
     body: t.access.deactivateBody,
@@ -218,7 +223,9 @@ function UserActions({ user: { name, disabled } }: { user: User }) {
 
 function DisabledNotice({ name }: { name: string }) {
   const enable = () =>
-    changeAtOnce(() => admin("POST /v1/users/enable", { name }), t.access.enabled);
+    askToResume(t.access.enableTitle(visible(name)), t.access.enable, () =>
+      admin("POST /v1/users/enable", { name }),
+    );
   return (
     <Notice
       tone="warning"
