@@ -10,10 +10,13 @@ import urllib3
 from botocore.config import Config
 from botocore.exceptions import ClientError
 from console_client import Console
-from hamster_process import Hamster, wait_for
-from paired_sites import client_at, paired_sites, said, versioned_bucket, wait_site
+from hamster_process import BINARY, Hamster, wait_for
+from paired_sites import client_at, pair_sites, paired_sites, said, versioned_bucket, wait_site
+from test_upgrade import binary_of
 
 from cluster import Cluster
+
+WITHOUT_KEY_NAMES = "7adf723"  # 0.14.0
 
 
 @pytest.fixture(scope="module")
@@ -90,6 +93,44 @@ def test_what_has_ended_stays_ended(node, what):
         switch(node, pair, what, is_on)
         assert not working()
     assert handed_out(node, pair)() == READERS | {"form"}
+
+
+def test_enabling_warns_of_the_links_that_have_no_date(node):
+    s3 = client_at(node, owner(node, "undated"))
+    url = s3.generate_presigned_url("get_object", {"Bucket": "undated", "Key": "a"})
+    said(node, "user disable undated")
+    assert re.search("(?s)signature version 2.*key delete", said(node, "user enable undated"))
+    assert urllib3.PoolManager().request("GET", url).status == 200
+
+
+@pytest.mark.full
+@pytest.mark.long
+def test_an_older_second_site_gets_what_it_knows_and_the_rest_after_its_upgrade():
+    second = Hamster(init=False)
+    second.binary = binary_of(WITHOUT_KEY_NAMES)
+    said(second, "init")
+    with Hamster() as first, second:
+        pair_sites(first, second)
+        back, off = owner(first, "back"), owner(first, "off")
+        wait_site(first, ready=True)
+        session = page_of(second, back)
+        for what in "user", "key":
+            switch(first, back, what, False)
+            switch(first, back, what, True)
+        switch(first, off, "user", False)
+        named = first.json("key", "create", "back", "-name", "backups")
+        wait_for("the key", lambda: named["access_key_id"] in said(second, "user list"))
+        wait_site(first, ready=True)
+        for pair in back, named:
+            client_at(second, pair).list_buckets()
+        with pytest.raises(ClientError, match="InvalidAccessKeyId"):
+            client_at(second, off).list_buckets()
+        second.stop()
+        second.binary = BINARY
+        second.start()
+        wait_for("the name", lambda: listed(second, named)["key_name"] == "backups")
+        wait_site(first, ready=True)
+        assert session.call("session").status == 401
 
 
 def test_a_second_site_takes_names_and_unseen_stops_but_no_uses():

@@ -67,6 +67,15 @@ std::string take(const proto::HeardItem& heard, const crypto::Key256& key, Descr
 }  // namespace
 }  // namespace heard_parts
 
+void fit_to_level(Description* description, std::uint32_t level) {
+    if (level >= meta::kTracksKeysFrom) return;
+    for (auto& [id, user] : description->entities) user.mutable_entity()->clear_stopped_ms();
+    for (auto& [id, pair] : description->keys) {
+        pair.mutable_key()->clear_stopped_ms();
+        pair.mutable_key()->clear_name();
+    }
+}
+
 std::map<std::string, proto::HeardItem> items_to_tell(Description own, const proto::Site& site,
                                                       const crypto::Key256& key,
                                                       crypto::KeySource* nonces) {
@@ -111,13 +120,7 @@ Result<Situation> read_situation(const meta::View& view, const crypto::SecretRin
         if (!why.empty()) at.unread[item.name()] = std::move(why);
     }
     TRY_ASSIGN(const proto::Level level, view.level());
-    if (level.level() < meta::kTracksKeysFrom) {  // they must not hold up a revocation
-        for (auto& [id, user] : at.wanted.entities) user.mutable_entity()->clear_stopped_ms();
-        for (auto& [id, pair] : at.wanted.keys) {
-            pair.mutable_key()->clear_stopped_ms();
-            pair.mutable_key()->clear_name();
-        }
-    }
+    fit_to_level(&at.wanted, level.level());
     TRY_ASSIGN(const auto marks, meta::followed_marks(view));
     for (const proto::FollowedMark& mark : marks) at.marks[mark.id()] = mark;
     TRY_ASSIGN(const auto differences, meta::site_differences(view, "", SIZE_MAX));

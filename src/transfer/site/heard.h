@@ -11,6 +11,9 @@
 
 namespace hamster::transfer {
 
+// Leaves out what a site at this level cannot store, so that it takes the rest.
+void fit_to_level(Description* description, std::uint32_t level);
+
 // By name. Without the users of pairings and their keys. Of what never follows, only the name.
 std::map<std::string, proto::HeardItem> items_to_tell(Description own, const proto::Site& site,
                                                       const crypto::Key256& key,

@@ -1,5 +1,6 @@
 #include "transfer/site/telling.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "meta/schema/following.h"
@@ -18,7 +19,9 @@ Result<proto::DescriptionReply> reply_to_offer(const meta::View& view,
                                                const proto::DescriptionOffer& offer) {
     TRY_ASSIGN(const proto::Site site, meta::site_of(view));
     TRY_ASSIGN(const proto::Following head, meta::following(view));
+    TRY_ASSIGN(const proto::Level level, view.level());
     proto::DescriptionReply reply;
+    reply.set_level(level.level());
     reply.set_sum(head.sum());
     reply.set_is_whole(meta::has_whole_description(head, site));
     if (!offer.has_lists_after()) return reply;
@@ -40,6 +43,7 @@ Result<void> Teller::describe_anew(const meta::View& view) {
     TRY_ASSIGN(const proto::Site site, meta::site_of(view));
     TRY_ASSIGN(const crypto::Key256 key, pairing_key(*context_, view));
     TRY_ASSIGN(Description own, description_of(view, *context_->secrets));
+    fit_to_level(&own, level_there_);
     items_ = items_to_tell(std::move(own), site, key, context_->keys);
     sum_.clear();
     for (const auto& [name, item] : items_) meta::toggle_digest(&sum_, item.digest());
@@ -104,7 +108,9 @@ void Teller::take(const proto::DescriptionReply& reply) {
         sum_there_.clear();
         lists_after_ = "";
     }
-    is_half_sent_ = last_.has_changes() && !lists_after_ && !told_revision();
+    const std::uint32_t level = std::clamp(reply.level(), meta::kHasSitesFrom, meta::kLevel);
+    if (std::exchange(level_there_, level) != level) revision_.reset();
+    is_half_sent_ = revision_ && last_.has_changes() && !lists_after_ && !told_revision();
 }
 
 std::optional<std::uint64_t> Teller::told_revision() const {

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "meta/schema/level.h"
 #include "proto/description.pb.h"
 #include "transfer/context.h"
 
@@ -34,6 +35,7 @@ class Teller {
 
     const Context* context_;
 
+    std::uint32_t level_there_ = meta::kLevel;  // no item is sent before a reply has told it
     std::optional<std::uint64_t> revision_;
     std::map<std::string, proto::HeardItem> items_;  // of that revision
     std::string sum_;                                // of them
