@@ -5,6 +5,7 @@
 #include "meta/feed/append.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
+#include "meta/transfer/following.h"
 
 namespace hamster::meta {
 
@@ -41,6 +42,9 @@ Answered apply_raise_level(Txn& txn, const proto::RaiseLevel& command) {
         std::string since;
         base::put_be64(since, txn.stamp_ms());
         txn.put(system_row("key-uses"), std::move(since));
+    }
+    if (command.level() >= kTracksKeysFrom) {
+        TRY(txn.attempt([](Txn& part) { return count_new_level(part); }));
     }
     if (now >= kCountsUsageFrom || command.level() < kCountsUsageFrom) return proto::Answer{};
     // The first step of the count: it is the only one for a new or small cluster.

@@ -47,6 +47,15 @@ TEST_F(LossTest, NothingWaitsForWhatIsAcceptedUntilItIsFound) {
     ignored(found_blob(kBlob1));
 }
 
+// The answers of 0.14.0, whose replicas apply these commands too.
+TEST_F(LossTest, ADamagedRowOfTheSiteRefusesNeitherALossNorALevel) {
+    const auto batch = replica_.store().batch();
+    batch->put(system_row("site"), "\xff");
+    ASSERT_TRUE(replica_.store().write(*batch));
+    EXPECT_EQ(replica_.status(accept_loss(kBucket, "k", kBlob1)), Answer::OK);
+    EXPECT_EQ(replica_.status(raise_level(kLevel, {1, 2})), Answer::INVALID_REQUEST);
+}
+
 TEST_F(LossTest, PuttingBackLeavesTheVersionsAsTheyAre) {
     const Rows versions = rows_of(replica_.store(), Table::kVersion);
     ASSERT_EQ(replica_.status(accept_loss(kBucket, "k", kBlob1)), Answer::OK);

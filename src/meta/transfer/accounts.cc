@@ -13,10 +13,12 @@ namespace hamster::meta {
 namespace {
 
 Result<void> note_alteration(Txn& txn, const std::string& bucket_id) {
+    // Below the level no row may refuse the command: replicas of older releases read none here.
+    const auto level = load_level(txn);
+    if (!level && level.error().code != Code::kContradiction) return std::unexpected(level.error());
+    if (level.value_or(kFirstLevel) < kAccountsForReplicasFrom) return {};
     TRY_ASSIGN(const proto::Site site, load_site(txn));
     if (!is_second_site(site)) return {};
-    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
-    if (level < kAccountsForReplicasFrom) return {};
     TRY_ASSIGN(const auto mark,
                txn.load<proto::FollowedMark>(following_row(Followed::kMark, bucket_id)));
     if (!mark) return {};

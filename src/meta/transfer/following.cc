@@ -7,7 +7,6 @@
 
 #include "meta/apply/usage_counts.h"
 #include "meta/schema/following.h"
-#include "meta/schema/level.h"
 #include "meta/transfer/site.h"
 #include "meta/transfer/unsent.h"
 #include "meta/view/batons.h"
@@ -40,9 +39,6 @@ bool changes_pairing(const proto::Command& command) {
 
 bool counts(const proto::Command& command) {
     if (command.has_put_baton()) return command.put_baton().name() == kBatonOfMove;
-    // A second site then takes what it could not store before.
-    if (command.has_raise_level())
-        return command.raise_level().level() >= kTracksKeysFrom || command.follows_at() != 0;
     return command.follows_at() != 0 || may_change_description(command) ||
            changes_pairing(command) || command.has_note_following() ||
            command.has_set_encryption() || command.has_put_remote() ||
@@ -184,6 +180,15 @@ Answered count_revision(Txn& txn, const proto::Command& command) {
     txn.put(following_head_row(), head);
     if (follows || !is_second_site(site)) return proto::Answer{};
     return following_parts::judge_own_change(txn, command);
+}
+
+Result<void> count_new_level(Txn& txn) {
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    if (site.role() == proto::Site::ALONE) return {};
+    TRY_ASSIGN(proto::Following head, following_parts::load_head(txn));
+    head.set_revision(head.revision() + 1);
+    txn.put(following_head_row(), head);
+    return {};
 }
 
 Answered apply_hear_description(Txn& txn, const proto::HearDescription& command) {

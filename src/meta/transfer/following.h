@@ -13,6 +13,8 @@ Answered apply_note_following(Txn& txn, const proto::NoteFollowing& command);
 
 // Before each command. Refuses one whose `follows_at` is not the revision any more.
 Answered count_revision(Txn& txn, const proto::Command& command);
+// A second site then takes what it could not store before.
+Result<void> count_new_level(Txn& txn);
 
 // As in meta/view/following.h.
 Result<bool> is_followed(const Txn& txn, std::string_view id);
