@@ -313,6 +313,31 @@ def test_what_the_old_first_site_has_taken_away_unheard_waits_for_a_decision():
         wait_site(new, ready=True)
 
 
+def test_both_sites_have_changed_one_user():
+    with paired_sites() as (old, new):
+        alice = old.json("user", "create", "alice")
+        versioned_bucket(client_at(old), "data")
+        for policy in "readonly", "writeonly":
+            old.json("policy", "attach", "alice", policy)
+        old.json("key", "rename", alice["access_key_id"], "backups")
+        wait_site(old, ready=True)
+        new.stop()
+        old.json("policy", "detach", "alice", "writeonly")
+        old.kill()
+        site_call(new.start(), "promote", agreed=True)
+        assert "backups" in new.verb("key", "list").stdout
+        new.json("policy", "detach", "alice", "readonly")
+        new.json("key", "rename", alice["access_key_id"], "archive")
+        pair_sites(new, old.start())
+        wait_site(new, waiting=1)
+        assert refusal(client_at(old, alice).list_objects_v2, Bucket="data")
+        assert "archive" in old.verb("key", "list").stdout
+        new.json("policy", "detach", "alice", "writeonly")
+        new.json("policy", "attach", "alice", "readonly")
+        wait_site(new, ready=True)
+        client_at(old, alice).list_objects_v2(Bucket="data")
+
+
 def test_a_promoted_site_is_no_admin_at_the_old_one_unasked():
     with paired_sites() as (old, new):
         boss = old.json("user", "create", "boss")

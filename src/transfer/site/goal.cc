@@ -43,6 +43,7 @@ Goal::Goal(const Situation* situation)
     follow_buckets(this);
     follow_removals(this);
     follow_keys(this);
+    stop_wider_ones(this);
 }
 
 const proto::Difference& Goal::add(proto::Difference::Sort sort, const Matter& matter,

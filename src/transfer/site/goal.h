@@ -114,5 +114,6 @@ void follow_entities(Goal* goal);
 void follow_buckets(Goal* goal);
 void follow_removals(Goal* goal);
 void follow_keys(Goal* goal);
+void stop_wider_ones(Goal* goal);
 
 }  // namespace hamster::transfer

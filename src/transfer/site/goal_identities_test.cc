@@ -286,6 +286,53 @@ TEST_F(FollowedIdentity, AnOldFirstSiteKeepsWhatItHasTakenAwayUnheard) {
     EXPECT_EQ(waiting(), Names{"user bob own change"});
 }
 
+TEST_F(FollowedIdentity, AnOwnChangeHoldsUpNoRevocationOfThePromotedSite) {
+    const auto limit_key = [this](const std::string& id, auto limit) {
+        Command command;
+        proto::Credential& key = *command.mutable_put_credential()->mutable_credential();
+        key = first->sealed({id, "the secret"}, id_of("bob"));
+        limit(key);
+        first->must(command);
+    };
+    const auto only = [](const std::string& action) {
+        return policy_of("alice-policy", R"("Action":")" + action + '"');
+    };
+    const Names keys{"deleted", "disabled", "ending", "limited", "renamed"};
+    add_member(first, "alice", R"("Action":"s3:*")");
+    first->add_user("bob");
+    for (const std::string& id : keys) first->put_key("bob", id);
+    Entity role = role_of("role", R"({"AWS":"000000000000"})");
+    role.add_attached(s3::arn_of(only("*")));
+    first->put(role);
+    sync();
+    first->put(only("s3:Get*"));
+    for (const std::string& id : keys) {
+        limit_key(id, [&](auto& key) { key.set_policy(only("s3:Get*").versions(0).document()); });
+    }
+    promote();
+    first->put(only("s3:List*"));
+    first->revoke("deleted");
+    limit_key("disabled", [](auto& key) { key.set_is_inactive(true); });
+    limit_key("ending", [](auto& key) { key.set_expires_ms(kLastDateMs); });
+    limit_key("limited",
+              [&](auto& key) { key.set_policy(only("s3:List*").versions(0).document()); });
+    limit_key("renamed", [](auto& key) { key.set_name("backups"); });
+    pair();
+    sync();
+    for (const std::string& id : keys)
+        EXPECT_EQ(second->rights(id) != nullptr, id == "renamed") << id;
+    EXPECT_FALSE(second->rights("alice") || second->has("role"));
+
+    decide("policy alice-policy own change");
+    EXPECT_TRUE(second->rights("alice") && second->has("role"));
+    for (const std::string id : {"disabled", "ending", "limited", "renamed"}) {
+        decide("key " + id + " own change");
+        EXPECT_EQ(second->rights(id) != nullptr, id != "disabled") << id;
+    }
+    EXPECT_EQ(second->described().keys.at("renamed").key().name(), "backups");
+    EXPECT_EQ(waiting(), Names{});
+}
+
 TEST_F(FollowedIdentity, AfterTooManyUnheardChangesEachDifferenceWaits) {
     for (const char* name : {"leaked", "same"}) first->add_user(name);
     sync();

@@ -279,4 +279,31 @@ std::string harmless_trust(const std::string& now, const std::string& wanted) {
     return next.statements.empty() ? std::string(harmless::kTrustsNobody) : access::to_json(next);
 }
 
+bool allow_no_more(const std::vector<std::string>& some, const std::vector<std::string>& than,
+                   access::PolicyKind kind) {
+    const auto joined = [kind](const std::vector<std::string>& documents) {
+        access::Policy all;
+        for (const std::string& document : documents) {
+            const auto one = access::parse_policy(document, kind).value_or(s3::deny_all());
+            all.statements.insert(all.statements.end(), one.statements.begin(),
+                                  one.statements.end());
+        }
+        return all;
+    };
+    const access::Policy narrow = joined(some);
+    const access::Policy wide = joined(than);
+    const auto is_covered = [&wide](const access::Statement& one) {
+        const auto covers = [&one](const auto& other) {
+            return harmless::allows_part_of(one, other);
+        };
+        return !harmless::allows(one) || harmless::has_statement(wide, one) ||
+               std::ranges::any_of(wide.statements, covers);
+    };
+    const auto is_heeded = [&narrow](const access::Statement& one) {
+        return harmless::allows(one) || harmless::has_statement(narrow, one);
+    };
+    return std::ranges::all_of(narrow.statements, is_covered) &&
+           std::ranges::all_of(wide.statements, is_heeded);
+}
+
 }  // namespace hamster::transfer

@@ -4,7 +4,9 @@
 
 #include <set>
 #include <string>
+#include <vector>
 
+#include "access/policy.h"
 #include "transfer/site/description.h"
 
 namespace hamster::transfer {
@@ -26,5 +28,9 @@ proto::Entity without_admin_grants(proto::Entity entity);
 // A trust policy without what newly lets in all who can sign, or who have an account with a
 // provider. `wanted` itself if it has nothing of that.
 std::string harmless_trust(const std::string& now, const std::string& wanted);
+
+// Of two sets of documents. False also where that is not plain to see.
+bool allow_no_more(const std::vector<std::string>& some, const std::vector<std::string>& than,
+                   access::PolicyKind kind = access::PolicyKind::kIdentity);
 
 }  // namespace hamster::transfer

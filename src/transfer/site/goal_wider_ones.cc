@@ -1,0 +1,142 @@
+// An own change is kept so that it undoes no revocation of this site. It must not hold up one of
+// the first site either: whoever could do more here than there, because of it, cannot be used.
+#include <algorithm>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "s3/auth/built_in_policies.h"
+#include "s3/auth/principals.h"
+#include "transfer/site/goal.h"
+#include "transfer/site/harmless.h"
+
+namespace hamster::transfer {
+
+namespace wider_rules {
+namespace {
+
+using proto::Described;
+using proto::Entity;
+
+constexpr std::string_view kMayDoMore =
+    "It cannot be used here: by an own change, it might do more than at the first site.";
+
+// From where the users and roles of one site have their rights.
+class Sources {
+  public:
+    explicit Sources(const Description* all) : all_(all) {
+        for (const Entity& one : s3::built_in_policies()) policies_[s3::arn_of(one)] = &one;
+        for (const auto& [id, item] : all->entities) {
+            const Entity& one = entity_in(item);
+            if (one.kind() == Entity::POLICY) policies_[s3::arn_of(one)] = &one;
+        }
+    }
+
+    // Itself, its groups, and their policies.
+    [[nodiscard]] std::vector<const Entity*> of(const Entity& entity) const {
+        std::vector<const Entity*> holders{&entity};
+        for (const std::string& id : entity.groups()) {
+            if (const auto* group = found_in(all_->entities, id))
+                holders.push_back(&entity_in(*group));
+        }
+        std::vector<const Entity*> sources = holders;
+        for (const Entity* holder : holders) {
+            for (const std::string& arn : holder->attached()) {
+                if (const auto* policy = found_in(policies_, arn)) sources.push_back(*policy);
+            }
+        }
+        return sources;
+    }
+
+  private:
+    const Description* all_;
+    std::map<std::string, const Entity*> policies_;  // by ARN
+};
+
+std::vector<std::string> documents_in(const std::vector<const Entity*>& sources) {
+    std::vector<std::string> documents;
+    for (const Entity* source : sources) {
+        const Entity entity = without_admin_grants(*source);
+        if (entity.kind() == Entity::POLICY) documents.emplace_back(s3::document_of(entity));
+        for (const proto::Pair& one : entity.inline_policies()) documents.push_back(one.value());
+    }
+    return documents;
+}
+
+// Apart from its policies. These can ask for its name and its tags.
+bool is_no_wider(const Entity& here, const Entity& there) {
+    if (here.kind() == Entity::PROVIDER) {
+        const auto is_there = [&there](const std::string& audience) {
+            return std::ranges::count(there.audiences(), audience) > 0;
+        };
+        return here.issuer() == there.issuer() && here.keys() == there.keys() &&
+               (!here.has_sign_in() || are_alike(here.sign_in(), there.sign_in())) &&
+               std::ranges::all_of(here.audiences(), is_there);
+    }
+    return s3::arn_of(here) == s3::arn_of(there) &&
+           std::ranges::equal(here.tags(), there.tags(), are_alike) &&
+           (here.lacks_own_buckets() || !there.lacks_own_buckets()) &&
+           allow_no_more({here.trust_policy()}, {there.trust_policy()}, access::PolicyKind::kTrust);
+}
+
+bool is_no_wider(const proto::Credential& here, const proto::Credential& there) {
+    const bool ends_in_time = here.expires_ms() != 0 && here.expires_ms() <= there.expires_ms();
+    if (there.expires_ms() != 0 && !ends_in_time) return false;
+    return there.policy().empty() ||
+           (!here.policy().empty() && allow_no_more({here.policy()}, {there.policy()}));
+}
+
+// The ids of users, roles and providers.
+std::vector<std::string> wider_entities(const Goal& goal) {
+    const Sources here(&goal.description);
+    const Sources there(&goal.at.wanted);
+    const auto is_changed = [&goal](const Entity* source) {
+        const Described* const item = found_in(goal.at.wanted.entities, source->id());
+        return item != nullptr && goal.has_own_change(matter_of(*item));
+    };
+    std::vector<std::string> ids;
+    for (const auto& [id, item] : goal.description.entities) {
+        const Entity& entity = entity_in(item);
+        const Described* const wanted = found_in(goal.at.wanted.entities, id);
+        if (entity.kind() == Entity::POLICY || entity.kind() == Entity::GROUP) continue;
+        if (wanted == nullptr || !goal.follows(id) || item.entity().disabled()) continue;
+        const auto sources = here.of(entity);
+        if (std::ranges::none_of(sources, is_changed)) continue;
+        if (!is_no_wider(entity, entity_in(*wanted)) ||
+            !allow_no_more(documents_in(sources), documents_in(there.of(entity_in(*wanted))))) {
+            ids.push_back(id);
+        }
+    }
+    return ids;
+}
+
+}  // namespace
+}  // namespace wider_rules
+
+void stop_wider_ones(Goal* goal) {
+    // The next round comes at once. In this one, may_switch_on() would take it for an own change.
+    if (goal->adopts()) return;
+    for (const std::string& id : wider_rules::wider_entities(*goal)) {
+        proto::Described& item = goal->description.entities.at(id);
+        goal->note(matter_of(item).part("rights"), wider_rules::kMayDoMore);
+        if (entity_in(item).kind() == proto::Entity::USER) {
+            item.mutable_entity()->set_disabled(true);
+        } else if (entity_in(item).kind() == proto::Entity::PROVIDER) {
+            item.mutable_entity()->mutable_entity()->set_is_approved(false);
+        } else {  // a role cannot be switched off
+            goal->description.entities.erase(id);
+        }
+    }
+    for (auto& [id, item] : goal->description.keys) {
+        const proto::Described* const wanted = found_in(goal->at.wanted.keys, id);
+        if (wanted == nullptr || !goal->follows(item.key().user_id()) ||
+            !goal->has_own_change(matter_of(item)) ||
+            wider_rules::is_no_wider(item.key(), wanted->key())) {
+            continue;
+        }
+        goal->note(matter_of(item).part("rights"), wider_rules::kMayDoMore);
+        item.mutable_key()->set_is_inactive(true);
+    }
+}
+
+}  // namespace hamster::transfer
