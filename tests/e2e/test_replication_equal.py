@@ -140,8 +140,11 @@ def test_a_receiver_that_does_not_tell_of_its_health_is_not_known_to_be_equal():
         assert first.link()["differences"] == 0
 
 
-@pytest.mark.parametrize("lost", ["version", "tags"])
-def test_a_receiver_that_went_back_to_a_fresh_snapshot(linked, tmp_path, lost):
+@pytest.mark.parametrize(
+    ("lost", "is_idle"),
+    [("version", False), ("tags", False), pytest.param("version", True, marks=pytest.mark.full)],
+)
+def test_a_receiver_that_went_back_to_a_fresh_snapshot(linked, tmp_path, lost, is_idle):
     first, second = linked
     first.put("k")
     first.catch_up()
@@ -160,7 +163,10 @@ def test_a_receiver_that_went_back_to_a_fresh_snapshot(linked, tmp_path, lost):
             file.unlink()
     shutil.copytree(tmp_path / "s", second.data_dir, dirs_exist_ok=True)
     second.start()
-    first.put("next")
+    if is_idle:  # the link asks once a minute
+        wait_for(first.link, lambda: second.listing() == first.listing(), limit_s=180)
+    else:
+        first.put("next")
     first.catch_up()
     assert second.descriptions() == first.descriptions()
     first.verify()

@@ -49,6 +49,21 @@ def test_lost_bytes_at_the_second_site(sites):
     assert client_at(second).get_object(**K)["Body"].read() == b"good"
 
 
+@pytest.mark.full
+def test_a_loss_that_the_second_site_accepts_makes_it_no_more_ready(sites):
+    first, second = sites
+    lose_segments(second)
+    wait_reason(second, "cannot read")
+    assert len(second.json("accept-loss", "-all", "-force")["accepted"]) == 1
+    for node in sites:
+        wait_reason(node, "In 1 bucket,")
+    said(first, "site verify", 1)
+    said(first, "site status", 1)
+    said(first, "site verify -mend", 1)
+    wait_site(first, ready=True)
+    assert client_at(second).get_object(**K)["Body"].read() == b"good"
+
+
 def test_a_second_site_that_went_back_to_a_snapshot(sites, tmp_path):
     first, second = sites
     assert second.stop() == 0
