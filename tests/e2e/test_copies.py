@@ -1,6 +1,7 @@
 """A copy of a data directory does not act as the original."""
 
 import contextlib
+import json
 import os
 import re
 import shutil
@@ -9,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from botocore.exceptions import ClientError
+from console_client import Console
 from hamster_process import ACCESS_KEY, MORE_ENVIRONMENT, SECRET_KEY
 from marks import only_full
 from paired_sites import client_at, pair_sites, site_call, wait_site
@@ -17,7 +19,7 @@ from test_audit_export import download, findings
 from test_replication import ROOT_PAIR, Site, connect
 from webhook_receiver import Receiver
 
-from cluster import Cluster, Node, all_there, wait_for
+from cluster import Cluster, Node, all_there, hamster, wait_for
 
 TOOLS = {
     "cp": 'cp -a "$1" "$2"',
@@ -161,6 +163,57 @@ def test_an_older_backup_contradicts_no_audit_file(tmp_path, monkeypatch):
             assert (code, [kind for kind, _ in found]) == (0, ["recovery"])
             assert "undone" in copy.run(f"events -from {found[0][1] + 1}", 4)
             assert copy.run("audit").count("went on from a copy") == 1
+
+
+def test_a_plain_move_breaks_nothing(linked, tmp_path):
+    first, second = linked
+    first.s3.create_bucket(Bucket="audit-log", ObjectLockEnabledForBucket=True)
+    first.run("audit export set audit-log -retain 1y")
+    first.run("user create idle")
+    with Receiver() as receiver:
+        first.run(f"webhook add hook {receiver.url}")
+        rule = {"QueueArn": "arn:hamster:sqs::hook:webhook", "Events": ["s3:ObjectCreated:*"]}
+        first.s3.put_bucket_notification_configuration(
+            Bucket="data", NotificationConfiguration={"QueueConfigurations": [rule]}
+        )
+        version = first.put("last")
+        last = json.loads(first.run("events -bucket data -json").splitlines()[-2])
+        assert first.stop() == 0
+        move(first)
+        first.start().put("moved")
+        assert "never" not in first.run("key list"), "it may be an old backup"
+        first.run("confirm-move -force")
+        assert "moved" in first.run(f"events -from {last['sequence'] + 1}")
+        wait_for("events", lambda: {"last", "moved"} <= {k for e in receiver.taken for k in e.keys})
+    first.catch_up()
+    first.verify()
+    files = tmp_path / "files"
+    wait_for("the file", lambda: any("moved" in f.read_text() for f in download(first.s3, files)))
+    key = first.json("audit", "export")["public_key"]
+    verified = hamster("audit", "verify", str(files), "-public-key", key)
+    assert verified.returncode == 0
+    assert "No undone record" in verified.stdout
+    assert "forks" not in verified.stdout
+    preview = (
+        Console(first.admin).sign_in().call("v1/restore/preview", bucket="data", to=last["time"])
+    )
+    assert preview.ok()["unknown_before"] is None
+    first.s3.delete_object(Bucket="data", Key="last", VersionId=version)  # no bucket is held
+    assert not alarms(first) | alarms(second)
+
+
+def test_a_hold_that_an_older_backup_lacks_is_fetched_back(linked, tmp_path):
+    first, second = linked
+    assert first.stop() == 0
+    backup = copy_of(first, tmp_path / "backup")
+    first.start().hold("before", "ON")
+    first.catch_up()
+    first.kill()
+    with Site(backup) as copy:
+        copy.run("confirm-move -force")
+        copy.catch_up()
+        copy.run(f"import -from {second.endpoint} -bucket data -fetch-back", 0, ROOT_PAIR, "SOURCE")
+        assert copy.head("before").get("ObjectLockLegalHoldStatus") == "ON"
 
 
 def test_isolation_outlasts_its_flag(linked):

@@ -159,7 +159,7 @@ def test_all_nodes_agree_and_a_position_from_before_a_recovery_is_told(tmp_path)
         assert (after[0]["kind"], keys_in(after)) == ("recovered", ["later"])
         assert keys_in(read(last)) == ["kept", "later"]
         assert [one.get("kind") for one in read(last, "-bucket", "other")] == ["recovered", None]
-        assert "The recovery at" in last.verb("audit", "-key", "undone").stdout
+        assert "The recovery or move at" in last.verb("audit", "-key", "undone").stdout
 
 
 def test_only_the_operator_shortens_the_feed_and_not_by_mistake(node):

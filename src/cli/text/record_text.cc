@@ -35,7 +35,7 @@ std::string reach_text(const admin::AuditPage& page) {
                 : " Nothing was recorded before.\n";
     for (const std::string& time : page.recoveries) {
         text += fmt::format(
-            "The recovery at {} may have undone changes, with their records. "
+            "The recovery or move at {} may have undone changes, with their records. "
             "`-kind recovered` shows it.\n",
             time);
     }

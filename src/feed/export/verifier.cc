@@ -55,12 +55,13 @@ std::vector<Finding> findings_before(const FileHead& head, const SeenRanges& see
     }
     if (head.resumed_at != 0) {
         const std::uint64_t undone_to = seen.highest(head.resumed_at - 1);
-        const std::string undone = undone_to < head.undone_from
-                                       ? "No undone record is in these files"
-                                       : fmt::format("That undid {}, and any behind them",
-                                                     range_of_records(head.undone_from, undone_to));
+        const std::string undone =
+            undone_to < head.undone_from
+                ? "No undone record is in these files"
+                : fmt::format("So the history forks: that undid {}, and any behind them",
+                              range_of_records(head.undone_from, undone_to));
         found.push_back({kRecovery,
-                         fmt::format("the history forks: a recovery went back to before record {}, "
+                         fmt::format("a recovery or a move kept the state before record {}, "
                                      "and went on with record {}. {}",
                                      head.undone_from, head.resumed_at, undone),
                          head.undone_from});

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "meta/schema/origin.h"
+#include "meta/view/feed.h"
 #include "meta/view/named_versions.h"
 #include "s3/ops/encryption.h"
 #include "transfer/import/provenance.h"
@@ -62,13 +63,13 @@ void stay_below_expiry(const meta::View& view, const base::BucketId& bucket, con
     }
 }
 
-// Then the recovery may have lost a change that a copy still has.
+// Then a recovery, or a restored backup, may have lost a change that a copy still has.
 bool is_as_recovered(const meta::View& view, const proto::Version& version) {
-    const auto recoveries = view.recoveries();
-    if (!recoveries || recoveries->all().empty()) return false;
+    const auto setbacks = meta::feed_leaps(view.recoveries().value_or(proto::Recoveries()));
+    if (setbacks.empty()) return false;
     const proto::ChangeDates& dates = version.changed();
     return std::max({version.modified_ms(), dates.tags_ms(), dates.hold_ms(),
-                     dates.retention_ms()}) < recoveries->all().rbegin()->at_ms();
+                     dates.retention_ms()}) < setbacks.back().at_ms();
 }
 
 // Whether it is here now.

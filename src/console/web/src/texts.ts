@@ -2684,7 +2684,7 @@ export const t = {
     until: "Before",
     user: "User",
     wasRecovered: (times: string) =>
-      `The metadata was recovered on ${times}. Records from just before that may be missing.`,
+      `The store was recovered or moved on ${times}. Records from just before that may be missing.`,
     what: "What happened",
     when: "When",
 
