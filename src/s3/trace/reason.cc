@@ -25,16 +25,16 @@ constexpr std::array<std::string_view, 4> kSignsBeforeValue{"=", "%3d", "%253d",
 
 // Where the first such value after `from` begins, or npos.
 std::size_t next_secret(std::string_view lower, std::size_t from) {
-    std::size_t first = std::string_view::npos;
-    for (const std::string_view name : kNamesOfSecrets) {
-        for (std::size_t at = lower.find(name, from); at < first; at = lower.find(name, at + 1)) {
+    for (std::size_t at = from; at < lower.size(); ++at) {
+        for (const std::string_view name : kNamesOfSecrets) {
+            if (!lower.substr(at).starts_with(name)) continue;
             for (const std::string_view sign : kSignsBeforeValue) {
                 if (lower.substr(at + name.size()).starts_with(sign))
-                    first = at + name.size() + sign.size();
+                    return at + name.size() + sign.size();
             }
         }
     }
-    return first;
+    return std::string_view::npos;
 }
 
 void name_statement(const access::Question& asked, const access::Decision& place, Reason* reason) {
