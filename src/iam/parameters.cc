@@ -15,8 +15,9 @@ namespace {
 constexpr std::string_view kNotOffered =
     " PermissionsBoundary SerialNumber TokenCode SourceIdentity ProviderId TransitiveTagKeys"
     " ProvidedContexts MaxSigninSessionDuration ";
-// MinIO's clients send the last two. They limit nothing.
-constexpr std::string_view kTakenByAll = " Action Version TokenRevokeType WebIdentityAccessToken ";
+// MinIO's clients send the last three. They limit nothing.
+constexpr std::string_view kTakenByAll =
+    " Action Version TokenRevokeType WebIdentityAccessToken WebIdentityRefreshToken ";
 constexpr std::string_view kTakenByIam =
     " UserName GroupName RoleName PolicyName NewUserName NewGroupName Path NewPath Description"
     " PolicyArn PolicyDocument AssumeRolePolicyDocument VersionId SetAsDefault MaxSessionDuration"
