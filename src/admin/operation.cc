@@ -42,6 +42,7 @@
 #include "admin/ops/user_keys.h"
 #include "admin/ops/users.h"
 #include "admin/request_reader.h"
+#include "admin/sent_back.h"
 #include "base/assert.h"
 #include "iam/fault.h"
 
@@ -86,7 +87,8 @@ Task<std::string> answer_as_text(const Operation* operation, const Call* node, v
 template <class Parts, class Request, class Answer>
 Task<Result<std::string>> perform(const Operation* operation, Backend* node, Caller caller,
                                   meta::OnBehalf* asked, std::string body) {
-    CO_TRY_ASSIGN(Request request, request_in<Request>(std::move(body), operation->listed));
+    const Type* const listed = answer_sent_back(*operation, body);
+    CO_TRY_ASSIGN(Request request, request_in<Request>(std::move(body), listed));
     if (caller != nullptr) {
         CO_TRY(check_needs_no_socket(request.fields(), operation->request->fields()));
     }

@@ -2,6 +2,8 @@
 
 import http.client
 import json
+import pathlib
+import re
 import socket
 
 import pytest
@@ -9,7 +11,7 @@ from botocore.auth import SigV4Auth
 from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
 from console_client import Console
-from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster
+from hamster_process import ACCESS_KEY, ROOT, SECRET_KEY, Hamster
 from test_openapi import POLICY, printed
 from webhook_receiver import Receiver
 
@@ -168,6 +170,11 @@ def test_each_door_has_the_same_rules_and_the_same_form_of_error(node, door):
         ("v1/policies/test", {"user": "1", "context": [["s3:prefix", "a", "b"]]}, "one value"),
         ("v1/quotas/set", {"of": "user", "name": "1", "bytes": 1, "remove": ["bytes"]}, "not both"),
         ("v1/usage/buckets", {"bucket": "box", "owner": "1"}, "not both"),
+        ("v1/quotas/clear", {"of": "user", "name": "1", "bytes": 1}, '"bytes"'),
+        ("v1/users/delete", {"name": "1", "access_key_ids": ["A"]}, '"access_key_ids"'),
+        ("v1/users/disable", {"name": "1", "access_key_id": "A"}, '"access_key_id"'),
+        ("v1/users/create", {"name": "2", "disabled": True}, '"disabled"'),
+        ("v1/imports/stop", {"dry_run": True}, '"dry_run"'),
         ("v1/usage/owners", {"bucket": "box"}, '"bucket"'),
         (
             "v1/providers/put",
@@ -208,6 +215,51 @@ def test_a_script_can_send_back_what_it_has_listed(node):
         assert done(node, "webhooks/test", changed)["ok"]
         assert receiver.heard[-1].path == "/events?secret=1"
     assert done(node, "losses", {"after": None})["next"] is None
+
+
+def test_a_script_can_name_a_thing_by_what_it_was_told(node):
+    pair = done(node, "users/create", {"name": "zoe"})
+    done(node, "keys/create", {"name": "zoe", "policy": POLICY})
+    done(node, "keys/revoke", pair)
+    done(node, "users/disable", pair)
+    done(node, "users/enable", {"name": "zoe", "created": "2020-01-01"})
+    done(node, "quotas/set", {"of": "user", "name": "zoe", "bytes": 5})
+    done(node, "policies/put", {"name": "zoe", "document": POLICY})
+    done(node, "groups/create", {"name": "zoe"})
+    done(node, "providers/put", {"name": "https://localhost/zoe", "audiences": ["a"]})
+    for things in "quotas", "policies", "groups", "providers", "users":
+        query, verb = ({}, "clear") if things == "quotas" else (None, "delete")
+        [row] = [one for one in done(node, things, query)[things] if one["name"].endswith("zoe")]
+        more = json.dumps(row | {"dry_run": True})
+        status, answer = at_socket(node)("POST", f"/v1/{things}/{verb}", more)
+        assert status == 400 and answer["message"].startswith('"dry_run"')
+        done(node, f"{things}/{verb}", row)
+        assert row not in done(node, things, query)[things]
+    hook = done(node, "webhooks/add", {"name": "zoe", "url": node.endpoint})
+    done(node, "webhooks/remove", hook)
+    [member] = done(node, "status")["cluster"]["members"]
+    send = at_socket(node)
+    assert send("POST", "/v1/cluster/undrain", json.dumps(member)) == send(
+        "POST", "/v1/cluster/undrain", json.dumps({"node": member["node"]})
+    )
+
+
+def test_the_table_of_answers_that_come_back_has_real_names():
+    document = printed()
+    known = {one["operationId"] for path in document["paths"].values() for one in path.values()}
+    source = pathlib.Path(ROOT, "src", "admin", "sent_back.cc").read_text()
+    rows = re.findall(r'type_of<(\w+)>,\s+" ([^"]+) "(?:,\s+" ([^"]+) ")?}', source)
+    assert len(rows) == source.count("type_of<")
+    for answer, operations, fields in rows:
+        assert set(operations.split()) <= known
+        assert set(fields.split()) <= document["components"]["schemas"][answer]["properties"].keys()
+
+
+def test_each_list_can_begin_after_null():
+    requests = Requests(printed())
+    for name, schema in requests.document["components"]["schemas"].items():
+        if schema.get("additionalProperties") is False and "after" in schema["properties"]:
+            assert "null" in requests.plain(schema["properties"]["after"])["type"], name
 
 
 @pytest.mark.parametrize(

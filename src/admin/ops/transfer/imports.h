@@ -219,7 +219,7 @@ struct ImportedBucket {
 struct ImportBucketsRequest {
     std::uint64_t number = 0;
     std::string after{};
-    Fields fields() { return {{"number", &number}, {"after", &after}}; }
+    Fields fields() { return {{"number", &number}, {"after", &after, kOrNull}}; }
 };
 struct ImportBucketPage {
     std::vector<ImportedBucket> buckets{};
@@ -245,7 +245,7 @@ struct ImportFinding {
 struct ImportFindingsRequest {
     std::uint64_t number = 0;
     std::uint64_t after = 0;  // so many are passed over
-    Fields fields() { return {{"number", &number}, {"after", &after}}; }
+    Fields fields() { return {{"number", &number}, {"after", &after, kOrNull}}; }
 };
 struct ImportFindingPage {
     std::vector<ImportFinding> findings{};
@@ -259,7 +259,9 @@ struct ImportReportRequest {
     std::uint64_t number = 0;  // 0: the newest, but not with `after`
     bool as_json = false;
     std::string after{};
-    Fields fields() { return {{"number", &number}, {"as_json", &as_json}, {"after", &after}}; }
+    Fields fields() {
+        return {{"number", &number}, {"as_json", &as_json}, {"after", &after, kOrNull}};
+    }
 };
 // The texts of all pieces, one after the other, are the file.
 struct ImportReportPiece {

@@ -82,7 +82,7 @@ struct LinkComparisonRequest {
     LinkChoice link{};
     std::string after{};                 // the `next` of the page before
     std::optional<LinkTotals> totals{};  // those of the page before
-    Fields fields() { return {flattened(&link), {"after", &after}, {"totals", &totals}}; }
+    Fields fields() { return {flattened(&link), {"after", &after, kOrNull}, {"totals", &totals}}; }
 };
 runtime::Task<Result<LinkComparison>> verify_replication(TransferCall* node,
                                                          LinkComparisonRequest request);
