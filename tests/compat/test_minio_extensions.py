@@ -117,7 +117,8 @@ def test_listings_have_metadata_and_tags(hamster, root, new_bucket):
     old = ("k", {"content-type": "a/b", "cache-control": "no-store"}, {"age": "old"})
     assert listed(minio_py(hamster), new_bucket) == [new]
     assert listed(minio_py(hamster), new_bucket, include_version=True) == [new, old, ("k", {}, {})]
-    reader = minio_py(hamster, statement("Allow", ["s3:GetObject", "s3:GetObjectTagging"]))
+    actions = ["s3:GetObject", "s3:GetObjectTagging", "s3:DeleteObject"]
+    reader = minio_py(hamster, statement("Allow", actions))
     assert listed(reader, new_bucket) == [new]
     with pytest.raises(S3Error, match="needs s3:GetObjectVersion for k"):
         listed(reader, new_bucket, include_version=True)
@@ -138,12 +139,34 @@ def test_what_may_not_be_read_refuses_the_listing(hamster, root, new_bucket, ver
         (statement("Deny", "s3:GetObject", "arn:aws:s3:::*/meta"), "s3:GetObject for meta"),
         (statement("Deny", "s3:Get*"), "s3:GetObject for meta"),
     ):
-        user = minio_py(hamster, statement("Allow", "s3:Get*"), denied)
+        deletes = "s3:DeleteObjectVersion" if versions else "s3:DeleteObject"
+        user = minio_py(hamster, statement("Allow", ["s3:Get*", deletes]), denied)
         with pytest.raises(S3Error, match=f"AccessDenied.* needs {needs}"):
             listed(user, new_bucket, include_version=versions)
         assert len(list(user.list_objects(new_bucket))) == 3
         [bare] = listed(user, new_bucket, prefix="bare", include_version=versions)
     assert bare == ("bare", {}, {})
+
+
+@pytest.mark.parametrize("versions", [False, True])
+def test_who_cannot_delete_gets_what_it_may_read(hamster, root, new_bucket, versions):
+    at = {"Bucket": new_bucket, "Key": "k", "ContentType": "a/b"}
+    root.put_object(**at, Tagging="keep=yes", Metadata={"a": "b", "a+b": "c"})
+    for actions, shown in (
+        (["s3:GetObject", "s3:PutObject"], {"content-type": "a/b", "X-Amz-Meta-A": "b"}),
+        (["s3:PutObject"], {}),
+    ):
+        user = minio_py(hamster, statement("Allow", actions))
+        assert listed(user, new_bucket, include_version=versions) == [("k", shown, {})]
+
+
+def test_the_additions_to_sts_have_no_effect(hamster):
+    names = "TokenRevokeType", "WebIdentityAccessToken", "WebIdentityRefreshToken"
+    sts = accounts.client(hamster, "sts")
+    sts.meta.events.register(
+        "before-call", lambda params, **_: params["body"].update(dict.fromkeys(names, "a"))
+    )
+    assert sts.get_session_token()["Credentials"]
 
 
 def test_a_link_to_a_listing_gives_no_metadata(hamster, root, new_bucket):

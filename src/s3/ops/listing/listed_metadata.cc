@@ -42,7 +42,17 @@ struct ListedVersion {
         return std::unexpected(allowed.error());
     }
 
-    [[nodiscard]] std::unexpected<S3Error> lacks(const Operation& operation) const {
+    // A delete by key does harm also when an older version was listed.
+    [[nodiscard]] S3Result<bool> may_delete() const {
+        auto allowed = ListedVersion{access, key, version, true}.allows(kDeleteObject);
+        if (!allowed && allowed.error().code == ErrorCode::kSiteReadOnly) return false;
+        return allowed;
+    }
+
+    // What only `operation` shows.
+    [[nodiscard]] S3Result<> check_can_leave_out(const Operation& operation) const {
+        TRY_ASSIGN(const bool is_dangerous, may_delete());
+        if (!is_dangerous) return {};
         return refuse(ErrorCode::kAccessDenied,
                       fmt::format("A listing with metadata=true needs {} for {}. Ask for this "
                                   "permission, or list without metadata.",
@@ -101,6 +111,8 @@ S3Result<> append_system_headers(std::string& out, const ListedVersion& listed) 
 S3Result<> append_user_metadata(std::string& out, const ListedVersion& listed) {
     for (const proto::Pair& pair : listed.version->headers().user_metadata()) {
         if (!can_name_element(pair.name())) {
+            TRY_ASSIGN(const bool is_dangerous, listed.may_delete());
+            if (!is_dangerous) continue;
             // After NotImplemented, mc would go on without the older versions.
             return refuse(
                 ErrorCode::kInvalidRequest,
@@ -138,12 +150,15 @@ S3Result<std::string> listed_metadata(const BucketAccess& access, std::string_vi
         TRY(append_user_metadata(out, listed));
         out += "</UserMetadata>";
     } else if (has_optional_headers(version.headers())) {
-        return listed.lacks(kGetObject);
+        TRY(listed.check_can_leave_out(kGetObject));
     }
     if (version.headers().tags().empty()) return out;
     TRY_ASSIGN(const bool may_read_tags, listed.allows(kGetObjectTagging));
-    if (!may_read_tags) return listed.lacks(kGetObjectTagging);
-    append_listed(out, "UserTags", meta::text_of(version.headers().tags()));
+    if (may_read_tags) {
+        append_listed(out, "UserTags", meta::text_of(version.headers().tags()));
+    } else {
+        TRY(listed.check_can_leave_out(kGetObjectTagging));
+    }
     return out;
 }
 

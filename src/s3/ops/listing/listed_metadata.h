@@ -1,7 +1,7 @@
 // MinIO's `metadata=true`: a listing that has the stored headers and the tags of each object.
 //
 // Clients take what is absent for what the object lacks, and delete by that. So tags or metadata
-// that the caller may not read refuse the whole page (docs/adr/0071).
+// that the caller may not read refuse the whole page, if it may delete the object (docs/adr/0071).
 #pragma once
 
 #include <string>
