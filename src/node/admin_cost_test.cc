@@ -393,7 +393,7 @@ TEST(AdminCost, TenTimesAsMuchCostsTenTimesAtMostAndNoLoopAnyMore) {
 
 // Those that name no caller must be of work that the cluster does by itself.
 std::vector<proto::FeedRecord> asked_records(const Cost& cost) {
-    const std::set<std::string> by_itself{"AdvanceRotation"};
+    const std::set<std::string> by_itself{"AdvanceRotation", "Move"};
     std::vector<proto::FeedRecord> asked;
     for (const proto::FeedRecord& record : cost.records) {
         if (record.cause() == proto::CAUSE_REQUEST) asked.push_back(record);
