@@ -3,17 +3,21 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <boost/json/stream_parser.hpp>
 #include <numeric>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "access/admin_actions.h"
+#include "access/condition_keys.h"
 #include "access/no_facts.h"
 #include "access/public.h"
 #include "base/encoding.h"
 #include "base/letters.h"
 #include "base/result.h"
+#include "s3/front/bucket_name.h"
 
 namespace hamster::console {
 
@@ -25,6 +29,41 @@ using access::Statement;
 
 constexpr std::size_t kMaxTypos = 3;
 constexpr std::string_view kS3ArnHead = "arn:aws:s3:::";
+
+// The condition keys that a request can have, beside those of S3 and the claims of providers. One
+// that ends with a slash takes any tag.
+constexpr auto kKeysOfRequests =
+    std::to_array<std::string_view>({"aws:CurrentTime",
+                                     "aws:EpochTime",
+                                     "aws:FederatedProvider",
+                                     "aws:MultiFactorAuthPresent",
+                                     "aws:PrincipalAccount",
+                                     "aws:PrincipalArn",
+                                     "aws:PrincipalIsAWSService",
+                                     "aws:PrincipalTag/",
+                                     "aws:PrincipalType",
+                                     "aws:Referer",
+                                     "aws:RequestedRegion",
+                                     "aws:RequestTag/",
+                                     "aws:ResourceAccount",
+                                     "aws:ResourceTag/",
+                                     "aws:SecureTransport",
+                                     "aws:SourceIp",
+                                     "aws:TagKeys",
+                                     "aws:TokenIssueTime",
+                                     "aws:UserAgent",
+                                     "aws:userid",
+                                     "aws:username",
+                                     "aws:ViaAWSService",
+                                     "iam:PolicyARN",
+                                     "iam:ResourceTag/",
+                                     "kms:CallerAccount",
+                                     "kms:EncryptionContext:aws:s3:arn",
+                                     "kms:EncryptionContextKeys",
+                                     "kms:ViaService",
+                                     "sts:DurationSeconds",
+                                     "sts:ExternalId",
+                                     "sts:RoleSessionName"});
 
 // Levenshtein's distance.
 std::size_t typos_between(std::string_view a, std::string_view b) {
@@ -42,18 +81,23 @@ std::size_t typos_between(std::string_view a, std::string_view b) {
 }
 
 // A sentence with a space before it, or nothing.
-std::string nearest_action(std::string_view typed) {
+std::string nearest_among(std::span<const std::string_view> names, std::string_view typed) {
     std::string_view nearest;
     std::size_t least = kMaxTypos + 1;
-    const auto compare = [&](std::string_view name) {
-        if (typed.size() > name.size() + kMaxTypos) return;
+    for (const std::string_view name : names) {
+        if (typed.size() > name.size() + kMaxTypos) continue;
         const std::size_t typos = typos_between(typed, name);
         if (typos < least) nearest = name;
         least = std::min(least, typos);
-    };
-    for (const access::Action& action : access::known_actions()) compare(action.name);
-    for (const std::string_view name : access::admin_actions()) compare(name);
+    }
     return nearest.empty() || least == 0 ? "" : fmt::format(" Did you mean {}?", nearest);
+}
+
+std::string nearest_action(std::string_view typed) {
+    std::vector<std::string_view> names;
+    for (const access::Action& action : access::known_actions()) names.push_back(action.name);
+    for (const std::string_view name : access::admin_actions()) names.push_back(name);
+    return nearest_among(names, typed);
 }
 
 // 0: it is JSON, or ends too early.
@@ -97,6 +141,22 @@ bool can_be_about(const Pattern& resource, access::Needs needs) {
     return path.find_first_of("/*?$") != std::string_view::npos;
 }
 
+// Empty unless it is sure. A wildcard can reach into the key, so only what is before it counts.
+std::string_view why_nothing_matches(const Pattern& resource) {
+    const std::string_view front = resource.front();
+    if (!front.starts_with("arn:aws:s3:") || kS3ArnHead.starts_with(front)) return {};
+    if (!front.starts_with(kS3ArnHead)) return "an ARN of S3 has no region and no account";
+    const std::string_view path = front.substr(kS3ArnHead.size());
+    const std::string_view bucket = path.substr(0, path.find('/'));
+    if (bucket.contains("${")) return {};  // has a warning of its own
+    if (bucket.empty() || bucket.contains(':')) return "the name of the bucket must come first";
+    if (bucket.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-") !=
+        std::string_view::npos)
+        return "the name of a bucket has only small letters, digits, dots and hyphens";
+    const bool is_whole = resource.is_fixed() || path.contains('/');
+    return is_whole && !s3::is_valid_bucket_name(bucket) ? "no bucket can have this name" : "";
+}
+
 class PolicyWarnings {
   public:
     explicit PolicyWarnings(const access::Policy* policy) : policy_(policy) {}
@@ -106,8 +166,9 @@ class PolicyWarnings {
             if (policy_->kind == PolicyKind::kIdentity && found_.size() < kMaxPolicyWarnings)
                 look_at_action(statement, action);
         }
-        for (const Pattern& resource : statement.resources) look_for_variable(resource);
+        for (const Pattern& resource : statement.resources) look_at_resource(resource);
         for (const access::Condition& condition : statement.conditions) {
+            if (found_.size() < kMaxPolicyWarnings) look_at_key(condition);
             for (const access::ConditionValue& value : condition.values)
                 look_for_variable(value.text);
         }
@@ -140,6 +201,31 @@ class PolicyWarnings {
                         action.text(), is_of_bucket ? "a bucket" : "objects", kS3ArnHead,
                         is_of_bucket ? "bucket" : "bucket/*"),
             action.line().number);
+    }
+
+    void look_at_resource(const Pattern& resource) {
+        look_for_variable(resource);
+        const std::string_view why = why_nothing_matches(resource);
+        if (why.empty()) return;
+        add("never-matches",
+            fmt::format("{} matches nothing: {}. Write it like {}bucket/*.", resource.text(), why,
+                        kS3ArnHead),
+            resource.line().number);
+    }
+
+    void look_at_key(const access::Condition& condition) {
+        const std::string_view key = condition.key;
+        const std::string_view name = key.contains('/') ? key.substr(0, key.find('/') + 1) : key;
+        const auto is_it = [name](std::string_view one) {
+            return base::same_ignoring_case(one, name);
+        };
+        if (access::groups_of_s3_key(key) || std::ranges::any_of(kKeysOfRequests, is_it)) return;
+        const auto is_of = [key](std::string_view service) { return key.starts_with(service); };
+        // Any other may be the claim of a provider.
+        if (std::ranges::none_of(std::array{"aws:", "s3:", "sts:", "iam:", "kms:"}, is_of)) return;
+        const std::string hint = nearest_among(kKeysOfRequests, name);
+        add("unknown-key", fmt::format("No request has the condition key {}.{}", key, hint),
+            condition.values.front().text.line().number);
     }
 
     void look_for_variable(const Pattern& pattern) {

@@ -22,7 +22,7 @@ struct PolicyProblem {
     admin::Fields fields() { return {{"message", &message}, {"line", &line}, {"column", &column}}; }
 };
 struct PolicyWarning {
-    // public, blocked, unknown-action, never-matches, no-condition or no-variables
+    // public, blocked, unknown-action, unknown-key, never-matches, no-condition or no-variables
     std::string code;
     std::string message;
     std::uint32_t line = 0;

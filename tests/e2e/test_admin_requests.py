@@ -289,6 +289,30 @@ def test_verbs_warn_of_a_policy_as_the_console_does(node, tmp_path, action, reso
 
 
 @pytest.mark.parametrize(
+    ("resource", "key", "said"),
+    [
+        ("us-east-1::plain/*", "aws:SourceIp", "no region"),
+        ("::s3://plain/*", "aws:SourceIp", "must come first"),
+        ("::/plain/*", "aws:SourceIp", "must come first"),
+        ("::Plain/*", "aws:SourceIp", "small letters"),
+        ("::plain-/*", "aws:SourceIp", "no bucket can"),
+        ("::plain/*", "aws:SourceIpp", "Did you mean aws:SourceIp?"),
+        ("::plain/*", "s3:prefx", "No request has"),
+        ("*:*:plain/*", "aws:PrincipalTag/team", None),
+        ("::p*Big", "s3:ExistingObjectTag/a", None),
+        ("::of-${aws:username}/A", "id.example.org:sub", None),
+    ],
+)
+def test_a_deny_that_can_never_apply_gets_a_warning(node, tmp_path, resource, key, said):
+    deny = {"Effect": "Deny", "Action": "s3:*", "Resource": f"arn:aws:s3:{resource}"}
+    deny["Condition"] = {"StringEquals": {key: "a"}}
+    (tmp_path / "p").write_text(json.dumps({"Version": "2012-10-17", "Statement": [deny]}))
+    run = node.verb("policy", "create", "guard", str(tmp_path / "p"))
+    assert run.returncode == 0
+    assert said in run.stderr if said else not run.stderr
+
+
+@pytest.mark.parametrize(
     "document",
     [
         POLICY + " " * 40_000,
