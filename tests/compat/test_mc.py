@@ -82,6 +82,26 @@ def test_mirror(mc, new_bucket, tree, tmp_path):
     mc("rb", "--force", top)
 
 
+@pytest.mark.parametrize("alias", ["h", "other"])  # within one alias, the server copies
+@pytest.mark.parametrize("flag", ["--preserve", "--watch"])
+def test_mirror_keeps_names_that_xml_lacks(
+    mc, hamster, root, new_bucket, env, tmp_path, alias, flag
+):
+    metadata = {"a+b": "c", "plain": "d"}
+    root.put_object(Bucket=new_bucket, Key="from/k", Body=b"x", Metadata=metadata)
+    mc("alias", "set", "other", hamster.endpoint, ACCESS_KEY, SECRET_KEY, "--api", "S3v4")
+    command = [MC, "--config-dir", tmp_path / "mc", "--quiet", "mirror", flag]
+    command += [f"h/{new_bucket}/from", f"{alias}/{new_bucket}/to"]
+    with subprocess.Popen(command, env={**env, "MC_UPDATE": "off"}) as mirror:
+        try:
+            wait_for("the copy", lambda: root.list_objects_v2(Bucket=new_bucket)["KeyCount"] == 2)
+        finally:
+            mirror.kill()
+    there = root.head_object(Bucket=new_bucket, Key="to/k")["Metadata"]
+    there.pop("mm-source-mtime", None)  # of mc itself
+    assert there == metadata
+
+
 def test_versions_and_retention(mc, new_bucket, tmp_path):
     top = f"h/{new_bucket}"
     key = f"{top}/report"

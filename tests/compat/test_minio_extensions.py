@@ -122,9 +122,9 @@ def test_listings_have_metadata_and_tags(hamster, root, new_bucket):
     assert listed(reader, new_bucket) == [new]
     with pytest.raises(S3Error, match="needs s3:GetObjectVersion for k"):
         listed(reader, new_bucket, include_version=True)
-    root.put_object(**at, Metadata={"a+b": "c"})
-    with pytest.raises(S3Error, match=r"metadata a\+b of k"):
-        listed(minio_py(hamster), new_bucket)
+    root.put_object(**at, Metadata={"a+b": "c", "keep": "yes"})
+    shown = {"content-type": "a/b", "X-Amz-Meta-Keep": "yes"}
+    assert listed(minio_py(hamster), new_bucket) == [("k", shown, {})]
 
 
 @pytest.mark.parametrize("versions", [False, True])

@@ -108,21 +108,13 @@ S3Result<> append_system_headers(std::string& out, const ListedVersion& listed) 
     return {};
 }
 
-S3Result<> append_user_metadata(std::string& out, const ListedVersion& listed) {
-    for (const proto::Pair& pair : listed.version->headers().user_metadata()) {
-        if (!can_name_element(pair.name())) {
-            TRY_ASSIGN(const bool is_dangerous, listed.may_delete());
-            if (!is_dangerous) continue;
-            // After NotImplemented, mc would go on without the older versions.
-            return refuse(
-                ErrorCode::kInvalidRequest,
-                fmt::format("A listing cannot show the metadata {} of {}: XML has no such "
-                            "names. Rename it, or list without metadata.",
-                            base::as_valid_utf8(pair.name()), listed.key));
-        }
+// A name that XML cannot hold is left out. mc reads all names from the object when it copies, and
+// would store an escaped one beside them.
+void append_user_metadata(std::string& out, const proto::ObjectHeaders& stored) {
+    for (const proto::Pair& pair : stored.user_metadata()) {
+        if (!can_name_element(pair.name())) continue;
         append_listed(out, capitalized("x-amz-meta-" + pair.name()), pair.value());
     }
-    return {};
 }
 
 }  // namespace
@@ -147,7 +139,7 @@ S3Result<std::string> listed_metadata(const BucketAccess& access, std::string_vi
     if (may_read) {
         out += "<UserMetadata>";
         TRY(append_system_headers(out, listed));
-        TRY(append_user_metadata(out, listed));
+        append_user_metadata(out, version.headers());
         out += "</UserMetadata>";
     } else if (has_optional_headers(version.headers())) {
         TRY(listed.check_can_leave_out(kGetObject));
