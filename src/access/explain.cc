@@ -30,12 +30,15 @@ std::string_view resource_kind(const Question& question) {
     return is_trust ? "the role's trust policy" : "the bucket policy";
 }
 
+// Such a policy comes with words that say whose it is. No name has a space.
+bool is_inline_policy(std::string_view name) { return name.starts_with("inline policy "); }
+
 // "policy readonly", or "session policy 2" when it has no name.
 std::string policy_of(const Question& question, const Decision& decision) {
     const auto named = [&decision](std::span<const Attached> policies, std::string_view kind) {
         const std::string_view name = policies[static_cast<std::size_t>(decision.policy)].name;
         if (name.empty()) return fmt::format("{} policy {}", kind, decision.policy + 1);
-        return fmt::format("policy {}", name);
+        return is_inline_policy(name) ? std::string(name) : fmt::format("policy {}", name);
     };
     switch (decision.by) {
         case By::kIdentity:
@@ -91,11 +94,13 @@ std::string_view admin_hint(const Question& question, const Decision& decision) 
 }
 
 template <class Items, class TextOf>
-std::string first_few(const Items& items, TextOf text_of) {
+std::string first_few(const Items& items, TextOf text_of, std::string_view quote = "\"") {
     constexpr std::size_t kMostNamed = 5;
     std::string text;
-    for (std::size_t i = 0; i < items.size() && i < kMostNamed; ++i)
-        text += fmt::format("{}\"{}\"", i == 0 ? "" : ", ", std::invoke(text_of, items[i]));
+    for (std::size_t i = 0; i < items.size() && i < kMostNamed; ++i) {
+        text +=
+            fmt::format("{0}{1}{2}{1}", i == 0 ? "" : ", ", quote, std::invoke(text_of, items[i]));
+    }
     if (items.size() > kMostNamed) text += fmt::format(" and {} more", items.size() - kMostNamed);
     return text;
 }
@@ -127,8 +132,11 @@ std::string policies_held(const Question& question) {
     if (kind != Caller::Kind::kUser && kind != Caller::Kind::kRoleSession) return {};
     const std::string_view holder = kind == Caller::Kind::kUser ? "user" : "role";
     if (question.identity_policies.empty()) return fmt::format("The {} has no policy.", holder);
+    const auto name_of = [](const Attached& one) {
+        return is_inline_policy(one.name) ? std::string(one.name) : fmt::format("\"{}\"", one.name);
+    };
     return fmt::format("Policies of the {}: {}.", holder,
-                       first_few(question.identity_policies, &Attached::name));
+                       first_few(question.identity_policies, name_of, ""));
 }
 
 }  // namespace

@@ -52,6 +52,16 @@ def test_a_refusal_leads_to_its_policy_and_its_user(hamster, s3, console, tmp_pa
     expect(row("next.jpg")).to_have_count(0)
 
 
+def test_filters_that_match_nothing(console):
+    page = console.sign_in(at="requests?user=nobody").page
+    expect(page.get_by_text("No user or role has this name")).to_be_visible()
+    console.provokes(400)
+    page.get_by_label("Bucket", exact=True).fill("s3://media")
+    expect(page.get_by_text("only the name of the bucket")).to_be_visible()
+    page.get_by_label("Bucket", exact=True).fill("media")
+    expect(page.get_by_text("No bucket has this name")).to_be_visible()
+
+
 def test_it_says_what_is_missing(console):
     news = {"requests": [], "dropped": 1200, "watched": ["n1"], "interrupted": ["n1"], "cursor": ""}
     news["not_known"] = ["The requests of n2 are missing: it has not answered within 2 s."]

@@ -134,6 +134,46 @@ def test_it_names_the_statement_and_the_condition(hamster, watch):
         assert words in got["reason"] and got["policy"] == ("of-ada" if statement else "")
 
 
+def test_it_says_whose_inline_policy_and_why_more_is_needed(hamster, watch):
+    clerk, iam = aws(hamster, new_user(hamster, "clerk")), aws(hamster, service="iam")
+    iam.create_group(GroupName="finance")
+    iam.add_user_to_group(GroupName="finance", UserName="clerk")
+    document = policy(allow("s3:PutObject", ARN + "photos/in"))
+    iam.put_group_policy(GroupName="finance", PolicyName="base", PolicyDocument=document)
+    named = 'inline policy "base" of group "finance"'
+    got = watch.refusal(clerk.put_object, Bucket="photos", Key="out")
+    assert f"1 of {named} allows" in got["reason"] and got["policy"] == "base of finance"
+    at = {"Bucket": "photos", "Key": "in"}
+    assert watch.refusal(clerk.put_object, **at, Tagging="a=b")["reason"].endswith(
+        f": {named}. PutObject needs s3:PutObjectTagging because the request sets tags."
+    )
+    got = watch.refusal(clerk.put_object_tagging, **at, Tagging={"TagSet": []})
+    assert "because" not in got["reason"]
+
+
+def test_filters_that_match_nothing(hamster, s3):
+    key, _ = new_user(hamster, "sought")
+    for flag, value, words in [
+        ("-bucket", "s3://photos", "only the name"),
+        ("-bucket", "photos/", "only the name"),
+        ("-user", "arn:aws:iam::1:user/sought", "only the name"),
+        ("-user", key, "an access key"),
+        ("-user", ACCESS_KEY, "an access key"),
+    ]:
+        run = hamster.verb("trace", flag, value)
+        assert run.returncode != 0 and words in run.stderr
+    watch = Watch(hamster, user="Sought", bucket="fotos")
+    assert len(watch.poll()["notes"]) == 2
+    for user in "sought", "root", "anonymous", "id.example.org:ada":
+        watch.only = {"user": user, "bucket": "photos"}
+        assert watch.poll()["notes"] == []
+    command = [BINARY, "trace", "-data-dir", hamster.data_dir, "-user", "nobody"]
+    with subprocess.Popen(command, env=environment(), stderr=subprocess.PIPE, text=True) as verb:
+        first = verb.stderr.readline()
+        verb.kill()
+    assert "No user or role" in first
+
+
 def test_the_policies_of_keys_sessions_and_roles(hamster, watch, tmp_path):
     sts = aws(hamster, new_user(hamster, "bob", allow("s3:*")), "sts")
     narrow = policy(allow("s3:GetObject", ARN + "other/*"))

@@ -98,6 +98,7 @@ TraceNews
   watched: The nodes that have answered.
   interrupted: The nodes that kept nothing for a while: they restarted, or were not asked in time.
   not_known: A sentence for each node whose requests are missing.
+  notes: A sentence for each name in the filter that the node does not know.
   cursor: For the next call, within 15 seconds, to any node.
 TracedRequest
   time: When it ended.

@@ -67,6 +67,11 @@ class TracePrinter {
     [[nodiscard]] bool is_done() const { return left_ == 0; }
 
     void print(const Reply<admin::TraceNews>& news) {
+        for (const std::string& note : news.notes) {
+            if (std::ranges::find(notes_, note) == notes_.end())
+                terminal_->err << "hamster: " << base::shown_text(note) << "\n" << std::flush;
+        }
+        notes_ = news.notes;
         tell_who_is_watched(news.watched, news.not_known);
         for (const std::string& node : news.interrupted) {
             warn(fmt::format(
@@ -114,6 +119,7 @@ class TracePrinter {
     bool as_json_;
     std::uint64_t left_;
     std::vector<std::string> watched_;
+    std::vector<std::string> notes_;
     std::size_t missing_ = 0;
 };
 

@@ -1,5 +1,7 @@
 #include "s3/auth/rights.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/encoding.h"
@@ -261,8 +263,13 @@ class RightsReader {
     }
 
     Result<void> add_policies(const proto::Entity& holder) {
+        std::string_view kind = "user";
+        if (holder.kind() == proto::Entity::GROUP) kind = "group";
+        if (holder.kind() == proto::Entity::ROLE) kind = "role";
         for (const proto::Pair& policy : holder.inline_policies()) {
-            rights_.of_identity.add(policy.name() + " of " + holder.name(), parse(policy.value()));
+            rights_.of_identity.add(
+                fmt::format(R"(inline policy "{}" of {} "{}")", policy.name(), kind, holder.name()),
+                parse(policy.value()));
         }
         for (const std::string& arn : holder.attached()) {
             TRY(add_managed(arn, &rights_.of_identity));

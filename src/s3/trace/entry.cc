@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <array>
 #include <utility>
 
 #include "base/encoding.h"
@@ -28,6 +29,43 @@ std::string key_claimed_by(const RequestHead& head) {
                            ? parse_presigned(head)
                            : parse_authorization(head.header("authorization").value_or(""));
     return std::string(claim ? claim->access_key_id : "");
+}
+
+struct FurtherNeed {
+    std::string_view action;
+    std::string_view operation;  // empty: any but the one that the action is named after
+    std::string_view because;
+};
+constexpr auto kFurtherNeeds = std::to_array<FurtherNeed>({
+    {"s3:PutObjectTagging", "CopyObject", "the copy gets tags, from its source or the request"},
+    {"s3:PutObjectTagging", "", "the request sets tags"},
+    {"s3:PutObjectAcl", "", "the request sets an ACL"},
+    {"s3:PutObjectRetention", "", "the request sets a retention"},
+    {"s3:PutObjectLegalHold", "", "the request sets a legal hold"},
+    {"s3:BypassGovernanceRetention", "", "the request asks to bypass GOVERNANCE retention"},
+    {"s3:GetObject", "CopyObject", "it reads the source"},
+    {"s3:GetObject", "UploadPartCopy", "it reads the source"},
+    {"s3:GetObject", "GetObjectAttributes", "it tells about the content"},
+    {"s3:GetObjectTagging", "CopyObject", "it copies the tags of the source"},
+    {"s3:GetObjectVersionTagging", "CopyObject", "it copies the tags of the source"},
+    {"s3:GetObjectVersion", "", "the request names a version"},
+    {"s3:PutBucketAcl", "CreateBucket", "the request sets an ACL"},
+    {"s3:PutBucketOwnershipControls", "CreateBucket", "the request sets the object ownership"},
+    {"s3:PutBucketObjectLockConfiguration", "CreateBucket", "the request asks for object lock"},
+    {"s3:PutBucketVersioning", "CreateBucket", "object lock switches versioning on"},
+    {"s3:TagResource", "CreateBucket", "the request sets tags"},
+    {"kms:GenerateDataKey", "", "the object is encrypted with a named key"},
+    {"kms:Decrypt", "", "the object is encrypted with a named key"},
+});
+
+// A sentence with a space before it, or nothing.
+std::string why_it_needs(const std::string& operation, std::string_view action) {
+    if (action == "s3:" + operation) return {};
+    for (const FurtherNeed& need : kFurtherNeeds) {
+        if (need.action == action && (need.operation.empty() || need.operation == operation))
+            return fmt::format(" {} needs {} because {}.", operation, action, need.because);
+    }
+    return {};
 }
 
 }  // namespace
@@ -105,6 +143,7 @@ void TraceEntry::explain(const SharedReason& reason, Traced* request) const {
     if (!reason) return;
     request->reason = *reason;
     std::string& text = request->reason.text;
+    text += why_it_needs(request_.operation, reason->action);
     if (reason == reason_of_lock()) text = which_lock(*context_, *request).value_or(text);
     if (reason == reason_of_unusable_key())
         text = why_key_is_unusable(context_, claimed_key_).value_or(text);

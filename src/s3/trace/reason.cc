@@ -37,11 +37,20 @@ std::size_t next_secret(std::string_view lower, std::size_t from) {
     return std::string_view::npos;
 }
 
+// `inline policy "base" of group "finance"` becomes `base of finance`. No name has a quote.
+std::string bare_policy_name(std::string_view name) {
+    if (!name.ends_with('"')) return std::string(name);
+    name.remove_suffix(1);
+    name.remove_prefix(name.find('"') + 1);
+    return fmt::format("{} of {}", name.substr(0, name.find('"')),
+                       name.substr(name.rfind('"') + 1));
+}
+
 void name_statement(const access::Question& asked, const access::Decision& place, Reason* reason) {
     const auto among = [&](std::span<const access::Attached> policies, std::string_view kind) {
         const access::Attached& one = policies[static_cast<std::size_t>(place.policy)];
         reason->policy_kind = kind;
-        reason->policy = one.name;
+        reason->policy = bare_policy_name(one.name);
         if (one.policy == &deny_all())
             reason->text += " That policy is gone or cannot be read, so it denies everything.";
     };

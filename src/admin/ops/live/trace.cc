@@ -91,9 +91,44 @@ TraceNews merged_traces(const std::vector<FromNode<std::string>>& answers, Trace
     return news;
 }
 
+// What cannot be read counts as known: the trace must work on a damaged node.
+bool is_known_to_trace(const meta::View& view, const std::string& name) {
+    // Who comes from a provider is PROVIDER:SUBJECT, and is stored nowhere.
+    if (name == "root" || name == "anonymous" || name.contains(':')) return true;
+    const auto user = view.user_by_name(name);
+    const auto role = view.entity(proto::Entity::ROLE, name);
+    return !user || !role || user->has_value() || (role->has_value() && (*role)->name() == name);
+}
+
+// What is unknown may be made later. It is not quoted: it may be a secret in the wrong field.
+Result<std::vector<std::string>> notes_on_filter(const TraceCall& node,
+                                                 const TraceRequest& request) {
+    const meta::View view = node.metadata->here();
+    std::vector<std::string> notes;
+    if (!request.user.empty() && !is_known_to_trace(view, request.user)) {
+        const auto key = view.credential(request.user);
+        if (node.trace->is_root_key(request.user) || (key && key->has_value()))
+            return fail(Code::kInvalid, "that is an access key: give the name of its user");
+        notes.emplace_back("No user or role has this name now. Capital letters count.");
+    }
+    if (request.bucket.empty()) return notes;
+    const auto bucket = view.bucket(request.bucket);
+    if (bucket && !bucket->has_value()) notes.emplace_back("No bucket has this name now.");
+    return notes;
+}
+
 }  // namespace
 
 Result<s3::TraceFilter> trace_filter_of(const TraceRequest& request) {
+    // Other names that no bucket can have do match: the requests that are refused for them.
+    if (request.bucket.find_first_of("/:*") != std::string::npos) {
+        return fail(Code::kInvalid,
+                    "give only the name of the bucket, without s3://, a slash or a wildcard");
+    }
+    if (request.user.starts_with("arn:") || request.user.contains('*')) {
+        return fail(Code::kInvalid,
+                    "give only the name of the user or role, not an ARN or a wildcard");
+    }
     s3::TraceFilter filter{
         .user = request.user, .bucket = request.bucket, .least_ms = request.slower_than_ms};
     const std::string status = base::lower_case(request.status);
@@ -129,6 +164,7 @@ Task<Result<std::string>> answer_trace(TraceCall node, std::string question) {
 
 Task<Result<TraceNews>> trace_requests(TraceCall* node, TraceRequest request) {
     CO_TRY(trace_filter_of(request));
+    CO_TRY_ASSIGN(auto notes, notes_on_filter(*node, request));
     if (request.cursor.empty()) request.cursor = trace_cursor_text({node->control->random.next()});
     CO_TRY_ASSIGN(const TraceCursor cursor, parse_trace_cursor(request.cursor));
     const std::string payload = boost::json::serialize(to_json(std::move(request)));
@@ -139,6 +175,7 @@ Task<Result<TraceNews>> trace_requests(TraceCall* node, TraceRequest request) {
     auto merge = [&] { return merged_traces(*answers, cursor); };
     TraceNews news =
         co_await runtime::run_blocking(&node->control->pool, merge, runtime::WorkKind::kComputes);
+    news.notes = std::move(notes);
     co_return news;
 }
 

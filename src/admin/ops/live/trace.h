@@ -73,10 +73,13 @@ struct TraceNews {
     std::vector<std::string> watched{};      // the nodes that have answered
     std::vector<std::string> interrupted{};  // those of them that kept nothing for a while
     std::vector<std::string> not_known{};    // a sentence for each other node
+    std::vector<std::string> notes{};        // why the filter may match nothing
     std::string cursor{};
     Fields fields() {
-        return {{"requests", &requests},       {"dropped", &dropped},     {"watched", &watched},
-                {"interrupted", &interrupted}, {"not_known", &not_known}, {"cursor", &cursor}};
+        return {{"requests", &requests},   {"dropped", &dropped},
+                {"watched", &watched},     {"interrupted", &interrupted},
+                {"not_known", &not_known}, {"notes", &notes},
+                {"cursor", &cursor}};
     }
 };
 runtime::Task<Result<TraceNews>> trace_requests(TraceCall* node, TraceRequest request);

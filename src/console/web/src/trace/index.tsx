@@ -104,7 +104,7 @@ export function Trace() {
       <Filters filter={typed} />
       <div class="stack">
         <ErrorBox error={error} title={t.trace.notWatched} />
-        {news?.not_known.map((sentence) => (
+        {[...(news?.notes ?? []), ...(news?.not_known ?? [])].map((sentence) => (
           <Notice key={sentence} tone="warning">
             {visible(sentence)}
           </Notice>

@@ -2,7 +2,7 @@
 // elsewhere. What was seen is still there after a visit to the user or the policy.
 import { useEffect, useState } from "preact/hooks";
 
-import { type AdminAnswer, admin, isDenied, may, session, sleep } from "../api";
+import { type AdminAnswer, RequestError, admin, isDenied, may, session, sleep } from "../api";
 import { Store, useStore } from "../store";
 
 type News = AdminAnswer<"POST /v1/trace">;
@@ -80,7 +80,7 @@ export function useWatch(filter: Filter, isPaused: boolean) {
         } catch (error) {
           signal.throwIfAborted();
           setLast({ error });
-          if (isDenied(error)) return;
+          if (isDenied(error) || (error instanceof RequestError && error.status === 400)) return;
         }
         await sleep(EVERY_MS, signal);
       }
