@@ -149,3 +149,8 @@ def test_a_bucket_that_cannot_be_compared_does_not_stop_the_others(fresh, second
     home.provokes(409)
     home.button("Compare all buckets").click()
     expect(home.dialog).to_contain_text("Equal: 0 of 2 buckets")
+    submit(home, "Close")
+    page = {"differences": [], "verdict": {"tone": "warning", "title": "No", "text": "Run `this`."}}
+    home.page.route("**/v1/replication/verify", lambda route: route.fulfill(json=page))
+    home.button("Compare all buckets").click()
+    expect(home.dialog.locator("code")).to_have_text(["this", "this"])

@@ -4,6 +4,7 @@ import type { LinkComparison, LinkStatus, ReportVerdict } from "api-types";
 import { useState } from "preact/hooks";
 
 import { RequestError, admin, keepSessionAlive } from "../api";
+import { Prose } from "../operator/words";
 import { choiceOf, placeOf } from "../replication/link_table";
 import { t } from "../texts";
 import { Dialog, ErrorBox, Notice, Progress, useLoad, visible } from "../ui";
@@ -24,13 +25,13 @@ async function verdictOf(link: LinkStatus, signal?: AbortSignal): Promise<Report
   } while (page.next);
   if (!page.verdict) throw new Error(t.imports.olderNode);
   const obstacle = page.differences.find(({ kind }) => kind === "unchecked-bucket");
-  return obstacle ? { ...page.verdict, text: visible(obstacle.text) } : page.verdict;
+  return obstacle ? { ...page.verdict, text: obstacle.text } : page.verdict;
 }
 
 /** A link that fails, or has gone, does not keep the others from being compared. */
 function verdictOfFailure(error: unknown): ReportVerdict {
   if (!(error instanceof RequestError) || ![404, 409].includes(error.status)) throw error;
-  return { tone: "danger", title: t.replication.notCompared, text: visible(error.message) };
+  return { tone: "danger", title: t.replication.notCompared, text: error.message };
 }
 
 /** The server notes each difference, and then refuses a hand-over. */
@@ -56,7 +57,7 @@ function Result({ all }: { all: Compared[] }) {
       {others.map(({ link, verdict }) => (
         <p class="sites-text">
           <a href={placeOf(link)}>{t.sites.verdictOf(link.bucket, visible(verdict.title))}</a>{" "}
-          {verdict.text}
+          <Prose text={verdict.text} />
         </p>
       ))}
     </Notice>
