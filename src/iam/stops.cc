@@ -5,6 +5,8 @@
 
 namespace hamster::iam {
 
+bool are_stops_final(const meta::View& view) { return time_of_stop(view, 1).value_or(0) != 0; }
+
 Result<std::uint64_t> time_of_stop(const meta::View& view, std::uint64_t now_ms) {
     TRY_ASSIGN(const proto::Level level, view.level());
     return level.level() >= meta::kTracksKeysFrom ? now_ms : 0;

@@ -9,6 +9,8 @@
 
 namespace hamster::iam {
 
+// For what people are told. False if the level is too low, or cannot be read.
+bool are_stops_final(const meta::View& view);
 // For `stopped_ms` in a command. 0 while the level of the cluster is too low.
 Result<std::uint64_t> time_of_stop(const meta::View& view, std::uint64_t now_ms);
 

@@ -2,6 +2,7 @@
 
 import datetime
 import json
+import os
 import re
 
 import boto3
@@ -12,9 +13,10 @@ from botocore.exceptions import ClientError
 from console_client import Console
 from hamster_process import BINARY, Hamster, wait_for
 from paired_sites import client_at, pair_sites, paired_sites, said, versioned_bucket, wait_site
+from test_released_data import RELEASED, Sparse
 from test_upgrade import binary_of
 
-from cluster import Cluster
+from cluster import Cluster, Node
 
 WITHOUT_KEY_NAMES = "7adf723"  # 0.14.0
 
@@ -93,6 +95,29 @@ def test_what_has_ended_stays_ended(node, what):
         switch(node, pair, what, is_on)
         assert not working()
     assert handed_out(node, pair)() == READERS | {"form"}
+
+
+def test_enabling_says_what_holds_at_this_level_and_node(tmp_path):
+    with Sparse.open(os.path.join(RELEASED, "6337ff7-one.tar.xz")) as packed:
+        packed.extractall(tmp_path)
+    node = Node(tmp_path, "n1")
+
+    def facts():
+        session = Console(node.admin).sign_in().call("session").ok()
+        return session["keeps_sessions_ended"], session["refuses_signature_v2"]
+
+    said(node, "hold-level")
+    try:
+        node.start("-listen", node.listen, "-no-signature-v2")
+        said(node, "user create paused")
+        assert "temporary keys and links work again" in said(node, "user enable paused")
+        assert facts() == (False, True)
+        said(node, "hold-level -off")
+        wait_for("level 14", lambda: node.status()["level"] >= 14)
+        assert said(node, "user enable paused").strip() == "Done."
+        assert facts() == (True, True)
+    finally:
+        node.close()
 
 
 def test_enabling_warns_of_the_links_that_have_no_date(node):

@@ -10,6 +10,9 @@ UserRequest UserWithPair UserInfo KeyRequest KeyWithPair NewKeyPair ChosenKey Re
   name: The name of the user.
   access_key_id: The id of the key pair.
   secret_access_key: The secret of the key pair. It cannot be read again.
+EnabledUser
+  keeps_sessions_ended: Sessions, temporary keys and links from before stay ended. From level 14 on.
+  refuses_signature_v2: This node refuses links with signature version 2. Else they work again.
 KeyRequest KeyWithPair KeyLimitsInfo UserKey
   expires: When the key ends: `2030-01-31` or `2030-01-31T12:00:00Z`. Without it: never.
   policy: A policy, as JSON inside a string. The key may do only what both it and its user allow.

@@ -114,8 +114,12 @@ Task<Result<Nothing>> disable_user(UsersCall* node, UserRequest request) {
     return set_user_disabled(node, std::move(request), true);
 }
 
-Task<Result<Nothing>> enable_user(UsersCall* node, UserRequest request) {
-    return set_user_disabled(node, std::move(request), false);
+Task<Result<EnabledUser>> enable_user(UsersCall* node, UserRequest request) {
+    const bool stay_ended = iam::are_stops_final(node->metadata->here());
+    const auto enabled = co_await set_user_disabled(node, std::move(request), false);
+    CO_TRY(enabled);
+    const auto flag = node->facts.settings.find("no-signature-v2");
+    co_return EnabledUser{stay_ended, flag != node->facts.settings.end() && flag->second == "true"};
 }
 
 Task<Result<Nothing>> delete_user(UsersCall* node, UserRequest request) {

@@ -65,7 +65,16 @@ struct NewKeyPair {
 };
 runtime::Task<Result<NewKeyPair>> create_user(UsersCall* node, UserRequest request);
 runtime::Task<Result<Nothing>> disable_user(UsersCall* node, UserRequest request);
-runtime::Task<Result<Nothing>> enable_user(UsersCall* node, UserRequest request);
+// An older node answers neither.
+struct EnabledUser {
+    bool keeps_sessions_ended = false;
+    bool refuses_signature_v2 = false;
+    Fields fields() {
+        return {{"keeps_sessions_ended", &keeps_sessions_ended},
+                {"refuses_signature_v2", &refuses_signature_v2}};
+    }
+};
+runtime::Task<Result<EnabledUser>> enable_user(UsersCall* node, UserRequest request);
 // With all its keys.
 runtime::Task<Result<Nothing>> delete_user(UsersCall* node, UserRequest request);
 

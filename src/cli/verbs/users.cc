@@ -116,10 +116,14 @@ int run_user_disable(const Args& args, Terminal& terminal) {
                         done_text);
 }
 
-std::string enabled_text(const admin::Nothing& /*answer*/) {
-    return "Done.\nOld links and forms with signature version 2, which boto3 makes by default, "
-           "work "
-           "again.\nIf such a link or a secret has leaked, delete its key: hamster key delete ID";
+std::string enabled_text(const admin::EnabledUser& answer) {
+    if (answer.keeps_sessions_ended && answer.refuses_signature_v2) return "Done.";
+    return fmt::format(
+        "Done.\n{} work again.\nIf one of them or a secret has leaked, delete its key: hamster key "
+        "delete ID",
+        answer.keeps_sessions_ended
+            ? "Old links and forms with signature version 2, which boto3 makes by default,"
+            : "The cluster is below level 14, so old sessions, temporary keys and links");
 }
 
 int run_user_enable(const Args& args, Terminal& terminal) {

@@ -6,6 +6,7 @@
 
 #include "console/call.h"
 #include "console/tracing.h"
+#include "iam/stops.h"
 #include "meta/view/site.h"
 #include "s3/auth/authorize.h"
 #include "s3/auth/principals.h"
@@ -101,24 +102,27 @@ Task<Outcome<SessionFacts>> describe_session(Call* call, admin::Nothing /*reques
     auto actions = co_await runtime::run_on(site.control->executor, site.api->actions_of(&query));
     CO_TRY(actions);
     const s3::Rights& rights = s3::rights_of(call->who());
-    co_return SessionFacts{.name = call->who().name,
-                           .arn = rights.arn,
-                           .person = rights.person.hex() + rights.person_of_role,
-                           .kind = kind_of(rights),
-                           .access_key_id = call->who().access_key_id,
-                           .is_temporary = rights.is_temporary,
-                           .now_ms = call->now_ms(),
-                           .ends_ms = call->session->record.ends_ms,
-                           .latest_ms = call->session->record.latest_ms,
-                           .actions = std::move(*actions),
-                           .iam = iam_rights_of(call->context, query),
-                           .s3_url = call->s3_url(),
-                           .has_public_url = !site.options->public_url.empty(),
-                           .region = call->context->settings->region,
-                           .cluster_id = site.facts->cluster.hex(),
-                           .node = site.facts->name,
-                           .release = site.facts->release,
-                           .is_read_only = is_site_read_only(*call)};
+    co_return SessionFacts{
+        .name = call->who().name,
+        .arn = rights.arn,
+        .person = rights.person.hex() + rights.person_of_role,
+        .kind = kind_of(rights),
+        .access_key_id = call->who().access_key_id,
+        .is_temporary = rights.is_temporary,
+        .now_ms = call->now_ms(),
+        .ends_ms = call->session->record.ends_ms,
+        .latest_ms = call->session->record.latest_ms,
+        .actions = std::move(*actions),
+        .iam = iam_rights_of(call->context, query),
+        .s3_url = call->s3_url(),
+        .has_public_url = !site.options->public_url.empty(),
+        .region = call->context->settings->region,
+        .cluster_id = site.facts->cluster.hex(),
+        .node = site.facts->name,
+        .release = site.facts->release,
+        .is_read_only = is_site_read_only(*call),
+        .keeps_sessions_ended = iam::are_stops_final(call->context->metadata->here()),
+        .refuses_signature_v2 = !call->context->settings->signature_v2};
 }
 
 Task<Outcome<Renewal>> renew(Call* call, admin::Nothing /*request*/) {

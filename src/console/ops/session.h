@@ -63,6 +63,8 @@ struct SessionFacts {
     std::string node;
     std::string release;
     bool is_read_only = false;  // the whole site, because another one is or becomes the first
+    bool keeps_sessions_ended = false;  // when their user or key is switched on again
+    bool refuses_signature_v2 = false;
     admin::Fields fields() {
         return {{"name", &name},
                 {"arn", &arn},
@@ -81,7 +83,9 @@ struct SessionFacts {
                 {"cluster_id", &cluster_id},
                 {"node", &node},
                 {"release", &release},
-                {"is_read_only", &is_read_only}};
+                {"is_read_only", &is_read_only},
+                {"keeps_sessions_ended", &keeps_sessions_ended},
+                {"refuses_signature_v2", &refuses_signature_v2}};
     }
 };
 runtime::Task<iam::Outcome<SessionFacts>> describe_session(Call* call, admin::Nothing request);

@@ -537,6 +537,7 @@ export const t = {
     clientKey:
       "The file is encrypted with a key that only its client has. Use an S3 tool with that key.",
     copyIsGone: "Its copy was deleted or replaced meanwhile.",
+    copyIsHidden: "You may not read the copy, so it is not known whether it is still there.",
     copiedOnly: (reason: string) => `It was copied, but the original stays. ${reason}`,
     damaged:
       "The file has changed during the upload, or was damaged on the way. Nothing was stored.",
@@ -651,6 +652,7 @@ export const t = {
     nameOfCopy: "Name of the copy",
     nameOfDots: "Most tools cannot use this name.",
     nameWithSlash: "A name cannot have a slash.",
+    needlessSlash: "Most tools cannot use a path with a slash at its start, or two in a row.",
     newName: "New name",
     noFolders: "No folders in here.",
     rename: "Rename",
@@ -2075,22 +2077,26 @@ export const t = {
     check: "Check",
     createUser: "Create a user",
     deactivate: "Deactivate",
-    deactivateBody:
-      "It is refused until somebody activates it again. Its sessions, temporary keys and the links that were shared here end for good.",
+    deactivateBody: (isFinal: boolean) =>
+      `It is refused until somebody activates it again. Its sessions, temporary keys and the links that were shared here ${isFinal ? "end for good" : "may then work again too"}.`,
     deactivateTitle: (key: string) => `Deactivate ${key}?`,
     deleteUserBody:
       "The user and all their keys are gone for good. A user who owns a bucket cannot be deleted. Take the name out of the policies of buckets and roles: a new user of this name would get that access.",
     deleteUserInIamBody:
       "First the keys, groups and policies of the user are taken away for good, then the user is deleted, unless they own a bucket. Take the name out of the policies of buckets and roles: a new user of this name would get that access.",
     disable: "Disable",
-    disableBody:
-      "All keys of this user are refused until you enable the user again. Their sessions, temporary keys and the links that they shared here end for good. Buckets and keys stay.",
+    disableBody: (isFinal: boolean) =>
+      `All keys of this user are refused until you enable the user again. Their sessions, temporary keys and the links that they shared here ${isFinal ? "end for good" : "may then work again too"}. Buckets and keys stay.`,
     disableTitle: (name: string) => `Disable “${name}”?`,
     disabled: "Disabled",
     disabledHint: "All keys of this user are refused.",
     enable: "Enable",
     enableBody:
       "Old links and forms with signature version 2, which boto3 makes by default, will work again. If such a link or a secret has leaked, revoke its key first. Sessions, temporary keys and other links stay ended.",
+    enableBodyBelowLevel:
+      "The cluster is below level 14, so old sessions, temporary keys and links will work again. If one of them or a secret has leaked, revoke its key first.",
+    enableBodyWithoutV2:
+      "Sessions, temporary keys and links stay ended. If a secret has leaked, revoke its key first.",
     enableTitle: (name: string) => `Enable “${name}”?`,
     facts: "Values for conditions, such as aws:SourceIp",
     inNoGroup: "In no group",

@@ -1,7 +1,7 @@
 // One user: keys, groups, policies and limits.
 import { useMemo } from "preact/hooks";
 
-import { admin, call, iam, may } from "../api";
+import { admin, call, iam, may, session } from "../api";
 import { links } from "../router";
 import { t } from "../texts";
 import {
@@ -44,8 +44,13 @@ import { iamRights, mayChange, mayRead, myUser } from "./rights";
 import { Trial } from "./trial";
 import { UserBadges } from "./users";
 
+function whatResumes(): string {
+  if (!session().keeps_sessions_ended) return t.access.enableBodyBelowLevel;
+  return session().refuses_signature_v2 ? t.access.enableBodyWithoutV2 : t.access.enableBody;
+}
+
 function askToResume(title: string, action: string, run: () => Promise<unknown>): void {
-  void confirm({ title, action, body: t.access.enableBody, run: () => change(run) });
+  void confirm({ title, action, body: whatResumes(), run: () => change(run) });
 }
 
 function setActive(UserName: string, key: Key, isActive: boolean): void {
@@ -58,7 +63,7 @@ function setActive(UserName: string, key: Key, isActive: boolean): void {
   if (isActive) return askToResume(t.access.activateTitle(visible(key.id)), t.access.activate, run);
   ask({
     title: t.access.deactivateTitle(visible(key.id)),
-    body: t.access.deactivateBody,
+    body: t.access.deactivateBody(session().keeps_sessions_ended),
     action: t.access.deactivate,
     endsMySession: isCurrent(key),
     run,
@@ -192,7 +197,7 @@ function UserActions({ user: { name, disabled } }: { user: User }) {
   const disable = () =>
     ask({
       title: t.access.disableTitle(visible(name)),
-      body: t.access.disableBody,
+      body: t.access.disableBody(session().keeps_sessions_ended),
       action: t.access.disable,
       endsMySession,
       run: () => admin("POST /v1/users/disable", { name }),

@@ -107,6 +107,7 @@ export async function checkSession(): Promise<void> {
     const isSame =
       sessionState.get().is === "in" &&
       latest?.actions.join() === found.actions.join() &&
+      latest.keeps_sessions_ended === found.keeps_sessions_ended &&
       latest.is_read_only === found.is_read_only;
     latest = found;
     checkedToken.set(token);
