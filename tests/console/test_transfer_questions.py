@@ -1,6 +1,7 @@
 """What a job keeps without asking, and what it asks: about protection, and names that are taken."""
 
 import datetime
+import json
 import re
 
 import pytest
@@ -152,6 +153,50 @@ def test_a_move_deletes_only_what_its_copy_has(s3, console, bucket):
     rename(console, "a", "b")
     expect(tray(console)).to_contain_text("the original stays")
     assert contents(s3, bucket)["a"] == (b"new" if is_written else b"old")
+
+
+@pytest.mark.parametrize("copy", ["intact", "versioned", "replaced", "hidden"])
+def test_a_later_delete_needs_the_very_copy(s3, console, copy):
+    s3.create_bucket(Bucket=copy, ObjectLockEnabledForBucket=copy == "versioned")
+    s3.put_object(Bucket=copy, Key="a", Body=b"old", Metadata={"c": "d"})
+
+    def before_the_delete(route):
+        if copy == "replaced":
+            s3.put_object(Bucket=copy, Key="b", Body=b"new", Metadata={"c": "d"})
+        if copy == "hidden":
+            deny = {"Effect": "Deny", "Principal": "*", "Action": "s3:GetObject"}
+            deny["Resource"] = "arn:aws:s3:::hidden/b"
+            s3.put_bucket_policy(Bucket=copy, Policy=json.dumps({"Statement": [deny]}))
+        route.fulfill(status=502)
+
+    console.provokes(403, 502)
+    console.sign_in(at=f"buckets/{copy}")
+    console.page.route(re.compile("x-key=a&If-Match"), before_the_delete, times=1)
+    rename(console, "a", "b")
+    if why := {"replaced": "deleted or replaced", "hidden": "may not read the copy"}.get(copy):
+        expect(tray(console)).to_contain_text(why)
+        assert contents(s3, copy, "a") == {"": b"old"}
+    else:
+        expect(console.button("Actions for a")).to_have_count(0)
+        assert contents(s3, copy) == {"b": b"old"}
+
+
+def test_paths_that_most_tools_cannot_use(s3, console):
+    s3.create_bucket(Bucket="paths")
+    s3.put_object(Bucket="paths", Key="a")
+    console.sign_in(at="buckets/paths").choose("Actions for a", "Move")
+    for path in "/e", "e/..", "./e", "e//f":
+        console.dialog.get_by_label("To folder").fill("e/..f/")
+        expect(console.button("Move")).to_be_enabled()
+        console.dialog.get_by_label("To folder").fill(path)
+        expect(console.dialog).to_contain_text("Most tools cannot use")
+        expect(console.button("Move")).to_be_disabled()
+    console.button("Cancel").click()
+    console.button("New folder").click()
+    console.dialog.get_by_label("Name").fill("..")
+    console.button("Create").click()
+    expect(console.dialog).to_contain_text("Most tools cannot use")
+    assert set(contents(s3, "paths")) == {"a"}
 
 
 def test_names_that_are_taken(s3, console):

@@ -17,7 +17,16 @@ import {
 } from "../ui";
 import { type AskProps, ask } from "./ask";
 import { type Destination, objection, startCopy } from "./copying";
-import { type Folder, type Picked, isFolderKey, keysOf, nameOf, parentOf, titleOf } from "./places";
+import {
+  type Folder,
+  type Picked,
+  isFolderKey,
+  keysOf,
+  nameOf,
+  parentOf,
+  pathError,
+  titleOf,
+} from "./places";
 import { versioningOf } from "./versioning";
 
 const MOST_BUCKETS = 2000;
@@ -71,8 +80,7 @@ function Subfolders({ bucket, prefix, onOpen }: Folder & { onOpen: (prefix: stri
 }
 
 function nameError(name: string): string | false {
-  if (name.includes("/")) return t.transfer.nameWithSlash;
-  return (name === "." || name === "..") && t.transfer.nameOfDots;
+  return name.includes("/") ? t.transfer.nameWithSlash : pathError(name);
 }
 
 /** The file or folder `key` gets this name in that folder. */
@@ -97,6 +105,8 @@ function CopyDialog({
   const hasName = !moves && others.length === 0 && nameOf(first) !== "";
   const [bucket, setBucket] = useState(picked.bucket);
   const [typed, setTyped] = useState(picked.prefix);
+  // A folder that is there may have any name.
+  const [opened, setOpened] = useState(picked.prefix);
   const [name, setName] = useState(nameOf(first));
   const [isTouched, setTouched] = useState(false);
   const buckets = useLoad(bucketNames, []);
@@ -107,10 +117,16 @@ function CopyDialog({
   const to: Destination = hasName
     ? renamed(first, { bucket, prefix }, name)
     : { bucket, prefix, keyFor: (key) => prefix + key.slice(base.length) };
-  const problem = objection(picked, to);
-  const open = (folder: string) => {
+  const added = prefix.startsWith(opened) ? prefix.slice(opened.length) : prefix;
+  const problem = pathError(added) || objection(picked, to);
+  const type = (folder: string) => {
     setTyped(folder);
     setTouched(true);
+  };
+  const open = (folder: string) => {
+    const isAboveTyped = listed.startsWith(folder) && !opened.startsWith(folder);
+    if (!isAboveTyped) setOpened(folder);
+    type(folder);
   };
   const start = () => {
     startCopy(picked, to, moves ? t.transfer.moveWords : t.transfer.copyWords, moves);
@@ -142,7 +158,7 @@ function CopyDialog({
         hint={!(isTouched && problem) && t.transfer.toFolderHint}
         error={isTouched && problem}
       >
-        <Input value={typed} placeholder={t.transfer.topOfBucket} onChange={open} />
+        <Input value={typed} placeholder={t.transfer.topOfBucket} onChange={type} />
       </Field>
       <Subfolders bucket={bucket} prefix={listed} onOpen={open} />
       {hasName && (

@@ -8,7 +8,7 @@ import { Job, type Outcome, type Words } from "./job";
 import { Landing, landFolders } from "./landing";
 import { filesOf, measure, totalOf } from "./listing";
 import { type Condition, IF_ABSENT } from "./multipart";
-import { type Head, copyObject, headObject, headOfSource } from "./objects";
+import { type Head, type Written, copyObject, headObject, headOfSource } from "./objects";
 import {
   type FileVersion,
   type Folder,
@@ -47,8 +47,12 @@ function isResultOf({ head, headers }: CopyPlan, there: Head): boolean {
   );
 }
 
-/** False if a file is in the way. */
-async function tryCopy(job: Job, plan: CopyPlan, condition: Condition): Promise<boolean> {
+/** Undefined if a file is in the way. */
+async function tryCopy(
+  job: Job,
+  plan: CopyPlan,
+  condition: Condition,
+): Promise<Written | undefined> {
   const { from, head, to } = plan;
   const doubt = { wasRepeated: false };
   const asker = {
@@ -63,8 +67,7 @@ async function tryCopy(job: Job, plan: CopyPlan, condition: Condition): Promise<
   const onProgress = (bytes: number) =>
     (job.note = t.transfer.copiedOf(formatPercent((copied += bytes) / head.size)));
   try {
-    await copyObject(asker, { ...plan, condition, onProgress });
-    return true;
+    return await copyObject(asker, { ...plan, condition, onProgress });
   } catch (error) {
     if (!hasCode(error, "PreconditionFailed")) throw error;
     const isOfSource =
@@ -72,7 +75,7 @@ async function tryCopy(job: Job, plan: CopyPlan, condition: Condition): Promise<
     if (isOfSource) throw new Error(t.transfer.changed, { cause: error });
     // What is in the way may be this very copy, whose answer was lost.
     const there = doubt.wasRepeated && (await headObject(to).catch(() => undefined));
-    return !!there && isResultOf(plan, there);
+    return there && isResultOf(plan, there) ? there : undefined;
   } finally {
     if (copied > 0) job.note = undefined;
   }
@@ -85,8 +88,18 @@ interface Errand {
   isSource: (key: string) => boolean;
 }
 
-/** The plan that was carried out. Undefined if the file is skipped. */
-async function copyFile({ job, moves, isSource }: Errand, from: FileVersion, landing: Landing) {
+/** A plan that was carried out. */
+interface Copied extends CopyPlan {
+  /** Undefined for the empty object of a folder that was there already. */
+  written?: Written;
+}
+
+/** Undefined if the file is skipped. */
+async function copyFile(
+  { job, moves, isSource }: Errand,
+  from: FileVersion,
+  landing: Landing,
+): Promise<Copied | undefined> {
   const agreed = new Set<string>();
   for (;;) {
     const to = { bucket: job.plan.place.bucket, key: landing.key };
@@ -96,24 +109,25 @@ async function copyFile({ job, moves, isSource }: Errand, from: FileVersion, lan
     if (!plan) return undefined;
     const { size, raw } = plan.head;
     const isInVain = size > LARGE_BYTES && (await landing.seemsTaken());
-    if (!isInVain && (await tryCopy(job, plan, landing.condition))) return plan;
+    const written = !isInVain && (await tryCopy(job, plan, landing.condition));
+    if (written) return { ...plan, written };
     if (isFolderKey(to.key) && size === 0) return plan;
     const modified_ms = Date.parse(raw.get("last-modified") ?? "");
     if (!(await landing.settle("file", { size, modified_ms }))) return undefined;
   }
 }
 
-/** True also for who may not read it. */
-async function isCopyThere({ to, head }: CopyPlan): Promise<boolean> {
-  try {
-    return (await unless(headObject(to), "Http404"))?.size === head.size;
-  } catch (error) {
-    if (isDenied(error)) return true;
-    throw error;
-  }
+async function isCopyThere({ to, head, written }: Copied): Promise<boolean> {
+  const there = await unless(headObject(to), "Http404").catch((error: unknown) => {
+    throw isDenied(error) ? new Error(t.transfer.copyIsHidden, { cause: error }) : error;
+  });
+  if (!there || !written) return !!there;
+  const facts = ({ etag, version = "null", size, metadata }: Head) =>
+    JSON.stringify([etag, version, size, metadata]);
+  return facts(there) === facts({ ...head, ...written });
 }
 
-async function deleteSource(job: Job, plan: CopyPlan): Promise<void> {
+async function deleteSource(job: Job, plan: Copied): Promise<void> {
   const { head } = plan;
   const { bucket, key } = plan.from;
   const modified = head.raw.get("last-modified") ?? undefined;
@@ -129,7 +143,10 @@ async function deleteSource(job: Job, plan: CopyPlan): Promise<void> {
   };
   try {
     // The first try does not wait for a pause or a cancel, which would leave the file twice.
-    await remove().catch(() => job.persist(removeLater));
+    await remove().catch((error: unknown) => {
+      if (isDenied(error) || hasCode(error, "PreconditionFailed")) throw error;
+      return job.persist(removeLater);
+    });
   } catch (error) {
     const isChanged = hasCode(error, "PreconditionFailed");
     const why = isChanged ? t.transfer.changedSince : isAbort(error) ? "" : reasonOf(error);

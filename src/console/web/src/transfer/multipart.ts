@@ -87,7 +87,7 @@ export async function completeUpload(
   parts: ReadonlyMap<number, Part>,
   size: number,
   condition: Condition,
-): Promise<void> {
+): Promise<S3Answer> {
   const { bucket, key, uploadId } = upload;
   const list = [...parts]
     .sort(([one], [other]) => one - other)
@@ -106,6 +106,7 @@ export async function completeUpload(
     body: xml("CompleteMultipartUpload", list),
   });
   expectResult(answer, "CompleteMultipartUploadResult");
+  return answer;
 }
 
 export async function abortUpload({ bucket, key, uploadId }: Upload): Promise<void> {

@@ -8,7 +8,7 @@ import { announceChange } from "./changes";
 import { freeNames } from "./landing";
 import { isTaken, once } from "./listing";
 import { IF_ABSENT } from "./multipart";
-import { type Folder, checkLength, nameOf } from "./places";
+import { type Folder, checkLength, nameOf, pathError } from "./places";
 
 interface NewFolderProps extends Folder {
   onOpen: (prefix: string) => void;
@@ -49,7 +49,7 @@ export function NewFolder({ bucket, prefix, onOpen, onClose }: NewFolderProps) {
       onSubmit={create}
       onClose={onClose}
     >
-      <Field label={t.ui.name}>
+      <Field label={t.ui.name} error={pathError(name)}>
         <Input dir="auto" value={text} onChange={setText} />
       </Field>
       {free && <Notice alert>{t.transfer.folderTaken(visible(nameOf(free)))}</Notice>}

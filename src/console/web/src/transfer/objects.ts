@@ -1,6 +1,6 @@
 // Reading what an object is, and copying it on the server with all that belongs to it. A copy is of
 // the object that was looked at: if that has changed meanwhile, nothing is written.
-import { type S3Request, hasCode, s3 } from "../api";
+import { type S3Answer, type S3Request, hasCode, s3 } from "../api";
 import { t } from "../texts";
 import type { Asker } from "./listing";
 import {
@@ -32,6 +32,9 @@ export interface Head {
   metadata: Metadata;
   raw: Headers;
 }
+
+/** What tells a copy from a later file of its name. */
+export type Written = Pick<Head, "etag" | "version">;
 
 const LARGEST_PLAIN_COPY = 5_368_709_120;
 const COPIED_PART_BYTES = 268_435_456;
@@ -183,18 +186,25 @@ async function copyInParts(asker: Asker, copy: Copy, kept: Record<string, string
       });
       copy.onProgress?.(end - start);
     });
-    await asker.persist(() => completeUpload(upload, parts, head.size, copy.condition));
+    return await asker.persist(() => completeUpload(upload, parts, head.size, copy.condition));
   } catch (error) {
     await abortUpload(upload).catch(() => undefined);
     throw error;
   }
 }
 
+function writtenBy({ xml, headers }: S3Answer): Written {
+  return {
+    etag: xml.text("ETag").replaceAll('"', ""),
+    version: headers.get("x-amz-version-id") ?? undefined,
+  };
+}
+
 /** Keeps all that the source has, but for what the concerns of the plan name. */
-export async function copyObject(asker: Asker, copy: Copy): Promise<void> {
+export async function copyObject(asker: Asker, copy: Copy): Promise<Written> {
   const { head, metadata } = copy;
   const kept = { ...headersAmong(head, NOT_COPIED), ...copy.headers };
-  if (isCopiedInParts(head)) return copyInParts(asker, copy, kept);
+  if (isCopiedInParts(head)) return writtenBy(await copyInParts(asker, copy, kept));
   const fresh = metadata && requestFor(metadata, head);
   const request: S3Request = {
     method: "PUT",
@@ -207,5 +217,9 @@ export async function copyObject(asker: Asker, copy: Copy): Promise<void> {
     },
     headers: { ...fresh?.headers, ...kept, ...sourceHeaders(copy) },
   };
-  await asker.persist(async () => expectResult(await s3(request), "CopyObjectResult"));
+  return asker.persist(async () => {
+    const answer = await s3(request);
+    expectResult(answer, "CopyObjectResult");
+    return writtenBy(answer);
+  });
 }

@@ -54,6 +54,12 @@ export function checkLength(key: string): void {
   if (new TextEncoder().encode(key).length > MOST_KEY_BYTES) throw new Error(t.transfer.tooLong);
 }
 
+/** Of what the user has typed. It may end in a slash. */
+export function pathError(path: string): string | false {
+  if (/(^|\/)\.\.?(\/|$)/.test(path)) return t.transfer.nameOfDots;
+  return /(^|\/)\//.test(path) && t.transfer.needlessSlash;
+}
+
 export function keysOf({ folders, files }: Picked): string[] {
   return [...folders, ...files.map((file) => file.key)];
 }
