@@ -226,7 +226,7 @@ constexpr std::string_view kAuditLesson =
     "Groups: object delete lock bucket policy access\n"
     "Kinds:  object-put object-deleted marker-put marker-deleted object-tags object-acl retention\n"
     "        legal-hold bucket-created bucket-deleted bucket-setting user access-key group role\n"
-    "        iam-policy provider session restore cluster recovered\n"
+    "        iam-policy provider session share restore cluster recovered\n"
     "\n"
     "It finds only what the feed still has, and says how far back that is. `hamster settings set`\n"
     "changes this with feed-age and feed-size.\n";
