@@ -28,16 +28,6 @@ def download(console, item):
     return begun.value.path().read_bytes().decode("utf-8-sig")
 
 
-def test_a_shared_link_shows_its_signer_and_its_end(root, s3, console):
-    s3.create_bucket(Bucket="books")
-    s3.put_object(Bucket="books", Key="2026/lease.pdf")
-    root.call("share", bucket="books", key="2026/lease.pdf", seconds=3600).ok()
-    page = console.sign_in(at="audit?kind=share").page
-    sentences(page).click()
-    expect(page.locator(".side-panel")).to_contain_text(re.compile("Link signed by.*Link ends"))
-    console.look("audit-share")
-
-
 def test_who_did_what(hamster, root, s3, console):
     s3.create_bucket(Bucket="books", ObjectLockEnabledForBucket=True)
     root.call("v1/policies/put", name="all", document=allowing("s3:*")).ok()
@@ -210,3 +200,13 @@ def test_others_get_no_way_in(hamster, root, s3, console):
         expect(console.link(name)).to_have_count(0)
     console.go("audit")
     expect(console.page.get_by_text("The audit log is not open to you")).to_be_visible()
+
+
+def test_a_shared_link_shows_its_signer_and_its_end(root, s3, console):
+    s3.create_bucket(Bucket="leases")
+    s3.put_object(Bucket="leases", Key="2026/lease.pdf")
+    root.call("share", bucket="leases", key="2026/lease.pdf", seconds=3600).ok()
+    page = console.sign_in(at="audit?kind=share").page
+    sentences(page).click()
+    expect(page.locator(".side-panel")).to_contain_text(re.compile("Link signed by.*Link ends"))
+    console.look("audit-share")

@@ -43,6 +43,7 @@ async function find(question: string): Promise<HTMLElement[]> {
   const words = question.toLowerCase().match(/\S+/g);
   if (!words) return [];
   try {
+    // eslint-disable-next-line no-restricted-globals -- the manual has no session
     sections ??= fetch(new URL("sections.json", here)).then(
       (answer) => answer.json() as Promise<Section[]>,
     );
