@@ -12,6 +12,7 @@ from steady_load import SteadyClient
 from tables import STORES, folder_of, tables_in
 
 RELEASE = "4c1e2eb"
+LAST_RELEASE = "7adf723"
 WITH_ROCKSDB_7 = "8edd5ea"  # the last such release
 LEVEL = 14  # that the cluster rises to
 CLIENTS = 4
@@ -38,8 +39,10 @@ def released():
 class Upgrade:
     """A cluster of the release with objects of every kind of two users, and clients that go on."""
 
-    def __init__(self, cluster):
+    def __init__(self, cluster, tells_all=False):
+        """`tells_all`: the release reports all that `can-stop` checks."""
         self.cluster = cluster
+        self.tells_all = tells_all
         cluster.wait_profile("2+1")
         made = cluster.nodes[1].json("user", "create", "ann")
         self.keys = {"roots": (), "anns": (made["access_key_id"], made["secret_access_key"])}
@@ -69,7 +72,7 @@ class Upgrade:
             answer = self.wait_can_stop(node, asked)
             if asked.binary == BINARY:
                 stay = {other.binary for other in self.cluster.nodes if other is not node}
-                assert ("Not checked: " in answer) == (stay != {BINARY}), answer
+                assert ("Not checked: " in answer) == (stay != {BINARY} and not self.tells_all), answer
             assert node.stop() == 0, node.log()
             if may_change(node):
                 node.binary = binary
@@ -172,6 +175,16 @@ def test_nodes_are_upgraded_under_load(released, tmp_path):
         upgrade.wait_can_stop(n3, n1)
         try_to_go_back(n3, released)
         upgrade.wait_can_stop(n1, n3)
+        upgrade.finish()
+
+
+def test_a_cluster_of_the_last_release_goes_forth_and_back(tmp_path):
+    old = binary_of(LAST_RELEASE)
+    with Cluster(tmp_path, binary=old) as cluster:
+        upgrade = Upgrade(cluster, tells_all=True)
+        hold_level(cluster.nodes[0])
+        for binary in (BINARY, old, BINARY):
+            upgrade.roll(binary)
         upgrade.finish()
 
 
