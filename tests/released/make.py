@@ -14,6 +14,7 @@ sys.path[:0] = [os.path.dirname(HERE), os.path.join(os.path.dirname(HERE), "e2e"
 
 import contents  # noqa: E402
 import feed_contents  # noqa: E402
+import key_contents  # noqa: E402
 import site_contents  # noqa: E402
 import transfer_contents  # noqa: E402
 from cluster import Cluster, Node  # noqa: E402
@@ -66,6 +67,7 @@ def make(size: int, archive: str) -> None:
             contents.fill_shared(cluster.nodes[0])
             contents.fill_limits(cluster.nodes[0])
             contents.fill_sign_on(cluster.nodes[0])
+            key_contents.fill(cluster.nodes[0])
             feed_contents.fill(cluster.nodes[0])
             with tempfile.TemporaryDirectory() as elsewhere, Cluster(elsewhere, 1) as source:
                 transfer_contents.fill(cluster.nodes[0], source.nodes[0])
