@@ -107,7 +107,6 @@ std::vector<Verb> with_replication_verbs(std::vector<Verb> verbs) {
 
 // In an order in which each of them has something to do.
 std::vector<Verb> basic_verbs() {
-    const std::string node = R"({"node":"a"})";
     return {
         {"/v1/status", ""},
         {"/v1/metrics", "{}"},
@@ -180,6 +179,12 @@ std::vector<Verb> basic_verbs() {
         {"/v1/losses/put-back", R"({"bucket":"bucket7","key":"k","version_id":"null","size":1})",
          404},
         {"/v1/losses/piece", R"({"session":1,"offset":0})", 404},
+    };
+}
+
+std::vector<Verb> cluster_verbs() {
+    const std::string node = R"({"node":"a"})";
+    return {
         {"/v1/cluster/token", "{}"},
         {"/v1/cluster/can-stop", node},
         {"/v1/cluster/transfer", node},
@@ -233,6 +238,7 @@ std::vector<Verb> site_verbs() {
         {"/v1/site/allow", R"({"bucket":"second","tags":true})", 409},
         {"/v1/site/only-here", "{}", 409},
     };
+}
 }
 
 std::vector<Verb> all_verbs() {

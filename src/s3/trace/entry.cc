@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <tuple>
 #include <utility>
 
 #include "base/encoding.h"
@@ -164,8 +165,10 @@ void TraceEntry::finish(const Ending& ending) {
     runtime::Clock& clock = context_->world->clock;
     request_.time = base::iso8601(clock.unix_ms());
     request_.duration_us = ending.duration_us;
-    if (!request_.is_verified && !claimed_key_.empty())
-        (void)name_claimed_key(*context_, claimed_key_, &request_);
+    if (!request_.is_verified && !claimed_key_.empty()) {
+        // If the key cannot be read, the request is still shown, without a name.
+        std::ignore = name_claimed_key(*context_, claimed_key_, &request_);
+    }
     std::vector<Traced> all;
     for (const DeletedKey& key : deleted_) {
         if (!key.error_code.empty()) all.push_back(of_key(key));
