@@ -22,10 +22,10 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kWalRetrySync, 484},
         {Bug::kWalTruncateOnDamage, 2635},
         {Bug::kWalStaleRecord, 17},
-        {Bug::kShardNoAddress, 31},
-        {Bug::kCollectPinned, 636},
-        {Bug::kOrphanInFlight, 66},
-        {Bug::kDropBeforeFlush, 57},
+        {Bug::kShardNoAddress, 546},
+        {Bug::kCollectPinned, 517},
+        {Bug::kOrphanInFlight, 291},
+        {Bug::kDropBeforeFlush, 159},
         {Bug::kPreconditionTooEarly, 180},
         {Bug::kListSkipsAtBorder, 5},
         {Bug::kDeleteForgotten, 5},
@@ -33,12 +33,12 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
     }};
     constexpr std::array<std::pair<Bug, std::uint64_t>, 40> kClusters{{
         {Bug::kRaftVoteLost, 1119},     {Bug::kRaftAckBeforeSync, 3},
-        {Bug::kRaftStaleReads, 575},    {Bug::kRaftKeepConflict, 82},
-        {Bug::kRaftVoteForShorter, 19}, {Bug::kPreconditionTooEarly, 31},
+        {Bug::kRaftStaleReads, 525},    {Bug::kRaftKeepConflict, 82},
+        {Bug::kRaftVoteForShorter, 31}, {Bug::kPreconditionTooEarly, 31},
         {Bug::kShardAckBeforeSync, 7},  {Bug::kAckBelowFloor, 7},
-        {Bug::kLayoutFenceIgnored, 1},  {Bug::kSettleUnfetched, 6},
+        {Bug::kLayoutFenceIgnored, 18}, {Bug::kSettleUnfetched, 6},
         {Bug::kParityWrong, 4},         {Bug::kRepairUnverified, 25},
-        {Bug::kReadWrongSlot, 100},     {Bug::kReplaceBeforeSync, 6},
+        {Bug::kReadWrongSlot, 100},     {Bug::kReplaceBeforeSync, 7},
         {Bug::kLevelTooEarly, 12},      {Bug::kNullMixUp, 56},
         {Bug::kBypassCompliance, 276},  {Bug::kExpireLocked, 148},
         {Bug::kStragglerLost, 33},      {Bug::kBodyKeyReused, 56},
@@ -51,7 +51,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kLastShardRemoved, 10},   {Bug::kStopIgnoresLinks, 69},
         {Bug::kWellIgnoresLinks, 69},   {Bug::kDownCounted, 122},
         {Bug::kChangeUnsent, 41},       {Bug::kLocksUncompared, 118},
-        {Bug::kCoverUnseen, 2},         {Bug::kUnlockFollows, 2},
+        {Bug::kCoverUnseen, 2},         {Bug::kUnlockFollows, 18},
     }};
     const auto seed_in = [bug](const auto& seeds) {
         const auto found =
