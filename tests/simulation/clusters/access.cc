@@ -45,14 +45,19 @@ class AccessClient {
     }
 
   private:
-    // Each operation takes the parameters that it needs.
     [[nodiscard]] S3Request about_user(const std::string& action) const {
         S3Request request;
         request.signer.service = "iam";
         request.mode = BodyMode::kSigned;
-        request.query = {
-            {"Action", action},     {"UserName", user_},   {"AccessKeyId", lasting_key_},
-            {"Status", "Inactive"}, {"PolicyName", "all"}, {"PolicyDocument", kAllButBypass}};
+        auto& query = request.query;
+        query.emplace_back("Action", action);
+        if (action != "GetSessionToken") query.emplace_back("UserName", user_);
+        if (action == "DeleteAccessKey" || action == "UpdateAccessKey") {
+            query.emplace_back("AccessKeyId", lasting_key_);
+        }
+        if (action == "UpdateAccessKey") query.emplace_back("Status", "Inactive");
+        if (action.ends_with("UserPolicy")) query.emplace_back("PolicyName", "all");
+        if (action == "PutUserPolicy") query.emplace_back("PolicyDocument", kAllButBypass);
         return request;
     }
 
