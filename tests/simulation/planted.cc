@@ -47,9 +47,9 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kMarkerLost, 23},         {Bug::kRevokedKeyKept, 32},
         {Bug::kBypassUnpermitted, 28},  {Bug::kQuotaTooEarly, 9},
         {Bug::kOldEpochAdmitted, 8},    {Bug::kShardsUnsought, 30},
-        {Bug::kReaderJoinsLate, 73},    {Bug::kEventLostAtNewLeader, 25},
+        {Bug::kReaderJoinsLate, 20},    {Bug::kEventLostAtNewLeader, 25},
         {Bug::kLastShardRemoved, 10},   {Bug::kStopIgnoresLinks, 69},
-        {Bug::kWellIgnoresLinks, 69},   {Bug::kDownCounted, 122},
+        {Bug::kWellIgnoresLinks, 69},   {Bug::kDownCounted, 111},
         {Bug::kChangeUnsent, 41},       {Bug::kLocksUncompared, 118},
         {Bug::kCoverUnseen, 2},         {Bug::kUnlockFollows, 18},
     }};
