@@ -239,12 +239,12 @@ std::vector<Verb> site_verbs() {
         {"/v1/site/only-here", "{}", 409},
     };
 }
-}
 
 std::vector<Verb> all_verbs() {
     std::vector<Verb> all = import_verbs();
     for (Verb& verb : site_verbs()) all.push_back(std::move(verb));
     for (Verb& verb : basic_verbs()) all.push_back(std::move(verb));
+    for (Verb& verb : cluster_verbs()) all.push_back(std::move(verb));
     return all;
 }
 
