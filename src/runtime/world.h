@@ -130,6 +130,8 @@ struct Inode {
     bool is_number_lasting = false;  // the next mount shows the same
 };
 
+class Drive;  // drives.h
+
 // The data directory. Paths are relative to it, '/'-separated, and never contain user input.
 // Directory operations (create, rename, remove) are durable once sync_dir(parent) returned.
 class Disk {
@@ -162,6 +164,8 @@ class Disk {
     virtual std::uint64_t errors() = 0;
     // Absolute path for libraries that open files themselves (RocksDB); empty in simulation.
     virtual std::string real_path(std::string_view path) = 0;
+    // The drive on which real_path() lies, so that such a library can be guarded too. May be null.
+    virtual std::shared_ptr<Drive> drive_of(std::string_view /*path*/) { return nullptr; }
 };
 
 // A whole small file at a time. write_file replaces atomically and durably (temporary + rename +

@@ -490,6 +490,14 @@ constexpr LevelRow kLevelRows[] = {
     {14, "KeyUse", "last_ms service is_brought"},
     {14, "NoteKeyUses.Use", "access_key_id created_ms at_ms service"},
     {14, "User", "stopped_ms"},
+
+    {15, "Command.put_disks", "node_id disks"},
+    {15, "Command.remove_disk", "disk_id lost"},
+    {15, "Command.set_disk_state", "disk_id state instead_of"},
+    {15, "DeleteObject", "if_mark"},
+    {15, "Disk", "disk_id number capacity_bytes state replaces path device serial shares_with"},
+    {15, "Disk.State", "ACTIVE DRAINING DEAD"},
+    {15, "Node", "disks last_disk_number"},
 };
 
 }  // namespace
