@@ -23,6 +23,7 @@
 #include "limit/limiter.h"
 #include "meta/replica/replica.h"
 #include "node/data_dir.h"
+#include "node/disks/options.h"
 #include "objects/local_node.h"
 #include "reconcile/options.h"
 #include "runtime/world.h"
@@ -79,6 +80,7 @@ struct Options {
     reconcile::Options reconcile;
     feed::Options feed;
     transfer::Options transfer;
+    DiskOptions disks;
     shards::Options shards;
     meta::GroupOptions meta;
     std::uint64_t disk_probe_ms = 1000;  // between two probes of the disk
@@ -153,7 +155,7 @@ class Node {
     virtual admin::Backend& backend() = 0;
     virtual reconcile::Reconciler& reconciler() = 0;
     virtual keys::KeyRing& key_ring() = 0;
-    virtual shards::Store& shards() = 0;
+    virtual shards::Store& shards() = 0;  // of the first disk that is in use
     virtual cluster::Cluster& cluster() = 0;
     virtual meta::Replica& metadata() = 0;
     virtual base::Metrics& metrics() = 0;
