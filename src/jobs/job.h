@@ -66,6 +66,8 @@ struct Spec {
     std::function<Step(Job*)> step;
     // After the last step of a turn: the node leads no more, or the job ends. On the same loop.
     std::function<runtime::Task<void>()> resign = {};
+    // Each disk has such a job, and is its subject. The list has one row for all that work.
+    bool is_of_disk = false;
 };
 
 struct Status : Standing {
@@ -75,6 +77,7 @@ struct Status : Standing {
     bool is_chore = false;
     std::string_view room;
     bool is_stalled = false;
+    bool is_of_disk = false;
 };
 
 // Any loop, except where said.

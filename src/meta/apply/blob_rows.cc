@@ -59,6 +59,7 @@ Result<std::optional<NodeId>> holder_of(const Txn& txn, const proto::Blob& blob)
 Result<void> enter_blob(Txn& txn, const BlobEntry& entry) {
     TRY(put_live(txn, entry));
     if (entry.blob.missing() != 0) txn.put(degraded_row(entry.id), std::string());
+    if (entry.blob.is_narrowed()) txn.put(narrowed_row(entry.id), std::string());
     if (entry.blob.has_seal()) {
         TRY(count_seal(txn, entry.blob.seal(), 1, 0));
     }
@@ -107,6 +108,7 @@ Result<void> mark_found(Txn& txn, BlobEntry entry) {
 Result<void> retire_blob(Txn& txn, BlobEntry entry) {
     TRY_ASSIGN(const std::uint32_t level, load_level(txn));
     if (const auto named = BlobId::from_bytes(entry.blob.logical())) txn.erase(alias_row(*named));
+    if (entry.blob.is_narrowed()) txn.erase(narrowed_row(entry.id));
     if (entry.blob.missing() != 0) txn.erase(degraded_row(entry.id));
     if (is_accepted_as_lost(entry.blob)) txn.erase(lost_blob_row(entry.id));
     proto::Garbage garbage;

@@ -273,6 +273,7 @@ std::string blobs_of_partition(std::uint16_t partition) {
     return partition_keyed(Table::kBlob, partition);
 }
 std::string degraded_row(const BlobId& blob) { return blob_keyed(Table::kDegraded, blob); }
+std::string narrowed_row(const BlobId& blob) { return blob_keyed(Table::kNarrowed, blob); }
 std::string lost_blob_row(const BlobId& blob) { return blob_keyed(Table::kLostBlob, blob); }
 std::string loss_row(const BucketId& bucket, std::string_view key, const VersionId& version) {
     return keyed(Table::kLoss, bucket, key).append(version.view());

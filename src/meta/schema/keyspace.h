@@ -47,6 +47,7 @@ enum class Table : unsigned char {
     kGarbage = 'g',         // partition (be16) | blob id -> Garbage
     kGarbageByAge = 'a',    // partition | since_ms (be64) | blob id -> nothing; since level 4
     kDegraded = 'D',        // partition | blob id -> nothing: a live blob with missing slots
+    kNarrowed = '<',        // partition | blob id -> nothing: Blob.is_narrowed; since level 15
     kLostBlob = 'Z',        // partition | blob id -> nothing: its loss is accepted; since level 7
     kLoss = 'V',            // bucket id | escaped key | version id -> Loss; since level 7
     kAlias = 'A',           // partition | blob id that parts name -> the id it lies under now
@@ -176,6 +177,7 @@ std::string garbage_of_partition(std::uint16_t partition);  // prefix: by age
 std::optional<BlobId> blob_of_age_row(std::string_view row);
 std::string blobs_of_partition(std::uint16_t partition);  // prefix: the live ones
 std::string degraded_row(const BlobId& blob);
+std::string narrowed_row(const BlobId& blob);
 std::string lost_blob_row(const BlobId& blob);
 std::string loss_row(const BucketId& bucket, std::string_view key, const VersionId& version);
 std::string losses_of_bucket(const BucketId& bucket);  // prefix

@@ -491,6 +491,7 @@ constexpr LevelRow kLevelRows[] = {
     {14, "NoteKeyUses.Use", "access_key_id created_ms at_ms service"},
     {14, "User", "stopped_ms"},
 
+    {15, "Blob", "is_narrowed"},
     {15, "Command.put_disks", "node_id disks"},
     {15, "Command.remove_disk", "disk_id lost"},
     {15, "Command.set_disk_state", "disk_id state instead_of"},

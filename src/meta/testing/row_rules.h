@@ -115,6 +115,9 @@ class RowRules {
             case Table::kDegraded:
                 degraded_.insert(row.substr(2));
                 return;
+            case Table::kNarrowed:
+                narrowed_.insert(row.substr(2));
+                break;
             case Table::kLostBlob:
                 lost_.insert(row.substr(2));
                 return;
@@ -233,6 +236,7 @@ class RowRules {
             const bool is_lost = is_accepted_as_lost(blob);
             require(lost_.contains(id) == is_lost, "lost", id);
             require(degraded_.contains(id) == (blob.missing() != 0 && !is_lost), "degraded", id);
+            require(narrowed_.contains(id) == blob.is_narrowed(), "narrowed", id);
             const std::uint32_t missing = static_cast<std::uint32_t>(std::popcount(blob.missing()));
             require(blob.missing() >> width_of(blob) == 0, "missing slots beyond", id);
             require(blob.placed() || missing == 0, "missing and not placed", id);
@@ -244,6 +248,7 @@ class RowRules {
             require(since_.contains(id) && since_.at(id) == since_ms, "age of garbage", id);
         }
         for (const std::string& id : degraded_) require(live_.contains(id), "degraded", id);
+        for (const std::string& id : narrowed_) require(live_.contains(id), "narrowed", id);
         for (const std::string& id : lost_) require(live_.contains(id), "lost", id);
     }
     // What is encrypted can be opened, and every version of a key knows how much needs it.
@@ -338,6 +343,7 @@ class RowRules {
     Counts since_;  // of it
     Counts ages_;
     std::set<std::string> degraded_;
+    std::set<std::string> narrowed_;
     std::set<std::string> lost_;
     std::map<std::string, proto::MasterKey> masters_;
     std::set<std::pair<std::string, std::uint32_t>> secrets_;  // by row: what seals it

@@ -144,6 +144,9 @@ class View {
     // out: who repairs or collects must get past them.
     [[nodiscard]] Result<std::vector<BlobEntry>> degraded(std::optional<BlobId> after,
                                                           std::size_t limit) const;
+    // The same of live blobs that are to be widened.
+    [[nodiscard]] Result<std::vector<BlobEntry>> narrowed(std::optional<BlobId> after,
+                                                          std::size_t limit) const;
     // The same of live blobs whose loss is accepted.
     [[nodiscard]] Result<std::vector<BlobEntry>> lost_blobs(std::optional<BlobId> after,
                                                             std::size_t limit) const;

@@ -126,6 +126,11 @@ Result<std::vector<BlobEntry>> View::degraded(std::optional<BlobId> after,
     return blobs_listed_in(*this, Table::kDegraded, after ? degraded_row(*after) : "", limit);
 }
 
+Result<std::vector<BlobEntry>> View::narrowed(std::optional<BlobId> after,
+                                              std::size_t limit) const {
+    return blobs_listed_in(*this, Table::kNarrowed, after ? narrowed_row(*after) : "", limit);
+}
+
 Result<std::vector<BlobEntry>> View::lost_blobs(std::optional<BlobId> after,
                                                 std::size_t limit) const {
     return blobs_listed_in(*this, Table::kLostBlob, after ? lost_blob_row(*after) : "", limit);
