@@ -12,6 +12,7 @@
 #include "admin/alarms/health_checks.h"
 #include "admin/alarms/key_alarms.h"
 #include "admin/alarms/key_watch.h"
+#include "admin/disk_control.h"
 #include "admin/identities.h"
 #include "admin/metadata_backup.h"
 #include "admin/node_facts.h"
@@ -65,8 +66,7 @@ struct Backend {
     meta::Replica* metadata = nullptr;
     cluster::Cluster* cluster = nullptr;
     const cluster::Witness* witness = nullptr;
-    shards::Store* shards = nullptr;
-    disks::Watch* disk_watch = nullptr;
+    DiskControl* disks = nullptr;
     objects::DataPath* data_path = nullptr;
     reconcile::Reconciler* reconciler = nullptr;
     feed::Readers* feed = nullptr;

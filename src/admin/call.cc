@@ -14,7 +14,7 @@ TraceCall::TraceCall(Backend* node) : ClusterCall(node), trace(node->trace) {}
 UsersCall::UsersCall(Backend* node) : Call(node), identities(node->identities), root(node->root) {}
 RepairCall::RepairCall(Backend* node)
     : Call(node), reconciler(node->reconciler), key_ring(node->key_ring) {}
-DiskCall::DiskCall(Backend* node) : Call(node), disk_watch(node->disk_watch) {}
+DiskCall::DiskCall(Backend* node) : ClusterCall(node), disks(node->disks) {}
 FeedCall::FeedCall(Backend* node) : Call(node), feed(node->feed) {}
 EventsCall::EventsCall(Backend* node)
     : Call(node), state(node->state), waiting_readers(node->waiting_readers) {}

@@ -13,9 +13,6 @@
 namespace hamster::cluster {
 class Cluster;
 }
-namespace hamster::disks {
-class Watch;
-}
 namespace hamster::feed {
 class Readers;
 }
@@ -38,6 +35,7 @@ class Jobs;
 namespace hamster::admin {
 
 struct Backend;
+class DiskControl;
 class Identities;
 class MetadataBackup;
 class Recorder;
@@ -105,9 +103,9 @@ struct RepairCall : Call {
     keys::KeyRing* key_ring;
 };
 
-struct DiskCall : Call {
+struct DiskCall : ClusterCall {
     explicit DiskCall(Backend* node);
-    disks::Watch* disk_watch;
+    DiskControl* disks;
 };
 
 struct FeedCall : Call {

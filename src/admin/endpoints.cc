@@ -66,7 +66,7 @@ HttpAnswer Endpoints::ready() {
     if (!checked) {
         return text(503, "not ready: " + base::with_node_names(checked.error().context));
     }
-    return text(200, node_->shards->is_full() ? "ready, but full: writes answer 507" : "ready");
+    return text(200, node_->disks->sums().is_full ? "ready, but full: writes answer 507" : "ready");
 }
 
 }  // namespace hamster::admin

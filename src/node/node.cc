@@ -31,6 +31,7 @@
 #include "node/front.h"
 #include "node/level_promise.h"
 #include "node/lost_vote.h"
+#include "node/one_disk.h"
 #include "node/reserve.h"
 #include "node/root_marks.h"
 #include "node/saved_flags.h"
@@ -165,6 +166,7 @@ class NodeImpl final : public Node {
     std::unique_ptr<feed::Readers> feed_;
     std::unique_ptr<transfer::Jobs> transfers_;
     std::unique_ptr<disks::Watch> disk_watch_;
+    std::unique_ptr<OneDisk> one_disk_;
     std::unique_ptr<admin::AlarmWatch> alarms_;
     std::unique_ptr<runtime::TlsServer> tls_;
     std::unique_ptr<s3::BucketTraffic> traffic_;
@@ -457,8 +459,9 @@ void NodeImpl::complete_backend(std::string name) {
     backend_.metadata = group_.get();
     backend_.cluster = cluster_.get();
     backend_.witness = witness_.get();
-    backend_.shards = shards_.get();
-    backend_.disk_watch = disk_watch_.get();
+    one_disk_ = std::make_unique<OneDisk>(&control_->disk, shards_.get(), disk_watch_.get(),
+                                          backend_.facts.node);
+    backend_.disks = one_disk_.get();
     backend_.data_path = data_path_.get();
     backend_.reconciler = reconciler_.get();
     backend_.key_ring = ring_.get();

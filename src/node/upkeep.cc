@@ -26,7 +26,7 @@ jobs::Step keep_spares(admin::Backend* node) {
 
 Task<bool> may_rebuild_index(admin::Backend* node) {
     if (node->cluster->roster().nodes().size() <= 1) {
-        const shards::Stats stats = node->shards->stats();
+        const shards::Stats stats = node->disks->sums().stats;
         co_return std::min(stats.live_bytes, stats.shards * shards::kSliceBytes) <=
             kMostRebuiltAloneBytes;
     }
@@ -37,7 +37,7 @@ Task<bool> may_rebuild_index(admin::Backend* node) {
 }
 
 jobs::Step watch_index(admin::Backend* node, std::function<void()> on_damage) {
-    if (!node->shards->stats().is_index_damaged) co_return jobs::Next::idle();
+    if (!node->disks->sums().stats.is_index_damaged) co_return jobs::Next::idle();
     const bool may = co_await may_rebuild_index(node);
     if (may && node->state == admin::State::kServing) on_damage();
     co_return jobs::Next::waits_for("a restart of this node");

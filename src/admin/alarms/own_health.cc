@@ -54,15 +54,14 @@ proto::Health own_health(const Backend& node) {
     health.set_ready_for(node.cluster->rotation().ready_for());
     health.set_version(node.facts.release);
     health.set_applied(node.metadata->driver().applied().value);
-    health.set_full(node.shards->is_full());
-    const shards::Stats held = node.shards->stats();
+    const DiskControl::Sums sums = node.disks->sums();
+    health.set_full(sums.is_full);
+    const shards::Stats& held = sums.stats;
     fill_in({held.shards, held.live_bytes}, health.mutable_repair()->mutable_held());
     health.set_refusal(node.data_path->health().refusal());
-    if (std::string failure = node.disk_watch->failure(); !failure.empty()) {
-        health.set_refusal(std::move(failure));
-    }
+    if (!sums.failure.empty()) health.set_refusal(sums.failure);
     health.set_not_serving(why_not_serving(node));
-    health.set_disk_degraded(node.disk_watch->reason());
+    health.set_disk_degraded(sums.degraded);
     if (node.metadata->driver().waits_for_space()) {
         health.set_trouble("no space for the metadata's log");
     }
@@ -84,7 +83,7 @@ proto::Health own_health(const Backend& node) {
     health.set_key_alarm(node.key_watch->alarm());
     health.set_audit_stream_error(node.feed->exporter().stream_error());
     node.key_alarms->fill_in(&health);
-    if (const auto space = node.control->disk.space()) {
+    if (const auto& space = sums.space) {
         health.set_disk_free_bytes(space->free_bytes);
         health.set_disk_total_bytes(space->total_bytes);
     }
@@ -92,7 +91,7 @@ proto::Health own_health(const Backend& node) {
     *health.mutable_concerns() = node.alarms->concerns();
     health.set_uptime_s(node.uptime_s());
     node.recorder->vitals().fill_in(&health);
-    health.set_corrupt_slices(node.shards->stats().corrupt_slices);
+    health.set_corrupt_slices(held.corrupt_slices);
     fill_in(node.reconciler->report(), health.mutable_repair());
     return health;
 }

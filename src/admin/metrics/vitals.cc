@@ -113,7 +113,7 @@ void Vitals::collect_times() {
 runtime::Task<void> Vitals::measure() {
     measure_clock();
     measure_stalls();
-    if (const auto space = node_->control->disk.space()) {
+    if (const auto space = node_->disks->sums().space) {
         node_->status_gauges->set_disk(*space);
         disk_trend_.note(node_->control->clock.now(),
                          space->free_bytes - std::min(space->free_bytes, sources_.reserve_bytes));

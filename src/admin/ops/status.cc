@@ -55,7 +55,8 @@ std::optional<std::uint64_t> recovered_to_ms(const Backend& node) {
 }
 
 Result<void> add_storage(const Backend& node, NodeStatus* status) {
-    const shards::Stats stats = node.shards->stats();
+    const DiskControl::Sums sums = node.disks->sums();
+    const shards::Stats& stats = sums.stats;
     status->stored_bytes = stats.live_bytes;
     status->disk_bytes = stats.disk_bytes;
     status->corrupt_slices = stats.corrupt_slices;
@@ -65,10 +66,10 @@ Result<void> add_storage(const Backend& node, NodeStatus* status) {
     status->scrub_damaged_shards = reconciled.scrub_damaged;
     status->repair_damaged_shards = reconciled.damaged.blobs;
     status->shards_beyond_repair = reconciled.beyond_repair;
-    TRY_ASSIGN(const runtime::DiskSpace space, node.control->disk.space());
+    const runtime::DiskSpace space = sums.space.value_or(runtime::DiskSpace{});
     status->disk_free_bytes = space.free_bytes;
     status->disk_total_bytes = space.total_bytes;
-    status->full = node.shards->is_full();
+    status->full = sums.is_full;
     status->garbage_blobs =
         static_cast<std::uint64_t>(node.metrics->gauge("hamster_garbage_blobs", "").value());
     status->garbage_bytes =
@@ -94,7 +95,7 @@ std::string damage_of_stores(const Backend& node) {
     if (!node.metadata->is_in_doubt() && node.metadata->here().rows().is_store_damaged()) {
         return of_metadata + "a read has failed";
     }
-    if (node.shards->stats().is_index_damaged) {
+    if (node.disks->sums().stats.is_index_damaged) {
         return "the shard index is damaged: restart this node, which rebuilds it";
     }
     return {};

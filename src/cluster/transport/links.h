@@ -58,6 +58,7 @@ inline constexpr rpc::Method kReport{41};       // its part of a bug report
 inline constexpr rpc::Method kTryLinks{42};     // TryLinksRequest -> LinkReport
 inline constexpr rpc::Method kConfirmMove{43};  // nothing -> nothing
 inline constexpr rpc::Method kTrace{44};        // its requests, for who watches them
+inline constexpr rpc::Method kDisks{45};        // admin/ops/disks/own_disks.h
 
 class CopyGuard;
 

@@ -1,0 +1,173 @@
+// Admin operations on the disks of any member. A request names a disk as "n1/d3" or by its id; or
+// as "d3" or by its path, together with `node`. An empty `node` is the one that is asked.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/operation.h"
+#include "admin/ops/disks/disk_status.h"
+#include "admin/ops/layout.h"
+#include "admin/ops/members.h"
+
+namespace hamster::admin {
+
+struct DisksRequest {
+    std::string node{};
+    Fields fields() { return {{"node", &node}}; }
+};
+
+struct NodeDisks {
+    std::string node{};
+    std::string host{};
+    bool up = false;
+    std::vector<DiskStatus> disks{};
+    std::optional<MirrorStatus> mirrors{};
+    Fields fields() {
+        return {{"node", &node},
+                {"host", &host},
+                {"up", &up},
+                {"disks", &disks},
+                {"mirrors", &mirrors, kOrNull}};
+    }
+};
+struct DiskList {
+    std::vector<NodeDisks> nodes{};
+    std::optional<LayoutStatus> layout{};
+    std::string incomplete{};  // why only the node that was asked is listed, without slots
+    Fields fields() {
+        return {{"nodes", &nodes}, {"layout", &layout, kOrNull}, {"incomplete", &incomplete}};
+    }
+};
+// POST /v1/disks. Here an empty `node` means all.
+runtime::Task<Result<DiskList>> list_disks(WholeCall* call, DisksRequest request);
+
+// An empty directory that can become a disk.
+struct FreePath {
+    std::string path{};
+    std::string device{};
+    std::string serial{};
+    std::string model{};
+    std::uint64_t total_bytes = 0;
+    Fields fields() {
+        return {{"path", &path},
+                {"device", &device},
+                {"serial", &serial},
+                {"model", &model},
+                {"total_bytes", &total_bytes}};
+    }
+};
+struct FreePaths {
+    std::string node{};
+    std::vector<FreePath> paths{};
+    Fields fields() { return {{"node", &node}, {"paths", &paths}}; }
+};
+// POST /v1/disks/free
+runtime::Task<Result<FreePaths>> list_free_paths(DiskCall* node, DisksRequest request);
+
+struct AddDiskRequest {
+    std::string node{};
+    std::string path{};
+    bool same_device = false;
+    Caller caller = nullptr;
+    Fields fields() {
+        return {{"node", &node},
+                {"path", &path, kRequired},
+                {"same_device", &same_device, kNeedsSocket}};
+    }
+};
+struct AddedDisk {
+    std::string disk{};
+    std::string disk_id{};
+    std::string path{};
+    std::string device{};
+    std::string serial{};
+    std::uint64_t capacity_bytes = 0;
+    std::string replaces{};
+    bool unnamed = false;
+    Fields fields() {
+        return {{"disk", &disk},         {"disk_id", &disk_id}, {"path", &path},
+                {"device", &device},     {"serial", &serial},   {"capacity_bytes", &capacity_bytes},
+                {"replaces", &replaces}, {"unnamed", &unnamed}};
+    }
+};
+// POST /v1/disks/add. Only the control socket of the node itself may name any path: free_paths.h.
+runtime::Task<Result<AddedDisk>> add_disk(DiskCall* node, AddDiskRequest request);
+
+struct ReplaceDiskRequest {
+    std::string node{};
+    std::string disk{};
+    std::string path{};  // empty: where the old one was
+    bool same_device = false;
+    Caller caller = nullptr;
+    Fields fields() {
+        return {{"node", &node},
+                {"disk", &disk, kRequired},
+                {"path", &path},
+                {"same_device", &same_device, kNeedsSocket}};
+    }
+};
+// POST /v1/disks/replace. The old disk is removed by itself when it is empty.
+runtime::Task<Result<AddedDisk>> replace_disk(DiskCall* node, ReplaceDiskRequest request);
+
+struct DrainDiskRequest {
+    std::string node{};
+    std::string disk{};
+    bool agreed = false;
+    Fields fields() { return {{"node", &node}, {"disk", &disk, kRequired}, {"agreed", &agreed}}; }
+};
+struct DiskDrain {
+    std::string disk{};
+    std::string disk_id{};
+    bool draining = false;
+    std::optional<DrainQuestion> question{};  // as for a node; then nothing was done
+    Fields fields() {
+        return {{"disk", &disk},
+                {"disk_id", &disk_id},
+                {"draining", &draining},
+                {"question", &question}};
+    }
+};
+// POST /v1/disks/drain
+runtime::Task<Result<DiskDrain>> drain_disk(DiskCall* node, DrainDiskRequest request);
+
+struct DiskRequest {
+    std::string node{};
+    std::string disk{};
+    Fields fields() { return {{"node", &node}, {"disk", &disk, kRequired}}; }
+};
+// POST /v1/disks/undrain
+runtime::Task<Result<DiskDrain>> undrain_disk(DiskCall* node, DiskRequest request);
+
+struct RemoveDiskRequest {
+    std::string node{};
+    std::string disk{};
+    bool lost = false;  // give up the data that only this disk has
+    bool agreed = false;
+    Fields fields() {
+        return {{"node", &node},
+                {"disk", &disk, kRequired},
+                {"lost", &lost, kNeedsSocket},
+                {"agreed", &agreed}};
+    }
+};
+struct DiskRemoval {
+    std::string disk{};
+    std::string disk_id{};
+    std::string path{};
+    bool removed = false;
+    std::optional<LossQuestion> question{};  // then nothing was done
+    Fields fields() {
+        return {{"disk", &disk},
+                {"disk_id", &disk_id},
+                {"path", &path},
+                {"removed", &removed},
+                {"question", &question}};
+    }
+};
+// POST /v1/disks/remove
+runtime::Task<Result<DiskRemoval>> remove_disk(DiskCall* node, RemoveDiskRequest request);
+
+}  // namespace hamster::admin
