@@ -1,10 +1,10 @@
 hamster_room(objects
     SOURCES ahead_reader.cc body_memory.cc body_write.cc data_path.cc extent.cc layout_follower.cc
-        layout_table.cc local_shards.cc loop_state.cc pins.cc
+        layout_table.cc local_disks.cc local_shards.cc loop_state.cc pins.cc
         placing.cc read_path.cc sealed_body.cc shape.cc shard_search.cc shard_write.cc stored_source.cc
         stripe_fetch.cc target_chooser.cc write_path.cc peers/exchange.cc peers/incoming_writes.cc
         peers/keep_sender.cc peers/overload.cc peers/peer_health.cc peers/shard_client.cc
-        peers/shard_server.cc peers/departure.cc
+        peers/shard_server.cc peers/departure.cc peers/disk_owners.cc
     DEPS hamster_disks hamster_erasure hamster_placement hamster_keys)
 hamster_test(objects
     SOURCES ../../tests/simulation/partitions.cc ahead_reader_test.cc body_write_test.cc

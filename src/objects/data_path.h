@@ -30,7 +30,7 @@ namespace hamster::objects {
 
 class DataPath final : public Service {
   public:
-    // The pointers outlive it.
+    // The pointers outlive it. `shards`: of the first disk; null: all are added to disks().
     DataPath(runtime::World* control, meta::Group* metadata, shards::Store* shards, Options options,
              base::Metrics* metrics);
 
@@ -71,6 +71,7 @@ class DataPath final : public Service {
 
     // For the reconciler and the node.
     LocalNode& node() { return node_; }
+    LocalDisks& disks() { return node_.disks; }
     BodyMemory& memory() { return memory_; }
     LocalShards& local() { return local_; }
     PeerHealth& health() { return health_; }

@@ -1,4 +1,4 @@
-// This node as all parts of the data path see it: its metadata, its shard store, its id, its way to
+// This node as all parts of the data path see it: its metadata, its disks, its id, its way to
 // other nodes, and whether it is stopping. It knows none of those parts. Any loop, except where
 // said.
 #pragma once
@@ -11,6 +11,8 @@
 #include "base/ids.h"
 #include "keys/key_ring.h"
 #include "meta/group.h"
+#include "objects/local_disks.h"
+#include "objects/peers/disk_owners.h"
 #include "objects/peers/remote.h"
 #include "runtime/stop.h"
 #include "runtime/sync.h"
@@ -41,14 +43,23 @@ struct Options {
 
 class LocalNode {
   public:
-    // The pointers outlive it.
+    // The pointers outlive it. `store`: of the first disk; null: all disks are added later.
     LocalNode(runtime::World* control_loop, meta::Group* group, shards::Store* store, Options given)
-        : control(control_loop), metadata(group), shards(store), options(std::move(given)) {}
+        : control(control_loop),
+          metadata(group),
+          shards(store),
+          options(std::move(given)),
+          disks(options.self),
+          owners(group, &control_loop->clock) {
+        if (store != nullptr) disks.add(disks.first(), control, store);
+    }
 
     runtime::World* const control;
     meta::Group* const metadata;
     shards::Store* const shards;
     const Options options;
+    LocalDisks disks;
+    DiskOwners owners;
 
     [[nodiscard]] runtime::Time now() const { return control->clock.now(); }
     // A node has no id where there are no others.
@@ -63,6 +74,20 @@ class LocalNode {
     [[nodiscard]] bool is_shared() const {
         return options.remote != nullptr && options.remote->has_others();
     }
+
+    [[nodiscard]] base::NodeId node_of(const base::DiskId& disk) const {
+        return disks.knows(disk) ? options.self : owners.node_of(disk);
+    }
+    // Whether it is a disk of this node, in use or not.
+    [[nodiscard]] bool is_local(const base::DiskId& disk) const { return is_self(node_of(disk)); }
+    // Whether its node is likely to answer now, and uses it.
+    [[nodiscard]] bool is_disk_up(const base::DiskId& disk) const {
+        const base::NodeId node = node_of(disk);
+        if (is_self(node)) return disks.find(disk) != nullptr;
+        return is_up(node) && owners.is_in_use(node, disk);
+    }
+    // Whether shards may lie elsewhere than on the first disk of this node.
+    [[nodiscard]] bool is_spread() const { return disks.has_several() || is_shared(); }
 
     void begin_stop() { stop_.request(); }
     [[nodiscard]] bool is_stopping() const { return stop_.is_requested(); }

@@ -21,6 +21,20 @@ Result<Shape> read_shape(const Row& row) {
 Result<Shape> shape_of(const proto::Blob& blob) { return read_shape(blob); }
 Result<Shape> shape_of(const proto::BlobPlace& place) { return read_shape(place); }
 
+// Neither 2+2, 2+3 nor 4+3 is a profile, so the counts by geometry still tell old blobs from new.
+erasure::Profile sized_profile(std::uint64_t size, erasure::Profile profile) {
+    if (size <= kSmallBlobBytes) return {1, profile.m};
+    if (profile.k <= kWidestPlainK) return profile;
+    for (const std::uint32_t k : {2U, 4U}) {
+        if (2 * k <= profile.k && size <= k * kSmallBlobBytes) return {k, profile.m};
+    }
+    return profile;
+}
+
+bool is_of_profile(erasure::Profile geometry, erasure::Profile profile) {
+    return geometry == profile || geometry == sized_profile(geometry.k * kSmallBlobBytes, profile);
+}
+
 erasure::Profile profile_of(std::uint64_t size, const proto::Reencode& wanted) {
     return {size <= kSmallBlobBytes ? 1 : wanted.k(), wanted.m()};
 }

@@ -11,6 +11,9 @@
 
 namespace hamster::objects {
 
+// Profiles with more data shards came with nodes of several disks.
+inline constexpr std::uint32_t kWidestPlainK = 4;
+
 struct Shape {
     std::uint64_t size = 0;  // of the body, bytes; at least 1
     erasure::Geometry geometry;
@@ -35,6 +38,11 @@ struct Shape {
 Result<Shape> shape_of(const proto::Blob& blob);
 Result<Shape> shape_of(const proto::BlobPlace& place);
 
+// The geometry of a blob of this size in a store of `profile`. Small ones are copies. Profiles
+// wider than 4+2 cut bodies up to 512 KiB into fewer shards, because each shard costs a seek.
+erasure::Profile sized_profile(std::uint64_t size, erasure::Profile profile);
+// Whether sized_profile() gives this geometry to some size.
+bool is_of_profile(erasure::Profile geometry, erasure::Profile profile);
 // What a blob of this size becomes when it is re-encoded. Small ones become copies.
 erasure::Profile profile_of(std::uint64_t size, const proto::Reencode& wanted);
 // Whether a re-encoding is for this blob.

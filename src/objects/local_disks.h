@@ -1,0 +1,86 @@
+// The disks of this node that are in use. They come and go while requests run: whoever works with
+// one holds its pointer, and lets it go soon after the disk is out. Any thread, except where said.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "base/disk_id.h"
+#include "objects/budget.h"
+#include "runtime/world.h"
+#include "shards/store.h"
+
+namespace hamster::objects {
+
+class LocalDisk {
+  public:
+    LocalDisk(base::DiskId disk, runtime::World* own, shards::Store* store, runtime::Drive* drive,
+              std::string called);
+
+    const base::DiskId id;
+    const std::string name;       // for people: "d3"
+    runtime::World* const world;  // the control loop, with the files and the threads of this disk
+    shards::Store* const shards;
+    // What slices that other nodes read from this disk may take of BodyMemory::served().
+    const std::shared_ptr<MemoryBudget> served;
+
+    // Taken out of use, or cut off. Its errors then say nothing about a shard.
+    [[nodiscard]] bool is_out() const;
+    // Calls wait for it, and none has ended for a second.
+    [[nodiscard]] bool hangs() const;
+
+  private:
+    friend class LocalDisks;
+    runtime::Drive* const drive_;
+    std::atomic<bool> is_taken_out_{false};
+};
+using LocalDiskPtr = std::shared_ptr<LocalDisk>;
+
+// kUnavailable: the answer for a disk that is not in use, or that this node does not have.
+Error out_of_use(const base::DiskId& disk);
+
+class LocalDisks {
+  public:
+    explicit LocalDisks(const base::NodeId& self) : first_(base::first_disk_of(self)) {}
+
+    // It must not be in use. The pointers are needed until wait_until_unused() or DataPath::stop()
+    // has returned. `drive`: null unless it can be cut off. Control loop.
+    LocalDiskPtr add(base::DiskId disk, runtime::World* world, shards::Store* shards,
+                     runtime::Drive* drive = nullptr, std::string name = "d1");
+    // From now on the disk is down, as a node can be. Does nothing if it is out. Control loop.
+    void take_out(const base::DiskId& disk);
+    // After take_out(): until nobody holds its pointer, the caller neither. Then its store can be
+    // stopped. A drive that hangs must be cut off first. Control loop.
+    runtime::Task<void> wait_until_unused(base::DiskId disk, runtime::Clock* clock);
+    // The node has other disks than its first one, even if none of them is in use.
+    void note_several() { has_several_ = true; }
+
+    // Null: it is not in use. Zero is the first disk.
+    [[nodiscard]] LocalDiskPtr find(const base::DiskId& disk) const;
+    // Those in use, in id order.
+    [[nodiscard]] std::vector<LocalDiskPtr> all() const;
+    // Whether it is the first disk, or has been in use since the start.
+    [[nodiscard]] bool knows(const base::DiskId& disk) const;
+    // Once true, it stays so.
+    [[nodiscard]] bool has_several() const { return has_several_; }
+    [[nodiscard]] const base::DiskId& first() const { return first_; }
+
+  private:
+    struct Entry {
+        LocalDiskPtr disk;  // null: out of use
+        // Its LocalDisk objects that are alive.
+        std::shared_ptr<std::atomic<int>> alive = std::make_shared<std::atomic<int>>(0);
+    };
+
+    const base::DiskId first_;
+    std::atomic<bool> has_several_{false};
+    mutable std::mutex mutex_;
+    std::map<base::DiskId, Entry> entries_;
+};
+
+}  // namespace hamster::objects

@@ -1,0 +1,53 @@
+// Which node has which disk, and which of their disks the other nodes use. A disk never changes its
+// node, so the rows are read only for one that is new here. Any loop.
+#pragma once
+
+#include <map>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+#include "base/disk_id.h"
+#include "meta/group.h"
+#include "runtime/world.h"
+
+namespace hamster::objects {
+
+class DiskOwners {
+  public:
+    // The pointers outlive it.
+    DiskOwners(meta::Group* metadata, runtime::Clock* clock) : metadata_(metadata), clock_(clock) {}
+
+    // Right for each disk of a view that was taken on this node. Else node_of_first().
+    [[nodiscard]] base::NodeId node_of(const base::DiskId& disk) const;
+    // Whether the node has other disks than its first one.
+    [[nodiscard]] bool has_several(const base::NodeId& node) const;
+
+    // What the node has just said.
+    void note_in_use(const base::NodeId& node, std::vector<base::DiskId> disks);
+    // True until the node has said otherwise.
+    [[nodiscard]] bool is_in_use(const base::NodeId& node, const base::DiskId& disk) const;
+    // The disks that it used, if it has said nothing for so long.
+    [[nodiscard]] std::vector<base::DiskId> of_silent(const base::NodeId& node,
+                                                      runtime::Micros silence) const;
+
+  private:
+    struct Owner {
+        base::NodeId node;
+        std::optional<runtime::Time> guessed_at{};  // no row listed the disk then
+    };
+    struct Member {
+        bool has_several = false;
+        std::optional<runtime::Time> heard_at;
+        std::vector<base::DiskId> in_use;  // in id order
+    };
+    [[nodiscard]] base::NodeId read_owner(const base::DiskId& disk) const;
+
+    meta::Group* metadata_;
+    runtime::Clock* clock_;
+    mutable std::mutex mutex_;
+    mutable std::map<base::DiskId, Owner> owners_;
+    mutable std::map<base::NodeId, Member> members_;
+};
+
+}  // namespace hamster::objects
