@@ -86,6 +86,8 @@ enum class Bug {
     kLocksUncompared,  // a copy counts as equal although its lock is weaker
     kCoverUnseen,      // a copy counts as equal although clients get another current version there
     kUnlockFollows,    // a lock of a replica is lifted without the consent of its site
+    // Of nodes with several disks.
+    kStaleMirror,  // a start believes the first disk that has a log
 };
 
 struct PlantedBug {

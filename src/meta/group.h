@@ -66,6 +66,9 @@ struct CheckpointOptions {
     std::uint64_t after_bytes = 256ULL << 20;         // of the log, or as many as the metadata has
     std::uint64_t after_ms = 24ULL * 60 * 60 * 1000;  // of cluster time, if anything has changed
     std::uint64_t reserve_bytes = 1ULL << 30;         // space that is for other things
+    // True: the store may be lost while the log is not, as on a node with several disks. Then the
+    // last checkpoint stays, also on a full disk and when others vote. Control loop; may be empty.
+    std::function<bool()> are_vital = {};
 };
 
 struct GroupOptions {

@@ -128,6 +128,7 @@ struct Inode {
     std::uint64_t born_ns = 0;  // 0: the file system cannot be relied on to keep it
     std::uint64_t number = 0;
     bool is_number_lasting = false;  // the next mount shows the same
+    bool is_foreign = false;         // its owner is neither the user of this process nor root
 };
 
 class Drive;  // drives.h

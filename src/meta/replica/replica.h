@@ -85,6 +85,9 @@ class Replica : public Group {
     // Writes all that was acknowledged before the call to a checkpoint, at once; `path` is relative
     // to the data directory. Errors as view()'s and write_checkpoint()'s.
     virtual runtime::Task<Result<CheckpointInfo>> back_up(std::string path) = 0;
+    // Whether the log and the checkpoints of this node alone have all that the store has. If not,
+    // and checkpoints are vital, it begins one.
+    virtual bool can_rebuild_store() { return false; }
     // From here on nobody waits for a leader: who has none is answered at once. Nor does a snapshot
     // wait for space on the disk. Before stop().
     virtual void end_waiting() = 0;
