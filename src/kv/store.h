@@ -71,6 +71,14 @@ class Store {
     // Visible to later reads when it returns; durable only after a flush().
     virtual Result<void> write(Batch& batch) = 0;
     [[nodiscard]] virtual Result<std::optional<std::string>> get(std::string_view key) const = 0;
+    // As get(), but it never waits for the disk. kUnavailable: only get() can tell.
+    [[nodiscard]] virtual Result<std::optional<std::string>> peek(std::string_view key) const {
+        return get(key);
+    }
+    // Whether a write() may soon have to wait for the disk.
+    [[nodiscard]] virtual bool is_behind() const { return false; }
+    // Changes Options::cache_bytes, as far as blocks take it.
+    virtual void resize_cache(std::uint64_t /*bytes*/) {}
     virtual std::shared_ptr<const Snapshot> snapshot() const = 0;
     // Everything written before the call is durable when it returns. kNoSpace, kIo.
     virtual runtime::Task<Result<void>> flush() = 0;

@@ -32,14 +32,16 @@ class Drive {
     virtual BlockingPool& pool() = 0;
 
     // For a node that can do without this drive. From here on no call blocks a loop, and a call
-    // that is stuck for `limit` cuts the drive off.
+    // that is stuck for `limit` cuts the drive off. Only Disk::lock() may still wait, for two
+    // seconds at most (kTimeout): open its file first. Before, it uses the threads of the process.
     virtual void guard(Micros limit) = 0;
+    [[nodiscard]] virtual bool is_guarded() const = 0;
     // Ends all calls since guard(), and all later ones, with kIo; their memory is not touched any
     // more. A write that was under way may still arrive. Until then a lock stays taken.
     virtual void cut_off(std::string why) = 0;
     // Empty: it is not cut off.
     [[nodiscard]] virtual std::string why_cut_off() const = 0;
-    // For how long calls have waited while none has ended.
+    // For how long a call since guard() has waited while no write has reached the device.
     [[nodiscard]] virtual Micros stuck_for() const = 0;
 };
 

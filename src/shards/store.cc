@@ -47,7 +47,8 @@ class Handle final : public Writer {
 }  // namespace
 
 runtime::Task<Result<std::unique_ptr<Store>>> Store::open(runtime::World* control, std::string dir,
-                                                          Options options, base::Metrics* metrics) {
+                                                          Options options, base::Metrics* metrics,
+                                                          IndexPlace /*index*/) {
     HAMSTER_ASSERT(metrics != nullptr);
     const auto fit = [](std::uint64_t bytes) {
         return std::clamp(base::round_up(bytes, base::kBlock), kLeastSegment, kMostSegment);
@@ -148,6 +149,23 @@ Result<std::vector<ShardInfo>> StoreImpl::list(std::optional<ShardId> after,
                                                std::size_t limit) const {
     return core_.index->list(after, limit);
 }
+
+runtime::Task<Result<std::optional<ShardInfo>>> StoreImpl::look_up(ShardId id) {
+    co_return find(id);
+}
+
+runtime::Task<Result<std::vector<ShardInfo>>> StoreImpl::page(std::optional<ShardId> after,
+                                                              std::size_t limit) {
+    co_return list(after, limit);
+}
+
+runtime::Task<Result<std::optional<SegmentShards>>> StoreImpl::list_segment(std::uint32_t from) {
+    if (from > 0) co_return std::nullopt;
+    CO_TRY_ASSIGN(auto all, list(std::nullopt, SIZE_MAX));
+    co_return SegmentShards{0, 0, std::move(all)};
+}
+
+void StoreImpl::share_among(std::size_t /*stores*/) {}
 
 std::vector<ShardId> StoreImpl::take_damaged(std::size_t limit) {
     std::vector<ShardId> taken;

@@ -1,4 +1,4 @@
-// One node's shard store: verified slices, packed into append-only segments.
+// One disk's shard store: verified slices, packed into append-only segments.
 // Durable when a call returns; every slice is verified on every read, its address included.
 // The index (kv) is derived: lost or stale, it is rebuilt by scanning. Formats:
 // docs/formats/segments.md. Methods may be called from any loop of the node.
@@ -53,6 +53,15 @@ struct Options {
     bool accept_lost_segments = false;
     kv::Stalls* index_stalls = nullptr;  // these two as in kv::Options
     kv::ScanFaults* scan_faults = nullptr;
+    // The stores of this node. Files and caches above are for all of them: each takes its share.
+    std::size_t stores = 1;
+};
+
+// For an index on another drive than its segments. It is rebuilt if it does not fit them: when it
+// has changed its place, or one of the two was set back. If that drive fails, open the store anew.
+struct IndexPlace {
+    runtime::Disk* disk = nullptr;  // outlives the store; null: beside the segments
+    std::string dir;                // on `disk`, of this store alone; made if absent
 };
 
 struct Stats {
@@ -69,6 +78,13 @@ struct ShardInfo {
     std::uint64_t bytes = 0;  // payload
     std::uint32_t slices = 0;
     std::uint64_t sealed_ms = 0;  // this machine's clock when it became durable
+};
+
+// The shards that begin in one segment, in the order in which they lie there.
+struct SegmentShards {
+    std::uint32_t segment = 0;
+    std::uint32_t percent = 0;  // of the store's live bytes lie in segments before it
+    std::vector<ShardInfo> shards;
 };
 
 // Writes one shard of several slices. Owned by one task at a time. Destroying it without finish()
@@ -88,7 +104,8 @@ class Store {
     // kInvalid, before anything is changed: segments that hold shards are missing.
     static runtime::Task<Result<std::unique_ptr<Store>>> open(runtime::World* control,
                                                               std::string dir, Options options,
-                                                              base::Metrics* metrics);
+                                                              base::Metrics* metrics,
+                                                              IndexPlace index = {});
     virtual ~Store() = default;
 
     // A shard of exactly one slice (small blobs): one shared sync. Durable and indexed on return.
@@ -114,6 +131,18 @@ class Store {
     // Up to `limit` finished shards in id order, starting after `after` (nullopt: the first).
     [[nodiscard]] virtual Result<std::vector<ShardInfo>> list(std::optional<ShardId> after,
                                                               std::size_t limit) const = 0;
+    // find() and list() block while the disk reads. These two never block a loop on a guarded
+    // drive.
+    virtual runtime::Task<Result<std::optional<ShardInfo>>> look_up(ShardId id) = 0;
+    virtual runtime::Task<Result<std::vector<ShardInfo>>> page(std::optional<ShardId> after,
+                                                               std::size_t limit) = 0;
+    // Of the first segment with a number of `from` or more; nullopt: there is none. A pass from 0
+    // meets each shard that is there all the time, except small ones that a compaction verifies
+    // meanwhile. A segment of small shards is read for this, in one go.
+    virtual runtime::Task<Result<std::optional<SegmentShards>>> list_segment(
+        std::uint32_t from) = 0;
+    // Options::stores has changed. Control loop.
+    virtual void share_among(std::size_t stores) = 0;
     // Up to `limit` shards that a start or a compaction has found cut off, unreadable or damaged,
     // each once. Whether anybody needs them is not known here. Control loop.
     virtual std::vector<ShardId> take_damaged(std::size_t limit) = 0;

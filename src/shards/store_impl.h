@@ -31,6 +31,11 @@ class StoreImpl final : public Store {
     [[nodiscard]] Result<std::optional<ShardInfo>> find(ShardId id) const override;
     [[nodiscard]] Result<std::vector<ShardInfo>> list(std::optional<ShardId> after,
                                                       std::size_t limit) const override;
+    runtime::Task<Result<std::optional<ShardInfo>>> look_up(ShardId id) override;
+    runtime::Task<Result<std::vector<ShardInfo>>> page(std::optional<ShardId> after,
+                                                       std::size_t limit) override;
+    runtime::Task<Result<std::optional<SegmentShards>>> list_segment(std::uint32_t from) override;
+    void share_among(std::size_t stores) override;
     std::vector<ShardId> take_damaged(std::size_t limit) override;
     runtime::Task<Result<bool>> compact_one() override;
     [[nodiscard]] Stats stats() const override {

@@ -167,6 +167,7 @@ class RealLoops final : public Loops {
     ~RealLoops() override;
 
     World& control() override { return control_->world; }
+    Drives& drives() override { std::abort(); }
     std::vector<World*> io() override {
         std::vector<World*> worlds;
         worlds.reserve(io_.size());

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/metrics.h"
+#include "runtime/drives.h"
 #include "runtime/world.h"
 
 namespace hamster::runtime::real {
@@ -27,6 +28,8 @@ class Loops {
     virtual ~Loops() = default;
     virtual World& control() = 0;
     virtual std::vector<World*> io() = 0;
+    // Also without a data directory. The end of run() cuts off those that are guarded.
+    virtual Drives& drives() = 0;
     // Runs `main` on the control loop until it returns (its value is the exit code), then stops and
     // joins all threads; tasks still suspended then are destroyed. Once. `on_signal` is called on
     // the control loop for SIGTERM, SIGINT and SIGHUP.

@@ -21,8 +21,16 @@
 
 #include "runtime/world.h"
 
+namespace hamster::runtime {
+class Drives;  // drives.h
+}
+
 namespace hamster::runtime::sim {
 
+// Where the disk of Machine::boot()'s World is mounted at first.
+inline constexpr const char* kFirstVolume = "/data";
+
+class Volume;  // volume.h
 class Machine;
 struct DiskImage;
 
@@ -133,6 +141,17 @@ class Machine {
     void disarm_crash();
     [[nodiscard]] std::uint64_t io_count() const;  // boundaries passed since boot
 
+    // Of the running incarnation. The I/O boundaries of all volumes count together.
+    Drives& drives();
+    // What is at this absolute path. A path that is new gets an empty volume.
+    Volume& volume(const std::string& path);
+    // These three change what the path leads to. A Drive that is open stays on its volume.
+    Volume& mount_new(const std::string& path);
+    void mount(const std::string& path, Volume& volume);
+    // Returns what is left there: a directory of the system's device, empty at first.
+    Volume& unmount(const std::string& path);
+
+    // From here on, "the disk" is the first volume.
     void set_faults(const DiskFaults& faults);
     // Moves this machine's wall clock against simulated time.
     void set_clock_offset_ms(std::int64_t offset_ms);
