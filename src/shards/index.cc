@@ -182,6 +182,22 @@ Result<std::vector<ShardInfo>> Index::list(std::optional<ShardId> after, std::si
     return out;
 }
 
+Result<std::vector<ShardInfo>> Index::of_blobs(const std::vector<BlobId>& blobs) const {
+    const auto snapshot = store_->snapshot();
+    std::vector<ShardInfo> out;
+    for (const BlobId& blob : blobs) {
+        const auto it = snapshot->iterate_below(after_key(row_key({blob, Slot{UINT8_MAX}})));
+        for (it->seek(row_key({blob, Slot{0}})); it->valid(); it->next()) {
+            const auto id = parse_id(it->key().substr(1));
+            if (!id) return damaged("index key");
+            TRY_ASSIGN(const Row row, decode_row(it->value()));
+            out.push_back(row.info(*id));
+        }
+        TRY(it->status());
+    }
+    return out;
+}
+
 Result<bool> Index::exists() const {
     TRY_ASSIGN(const std::optional<std::string> value, store_->get(kFormatKey));
     if (!value) return false;

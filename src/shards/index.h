@@ -79,6 +79,7 @@ class Index {
     [[nodiscard]] Result<std::optional<Row>> get(ShardId id) const;
     [[nodiscard]] Result<std::vector<ShardInfo>> list(std::optional<ShardId> after,
                                                       std::size_t limit) const;
+    [[nodiscard]] Result<std::vector<ShardInfo>> of_blobs(const std::vector<BlobId>& blobs) const;
     // False when there is no index yet (or it was lost). kUnsupported: a newer format.
     [[nodiscard]] Result<bool> exists() const;
     Result<void> mark_created();

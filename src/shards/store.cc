@@ -165,6 +165,21 @@ runtime::Task<Result<std::optional<SegmentShards>>> StoreImpl::list_segment(std:
     co_return SegmentShards{0, 0, std::move(all)};
 }
 
+runtime::Task<Result<std::vector<std::optional<ShardInfo>>>> StoreImpl::look_up_all(
+    std::vector<ShardId> ids) {
+    std::vector<std::optional<ShardInfo>> found;
+    for (const ShardId& id : ids) {
+        CO_TRY_ASSIGN(found.emplace_back(), find(id));
+    }
+    co_return found;
+}
+
+runtime::Task<Result<std::vector<ShardInfo>>> StoreImpl::shards_of(std::vector<BlobId> blobs) {
+    co_return core_.index->of_blobs(blobs);
+}
+
+Result<std::optional<ShardInfo>> StoreImpl::peek(ShardId id) const { return find(id); }
+
 void StoreImpl::share_among(std::size_t /*stores*/) {}
 
 std::vector<ShardId> StoreImpl::take_damaged(std::size_t limit) {

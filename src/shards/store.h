@@ -131,11 +131,17 @@ class Store {
     // Up to `limit` finished shards in id order, starting after `after` (nullopt: the first).
     [[nodiscard]] virtual Result<std::vector<ShardInfo>> list(std::optional<ShardId> after,
                                                               std::size_t limit) const = 0;
-    // find() and list() block while the disk reads. These two never block a loop on a guarded
+    // find() and list() block while the disk reads. These four never block a loop on a guarded
     // drive.
     virtual runtime::Task<Result<std::optional<ShardInfo>>> look_up(ShardId id) = 0;
     virtual runtime::Task<Result<std::vector<ShardInfo>>> page(std::optional<ShardId> after,
                                                                std::size_t limit) = 0;
+    virtual runtime::Task<Result<std::vector<std::optional<ShardInfo>>>> look_up_all(
+        std::vector<ShardId> ids) = 0;
+    // In all slots, in the order of `blobs`.
+    virtual runtime::Task<Result<std::vector<ShardInfo>>> shards_of(std::vector<BlobId> blobs) = 0;
+    // As find(), but kUnavailable where it would have to wait for a guarded drive.
+    [[nodiscard]] virtual Result<std::optional<ShardInfo>> peek(ShardId id) const = 0;
     // Of the first segment with a number of `from` or more; nullopt: there is none. A pass from 0
     // meets each shard that is there all the time, except small ones that a compaction verifies
     // meanwhile. A segment of small shards is read for this, in one go.

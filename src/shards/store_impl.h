@@ -35,6 +35,10 @@ class StoreImpl final : public Store {
     runtime::Task<Result<std::vector<ShardInfo>>> page(std::optional<ShardId> after,
                                                        std::size_t limit) override;
     runtime::Task<Result<std::optional<SegmentShards>>> list_segment(std::uint32_t from) override;
+    runtime::Task<Result<std::vector<std::optional<ShardInfo>>>> look_up_all(
+        std::vector<ShardId> ids) override;
+    runtime::Task<Result<std::vector<ShardInfo>>> shards_of(std::vector<BlobId> blobs) override;
+    [[nodiscard]] Result<std::optional<ShardInfo>> peek(ShardId id) const override;
     void share_among(std::size_t stores) override;
     std::vector<ShardId> take_damaged(std::size_t limit) override;
     runtime::Task<Result<bool>> compact_one() override;
