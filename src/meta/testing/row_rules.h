@@ -117,7 +117,7 @@ class RowRules {
                 return;
             case Table::kNarrowed:
                 narrowed_.insert(row.substr(2));
-                break;
+                return;
             case Table::kLostBlob:
                 lost_.insert(row.substr(2));
                 return;
