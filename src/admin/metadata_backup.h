@@ -14,7 +14,7 @@
 namespace hamster::admin {
 
 struct BackupReport {
-    std::string file;         // in the data directory; empty: it is being written
+    std::string file;         // in the data directory, or absolute; empty: it is being written
     std::uint64_t index = 0;  // of the last log entry in it
     std::uint64_t stamp_ms = 0;
 };
@@ -29,6 +29,8 @@ class MetadataBackup {
     Result<void> begin();
     // kNotFound: none was asked for since the start. Otherwise as Replica::back_up().
     [[nodiscard]] Result<BackupReport> look() const;
+    // The caller has its copy: removes the file from all mirrors.
+    runtime::Task<void> forget_file();
     // After Replica::stop(), which ends what is under way.
     runtime::Task<void> stop() { co_await gate_.close(); }
 

@@ -21,12 +21,30 @@ constexpr std::uint64_t kFailsAfterProbes = 2;
 constexpr std::uint64_t kMostReadBack = 1U << 16U;  // bytes; the file of the probes has fewer
 constexpr int kMostIntervalsOfRest = 60;
 
-base::Gauge& degraded_gauge(base::Metrics* metrics, const char* reason) {
-    return metrics->gauge("hamster_disk_degraded",
-                          "1 while the disk counts as dying for this reason", {{"reason", reason}});
-}
-
 }  // namespace
+
+void show_verdicts(base::Metrics* metrics,
+                   const std::function<std::vector<const Watch*>()>& watches) {
+    metrics->collect_gauges(
+        "hamster_disk_degraded", "1 while the disk counts as dying for this reason", {"reason"},
+        [watches](base::Collected& out) {
+            const std::vector<const Watch*> all = watches();
+            out.add({"slow"}, std::ranges::any_of(all, &Judge::is_slow, &Watch::judge) ? 1 : 0);
+            out.add({"errors"},
+                    std::ranges::any_of(all, &Judge::has_errors, &Watch::judge) ? 1 : 0);
+        });
+    const auto longest = [watches](Micros Vitals::* time) {
+        Micros most{0};
+        for (const Watch* watch : watches()) most = std::max(most, watch->judge().vitals().*time);
+        return static_cast<double>(most.count()) / 1e6;
+    };
+    metrics->gauge_fn("hamster_disk_probe_seconds",
+                      "Median time of the last small writes that test the disk; 0: not known yet",
+                      [longest] { return longest(&Vitals::latency); });
+    metrics->gauge_fn("hamster_disk_baseline_seconds",
+                      "What such a write usually takes on this disk; 0: not known yet",
+                      [longest] { return longest(&Vitals::baseline); });
+}
 
 Watch::Watch(runtime::World* control, jobs::Runner* runner, Micros interval, Links links,
              base::Metrics* metrics)
@@ -35,18 +53,14 @@ Watch::Watch(runtime::World* control, jobs::Runner* runner, Micros interval, Lin
       links_(std::move(links)),
       file_(&control->disk),
       judge_(std::make_unique<Judge>(interval, proto::DiskRecord{})),
-      slow_gauge_(degraded_gauge(metrics, "slow")),
-      errors_gauge_(degraded_gauge(metrics, "errors")),
       errors_(metrics->counter("hamster_disk_errors_total",
                                "Reads, writes and syncs that the disk has failed")),
       disk_errors_(control->disk.errors()),
-      jobs_(runner, "disks") {
-    metrics->gauge_fn("hamster_disk_probe_seconds",
-                      "Median time of the last small writes that test the disk; 0: not known yet",
-                      [this] { return static_cast<double>(latency_us_) / 1e6; });
-    metrics->gauge_fn("hamster_disk_baseline_seconds",
-                      "What such a write usually takes on this disk; 0: not known yet",
-                      [this] { return static_cast<double>(baseline_us_) / 1e6; });
+      jobs_(runner, "disks") {}
+
+void Watch::share_node(std::string name, std::string mark) {
+    name_ = std::move(name);
+    mark_ = std::move(mark);
 }
 
 Task<void> Watch::load() {
@@ -57,6 +71,7 @@ Task<void> Watch::load() {
 
 void Watch::start() {
     jobs_.add({.name = "disk-probe",
+               .subject = name_,
                .is_chore = true,
                .every = interval_,
                .first_after = interval_,
@@ -66,7 +81,11 @@ void Watch::start() {
 // A slow disk gets a rest between two probes, too.
 jobs::Step Watch::look() {
     const runtime::Time due = control_->clock.now() + interval_;
-    if (!may_rest()) co_await probe();
+    if (!mark_.empty() && !is_emptied_) {
+        const auto found = co_await control_->disk.inode(mark_);
+        is_emptied_ = !found && found.error().code == Code::kNotFound;
+    }
+    if (!is_emptied_ && !may_rest()) co_await probe();
     co_return jobs::Next::idle().after(std::max(due - control_->clock.now(), interval_ / 2));
 }
 
@@ -110,6 +129,7 @@ Task<void> Watch::probe() {
 }
 
 std::string Watch::failure() const {
+    if (is_emptied_) return "its files are gone";
     if (probing_since_ && control_->clock.now() - *probing_since_ >= kProbeHangsAfter) {
         return "its disk hangs";
     }
@@ -118,14 +138,18 @@ std::string Watch::failure() const {
 
 void Watch::publish() {
     const Vitals vitals = judge_->vitals();
-    slow_gauge_.set(judge_->is_slow() ? 1 : 0);
-    errors_gauge_.set(judge_->has_errors() ? 1 : 0);
-    latency_us_ = vitals.latency.count();
-    baseline_us_ = vitals.baseline.count();
     links_.tell(vitals);
     if (std::exchange(is_told_, vitals.is_degraded) == vitals.is_degraded) return;
     if (!vitals.is_degraded) {
-        LOG_INFO("disks", "this node is not degraded any more");
+        LOG_INFO("disks", "{} is not degraded any more",
+                 name_.empty() ? "this node" : "disk " + name_);
+        return;
+    }
+    if (!name_.empty()) {
+        LOG_WARN("disks",
+                 "disk {} is degraded: {}. Check it with dmesg and smartctl, and replace it if it "
+                 "is dying. If it is as it should be, run `hamster accept-disk`",
+                 name_, reason());
         return;
     }
     LOG_WARN("disks",

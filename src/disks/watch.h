@@ -1,9 +1,8 @@
-// Watches the disk of this node: it probes it once in each interval, has the judge decide, and
-// shows the verdict in the metrics and the log. What follows from the verdict is up to its owner.
+// Watches a disk of this node: it probes it once in each interval, has the judge decide, and
+// shows the verdict in the log. What follows from the verdict is up to its owner.
 // Control loop.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -22,7 +21,7 @@ namespace hamster::disks {
 class Watch {
   public:
     struct Links {
-        // Of the other nodes that were heard a moment ago.
+        // Of the other disks that were heard of a moment ago.
         std::function<std::vector<Vitals>()> others;
         // Called with those of this disk: by load(), and whenever they may have changed.
         std::function<void(const Vitals&)> tell;
@@ -35,6 +34,9 @@ class Watch {
     // Reads the verdict from before the restart, and writes nothing. Once, before all else.
     runtime::Task<void> load();
     void start();
+    // For one of several disks. `name` is for the log. The disk fails when the file `mark` is gone:
+    // open files still take writes after somebody has emptied the directory.
+    void share_node(std::string name, std::string mark);
     // No probe begins any more. May be repeated.
     void end() { jobs_.end(); }
     runtime::Task<void> stop() { return jobs_.stop(); }
@@ -43,6 +45,7 @@ class Watch {
     [[nodiscard]] std::string reason() const { return judge_->reason(); }
     // "its disk hangs" or "its disk fails" while the probes do, also on an idle node; else empty.
     [[nodiscard]] std::string failure() const;
+    [[nodiscard]] const Judge& judge() const { return *judge_; }
     // As Judge's; returns when that is durable. After an error it is in force all the same, until
     // the node stops.
     runtime::Task<Result<void>> accept();
@@ -58,11 +61,10 @@ class Watch {
     const Links links_;
     ProbeFile file_;
     std::unique_ptr<Judge> judge_;  // never null
-    base::Gauge& slow_gauge_;
-    base::Gauge& errors_gauge_;
     base::Counter& errors_;
-    std::atomic<std::int64_t> latency_us_{0};  // for the metrics, on any thread
-    std::atomic<std::int64_t> baseline_us_{0};
+    std::string name_;  // these two are empty for the only disk
+    std::string mark_;
+    bool is_emptied_ = false;
     std::uint64_t disk_errors_ = 0;     // as Disk::errors() was last
     std::uint64_t durable_writes_ = 0;  // of the disk, when the last probe began
     runtime::Time probed_;
@@ -73,5 +75,9 @@ class Watch {
     bool is_told_ = false;             // the log says that the disk is dying
     jobs::Group jobs_;
 };
+
+// The gauges of a node: those of its worst disk.
+void show_verdicts(base::Metrics* metrics,
+                   const std::function<std::vector<const Watch*>()>& watches);
 
 }  // namespace hamster::disks

@@ -23,7 +23,9 @@ struct Process {
           watch(world, &runner, 1s,
                 {[] { return std::vector<Vitals>{{1ms, 1ms}}; },
                  [this](const Vitals& now) { told = now; }},
-                &metrics) {}
+                &metrics) {
+        show_verdicts(&metrics, [this] { return std::vector<const Watch*>{&watch}; });
+    }
     base::Metrics metrics;
     Vitals told;
     jobs::Runner runner;

@@ -413,6 +413,8 @@ Task<void> NodeImpl::open_disk_watch() {
     disk_watch_ = std::make_unique<disks::Watch>(control_, &runner_,
                                                  std::chrono::milliseconds(options_.disk_probe_ms),
                                                  std::move(links), &metrics_);
+    disks::show_verdicts(&metrics_,
+                         [this] { return std::vector<const disks::Watch*>{disk_watch_.get()}; });
     co_await disk_watch_->load();
 }
 

@@ -112,6 +112,9 @@ inline constexpr std::string_view kDefaultListen = "127.0.0.1:7946";
 // Segment, log and reserve sizes that suit a disk of `total` bytes. Pure.
 void fit_to_disk(Options* options, std::uint64_t total_bytes);
 
+// What shards can take of one of several disks of this size: proto::Disk::capacity_bytes. Pure.
+std::uint64_t shard_capacity_of(std::uint64_t total_bytes);
+
 // Shares out the `most` file descriptors that the process may have, so that none of its parts takes
 // another's. Pure.
 void fit_to_descriptors(Options* options, std::uint64_t most);

@@ -28,6 +28,14 @@ void fit_to_disk(Options* options, std::uint64_t total_bytes) {
     options->meta.checkpoints.reserve_bytes = options->shards.reserve_bytes;
 }
 
+std::uint64_t shard_capacity_of(std::uint64_t total_bytes) {
+    Options sized;
+    fit_to_disk(&sized, total_bytes);
+    const std::uint64_t taken = sized.shards.reserve_bytes + sized.reserve_file_bytes +
+                                sized.shards.small_segment_bytes + 2 * sized.meta.wal_file_bytes;
+    return std::max(total_bytes - std::min(total_bytes, taken), total_bytes / 8);
+}
+
 // Connections get three eighths, segment files a quarter (two for each) and the tables of RocksDB
 // three sixteenths: there are two stores, and a third one while a snapshot arrives. The rest is for
 // the logs, the loops, other nodes, the admin endpoint and the console.

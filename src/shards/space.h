@@ -22,6 +22,7 @@ class Space {
     [[nodiscard]] bool is_short() const { return full_ || is_near_reserve_; }
     // Asks the disk again, if 100 ms have passed or more than a MiB was taken since the last time.
     void refresh(std::uint64_t taken = 0);
+    void set_reserve(std::uint64_t bytes) { reserve_ = bytes; }
     // The disk refused an allocation.
     void ran_out();
     // A prepared segment became free for reuse: room without asking the disk.
@@ -32,7 +33,7 @@ class Space {
   private:
     void update(bool inside_reserve, bool exhausted);
     runtime::World* world_;
-    const std::uint64_t reserve_;
+    std::uint64_t reserve_;
     const std::uint64_t slack_;  // an allocation that failed is worth another try above this
     bool inside_reserve_ = false;
     bool is_near_reserve_ = false;

@@ -149,6 +149,8 @@ class Store {
         std::uint32_t from) = 0;
     // Options::stores has changed. Control loop.
     virtual void share_among(std::size_t stores) = 0;
+    // Options::reserve_bytes has changed. Control loop.
+    virtual void keep_free(std::uint64_t bytes) = 0;
     // Up to `limit` shards that a start or a compaction has found cut off, unreadable or damaged,
     // each once. Whether anybody needs them is not known here. Control loop.
     virtual std::vector<ShardId> take_damaged(std::size_t limit) = 0;

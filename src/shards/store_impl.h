@@ -40,6 +40,7 @@ class StoreImpl final : public Store {
     runtime::Task<Result<std::vector<ShardInfo>>> shards_of(std::vector<BlobId> blobs) override;
     [[nodiscard]] Result<std::optional<ShardInfo>> peek(ShardId id) const override;
     void share_among(std::size_t stores) override;
+    void keep_free(std::uint64_t bytes) override { core_.space.set_reserve(bytes); }
     std::vector<ShardId> take_damaged(std::size_t limit) override;
     runtime::Task<Result<bool>> compact_one() override;
     [[nodiscard]] Stats stats() const override {
