@@ -256,3 +256,28 @@ def test_a_move_out_of_what_is_replicated(store):
         assert concerns(store.root, bucket) == ["replication"]
         assert concerns(store.root, bucket, to_key="a2") == []
         store.s3.delete_bucket_replication(Bucket=bucket)
+
+
+def test_a_delete_with_the_mark_spares_a_file_whose_tags_acl_or_lock_have_changed(store):
+    bucket = with_acls(store, vault(store))
+    file = {"Bucket": bucket, "Key": "a"}
+    store.s3.put_object(**file, Body=b"x")
+
+    def condition():
+        return {"x-hamster-if-mark": plan(store.root, bucket, to_key="").ok()["mark"]}
+
+    until = NOW + datetime.timedelta(1)
+    for change, more in [
+        (store.s3.put_object_tagging, {"Tagging": {"TagSet": [{"Key": "k", "Value": "v"}]}}),
+        (store.s3.put_object_acl, {"ACL": "public-read"}),
+        (store.s3.put_object_legal_hold, {"LegalHold": {"Status": "ON"}}),
+        (
+            store.s3.put_object_retention,
+            {"Retention": {"Mode": GOVERNANCE, "RetainUntilDate": until}},
+        ),
+    ]:
+        before = condition()
+        change(**file, **more)
+        assert store.root.s3("DELETE", bucket, "a", headers=before).status == 412
+    assert store.root.s3("DELETE", bucket, "a", headers=condition()).status == 204
+    assert store.s3.list_objects_v2(Bucket=bucket)["KeyCount"] == 0

@@ -9,8 +9,10 @@
 #include "console/ops/newcomers.h"
 #include "console/ops/shelter.h"
 #include "crypto/digest.h"
+#include "meta/schema/level.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/schema/version_mark.h"
 #include "meta/view/named_versions.h"
 #include "s3/auth/acl.h"
 #include "s3/auth/authorize.h"
@@ -156,6 +158,10 @@ class CopyPlanner {
             return s3::refuse_for(s3::ErrorCode::kAccessDenied, why);
         }
         from_.version = std::move(*found);
+        TRY_ASSIGN(const auto level, view_->level());
+        if (level.level() >= meta::kJudgesMarksFrom) {
+            plan_.mark = meta::mark_of(id.view(), from_.version);
+        }
         return {};
     }
 

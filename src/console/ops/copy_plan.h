@@ -21,7 +21,7 @@ struct CopyPlanRequest {
     std::string key;
     std::string version;  // empty: the current one
     std::string to_bucket;
-    std::string to_key;  // empty: only `etag`, `state` and `needs_client_key` are answered
+    std::string to_key;  // empty: only the first four fields of the plan are answered
     bool moves = false;  // the source will be deleted
     admin::Fields fields() {
         return {{"bucket", &bucket, admin::kRequired},
@@ -36,6 +36,7 @@ struct CopyPlanRequest {
 struct CopyPlan {
     std::string etag;
     std::string state;              // changes with all that the caller may read of the source
+    std::string mark;               // for x-hamster-if-mark; empty: the level is too low
     bool needs_client_key = false;  // SSE-C: nothing else is answered
     std::map<std::string, std::string> headers;
     std::vector<std::string> concerns;  // `concerns` in web/src/texts.ts explains each
@@ -45,6 +46,7 @@ struct CopyPlan {
     admin::Fields fields() {
         return {{"etag", &etag},
                 {"state", &state},
+                {"mark", &mark},
                 {"needs_client_key", &needs_client_key},
                 {"headers", &headers},
                 {"concerns", &concerns},

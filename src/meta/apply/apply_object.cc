@@ -10,6 +10,7 @@
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
+#include "meta/schema/version_mark.h"
 #include "meta/transfer/foreign.h"
 #include "meta/view/forced_delete.h"
 
@@ -123,6 +124,12 @@ Answered apply_delete_object(Txn& txn, const proto::DeleteObject& command) {
     if (!counters) return refuse(Answer::NO_SUCH_BUCKET);
     KeyVersions versions(&txn, *bucket, &command.key(), &*counters);
     TRY(versions.load());
+    if (!command.if_mark().empty()) {
+        if (versions.present() == nullptr) return refuse(Answer::NO_SUCH_KEY);
+        if (mark_of(command.bucket_id(), *versions.present()) != command.if_mark()) {
+            return refuse(Answer::PRECONDITION_FAILED, std::string(kIfMark));
+        }
+    }
     if (command.is_forced()) {
         TRY_ASSIGN(const auto early, answer_if_forced(txn, *bucket, *counters, command));
         if (early) return *early;

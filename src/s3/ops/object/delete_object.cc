@@ -4,6 +4,7 @@
 
 #include "meta/schema/level.h"
 #include "meta/schema/origin.h"
+#include "meta/schema/version_mark.h"
 #include "meta/view/forced_delete.h"
 #include "meta/view/named_versions.h"
 #include "s3/minio/extensions.h"
@@ -97,6 +98,13 @@ runtime::Task<S3Result<Reply>> delete_object(Context* context, const VerifiedReq
     CO_TRY(check_requested_version(request->head(), access.bucket));
     proto::Command command =
         plan_delete(access.bucket, request->key(), version, std::move(precondition), *request);
+    if (const auto mark = request->head().header(meta::kIfMark)) {
+        if (version || mark->empty()) {
+            co_return refuse(ErrorCode::kInvalidArgument,
+                             "x-hamster-if-mark needs a value, and no versionId.");
+        }
+        command.mutable_delete_object()->set_if_mark(std::string(*mark));
+    }
     if (is_forced_delete(request->head())) {
         CO_TRY(mark_as_forced(access, *command.mutable_delete_object()));
     }

@@ -1,6 +1,6 @@
 // Copies, moves and renames. A source is deleted only after its copy is stored, and only if it is
 // still the object that was copied. No copy lands on a key that is itself to be copied.
-import { hasCode, isAbort, isDenied, s3, unless } from "../api";
+import { call, hasCode, isAbort, isDenied, s3, unless } from "../api";
 import { t } from "../texts";
 import { formatPercent } from "../ui";
 import { noteChange } from "./changes";
@@ -18,7 +18,7 @@ import {
   keysOf,
   titleOf,
 } from "./places";
-import { type CopyPlan, agreedPlan, hasChanged } from "./plans";
+import { type CopyPlan, agreedPlan } from "./plans";
 import { reasonOf } from "./reasons";
 
 export interface Destination extends Folder {
@@ -133,8 +133,10 @@ async function deleteSource(job: Job, plan: Copied): Promise<void> {
   const modified = head.raw.get("last-modified") ?? undefined;
   const query = { "If-Match": head.etag, "x-amz-if-match-last-modified-time": modified };
   const removeIfSame = async () => {
-    if (await hasChanged(plan)) throw new Error(t.transfer.changedSince);
-    await s3({ method: "DELETE", bucket, key, query });
+    const { state, mark } = await call("plan-copy", { bucket, key });
+    if (state !== plan.state) throw new Error(t.transfer.changedSince);
+    const headers: Record<string, string> = mark ? { "x-hamster-if-mark": mark } : {};
+    await s3({ method: "DELETE", bucket, key, query, headers });
   };
   const remove = () => unless(removeIfSame(), "NoSuchKey");
   const removeLater = async () => {

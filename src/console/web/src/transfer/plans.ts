@@ -54,8 +54,3 @@ export async function agreedPlan(job: Job, wanted: Wanted, agreed = new Set<stri
     for (const name of concerns) agreed.add(name);
   }
 }
-
-/** Also its lock, tags and ACL count, which no condition of S3 can compare. NoSuchKey. */
-export async function hasChanged({ from: { bucket, key }, state }: CopyPlan): Promise<boolean> {
-  return (await call("plan-copy", { bucket, key })).state !== state;
-}
