@@ -31,7 +31,6 @@ struct SentBack {
     std::string_view like_limits = {};
 };
 
-// No operation here makes the thing that the row describes: it would lack what was passed over.
 constexpr SentBack kSentBack[] = {
     {type_of<UserInfo>, " DisableUser EnableUser DeleteUser CreateKey CreateLimitedKey ",
      " user_id disabled access_key_ids key_limits "},
@@ -61,7 +60,15 @@ constexpr SentBack kSentBack[] = {
     {type_of<SavedRemote>, " SetRemote DeleteRemote ", " shown_url "},
     {type_of<LinkReport>, " SkipReplication ", " failed failed_versions "},
     {type_of<PairedSite>, " PairSite ", " role "},
+    {type_of<SiteStatus>, " SetSite ", " role read_only peer_url remote left_out "},
+    {type_of<UserInfo>, " CreateUser ", " user_id disabled access_key_ids key_limits "},
+    {type_of<GroupInfo>, " CreateGroup ", " users policies "},
+    {type_of<MasterKeyInfo>, " CreateMasterKey ", " version disabled kept_by "},
 };
+
+// What these make would lack such a protection of the row.
+constexpr std::string_view kMakingOperations = " CreateUser CreateGroup CreateMasterKey ";
+constexpr std::string_view kProtections = " disabled key_limits policies ";
 
 bool is_among(std::string_view names, std::string_view name) {
     return names.contains(" " + std::string(name) + " ");
@@ -71,6 +78,16 @@ bool is_whole_answer(const Type& answer, const boost::json::object& sent) {
     const boost::json::value always_there = codec::write_fields(answer.fields());
     return std::ranges::all_of(always_there.get_object(),
                                [&](const auto& one) { return sent.contains(one.key()); });
+}
+
+bool has_protection(const boost::json::object& sent) {
+    return std::ranges::any_of(sent, [](const auto& one) {
+        const boost::json::value& value = one.value();
+        const bool is_unset = value == boost::json::value(false) ||
+                              (value.is_object() && value.get_object().empty()) ||
+                              (value.is_array() && value.get_array().empty());
+        return !is_unset && is_among(kProtections, one.key());
+    });
 }
 
 bool is_sent_back(const SentBack& row, const Type& request, const boost::json::object& sent) {
@@ -93,8 +110,9 @@ const Type* answer_sent_back(const Operation& operation, std::string_view body) 
         if (!is_among(row.operations, operation.name)) continue;
         boost::system::error_code ignored;
         const boost::json::value sent = boost::json::parse(body, ignored);
-        if (sent.is_object() && is_sent_back(row, *operation.request, sent.get_object()))
-            return row.answer();
+        if (!sent.is_object()) break;
+        if (is_among(kMakingOperations, operation.name) && has_protection(sent.get_object())) break;
+        if (is_sent_back(row, *operation.request, sent.get_object())) return row.answer();
     }
     return operation.listed;
 }

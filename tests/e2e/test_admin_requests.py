@@ -244,6 +244,22 @@ def test_a_script_can_name_a_thing_by_what_it_was_told(node):
     )
 
 
+def test_a_listed_row_makes_its_like_unless_that_would_lack_a_protection(node):
+    for things, protection in ("users", {"disabled": True}), ("groups", {"policies": ["p"]}):
+        done(node, f"{things}/create", {"name": "model"})
+        [row] = [one for one in done(node, things)[things] if one["name"] == "model"]
+        row["name"] = "twin"
+        assert (
+            at_socket(node)("POST", f"/v1/{things}/create", json.dumps(row | protection))[0] == 400
+        )
+        done(node, f"{things}/create", row)
+    site = done(node, "site")
+    send = at_socket(node)
+    assert send("POST", "/v1/site/set", json.dumps(site)) == send(
+        "POST", "/v1/site/set", json.dumps({"bytes_per_second": 0})
+    )
+
+
 def test_the_table_of_answers_that_come_back_has_real_names():
     document = printed()
     known = {one["operationId"] for path in document["paths"].values() for one in path.values()}
