@@ -16,6 +16,13 @@ constexpr std::size_t kMaxKnown = 4096;
 s3::Credential ended_key() {
     return {.secret = {}, .identity = s3::Identity::anonymous(), .has_ended = true};
 }
+
+bool is_first_use(const meta::View& view, const KeyUses::Use& use) {
+    const auto level = view.level();
+    if (!level || level->level() < meta::kTracksKeysFrom) return false;
+    const auto key = view.credential(use.access_key_id()).value_or(std::nullopt);
+    return key && key->use().last_ms() == 0;
+}
 }  // namespace
 
 Task<Result<std::optional<s3::Credential>>> Credentials::find(std::string access_key_id) {
@@ -48,8 +55,8 @@ Task<Result<std::optional<s3::Credential>>> Credentials::find(std::string access
     co_return as_of_now(*found);
 }
 
-void Credentials::note_use(const s3::Identity& who, std::string_view service) {
-    if (who.rights == nullptr || who.rights->person.is_zero()) return;
+std::optional<Task<void>> Credentials::note_use(const s3::Identity& who, std::string_view service) {
+    if (who.rights == nullptr || who.rights->person.is_zero()) return std::nullopt;
     KeyUses& uses = identities_->uses();
     if (round_ != uses.round() || noted_.size() >= kMaxKnown) {
         round_ = uses.round();
@@ -58,7 +65,7 @@ void Credentials::note_use(const s3::Identity& who, std::string_view service) {
     const std::string& id = who.rights->is_temporary ? who.rights->parent_key : who.access_key_id;
     const std::uint64_t created_ms = who.rights->lasting_created_ms;
     const auto noted = noted_.find(id);
-    if (noted != noted_.end() && noted->second == created_ms) return;
+    if (noted != noted_.end() && noted->second == created_ms) return std::nullopt;
     KeyUses::Use use;
     use.set_access_key_id(id);
     use.set_created_ms(created_ms);
@@ -67,7 +74,19 @@ void Credentials::note_use(const s3::Identity& who, std::string_view service) {
     for (const char* const known : {"s3", "iam", "sts", "admin", "console"}) {
         if (service == known) use.set_service(known);
     }
-    if (uses.note(std::move(use))) noted_[id] = created_ms;
+    const bool is_noted = uses.note(use);
+    if (is_first_use(metadata_->here(), use)) return write_first_use(std::move(use));
+    if (is_noted) noted_[id] = created_ms;
+    return std::nullopt;
+}
+
+// People delete keys that were "never" used, so a crash must not forget the first use. If it cannot
+// be written, as on a full disk, the request goes on and KeyUses tries again.
+Task<void> Credentials::write_first_use(KeyUses::Use use) {
+    proto::Command command;
+    *command.mutable_note_key_uses()->add_uses() = use;
+    [[maybe_unused]] const auto answer = co_await metadata_->propose(std::move(command));
+    noted_[use.access_key_id()] = use.created_ms();
 }
 
 void Credentials::follow_root() {

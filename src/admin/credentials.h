@@ -25,9 +25,11 @@ class Credentials final : public s3::CredentialSource {
         : root_(root), metadata_(metadata), identities_(identities) {}
     runtime::Task<Result<std::optional<s3::Credential>>> find(std::string access_key_id) override;
     // The use of a temporary key counts for the lasting one that it came from.
-    void note_use(const s3::Identity& who, std::string_view service) override;
+    std::optional<runtime::Task<void>> note_use(const s3::Identity& who,
+                                                std::string_view service) override;
 
   private:
+    runtime::Task<void> write_first_use(KeyUses::Use use);
     [[nodiscard]] Result<std::optional<s3::Credential>> read(const meta::View& view,
                                                              const std::string& access_key_id);
     // The key pairs of root change without a command. Temporary keys that they began end then.

@@ -1,5 +1,5 @@
 // Collects the uses of lasting keys on this node, and writes them to the metadata in the background
-// (docs/adr/0073). A first use is written within a second or so; later ones seldom.
+// (docs/adr/0073). It writes seldom. Credentials writes a first use at once.
 #pragma once
 
 #include <atomic>

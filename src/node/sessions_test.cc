@@ -118,6 +118,17 @@ TEST(KeyUses, AreWrittenSeldomAndClaimNothingOfOlderKeys) {
     EXPECT_EQ(scene.node->identities().generation().load(), generation);
 }
 
+TEST(KeyUses, TheFirstIsDurableBeforeItsAnswer) {
+    Scene scene;
+    scene.start();
+    for (const char* const name : {"ada", "bob", "eve"}) {
+        const Key key = key_of_new_user(&scene, name);
+        EXPECT_TRUE(works(&scene, key));
+        const auto row = scene.node->metadata().here().credential(key.id);
+        EXPECT_NE(row.value().value().use().last_ms(), 0U);
+    }
+}
+
 TEST(Sessions, OfTheLevelBeforeWorkUntilTheyEndAndCannotRenewThemselves) {
     Scene scene(meta::kTracesSessionsFrom - 1);
     scene.start();

@@ -212,7 +212,8 @@ runtime::Task<S3Result<>> Authenticator::prove_v4(RequestHead* head, Proof* proo
     proof->signing.place = place_of(claim.presigned);
     proof->signing.signed_ms = claim.signed_ms;
     CO_TRY(check_not_stopped(proof->identity, proof->signing));
-    credentials_->note_use(proof->identity, claim.scope.service);
+    auto noting = credentials_->note_use(proof->identity, claim.scope.service);
+    if (noting) co_await std::move(*noting);
     if (line.starts_with("STREAMING-")) proof->seed = {expected, key.raw(), claim.amz_date, {}};
     proof->seed.scope = std::move(claim.scope);
     co_return S3Result<>();
@@ -241,7 +242,8 @@ runtime::Task<S3Result<>> Authenticator::prove_v2(RequestHead* head, const Addre
     CO_TRY_ASSIGN(proof->identity, identity_if_signed(used, matches, claim.access_key_id));
     proof->signing.place = place_of(claim.presigned);
     proof->signing.is_version_2 = true;
-    credentials_->note_use(proof->identity, "s3");
+    auto noting = credentials_->note_use(proof->identity, "s3");
+    if (noting) co_await std::move(*noting);
     if (!claim.presigned) proof->signing.signed_ms = claim.signed_ms;
     // The body is not signed; x-amz-content-sha256 is held against it when it is there.
     proof->signing.payload = head->header("x-amz-content-sha256").value_or(kUnsignedPayload);
@@ -323,7 +325,8 @@ runtime::Task<S3Result<SessionClaim>> Authenticator::verify_secret(std::string a
         error.details.emplace_back("AWSAccessKeyId", std::move(access_key_id));
         co_return std::unexpected(std::move(error));
     }
-    credentials_->note_use(key.credential->identity, "console");
+    auto noting = credentials_->note_use(key.credential->identity, "console");
+    if (noting) co_await std::move(*noting);
     co_return SessionClaim{std::move(access_key_id), mark_of_session(*key.credential)};
 }
 
@@ -342,7 +345,8 @@ runtime::Task<S3Result<VerifiedSession>> Authenticator::verify_session(SessionCl
     if (!key || key->has_ended || !same_signature(claim.mark, mark_of_session(*key))) {
         co_return refuse(ErrorCode::kInvalidAccessKeyId);
     }
-    credentials_->note_use(key->identity, "console");
+    auto noting = credentials_->note_use(key->identity, "console");
+    if (noting) co_await std::move(*noting);
     co_return VerifiedSession(std::move(*key));
 }
 
@@ -420,7 +424,8 @@ runtime::Task<S3Result<Authenticated>> Authenticator::verify_form(RequestHead he
     CO_TRY_ASSIGN(Identity identity, proved);
     if (claim) {
         CO_TRY(check_not_stopped(identity, signing_of(*claim)));
-        credentials_->note_use(identity, "s3");
+        auto noting = credentials_->note_use(identity, "s3");
+        if (noting) co_await std::move(*noting);
     }
 
     CO_TRY(check_minio_form(head, fields));

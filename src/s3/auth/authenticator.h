@@ -37,8 +37,12 @@ class CredentialSource {
     virtual ~CredentialSource() = default;
     // nullopt: no such key, or its user is disabled.
     virtual runtime::Task<Result<std::optional<Credential>>> find(std::string access_key_id) = 0;
-    // A request to `service` has proved that it has the key of `who`.
-    virtual void note_use(const Identity& /*who*/, std::string_view /*service*/) {}
+    // A request to `service` has proved that it has the key of `who`. The request awaits the
+    // answer, if there is one.
+    [[nodiscard]] virtual std::optional<runtime::Task<void>> note_use(
+        const Identity& /*who*/, std::string_view /*service*/) {
+        return std::nullopt;
+    }
 };
 
 struct Authenticated {
