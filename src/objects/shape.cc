@@ -41,6 +41,7 @@ erasure::Profile profile_of(std::uint64_t size, const proto::Reencode& wanted) {
 
 bool is_to_be_reencoded(const proto::Blob& blob, const proto::Reencode& wanted) {
     if (wanted.encrypts() && !blob.has_seal()) return true;
+    if (wanted.raises_parity() && blob.m() < wanted.m()) return true;
     if (wanted.only_without_parity()) return blob.m() == 0 && wanted.m() > 0;
     return erasure::Profile{blob.k(), blob.m()} != profile_of(blob.size(), wanted);
 }

@@ -1,6 +1,6 @@
 hamster_room(placement PLAIN
     SOURCES balance.cc draft.cc encoding.cc even.cc fill.cc layout.cc movement.cc profile.cc score.cc table.cc
-            tolerance.cc tree.cc usable.cc
+            ladder.cc tolerance.cc tree.cc usable.cc
     DEPS hamster_erasure)
 # A case is a whole table, or a dozen: a hundred of each property take minutes.
 set(placement_cases 20)

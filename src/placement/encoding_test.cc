@@ -97,7 +97,7 @@ TEST(EncodingProperty, AnyTableComesBack) {
         Table table = Table::of_width(width);
         for (std::uint32_t place = 0; place < table.nodes.size(); ++place) {
             const std::uint64_t draw = base::xxh3_64(base::as_bytes(std::to_string(place)), seed);
-            const NodeId node = id(draw % count);
+            const DiskId node = id(draw % count);
             const auto partition = static_cast<std::uint16_t>(place / width);
             if (draw >> 60U != 0 && !table.slot_of(partition, node)) table.nodes[place] = node;
         }

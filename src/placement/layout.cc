@@ -14,7 +14,7 @@ namespace {
 void check(std::span<const Node> nodes, std::uint32_t width) {
     HAMSTER_ASSERT(width >= 1 && width <= kMaxWidth, width);
     HAMSTER_ASSERT(nodes.size() <= kMaxNodes, nodes.size());
-    std::vector<NodeId> ids;
+    std::vector<DiskId> ids;
     for (const Node& node : nodes) {
         HAMSTER_ASSERT(!node.id.is_zero());
         ids.push_back(node.id);
@@ -91,8 +91,8 @@ std::vector<Share> ideal_shares(std::span<const Node> nodes, std::uint32_t width
 }
 
 std::vector<Share> shares_of(const Table& table) {
-    std::map<NodeId, std::uint32_t> places;
-    for (const NodeId& node : table.nodes) {
+    std::map<DiskId, std::uint32_t> places;
+    for (const DiskId& node : table.nodes) {
         if (!node.is_zero()) ++places[node];
     }
     std::vector<Share> shares;

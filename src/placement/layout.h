@@ -1,6 +1,6 @@
 // The next table: which nodes hold which partitions. Pure and deterministic, in integers only: the
 // same inputs give the same table on every machine, whatever the order of the nodes. Any thread.
-// How it is done and why: docs/adr/0016-placement.md.
+// How it is done and why: docs/adr/0016-placement.md. A node of this room is a disk of the cluster.
 //
 // What holds of a table, the stronger rule first:
 //  1. No node is twice in a partition; a node that may not hold has no place.
@@ -27,12 +27,18 @@ namespace hamster::placement {
 
 inline constexpr std::size_t kMaxNodes = 4096;
 
+// A leaf of the tree of zones and hosts: one disk.
 struct Node {
-    NodeId id;
+    DiskId id;
     std::string zone;          // empty: nobody said; such nodes count as one zone
     std::string host;          // empty: not known; counts as a host of its own
     std::uint64_t weight = 0;  // capacity in bytes; 0: not known, taken for the mean of the others
     bool may_hold = true;      // false: draining, leaving or removed; it loses all its places
+    base::NodeId node{};       // whose disk it is; zero: it is the only one. Several need a `host`
+
+    [[nodiscard]] base::NodeId owner() const {
+        return node.is_zero() ? base::node_of_first(id) : node;
+    }
 };
 
 // About 0.1 s for 100 nodes and a width of 6, 4 s for 1000 and a width of 16: not for a control
@@ -52,7 +58,7 @@ Result<Table> compute_with_even_slots(const Table* previous, std::span<const Nod
 
 // Some number of places of a node.
 struct Share {
-    NodeId node;
+    DiskId node;
     std::uint32_t places = 0;
     bool operator==(const Share&) const = default;
 };

@@ -213,7 +213,7 @@ TEST(LayoutProperty, PinnedPlacesStay) {
         for (int step = 0; step < 4; ++step) {
             const std::vector<Place> pinned = cluster.some_places();
             if (!cluster.change(pinned)) continue;
-            std::set<NodeId> holders;
+            std::set<DiskId> holders;
             for (const Node& node : cluster.nodes()) {
                 if (node.may_hold) holders.insert(node.id);
             }
@@ -221,7 +221,7 @@ TEST(LayoutProperty, PinnedPlacesStay) {
             for (const Place place : pinned) {
                 held.insert(place.partition);
                 if (place.slot >= cluster.width()) continue;
-                const NodeId& node = cluster.before().at(place);
+                const DiskId& node = cluster.before().at(place);
                 RC_ASSERT(!holders.contains(node) || cluster.after().at(place) == node);
             }
             const std::string flaw = Referee(cluster.nodes()).flaw(cluster.after(), held);

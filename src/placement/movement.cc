@@ -10,9 +10,9 @@ namespace hamster::placement {
 
 namespace {
 
-const NodeId* node_at(const Table& table, std::uint16_t partition, std::uint32_t slot) {
+const DiskId* node_at(const Table& table, std::uint16_t partition, std::uint32_t slot) {
     if (slot >= table.width) return nullptr;
-    const NodeId& node = table.of(partition)[slot];
+    const DiskId& node = table.of(partition)[slot];
     return node.is_zero() ? nullptr : &node;
 }
 
@@ -20,13 +20,13 @@ const NodeId* node_at(const Table& table, std::uint16_t partition, std::uint32_t
 
 Movement movement(const Table& from, const Table& to) {
     Movement out;
-    std::map<NodeId, Movement::Change> changes;
+    std::map<DiskId, Movement::Change> changes;
     const std::uint32_t width = std::max(from.width, to.width);
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         const std::uint32_t places_before = out.places;
         for (std::uint32_t slot = 0; slot < width; ++slot) {
-            const NodeId* was = node_at(from, partition, slot);
-            const NodeId* is = node_at(to, partition, slot);
+            const DiskId* was = node_at(from, partition, slot);
+            const DiskId* is = node_at(to, partition, slot);
             if (was != nullptr && is != nullptr && *was == *is) continue;
             if (was != nullptr) ++changes[*was].lost;
             if (is == nullptr) continue;
@@ -49,7 +49,7 @@ std::uint32_t least_movement(const Table& from, std::span<const Node> nodes, std
     std::vector<std::uint32_t> held(tree.nodes() + 1);  // the last one: who may not hold
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         const auto kept = from.of(partition).first(std::min(from.width, width));
-        for (const NodeId& node : kept) ++held[tree.find(node)];
+        for (const DiskId& node : kept) ++held[tree.find(node)];
     }
     // Some must gain so much; and what the others may keep leaves so much.
     std::uint32_t gained = 0;

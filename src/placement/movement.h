@@ -11,7 +11,7 @@ namespace hamster::placement {
 
 struct Movement {
     struct Change {
-        NodeId node;
+        DiskId node;
         std::uint32_t gained = 0;  // places
         std::uint32_t lost = 0;    // dropped slots count here
         bool operator==(const Change&) const = default;

@@ -9,7 +9,9 @@ namespace hamster::placement {
 
 namespace {
 
-constexpr std::array<Profile, 5> kSupported{{{1, 0}, {1, 1}, {2, 1}, {3, 2}, {4, 2}}};
+constexpr std::array<Profile, 9> kSupported{
+    {{1, 0}, {1, 1}, {2, 1}, {2, 2}, {3, 2}, {4, 2}, {6, 2}, {6, 3}, {8, 3}}};
+constexpr std::array<Profile, 5> kNodeLadder{{{1, 0}, {1, 1}, {2, 1}, {3, 2}, {4, 2}}};
 
 std::string supported_text() {
     std::string out;
@@ -27,10 +29,14 @@ bool is_supported(Profile profile) {
     return std::ranges::find(kSupported, profile) != kSupported.end();
 }
 
+bool is_on_node_ladder(Profile profile) {
+    return std::ranges::find(kNodeLadder, profile) != kNodeLadder.end();
+}
+
 Profile profile_for(std::size_t active_nodes) {
     HAMSTER_ASSERT(active_nodes >= 1);
-    Profile widest = kSupported.front();
-    for (const Profile profile : kSupported) {
+    Profile widest = kNodeLadder.front();
+    for (const Profile profile : kNodeLadder) {
         if (profile.width() <= active_nodes) widest = profile;
     }
     return widest;
@@ -55,9 +61,9 @@ std::uint32_t efficiency_percent(Profile profile) {
     return (200 * profile.k + width) / (2 * width);
 }
 
-std::string losses_text(Profile profile) {
-    if (profile.m == 0) return "no node";
-    return fmt::format("any {} node{}", profile.m, profile.m == 1 ? "" : "s");
+std::string losses_text(Profile profile, std::string_view what) {
+    if (profile.m == 0) return fmt::format("no {}", what);
+    return fmt::format("any {} {}{}", profile.m, what, profile.m == 1 ? "" : "s");
 }
 
 std::string describe(Profile profile) {

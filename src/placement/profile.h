@@ -14,12 +14,14 @@ namespace hamster::placement {
 
 using erasure::Profile;
 
-// The tested ones, the narrowest first: 1+0, 1+1, 2+1, 3+2, 4+2.
+// The tested ones, the narrowest first: 1+0, 1+1, 2+1, 2+2, 3+2, 4+2, 6+2, 6+3, 8+3.
 std::span<const Profile> supported_profiles();
 bool is_supported(Profile profile);
+// Whether profile_for() can answer it. Releases before 0.16.0 know no others.
+bool is_on_node_ladder(Profile profile);
 
-// The ladder: the widest supported profile for so many active nodes, at least 1. 1+0 for 1, 1+1
-// for 2, 2+1 for 3 and 4, 3+2 for 5, 4+2 from 6 on.
+// The ladder for so many active nodes with one disk each, at least 1 (else: ladder.h). 1+0 for 1,
+// 1+1 for 2, 2+1 for 3 and 4, 3+2 for 5, 4+2 from 6 on.
 Profile profile_for(std::size_t active_nodes);
 // What small blobs have instead: whole copies that bear the same losses.
 Profile small_copies(Profile profile);
@@ -31,7 +33,7 @@ Result<Profile> parse_profile(std::string_view text);
 // Of the raw capacity, the part that objects get, in percent, rounded: 67 for 4+2.
 std::uint32_t efficiency_percent(Profile profile);
 // "any 2 nodes", "any 1 node", "no node".
-std::string losses_text(Profile profile);
+std::string losses_text(Profile profile, std::string_view what = "node");
 // For people: "4+2: 67 % of the capacity is usable; objects survive the loss of any 2 nodes".
 std::string describe(Profile profile);
 

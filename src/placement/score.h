@@ -8,7 +8,7 @@
 
 #include <cstdint>
 
-#include "base/ids.h"
+#include "base/disk_id.h"
 
 namespace hamster::placement {
 
@@ -18,6 +18,6 @@ using Cost = std::uint64_t;
 // -log2(hash / 2^64), 24 binary digits behind the point; 64 for 0.
 std::uint64_t negative_log2(std::uint64_t hash);
 // weight: 1 to 2^kWeightBits.
-Cost rendezvous_cost(const base::NodeId& node, std::uint16_t partition, std::uint64_t weight);
+Cost rendezvous_cost(const base::DiskId& node, std::uint16_t partition, std::uint64_t weight);
 
 }  // namespace hamster::placement

@@ -9,7 +9,7 @@ namespace hamster::placement {
 
 Table Table::of_width(std::uint32_t width) {
     HAMSTER_ASSERT(width <= kMaxWidth, width);
-    return {width, std::vector<NodeId>(std::size_t{base::partitions()} * width)};
+    return {width, std::vector<DiskId>(std::size_t{base::partitions()} * width)};
 }
 
 std::size_t Table::index_of(Place place) const {
@@ -18,12 +18,12 @@ std::size_t Table::index_of(Place place) const {
     return std::size_t{place.partition} * width + place.slot;
 }
 
-std::span<const NodeId> Table::of(std::uint16_t partition) const {
+std::span<const DiskId> Table::of(std::uint16_t partition) const {
     HAMSTER_ASSERT(partition < base::partitions(), partition);
     return std::span(nodes).subspan(std::size_t{partition} * width, width);
 }
 
-std::optional<std::uint8_t> Table::slot_of(std::uint16_t partition, const NodeId& node) const {
+std::optional<std::uint8_t> Table::slot_of(std::uint16_t partition, const DiskId& node) const {
     const auto all = of(partition);
     const auto found = std::ranges::find(all, node);
     if (found == all.end()) return std::nullopt;
@@ -47,7 +47,7 @@ std::optional<std::string> flaw_of(const Table& table) {
     return std::nullopt;
 }
 
-Result<Table> replace(const Table& table, const NodeId& old, const NodeId& by) {
+Result<Table> replace(const Table& table, const DiskId& old, const DiskId& by) {
     HAMSTER_ASSERT(!old.is_zero() && !by.is_zero() && old != by, old.hex(), by.hex());
     Table next = table;
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {

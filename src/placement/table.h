@@ -10,13 +10,13 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
+#include "base/disk_id.h"
 #include "base/result.h"
 
 namespace hamster::placement {
 
+using base::DiskId;
 using base::kPartitions;
-using base::NodeId;
 
 inline constexpr std::uint32_t kMaxWidth = 16;
 
@@ -29,19 +29,19 @@ struct Place {
 
 struct Table {
     std::uint32_t width = 0;    // slots of each partition, 0 (no table yet) to kMaxWidth
-    std::vector<NodeId> nodes;  // kPartitions * width, partition by partition; zero: nobody
+    std::vector<DiskId> nodes;  // kPartitions * width, partition by partition; zero: nobody
 
     bool operator==(const Table&) const = default;
 
     // Every slot of every partition with nobody.
     static Table of_width(std::uint32_t width);
 
-    [[nodiscard]] std::span<const NodeId> of(std::uint16_t partition) const;
-    [[nodiscard]] const NodeId& at(Place place) const { return nodes[index_of(place)]; }
-    void set(Place place, const NodeId& node) { nodes[index_of(place)] = node; }
+    [[nodiscard]] std::span<const DiskId> of(std::uint16_t partition) const;
+    [[nodiscard]] const DiskId& at(Place place) const { return nodes[index_of(place)]; }
+    void set(Place place, const DiskId& node) { nodes[index_of(place)] = node; }
     // The slot that `node` has in the partition, if any.
     [[nodiscard]] std::optional<std::uint8_t> slot_of(std::uint16_t partition,
-                                                      const NodeId& node) const;
+                                                      const DiskId& node) const;
 
   private:
     [[nodiscard]] std::size_t index_of(Place place) const;
@@ -52,6 +52,6 @@ std::optional<std::string> flaw_of(const Table& table);
 
 // `by` takes exactly the places of `old`; nothing else changes. kPrecondition when a partition
 // would then have `by` twice. `by` is not zero and not `old`.
-Result<Table> replace(const Table& table, const NodeId& old, const NodeId& by);
+Result<Table> replace(const Table& table, const DiskId& old, const DiskId& by);
 
 }  // namespace hamster::placement

@@ -28,14 +28,14 @@ std::uint32_t may_go(Counts counts, std::uint32_t spare) {
     return groups;
 }
 
-using Known = std::map<NodeId, const Node*>;
+using Known = std::map<DiskId, const Node*>;
 
-Tolerance of_slots(std::span<const NodeId> slots, const Known& known, std::uint32_t spare) {
+Tolerance of_slots(std::span<const DiskId> slots, const Known& known, std::uint32_t spare) {
     std::map<std::string_view, std::uint32_t> zones;
     std::map<std::string_view, std::uint32_t> hosts;
-    Counts single;  // nodes; and those of them that are a host of their own
+    std::map<base::NodeId, std::uint32_t> owners;
     Counts host_counts;
-    for (const NodeId& id : slots) {
+    for (const DiskId& id : slots) {
         const auto found = known.find(id);
         if (found == known.end()) {
             if (spare == 0) return {};
@@ -44,17 +44,19 @@ Tolerance of_slots(std::span<const NodeId> slots, const Known& known, std::uint3
         }
         const Node& node = *found->second;
         ++zones[node.zone];
-        single.push_back(1);
+        ++owners[node.owner()];
         if (node.host.empty()) {
             host_counts.push_back(1);
         } else {
             ++hosts[node.host];
         }
     }
+    Counts node_counts;
+    for (const auto& [owner, count] : owners) node_counts.push_back(count);
     Counts zone_counts;
     for (const auto& [zone, count] : zones) zone_counts.push_back(count);
     for (const auto& [host, count] : hosts) host_counts.push_back(count);
-    return {may_go(zone_counts, spare), may_go(host_counts, spare), may_go(single, spare)};
+    return {may_go(zone_counts, spare), may_go(host_counts, spare), may_go(node_counts, spare)};
 }
 
 }  // namespace
@@ -77,7 +79,7 @@ Tolerance tolerance(const Table& table, std::span<const Node> nodes, std::uint32
 
 Tolerance tolerance(std::span<const Node> nodes, std::uint32_t spare) {
     Known known;
-    std::vector<NodeId> ids;
+    std::vector<DiskId> ids;
     ids.reserve(nodes.size());
     for (const Node& node : nodes) {
         known.emplace(node.id, &node);

@@ -12,7 +12,7 @@ namespace hamster::placement {
 struct Tolerance {
     std::uint32_t zones = 0;
     std::uint32_t hosts = 0;
-    std::uint32_t nodes = 0;
+    std::uint32_t nodes = 0;  // each with all its disks
     bool operator==(const Tolerance&) const = default;
 };
 

@@ -49,7 +49,7 @@ Tree::Tree(std::span<const Node> nodes, std::uint32_t width) : width_(width) {
     deal(root(), width * one_slot());
 }
 
-GroupIndex Tree::find(const NodeId& id) const {
+GroupIndex Tree::find(const DiskId& id) const {
     const auto found = std::ranges::lower_bound(ids_, id);
     if (found == ids_.end() || *found != id) return nodes();
     return static_cast<GroupIndex>(found - ids_.begin());

@@ -51,9 +51,9 @@ class Tree {
     [[nodiscard]] std::uint32_t width() const { return width_; }
     // Groups 0 .. nodes-1 are the nodes, by ascending ids; a parent comes after its children.
     [[nodiscard]] std::uint32_t nodes() const { return static_cast<std::uint32_t>(ids_.size()); }
-    [[nodiscard]] const NodeId& id(GroupIndex node) const { return ids_[node]; }
+    [[nodiscard]] const DiskId& id(GroupIndex node) const { return ids_[node]; }
     // The node of this id, or nodes() when it is not here.
-    [[nodiscard]] GroupIndex find(const NodeId& id) const;
+    [[nodiscard]] GroupIndex find(const DiskId& id) const;
     [[nodiscard]] const std::vector<Group>& groups() const { return groups_; }
     [[nodiscard]] const Group& operator[](GroupIndex group) const { return groups_[group]; }
     [[nodiscard]] GroupIndex root() const { return static_cast<GroupIndex>(groups_.size()) - 1; }
@@ -66,7 +66,7 @@ class Tree {
     void deal(GroupIndex group, std::uint64_t share);
 
     std::uint32_t width_;
-    std::vector<NodeId> ids_;
+    std::vector<DiskId> ids_;
     std::vector<Group> groups_;
 };
 

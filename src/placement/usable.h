@@ -16,7 +16,7 @@ struct Usable {
     std::uint64_t bytes = 0;    // of objects, when the first node is full
     std::uint32_t percent = 0;  // of the capacity of the nodes that may hold
     struct Unused {
-        NodeId node;
+        DiskId node;
         std::uint64_t bytes = 0;
     };
     std::vector<Unused> unused{};  // the nodes of which more than a twentieth is empty then

@@ -29,8 +29,12 @@ struct DrainPlan {
     std::size_t nodes = 0;    // that are left
     std::uint64_t bytes = 0;  // of bodies that must be stored anew before the node is empty
     bool is_leaving = false;  // it has been told already
+    std::size_t disks = 0;    // that are left; 0: no member lists disks
+    std::string warning{};    // for people: what else survives less; empty: nothing
     // New objects bear less or need more, or old ones must be stored anew.
-    [[nodiscard]] bool must_ask() const { return !is_leaving && (from != to || bytes > 0); }
+    [[nodiscard]] bool must_ask() const {
+        return !is_leaving && (from != to || bytes > 0 || !warning.empty());
+    }
 };
 // Objects of other profiles than that of new ones.
 struct Reencoding {

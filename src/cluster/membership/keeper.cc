@@ -102,6 +102,7 @@ void Keeper::start(jobs::Group* group) {
 
 Task<void> Keeper::stop() {
     removal_.stop();
+    disks_.stop();
     co_await link_watch_.stop();
     co_await gate_.close();
 }

@@ -12,6 +12,7 @@
 
 #include "base/result.h"
 #include "cluster/host.h"
+#include "cluster/layout/disk_verbs.h"
 #include "cluster/layout/durability_keeper.h"
 #include "cluster/layout/layout_keeper.h"
 #include "cluster/membership/level_keeper.h"
@@ -64,6 +65,7 @@ class Keeper {
     [[nodiscard]] proto::ClusterStatus members_here() const;
     // What people ask of the layout.
     [[nodiscard]] LayoutKeeper& layout() { return layout_; }
+    [[nodiscard]] DiskVerbs& disks() { return disks_; }
     [[nodiscard]] DurabilityKeeper& durability() { return durability_; }
 
   private:
@@ -122,6 +124,7 @@ class Keeper {
     LayoutKeeper layout_;
     DurabilityKeeper durability_;
     Removal removal_;
+    DiskVerbs disks_{control_, replica_, &layout_, [this] { return status(LiveFrom::kCensus); }};
     LevelKeeper level_;
     StateKeeper states_;
     MixupKeeper mixups_;

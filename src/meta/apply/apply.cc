@@ -7,6 +7,7 @@
 #include "base/encoding.h"
 #include "base/planted.h"
 #include "meta/apply/apply_parts.h"
+#include "meta/apply/disk_rows.h"
 #include "meta/apply/txn.h"
 #include "meta/feed/append.h"
 #include "meta/feed/command_record.h"
@@ -85,6 +86,12 @@ Answered dispatch(Txn& txn, const Command& command) {
             return apply_set_leaving(txn, command.set_leaving());
         case Command::kRemoveNode:
             return apply_remove_node(txn, command.remove_node());
+        case Command::kPutDisks:
+            return apply_put_disks(txn, command.put_disks());
+        case Command::kSetDiskState:
+            return apply_set_disk_state(txn, command.set_disk_state());
+        case Command::kRemoveDisk:
+            return apply_remove_disk(txn, command.remove_disk());
         case Command::kSetLayout:
             return apply_set_layout(txn, command.set_layout());
         case Command::kSettleSlots:

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "meta/apply/apply_parts.h"
+#include "meta/apply/disk_rows.h"
 #include "meta/apply/layout_rows.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
@@ -48,11 +49,12 @@ Result<Refusal> judge_replaces(const std::vector<Txn::Row>& rows, const proto::N
 }
 
 // What keeps a member that stays from going: somebody must take what lies on those that leave, and
-// the chosen profile needs its number of nodes.
+// the chosen profile needs its number of disks.
 Result<Refusal> judge_going(const Txn& txn, const proto::Node& member) {
     if (member.leaving()) return std::nullopt;
-    TRY_ASSIGN(const std::size_t staying, count_staying(txn));
-    if (staying < 2) {
+    TRY_ASSIGN(const auto all, load_members(txn));
+    const std::size_t left = count_staying_disks(all) - count_staying_disks({&member, 1});
+    if (left == 0) {
         return refuse(Answer::INVALID_REQUEST,
                       "all other nodes are leaving: add one, or undrain one, before " +
                           member.name() + " goes");
@@ -61,30 +63,19 @@ Result<Refusal> judge_going(const Txn& txn, const proto::Node& member) {
     if (layout.pinned().empty()) return std::nullopt;
     const auto profile = placement::parse_profile(layout.pinned());
     if (!profile) return Txn::contradiction(system_row("layout"));
-    if (staying > profile->width()) return std::nullopt;
+    if (left >= profile->width()) return std::nullopt;
     return refuse(Answer::PROFILE_IMPOSSIBLE,
-                  "without " + member.name() + " too few nodes are left for the chosen profile " +
-                      layout.pinned());
-}
-
-// Whether a shard may be on the node according to the layout. Before the first one every body lies
-// with the node that took it in, and is counted there.
-Result<bool> is_in_layout(const Txn& txn, const NodeId& node) {
-    TRY_ASSIGN(const proto::Layout layout, load_layout(txn));
-    if (layout.version() == 0) return false;
-    TRY_ASSIGN(const auto all, load_all_places(txn));
-    return std::ranges::any_of(all, [&node](const PartitionPlaces& places) {
-        const auto is_node = [&node](const NodeId& other) { return other == node; };
-        return std::ranges::any_of(places.nodes, is_node) ||
-               std::ranges::any_of(places.sources, is_node, &PartitionPlaces::Source::node);
-    });
+                  "without " + member.name() + " too few " + word_for_disks(all) +
+                      " are left for the chosen profile " + layout.pinned());
 }
 
 // What keeps a member that is not lost from being removed.
 Result<Refusal> judge_removal(const Txn& txn, const NodeId& id, const proto::Node& member) {
     TRY_ASSIGN(const bool holds_blobs, txn.exists(blobs_held_row(id)));
-    TRY_ASSIGN(const bool has_slots, is_in_layout(txn, id));
-    if (!holds_blobs && !has_slots) return std::nullopt;
+    TRY_ASSIGN(const bool has_slots, is_in_layout(txn, disks_of(member)));
+    // Blobs that are not placed lie on the first disk, and were given up with it.
+    const bool has_first = find_disk(member, base::first_disk_of(id)).has_value();
+    if (!(holds_blobs && has_first) && !has_slots) return std::nullopt;
     return refuse(Answer::NODE_NOT_EMPTY, "node " + member.name() + " still holds objects");
 }
 
@@ -119,10 +110,16 @@ Result<std::optional<Answer>> judge_newcomer(const Txn& txn, const proto::Node& 
     if (rows.size() == kMaxNodes) {
         return refuse(Answer::INVALID_REQUEST, "the cluster has as many members as it can");
     }
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    if (level >= kHasDisksFrom || !node.disks().empty()) {
+        TRY_ASSIGN(auto refusal, judge_disks(txn, with_new_disks(node)));
+        if (refusal) return refusal;
+    }
     return judge_replaces(rows, node);
 }
 
 void put_new_node(Txn& txn, proto::Node node) {
+    node = with_new_disks(std::move(node));
     node.set_joined_ms(txn.stamp_ms());
     node.set_leaving(false);
     txn.put(node_name_row(node.name()), node.node_id());
@@ -161,17 +158,6 @@ Result<bool> are_all_members(const Txn& txn,
     return std::ranges::all_of(rows, [&](const Txn::Row& row) {
         return std::ranges::find(ids, row.key.substr(all.size())) != ids.end();
     });
-}
-
-Result<std::size_t> count_staying(const Txn& txn) {
-    TRY_ASSIGN(const auto rows, members(txn, kMaxNodes));
-    std::size_t staying = 0;
-    for (const Txn::Row& row : rows) {
-        proto::Node member;
-        if (!member.ParseFromString(row.value)) return Txn::contradiction(row.key);
-        staying += member.leaving() ? 0 : 1;
-    }
-    return staying;
 }
 
 Answered apply_update_node(Txn& txn, const proto::UpdateNode& command) {

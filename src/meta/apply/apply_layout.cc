@@ -8,6 +8,7 @@
 #include "base/partitions.h"
 #include "meta/apply/apply_parts.h"
 #include "meta/apply/blob_counts.h"
+#include "meta/apply/disk_rows.h"
 #include "meta/apply/layout_rows.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
@@ -20,10 +21,11 @@ namespace hamster::meta {
 
 namespace {
 
+using base::DiskId;
 using Answer = proto::Answer;
 using Refusal = std::optional<Answer>;
 using Source = PartitionPlaces::Source;
-using Nodes = std::vector<NodeId>;
+using Nodes = std::vector<DiskId>;
 
 // The partition with other nodes. Whoever had a slot becomes a source of it, and the sources that
 // it had stay: shards of the slot may lie with any of them. The new node itself is asked first and
@@ -55,26 +57,45 @@ std::uint64_t widest(const GeometryCounts& counts) {
     return width;
 }
 
+bool has_places(const std::vector<PartitionPlaces>& all, const DiskId& disk) {
+    return std::ranges::any_of(all, [&disk](const PartitionPlaces& places) {
+        return std::ranges::find(places.nodes, disk) != places.nodes.end();
+    });
+}
+
 // A layout that was decided on right before the node was told to leave: it may be gone as soon as
 // it is empty, and is empty now.
-Result<Refusal> judge_leaving(const Txn& txn, const NodeId& node,
+Result<Refusal> judge_leaving(const Txn& txn, const DiskId& node,
                               const std::vector<PartitionPlaces>& before) {
     TRY_ASSIGN(const std::uint32_t level, load_level(txn));
     if (level < kSparesLeavingFrom) return std::nullopt;
-    TRY_ASSIGN(const auto member, load_member(txn, node));
-    if (!member || !member->leaving()) return std::nullopt;
-    const bool has_places = std::ranges::any_of(before, [&node](const PartitionPlaces& places) {
-        return std::ranges::find(places.nodes, node) != places.nodes.end();
-    });
-    if (has_places) return std::nullopt;
+    TRY_ASSIGN(const auto member, load_member(txn, base::node_of_first(node)));
+    if (!member || !member->leaving() || has_places(before, node)) return std::nullopt;
     return refuse(Answer::INVALID_REQUEST, member->name() + " is leaving, and gets no places");
+}
+
+// As judge_nodes() and judge_leaving(), where nodes can have several disks.
+Result<Refusal> judge_takers(const Txn& txn, const std::set<DiskId>& takers,
+                             const std::vector<PartitionPlaces>& before) {
+    TRY_ASSIGN(const auto all, load_members(txn));
+    const DiskMap known(all);
+    for (const DiskId& disk : takers) {
+        const DiskMap::Entry* entry = known.find(disk);
+        if (entry == nullptr) {
+            return refuse(Answer::NO_SUCH_NODE, "no member has disk " + disk.hex());
+        }
+        if (entry->is_leaving && !has_places(before, disk)) {
+            return refuse(Answer::INVALID_REQUEST, entry->name + " is leaving, and gets no places");
+        }
+    }
+    return std::nullopt;
 }
 
 // Who gets a place must be a member. Nodes that are gone for good may keep theirs, until there are
 // others for these.
 Result<Refusal> judge_nodes(const Txn& txn, const placement::Table& table,
                             const std::vector<PartitionPlaces>& before) {
-    std::set<NodeId> newcomers;
+    std::set<DiskId> newcomers;
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         const auto nodes = table.of(partition);
         const auto& old = before[partition].nodes;
@@ -82,10 +103,13 @@ Result<Refusal> judge_nodes(const Txn& txn, const placement::Table& table,
             if (slot >= old.size() || nodes[slot] != old[slot]) newcomers.insert(nodes[slot]);
         }
     }
-    for (const NodeId& node : newcomers) {
-        if (node.is_zero())
-            return refuse(Answer::INVALID_REQUEST, "the table has a slot of nobody");
-        TRY_ASSIGN(const bool is_member, txn.exists(node_row(node)));
+    if (newcomers.contains(DiskId{})) {
+        return refuse(Answer::INVALID_REQUEST, "the table has a slot of nobody");
+    }
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    if (level >= kHasDisksFrom) return judge_takers(txn, newcomers, before);
+    for (const DiskId& node : newcomers) {
+        TRY_ASSIGN(const bool is_member, txn.exists(node_row(base::node_of_first(node))));
         if (!is_member) return refuse(Answer::NO_SUCH_NODE, "node " + node.hex() + " is no member");
         TRY_ASSIGN(auto refusal, judge_leaving(txn, node, before));
         if (refusal) return refusal;
@@ -107,6 +131,8 @@ Result<Refusal> judge_width(Txn& txn, const proto::SetLayout& command, std::uint
 // Writes the rows of the partitions that change; how many have sources then.
 Result<Refusal> move_partitions(Txn& txn, const placement::Table& table,
                                 const std::vector<PartitionPlaces>& all, proto::Layout& layout) {
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    const std::size_t most_sources = level >= kHasDisksFrom ? kMaxSources : kMaxSourcesOfNodes;
     std::uint32_t unsettled = 0;
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         const PartitionPlaces& before = all[partition];
@@ -117,7 +143,7 @@ Result<Refusal> move_partitions(Txn& txn, const placement::Table& table,
         }
         const PartitionPlaces after =
             moved(before, Nodes(nodes.begin(), nodes.end()), layout.version());
-        if (after.sources.size() > kMaxSources) {
+        if (after.sources.size() > most_sources) {
             return refuse(Answer::INVALID_REQUEST, "partition " + std::to_string(partition) +
                                                        " has too many moves that have not settled");
         }
@@ -131,12 +157,12 @@ Result<Refusal> move_partitions(Txn& txn, const placement::Table& table,
 struct Settled {
     std::uint16_t partition = 0;
     base::Slot slot;
-    NodeId node;
+    DiskId node;
     std::uint64_t version = 0;
 };
 
 std::optional<Settled> parse(const proto::SettleSlots::Settled& settled) {
-    const auto node = NodeId::from_bytes(settled.node());
+    const auto node = DiskId::from_bytes(settled.node());
     if (!node || settled.partition() >= base::partitions() || settled.slot() >= kMaxSlots) {
         return std::nullopt;
     }
@@ -215,11 +241,16 @@ Answered apply_set_profile(Txn& txn, const proto::SetProfile& command) {
     if (!command.pinned().empty()) {
         const auto profile = placement::parse_profile(command.pinned());
         if (!profile) return refuse(Answer::INVALID_REQUEST, profile.error().context);
-        TRY_ASSIGN(const std::size_t staying, count_staying(txn));
+        TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+        if (level < kHasDisksFrom && !placement::is_on_node_ladder(*profile)) {
+            return refuse(Answer::INVALID_REQUEST, "the cluster does not know this profile yet");
+        }
+        TRY_ASSIGN(const auto all, load_members(txn));
+        const std::size_t staying = count_staying_disks(all);
         if (staying < profile->width()) {
-            return refuse(
-                Answer::PROFILE_IMPOSSIBLE,
-                std::to_string(staying) + " nodes are too few for profile " + command.pinned());
+            return refuse(Answer::PROFILE_IMPOSSIBLE,
+                          std::to_string(staying) + " " + word_for_disks(all) +
+                              " are too few for profile " + command.pinned());
         }
     }
     layout.set_pinned(command.pinned());

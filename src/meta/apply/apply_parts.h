@@ -214,7 +214,5 @@ Answered update_member(Txn& txn, proto::Node member, const proto::Node& said);
 // Whether `ids` has every member.
 Result<bool> are_all_members(const Txn& txn,
                              const google::protobuf::RepeatedPtrField<std::string>& ids);
-// Members that are not leaving.
-Result<std::size_t> count_staying(const Txn& txn);
 
 }  // namespace hamster::meta

@@ -22,13 +22,13 @@ constexpr base::Slot kFirstSlot{0};
 struct Filled {
     BlobId blob;
     base::Slot slot;
-    NodeId node;
+    base::DiskId node;
     std::uint64_t version = 0;
 };
 
 std::optional<Filled> parse(const proto::FillSlots::Filled& filled) {
     const auto blob = BlobId::from_bytes(filled.blob_id());
-    const auto node = NodeId::from_bytes(filled.node());
+    const auto node = base::DiskId::from_bytes(filled.node());
     if (!blob || !node || filled.slot() >= kMaxSlots) return std::nullopt;
     return Filled{*blob, base::Slot{static_cast<std::uint8_t>(filled.slot())}, *node,
                   filled.version()};

@@ -56,7 +56,7 @@ Result<std::vector<PartitionPlaces>> load_all_places(const Txn& txn) {
     return all;
 }
 
-bool is_place(const PartitionPlaces& places, base::Slot slot, const NodeId& node,
+bool is_place(const PartitionPlaces& places, base::Slot slot, const base::DiskId& node,
               std::uint64_t version) {
     return places.version == version && slot.value < places.nodes.size() &&
            places.nodes[slot.value] == node;

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "base/ids.h"
+#include "base/disk_id.h"
 #include "base/result.h"
 #include "meta/apply/txn.h"
 #include "meta/schema/layout.h"
@@ -18,7 +18,7 @@ Result<PartitionPlaces> load_places(const Txn& txn, std::uint16_t partition);
 // Every partition, in order, as earlier commands left it.
 Result<std::vector<PartitionPlaces>> load_all_places(const Txn& txn);
 // Whether the slot is on the node, in a partition that has changed last in that version.
-bool is_place(const PartitionPlaces& places, base::Slot slot, const base::NodeId& node,
+bool is_place(const PartitionPlaces& places, base::Slot slot, const base::DiskId& node,
               std::uint64_t version);
 
 // The first time, blobs are counted by geometry from then on.

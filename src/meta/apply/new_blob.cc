@@ -10,6 +10,7 @@
 #include "meta/apply/blob_rows.h"
 #include "meta/apply/layout_rows.h"
 #include "meta/apply/master_keys.h"
+#include "meta/schema/disks.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
 #include "shards/store.h"
@@ -49,7 +50,8 @@ Result<Refusal> judge_holder(const Txn& txn, const proto::Blob& blob) {
     TRY_ASSIGN(const bool has_members, txn.exists(system_row("trust")));
     if (!holder || !has_members) return std::nullopt;  // not a cluster yet
     TRY_ASSIGN(const auto node, txn.load<proto::Node>(node_row(*holder)));
-    if (node && !node->leaving()) return std::nullopt;
+    if (node && !node->leaving() && find_disk(*node, base::first_disk_of(*holder)))
+        return std::nullopt;
     return refuse(Answer::NODE_LEAVING, "node " + holder->hex() + " takes no new objects");
 }
 

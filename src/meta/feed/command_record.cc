@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "meta/apply/disk_rows.h"
 #include "meta/feed/values.h"
 #include "meta/schema/keyspace.h"
 
@@ -155,6 +156,33 @@ Result<void> record_member(Txn& txn, const std::string& node_id, std::string val
     return record_cluster(txn, node.name(), std::move(value));
 }
 
+Result<void> record_disk(Txn& txn, const std::string& disk_id, std::string value) {
+    const auto id = base::DiskId::from_bytes(disk_id);
+    if (!id) return {};  // it is refused
+    TRY_ASSIGN(const auto all, load_members(txn));
+    return record_cluster(txn, DiskMap(all).name_of(*id), std::move(value));
+}
+
+Result<void> record_disk_state(Txn& txn, const proto::SetDiskState& command) {
+    const char* const unless_dead = command.state() == proto::Disk::ACTIVE ? "active" : "draining";
+    return record_disk(txn, command.disk_id(),
+                       command.state() == proto::Disk::DEAD ? "dead" : unless_dead);
+}
+
+// A new path or size of a known disk is upkeep.
+Result<void> record_new_disks(Txn& txn, const proto::PutDisks& command) {
+    const auto id = NodeId::from_bytes(command.node_id());
+    if (!id || std::cmp_greater(command.disks_size(), 2 * kMaxDisks)) return {};  // it is refused
+    TRY_ASSIGN(const auto node, row_or_empty<proto::Node>(txn, node_row(*id)));
+    std::string added;
+    for (const proto::Disk& disk : command.disks()) {
+        if (disk.number() <= 1 || disk.number() <= node.last_disk_number()) continue;
+        added += fmt::format("{}d{}", added.empty() ? "" : ",", disk.number());
+    }
+    if (added.empty()) return {};
+    return record_cluster(txn, node.name(), std::move(added));
+}
+
 Result<void> record_quota(Txn& txn, const proto::SetQuota& command) {
     TRY_ASSIGN(std::string user, name_of_user(txn, command.user_id()));
     TRY(record_cluster(txn, std::move(user)));
@@ -260,6 +288,13 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kRemoveNode:
             return record_member(txn, command.remove_node().node_id(),
                                  command.remove_node().lost() ? "lost" : "");
+        case Command::kPutDisks:
+            return record_new_disks(txn, command.put_disks());
+        case Command::kSetDiskState:
+            return record_disk_state(txn, command.set_disk_state());
+        case Command::kRemoveDisk:
+            return record_disk(txn, command.remove_disk().disk_id(),
+                               command.remove_disk().lost() ? "lost" : "");
         case Command::kSetLayout:
             return record_cluster(
                 txn, {}, fmt::format("{}+{}", command.set_layout().k(), command.set_layout().m()));

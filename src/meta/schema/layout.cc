@@ -13,7 +13,7 @@ namespace hamster::meta {
 
 namespace {
 
-using base::NodeId;
+using base::DiskId;
 using base::Slot;
 using Source = PartitionPlaces::Source;
 
@@ -64,18 +64,18 @@ bool is_missing(const proto::Blob& blob, Slot slot) {
     return slot.value < kMaxSlots && (blob.missing() >> slot.value & 1U) != 0;
 }
 
-std::vector<NodeId> places_of(const proto::Blob& blob, const PartitionPlaces& places, Slot slot,
-                              const NodeId& founder) {
+std::vector<DiskId> places_of(const proto::Blob& blob, const PartitionPlaces& places, Slot slot,
+                              const base::NodeId& founder) {
     if (slot.value >= kMaxSlots || slot.value >= width_of(blob) || is_missing(blob, slot)) {
         return {};
     }
     if (!blob.placed()) {
-        if (blob.holder().empty()) return {founder};
-        const auto holder = NodeId::from_bytes(blob.holder());
-        return holder ? std::vector{*holder} : std::vector<NodeId>{};
+        if (blob.holder().empty()) return {base::first_disk_of(founder)};
+        const auto holder = DiskId::from_bytes(blob.holder());
+        return holder ? std::vector{*holder} : std::vector<DiskId>{};
     }
     if (slot.value >= places.nodes.size()) return {};
-    std::vector<NodeId> nodes{places.nodes[slot.value]};
+    std::vector<DiskId> nodes{places.nodes[slot.value]};
     for (const Source& source : places.sources) {
         if (source.slot == slot) nodes.push_back(source.node);
     }
@@ -89,7 +89,9 @@ proto::Layout first_layout() {
     return layout;
 }
 
-PartitionPlaces first_places(const NodeId& founder) { return {0, {founder}, {}}; }
+PartitionPlaces first_places(const base::NodeId& founder) {
+    return {0, {base::first_disk_of(founder)}, {}};
+}
 
 Result<PartitionPlaces> parse_places(std::string_view row) {
     constexpr const char* kWhat = "a partition";
@@ -100,12 +102,12 @@ Result<PartitionPlaces> parse_places(std::string_view row) {
     places.nodes.reserve(static_cast<std::size_t>(message.nodes_size()));
     places.sources.reserve(static_cast<std::size_t>(message.sources_size()));
     for (const std::string& bytes : message.nodes()) {
-        const auto node = NodeId::from_bytes(bytes);
+        const auto node = DiskId::from_bytes(bytes);
         if (!node) return malformed(kWhat);
         places.nodes.push_back(*node);
     }
     for (const auto& source : message.sources()) {
-        const auto node = NodeId::from_bytes(source.node());
+        const auto node = DiskId::from_bytes(source.node());
         if (!node || source.slot() >= kMaxSlots) return malformed(kWhat);
         places.sources.push_back({Slot{static_cast<std::uint8_t>(source.slot())}, *node});
     }
@@ -117,7 +119,7 @@ std::string row_of(const PartitionPlaces& places) {
     HAMSTER_ASSERT(is_well_formed(places), places.version, places.nodes.size());
     proto::PartitionLayout& row = reused_row();
     row.set_version(places.version);
-    for (const NodeId& node : places.nodes) {
+    for (const DiskId& node : places.nodes) {
         row.add_nodes()->assign(node.view());
     }
     for (const Source& source : places.sources) {

@@ -7,22 +7,22 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
+#include "base/disk_id.h"
 #include "base/result.h"
 #include "proto/records.pb.h"
 
 namespace hamster::meta {
 
-// One partition of the layout. Slot i is on nodes[i].
+// One partition of the layout. Slot i is on the disk nodes[i].
 struct PartitionPlaces {
     // A node that may have shards of the slot which the slot's own node has not fetched yet.
     struct Source {
         base::Slot slot;
-        base::NodeId node;
+        base::DiskId node;
         auto operator<=>(const Source&) const = default;
     };
     std::uint64_t version = 0;  // of the SetLayout that changed it last
-    std::vector<base::NodeId> nodes;
+    std::vector<base::DiskId> nodes;
     std::vector<Source> sources;
     bool operator==(const PartitionPlaces&) const = default;
 };
@@ -55,7 +55,7 @@ bool is_missing(const proto::Blob& blob, base::Slot slot);
 // shard is missing, or that the blob or the partition does not have. A place may be a node that was
 // removed: it is out of reach then. `places` is of the blob's partition, from the view that the
 // blob's row was read from.
-std::vector<base::NodeId> places_of(const proto::Blob& blob, const PartitionPlaces& places,
+std::vector<base::DiskId> places_of(const proto::Blob& blob, const PartitionPlaces& places,
                                     base::Slot slot, const base::NodeId& founder);
 
 // What holds without a row: 1+0, every partition on the founder (zeros: nobody has been founded

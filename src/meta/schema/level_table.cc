@@ -499,6 +499,7 @@ constexpr LevelRow kLevelRows[] = {
     {15, "Disk", "disk_id number capacity_bytes state replaces path device serial shares_with"},
     {15, "Disk.State", "ACTIVE DRAINING DEAD"},
     {15, "Node", "disks last_disk_number"},
+    {15, "Reencode", "raises_parity"},
 };
 
 }  // namespace

@@ -63,7 +63,9 @@ inline constexpr std::uint64_t kSessionSpanMs = 5ULL * 60 * 1000;
 // Slots of a partition, k + m of a blob at most: the widest profile with room above it.
 inline constexpr std::size_t kMaxSlots = 32;
 // Sources of a partition: moves that may follow each other before the first has settled.
-inline constexpr std::size_t kMaxSources = 8;
+inline constexpr std::size_t kMaxSources = 32;
+// The same below level 15. One move of all slots of a wide profile needs more.
+inline constexpr std::size_t kMaxSourcesOfNodes = 8;
 // Blob rows read at a time when those of a store that is older than their counts are counted.
 inline constexpr std::size_t kBlobScanRows = 1000;
 

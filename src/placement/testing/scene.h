@@ -22,10 +22,10 @@ inline constexpr std::uint64_t kDisk = 1'000'000'000'000;  // bytes
 template <class Value>
 void drop(const Value& /*value*/) {}
 
-inline NodeId id(std::uint64_t number) {
+inline DiskId id(std::uint64_t number) {
     std::string bytes(8, 'N');
     base::put_be64(bytes, number);
-    return *NodeId::from_bytes(bytes);
+    return *DiskId::from_bytes(bytes);
 }
 
 inline Node node(std::uint64_t number, std::string zone = {}, std::string host = {},
@@ -55,15 +55,15 @@ inline std::vector<Node> mixed_nodes() {
             node(12, "", "")};
 }
 
-inline std::map<NodeId, std::uint32_t> places_of(const Table& table) {
-    std::map<NodeId, std::uint32_t> places;
+inline std::map<DiskId, std::uint32_t> places_of(const Table& table) {
+    std::map<DiskId, std::uint32_t> places;
     for (const Share& share : shares_of(table)) places[share.node] = share.places;
     return places;
 }
 
 // Places of each node, slot by slot.
-inline std::map<NodeId, std::vector<std::uint32_t>> slots_of(const Table& table) {
-    std::map<NodeId, std::vector<std::uint32_t>> slots;
+inline std::map<DiskId, std::vector<std::uint32_t>> slots_of(const Table& table) {
+    std::map<DiskId, std::vector<std::uint32_t>> slots;
     for (std::size_t i = 0; i < table.nodes.size(); ++i) {
         auto& its = slots[table.nodes[i]];
         its.resize(table.width);
@@ -85,7 +85,7 @@ class Referee {
     std::string flaw(const Table& table, const std::set<std::uint16_t>& except = {}) const {
         if (const auto flaw = flaw_of(table)) return *flaw;
         for (std::uint16_t partition = 0; partition < kPartitions; ++partition) {
-            for (const NodeId& node : table.of(partition)) {
+            for (const DiskId& node : table.of(partition)) {
                 if (!holders_.contains(node)) return "no holder: " + node.hex();
             }
             if (except.contains(partition)) continue;
@@ -114,7 +114,7 @@ class Referee {
         return node.host.empty() ? "alone " + node.id.hex() : "host " + node.host;
     }
 
-    std::string crowd(std::span<const NodeId> nodes) const {
+    std::string crowd(std::span<const DiskId> nodes) const {
         Sizes zone_sizes;
         std::map<std::string, Sizes> host_sizes;
         for (const auto& [id, node] : holders_) {
@@ -123,7 +123,7 @@ class Referee {
         }
         Sizes zones;
         std::map<std::string, Sizes> hosts;
-        for (const NodeId& id : nodes) {
+        for (const DiskId& id : nodes) {
             const Node& node = holders_.at(id);
             ++zones[node.zone];
             ++hosts[node.zone][host_of(node)];
@@ -143,7 +143,7 @@ class Referee {
         return {};
     }
 
-    std::map<NodeId, Node> holders_;
+    std::map<DiskId, Node> holders_;
 };
 
 // Nodes whose number of places is not their share rounded up or down; empty: none.
@@ -163,7 +163,7 @@ inline std::string load_flaw(const Table& table, const std::vector<Node>& nodes,
 // Nodes that are in a partition of both tables, but not in the same slot, though it still exists.
 inline std::string slot_flaw(const Table& from, const Table& to) {
     for (std::uint16_t partition = 0; partition < kPartitions; ++partition) {
-        for (const NodeId& node : to.of(partition)) {
+        for (const DiskId& node : to.of(partition)) {
             const auto was = from.slot_of(partition, node);
             const auto is = to.slot_of(partition, node);
             if (was && *was < to.width && *was != *is) {

@@ -1,0 +1,257 @@
+#include "meta/apply/disk_rows.h"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "meta/apply/apply_parts.h"
+#include "meta/apply/layout_rows.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/limits.h"
+#include "placement/layout.h"
+#include "placement/profile.h"
+
+namespace hamster::meta {
+
+namespace {
+
+using Answer = proto::Answer;
+using Refusal = std::optional<Answer>;
+using SaidDisks = google::protobuf::RepeatedPtrField<proto::Disk>;
+
+proto::Disk* listed_disk(proto::Node* member, const std::string& id) {
+    for (proto::Disk& disk : *member->mutable_disks()) {
+        if (disk.disk_id() == id) return &disk;
+    }
+    return nullptr;
+}
+
+void list_only_disk(proto::Node* member) {
+    if (!member->disks().empty()) return;
+    const proto::Disk only = disks_of(*member).front();
+    *member->add_disks() = only;
+    member->set_last_disk_number(1);
+}
+
+// Null: no member has this disk.
+proto::Node* owner_of_disk(std::vector<proto::Node>* members, const base::DiskId& disk) {
+    for (proto::Node& member : *members) {
+        if (find_disk(member, disk)) return &member;
+    }
+    return nullptr;
+}
+
+void append_disks(proto::Node* member, std::vector<proto::Disk> added) {
+    std::ranges::stable_sort(added, {}, &proto::Disk::number);
+    for (proto::Disk& disk : added) {
+        disk.clear_state();
+        if (listed_disk(member, disk.replaces()) == nullptr) disk.clear_replaces();
+        member->set_last_disk_number(std::max(member->last_disk_number(), disk.number()));
+        *member->add_disks() = std::move(disk);
+    }
+}
+
+// A node cannot measure a disk that is out of use.
+void renew_disk(proto::Disk* disk, const proto::Disk& said) {
+    if (said.capacity_bytes() > 0) disk->set_capacity_bytes(said.capacity_bytes());
+    disk->set_path(said.path());
+    disk->set_device(said.device());
+    disk->set_serial(said.serial());
+    disk->set_shares_with(said.shares_with());
+}
+
+// False: the node and the row number a disk differently.
+bool merge_disks(proto::Node* member, const SaidDisks& all) {
+    std::vector<proto::Disk> added;
+    for (const proto::Disk& said : all) {
+        if (proto::Disk* known = listed_disk(member, said.disk_id())) {
+            if (known->number() != said.number()) return false;
+            renew_disk(known, said);
+        } else if (said.number() > member->last_disk_number()) {
+            added.push_back(said);
+        } else if (said.number() == 0 ||
+                   std::ranges::count(member->disks(), said.number(), &proto::Disk::number) > 0) {
+            return false;
+        }
+    }
+    append_disks(member, std::move(added));
+    return true;
+}
+
+// Its node needs another disk that stays, and the chosen profile needs its number of disks.
+Result<Refusal> judge_disk_going(const Txn& txn, std::span<const proto::Node> members,
+                                 const proto::Node& member, const proto::Disk& disk) {
+    if (is_leaving(member, disk)) return std::nullopt;
+    const auto stays = [&](const proto::Disk& other) {
+        return other.disk_id() != disk.disk_id() && other.state() == proto::Disk::ACTIVE;
+    };
+    if (std::ranges::none_of(member.disks(), stays)) {
+        return refuse(Answer::INVALID_REQUEST,
+                      member.name() + " has no other active disk: add one, or drain the node");
+    }
+    TRY_ASSIGN(const auto layout, load_layout(txn));
+    if (layout.pinned().empty()) return std::nullopt;
+    const auto profile = placement::parse_profile(layout.pinned());
+    if (!profile) return Txn::contradiction(system_row("layout"));
+    if (count_staying_disks(members) > profile->width()) return std::nullopt;
+    return refuse(Answer::PROFILE_IMPOSSIBLE,
+                  "without " + disk_name(member, disk) +
+                      " too few disks are left for the chosen profile " + layout.pinned());
+}
+
+// Before the first layout every slot is on the founder's first disk.
+Result<bool> may_hold_objects(const Txn& txn, const proto::Disk& disk) {
+    const base::DiskId id = disk_id_of(disk);
+    TRY_ASSIGN(const bool holds_blobs, txn.exists(blobs_held_row(base::node_of_first(id))));
+    TRY_ASSIGN(const PartitionPlaces first, load_places(txn, 0));
+    if (holds_blobs || first.nodes.front() == id) return true;
+    return is_in_layout(txn, {&disk, 1});
+}
+
+Answered put_member(Txn& txn, const proto::Node& member) {
+    const auto id = NodeId::from_bytes(member.node_id());
+    if (!id) return Txn::contradiction(table_prefix(Table::kNode));
+    txn.put(node_row(*id), member);
+    return Answer{};
+}
+
+}  // namespace
+
+Result<std::vector<proto::Node>> load_members(const Txn& txn) {
+    const std::string all = table_prefix(Table::kNode);
+    TRY_ASSIGN(const auto rows, txn.scan(all, after_prefix(all), kMaxNodes));
+    std::vector<proto::Node> nodes;
+    nodes.reserve(rows.size());
+    for (const Txn::Row& row : rows) {
+        if (!nodes.emplace_back().ParseFromString(row.value)) return Txn::contradiction(row.key);
+    }
+    return nodes;
+}
+
+std::size_t count_staying_disks(std::span<const proto::Node> members) {
+    std::size_t staying = 0;
+    for (const proto::Node& member : members) {
+        for (const proto::Disk& disk : disks_of(member)) {
+            staying += is_leaving(member, disk) ? 0 : 1;
+        }
+    }
+    return staying;
+}
+
+const char* word_for_disks(std::span<const proto::Node> members) {
+    const auto lists_none = [](const proto::Node& member) { return member.disks().empty(); };
+    return std::ranges::all_of(members, lists_none) ? "nodes" : "disks";
+}
+
+// Before the first layout every body lies with the node that took it in, and is counted there.
+Result<bool> is_in_layout(const Txn& txn, std::span<const proto::Disk> disks) {
+    TRY_ASSIGN(const proto::Layout layout, load_layout(txn));
+    if (layout.version() == 0) return false;
+    TRY_ASSIGN(const auto all, load_all_places(txn));
+    std::set<base::DiskId> ids;
+    for (const proto::Disk& disk : disks) ids.insert(disk_id_of(disk));
+    const auto is_one = [&ids](const base::DiskId& disk) { return ids.contains(disk); };
+    return std::ranges::any_of(all, [&is_one](const PartitionPlaces& places) {
+        return std::ranges::any_of(places.nodes, is_one) ||
+               std::ranges::any_of(places.sources, is_one, &PartitionPlaces::Source::node);
+    });
+}
+
+proto::Node with_new_disks(proto::Node node) {
+    std::vector<proto::Disk> brought(node.disks().begin(), node.disks().end());
+    if (brought.size() > 2 * kMaxDisks) return node;  // it is refused
+    node.clear_disks();
+    node.clear_last_disk_number();
+    append_disks(&node, std::move(brought));
+    return node;
+}
+
+Result<Refusal> judge_disks(const Txn& txn, const proto::Node& node) {
+    if (auto flaw = flaw_of_disks(node)) return refuse(Answer::INVALID_REQUEST, *std::move(flaw));
+    TRY_ASSIGN(auto others, load_members(txn));
+    std::erase_if(others, [&node](const auto& other) { return other.node_id() == node.node_id(); });
+    const DiskMap taken(others);
+    const std::vector<proto::Disk> own = disks_of(node);
+    for (const proto::Disk& disk : own) {
+        const NodeId namesake = base::node_of_first(disk_id_of(disk));
+        TRY_ASSIGN(const bool is_member, txn.exists(node_row(namesake)));
+        TRY_ASSIGN(const bool was_member, txn.exists(removed_node_row(namesake)));
+        const bool is_first = disk.disk_id() == node.node_id();
+        const bool is_spent_id = is_first ? disk.number() != 1 : is_member || was_member;
+        if (is_spent_id || taken.find(disk_id_of(disk)) != nullptr) {
+            return refuse(Answer::NODE_EXISTS, "the id of " + disk_name(node, disk) + " is taken");
+        }
+    }
+    if (taken.all().size() + own.size() <= placement::kMaxNodes) return std::nullopt;
+    return refuse(Answer::INVALID_REQUEST, "the cluster has as many disks as it can");
+}
+
+Answered apply_put_disks(Txn& txn, const proto::PutDisks& command) {
+    const auto id = NodeId::from_bytes(command.node_id());
+    if (!id || command.disks().empty() || std::cmp_greater(command.disks_size(), 2 * kMaxDisks)) {
+        return refuse(Answer::INVALID_REQUEST, "malformed node id or list of disks");
+    }
+    TRY_ASSIGN(auto member, load_member(txn, *id));
+    if (!member) return refuse(Answer::NO_SUCH_NODE, "the node is no member");
+    list_only_disk(&*member);
+    if (!merge_disks(&*member, command.disks())) {
+        return refuse(Answer::INVALID_REQUEST, "the cluster knows these disks by other numbers");
+    }
+    TRY_ASSIGN(const auto refusal, judge_disks(txn, *member));
+    if (refusal) return *refusal;
+    return put_member(txn, *member);
+}
+
+Answered apply_set_disk_state(Txn& txn, const proto::SetDiskState& command) {
+    const auto id = base::DiskId::from_bytes(command.disk_id());
+    if (!id || !proto::Disk::State_IsValid(command.state())) {
+        return refuse(Answer::INVALID_REQUEST, "malformed disk id or state");
+    }
+    TRY_ASSIGN(auto all, load_members(txn));
+    proto::Node* member = owner_of_disk(&all, *id);
+    if (member == nullptr) return refuse(Answer::NO_SUCH_NODE, "no member has this disk");
+    list_only_disk(member);
+    proto::Disk* disk = listed_disk(member, command.disk_id());
+    if (disk->state() == command.state()) return Answer{};
+    if (disk->state() != command.instead_of()) {
+        return refuse(Answer::SETTING_CHANGED, "the state of the disk has just changed");
+    }
+    if (command.state() == proto::Disk::DRAINING) {
+        TRY_ASSIGN(const auto refusal, judge_disk_going(txn, all, *member, *disk));
+        if (refusal) return *refusal;
+    }
+    disk->set_state(command.state());
+    return put_member(txn, *member);
+}
+
+Answered apply_remove_disk(Txn& txn, const proto::RemoveDisk& command) {
+    const auto id = base::DiskId::from_bytes(command.disk_id());
+    if (!id) return refuse(Answer::INVALID_REQUEST, "malformed disk id");
+    TRY_ASSIGN(auto all, load_members(txn));
+    proto::Node* member = owner_of_disk(&all, *id);
+    if (member == nullptr) return refuse(Answer::NO_SUCH_NODE, "no member has this disk");
+    if (member->disks_size() < 2) {
+        return refuse(Answer::INVALID_REQUEST,
+                      "it is the last disk of " + member->name() + ": remove the node instead");
+    }
+    const proto::Disk disk = *listed_disk(member, command.disk_id());
+    if (!command.lost()) {
+        TRY_ASSIGN(const bool holds_some, may_hold_objects(txn, disk));
+        if (holds_some) {
+            return refuse(Answer::NODE_NOT_EMPTY,
+                          "disk " + disk_name(*member, disk) + " still holds objects");
+        }
+        TRY_ASSIGN(const auto refusal, judge_disk_going(txn, all, *member, disk));
+        if (refusal) return *refusal;
+    }
+    std::vector<proto::Disk> before = disks_of(*member);
+    member->clear_disks();
+    for (proto::Disk& other : before) {
+        if (other.replaces() == disk.disk_id()) other.set_replaces(disk.replaces());
+        if (other.disk_id() != disk.disk_id()) *member->add_disks() = std::move(other);
+    }
+    return put_member(txn, *member);
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,63 @@
+// The disks of the members, as their rows say. A row that lists none has one: number 1, with the id
+// and the capacity of the node. Pure; any thread.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/disk_id.h"
+#include "proto/records.pb.h"
+
+namespace hamster::meta {
+
+// Of one node. A disk that is being replaced does not count.
+inline constexpr std::size_t kMaxDisks = 60;
+// Of a path, the name of a device, or a serial number.
+inline constexpr std::size_t kMaxDiskTextBytes = 4096;
+
+// Never empty; by number.
+std::vector<proto::Disk> disks_of(const proto::Node& node);
+// Zero: malformed.
+base::DiskId disk_id_of(const proto::Disk& disk);
+std::optional<proto::Disk> find_disk(const proto::Node& node, const base::DiskId& disk);
+// "n1/d3"; "n1" if the row lists no disks.
+std::string disk_name(const proto::Node& node, const proto::Disk& disk);
+// The active disk of the node that replaces this one. Null: there is none.
+const proto::Disk* replacement_of(const proto::Node& node, const proto::Disk& disk);
+// The operator wants it empty: it or its node is drained, or another disk replaces it.
+bool is_leaving(const proto::Node& node, const proto::Disk& disk);
+// Of the disks that the row lists, for people. Nullopt: they are well formed.
+std::optional<std::string> flaw_of_disks(const proto::Node& node);
+
+// All disks of some members, by id.
+class DiskMap {
+  public:
+    struct Entry {
+        base::NodeId node;
+        proto::Disk disk;
+        std::string name;
+        bool is_leaving = false;
+        [[nodiscard]] bool is_dead() const { return disk.state() == proto::Disk::DEAD; }
+    };
+
+    DiskMap() = default;
+    explicit DiskMap(std::span<const proto::Node> members);
+    void add(const proto::Node& member);
+
+    // Null: it or its node was removed, or it is newer than these rows.
+    [[nodiscard]] const Entry* find(const base::DiskId& disk) const;
+    // An unknown disk is taken for the first one of a node.
+    [[nodiscard]] base::NodeId node_of(const base::DiskId& disk) const;
+    // The id of one that is unknown.
+    [[nodiscard]] std::string name_of(const base::DiskId& disk) const;
+    [[nodiscard]] const std::map<base::DiskId, Entry>& all() const { return disks_; }
+
+  private:
+    std::map<base::DiskId, Entry> disks_;
+};
+
+}  // namespace hamster::meta
