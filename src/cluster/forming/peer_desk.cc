@@ -91,7 +91,7 @@ Task<Result<proto::PeerAnswer>> PeerDesk::invite(proto::PeerAnswer answer, proto
     auto viewed = co_await group_->view();
     CO_TRY(viewed);
     CO_TRY_ASSIGN(const std::vector<proto::Node> members, viewed->nodes());
-    CO_TRY(check_address_of_joiner(*viewed, joiner));
+    CO_TRY(check_level_for_joiner(*viewed, joiner));
     const proto::Node* const old = predecessor_of(joiner, members);
     const auto namesake = std::ranges::find(members, joiner.name(), &proto::Node::name);
     if (namesake != members.end() && &*namesake != old && namesake->node_id() != joiner.node_id()) {

@@ -61,6 +61,10 @@ Result<Welcome> read_welcome(const std::string& bytes, const crypto::SigningKey&
         if (!reply.survives_less().empty()) return fail(Code::kPrecondition, reply.survives_less());
         TRY_ASSIGN(Error error, rpc::decode_error(reply.error()));
         if (error.code == Code::kPrecondition) error.code = Code::kUnavailable;  // is for the above
+        if (!self.disks().empty() && error.context == kMalformedJoin) {
+            return fail(Code::kUnavailable,
+                        "its release knows only nodes with one disk: upgrade all members first");
+        }
         return std::unexpected(error);
     }
     TRY_ASSIGN(auto ca, read_ca(reply.ca_certificate()));
@@ -91,7 +95,8 @@ proto::JoinRequest request_of(const crypto::JoinToken& token, const crypto::Sign
     request.set_token_id(std::string(token.proof.id.view()));
     request.set_token_secret(std::string(base::as_text(token.proof.secret.bytes())));
     request.set_signing_request(crypto::SigningRequest::make(key).der());
-    *request.mutable_node() = self;
+    request.mutable_node()->set_name(self.name());
+    *(self.disks().empty() ? request.mutable_node() : request.mutable_node_with_disks()) = self;
     request.set_replaces(wishes.replaces);
     request.set_minds_less(wishes.minds_less);
     return request;

@@ -17,7 +17,9 @@
 namespace hamster::cluster {
 
 // Longest request and reply that are read, in bytes.
-inline constexpr std::size_t kMaxJoinRequest = 16U << 10U;
+inline constexpr std::size_t kMaxJoinRequest = 64U << 10U;  // with the paths of 60 disks
+// What every release answers to a request without the id of a node.
+inline constexpr const char* kMalformedJoin = "a malformed request";
 inline constexpr std::size_t kMaxJoinReply = 2U << 20U;
 
 // One message behind its length. kTooLarge, kCorrupt, kClosed and the stream's errors.

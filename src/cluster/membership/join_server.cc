@@ -105,8 +105,15 @@ Result<std::optional<proto::Node>> row_of_newcomer(const meta::View& view,
 
 }  // namespace
 
-Result<void> check_address_of_joiner(const meta::View& view, const proto::Node& joiner) {
+Result<void> check_level_for_joiner(const meta::View& view, const proto::Node& joiner) {
     TRY_ASSIGN(const proto::Level level, view.level());
+    if (level.level() < meta::kHasDisksFrom && !joiner.disks().empty()) {
+        return fail(
+            Code::kUnavailable,
+            fmt::format(
+                "a node with several disks needs level {}: all members must run {} or later",
+                meta::kHasDisksFrom, meta::release_of(meta::kHasDisksFrom)));
+    }
     if (level.level() >= meta::kResolvesNamesFrom || !base::is_named_address(joiner.address())) {
         return {};
     }
@@ -158,6 +165,7 @@ Task<void> JoinServer::serve(rpc::StreamPtr stream) {
     proto::JoinRequest request;
     Result<proto::JoinReply> reply = fail(Code::kInvalid, "the request cannot be read");
     const bool is_readable = request.ParseFromString(*bytes);
+    if (request.has_node_with_disks()) *request.mutable_node() = request.node_with_disks();
     if (is_readable && request.has_question()) {
         reply = co_await answer_peer_(request.question());
     } else if (is_readable) {
@@ -259,9 +267,9 @@ Task<Result<proto::JoinReply>> JoinServer::admit(meta::View view, proto::JoinReq
     const auto token = crypto::TokenId::from_bytes(request.token_id());
     const auto secret = crypto::Key256::from_bytes(base::as_bytes(request.token_secret()));
     if (!node || node->is_zero() || !token || !secret) {
-        co_return fail(Code::kInvalid, "a malformed request");
+        co_return fail(Code::kInvalid, kMalformedJoin);
     }
-    CO_TRY(check_address_of_joiner(view, request.node()));
+    CO_TRY(check_level_for_joiner(view, request.node()));
     auto asked = crypto::SigningRequest::from_der(base::as_bytes(request.signing_request()));
     CO_TRY(asked);
     auto certificate = issuer.issue(keys_, *asked, *node, group_->stamp_now());

@@ -66,7 +66,7 @@ class JoinServer {
     runtime::Semaphore turn_{1};  // newcomers that mind: each is weighed with those before it
 };
 
-// kUnavailable: its address is a name, which not all members can dial yet.
-Result<void> check_address_of_joiner(const meta::View& view, const proto::Node& joiner);
+// kUnavailable: its address is a name, or it lists disks, and not all members know of that yet.
+Result<void> check_level_for_joiner(const meta::View& view, const proto::Node& joiner);
 
 }  // namespace hamster::cluster
