@@ -405,9 +405,9 @@ Task<Result<void>> NodeImpl::open_stores() {
 
 Task<void> NodeImpl::open_disk_watch() {
     disks::Watch::Links links;
-    links.others = [this] { return data_path_->health().other_disks(); };
+    links.others = [this] { return data_path_->health().other_disks(data_path_->disks().first()); };
     links.tell = [this](const disks::Vitals& vitals) {
-        data_path_->health().note_own_disk(vitals);
+        data_path_->health().note_own_disk(data_path_->disks().first(), vitals);
         group_->set_disk_degraded(vitals.is_degraded);
     };
     disk_watch_ = std::make_unique<disks::Watch>(control_, &runner_,

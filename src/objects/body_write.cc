@@ -30,27 +30,34 @@ BodyWrite::BodyWrite(const Context* context, LoopState* loop, Target target,
       target_(std::move(target)),
       shard_bytes_(expected_shard_bytes(target_, expected_bytes)),
       lease_(std::move(lease)),
-      lanes_(target_.nodes.size()) {
+      lanes_(target_.disks.size()) {
     if (target_.profile.k > 1 && target_.profile.m > 0) codec_.emplace(target_.profile);
     for (std::size_t slot = 0; slot < lanes_.size(); ++slot) {
         Lane& lane = lanes_[slot];
         if (!target_.has(slot)) {
-            lane.failed = context_->health->why_left_out(target_.nodes[slot]);
-        } else if (context_->node->is_self(target_.nodes[slot])) {
+            lane.failed = context_->health->why_left_out(target_.disks[slot]);
+        } else if (context_->node->is_local(target_.disks[slot])) {
+            lane.is_local = true;
+            lane.disk = context_->node->disks.find(target_.disks[slot]);
+            if (lane.disk == nullptr) {  // since it was chosen
+                lane.failed = out_of_use(target_.disks[slot]);
+                continue;
+            }
             const base::Slot number{static_cast<std::uint8_t>(slot)};
             lane.shard = std::make_unique<ShardWrite>(
-                context_->node->shards, shards::ShardId{target_.blob, number}, shard_bytes_);
+                lane.disk->shards, shards::ShardId{target_.blob, number}, shard_bytes_);
         } else {
             lane.is_dropped = std::make_shared<std::atomic<bool>>(false);
         }
     }
-    HAMSTER_ASSERT(live_lanes() >= floor_of(target_.profile), live_lanes());
+    HAMSTER_ASSERT(target_.present() >= floor_of(target_.profile), target_.present());
+    has_failed_ = !has_enough();
 }
 
-// Nobody looks after a single lane that is here: there is no choice but to wait for it.
+// Nobody looks after a single lane to the only disk: there is no choice but to wait for it.
 void BodyWrite::start() {
-    const bool is_here = lanes_.size() == 1 && lanes_[0].shard != nullptr;
-    if (!is_here) watch_ = loop_->watch(this);
+    const bool is_here = lanes_.size() == 1 && lanes_[0].is_local;
+    if (!is_here || context_->node->disks.has_several()) watch_ = loop_->watch(this);
 }
 
 std::uint32_t BodyWrite::live_lanes() const {
@@ -75,9 +82,10 @@ Task<Result<void>> BodyWrite::make_room() {
 }
 
 BodyWrite::Item BodyWrite::item_for(std::size_t slot, base::Buffer slice, bool is_last) const {
-    if (lanes_[slot].shard) return {{.body = std::move(slice)}, is_last};
+    if (lanes_[slot].is_local) return {{.body = std::move(slice)}, is_last};
     const base::Slot number{static_cast<std::uint8_t>(slot)};
     SliceWrite write{{{target_.blob, number}, next_stripe_}, 0, is_last};
+    write.address.disk = context_->client->as_sent(target_.disks[slot]);
     if (next_stripe_ == 0) write.shard_bytes = shard_bytes_;
     return {encode_write(write, std::move(slice)), is_last};
 }
@@ -119,7 +127,7 @@ void BodyWrite::push(std::size_t slot, Item item) {
 
 void BodyWrite::pump(std::size_t slot) {
     Lane& lane = lanes_[slot];
-    const std::size_t most = lane.shard || !lane.is_open ? 1 : kLaneWindow;
+    const std::size_t most = lane.is_local || !lane.is_open ? 1 : kLaneWindow;
     while (lane.workers < most && !lane.queue.empty()) {
         if (!loop_->gate.is_open()) {
             drop(slot, {Code::kUnavailable, "the node is stopping"});
@@ -142,6 +150,8 @@ Task<void> BodyWrite::work(std::shared_ptr<BodyWrite> self, std::size_t slot) {
         --lane.in_flight;
         --self->held_;
         lane.moved_at = self->context_->node->now();
+        if (sent && lane.disk && lane.disk->is_out())
+            sent = std::unexpected(out_of_use(lane.disk->id));
         if (!sent) {
             self->drop(slot, std::move(sent).error());
         } else if (is_last && lane.is_live()) {
@@ -149,6 +159,7 @@ Task<void> BodyWrite::work(std::shared_ptr<BodyWrite> self, std::size_t slot) {
         } else if (!std::exchange(lane.is_open, true)) {
             self->pump(slot);
         }
+        let_go_of_disk(&lane);
         self->changed_.notify_all();
     }
     --lane.workers;
@@ -156,8 +167,8 @@ Task<void> BodyWrite::work(std::shared_ptr<BodyWrite> self, std::size_t slot) {
 
 Task<Result<void>> BodyWrite::send(std::size_t slot, Item item) {
     Lane& lane = lanes_[slot];
-    if (lane.shard) return lane.shard->add(std::move(item.parcel.body), item.is_last);
-    return context_->client->write_remote(target_.nodes[slot], std::move(item.parcel),
+    if (lane.is_local) return lane.shard->add(std::move(item.parcel.body), item.is_last);
+    return context_->client->write_remote(target_.disks[slot], std::move(item.parcel),
                                           lane.is_dropped);
 }
 
@@ -165,22 +176,41 @@ void BodyWrite::drop(std::size_t slot, Error error) {
     Lane& lane = lanes_[slot];
     if (!lane.is_live()) return;
     context_->dropped_holders->add();
-    LOG_WARN("objects", "blob {} goes on without slot {} on node {}: {}", target_.blob.hex(), slot,
-             target_.nodes[slot].hex(), error.context);
-    context_->health->note_failure(target_.nodes[slot], error.code);
+    LOG_WARN("objects", "blob {} goes on without slot {} on disk {}: {}", target_.blob.hex(), slot,
+             target_.disks[slot].hex(), error.context);
+    context_->health->note_failure(target_.disks[slot], error.code);
     lane.failed = std::move(error);
     if (lane.is_dropped) *lane.is_dropped = true;
     held_ -= lane.queue.size();
     lane.queue.clear();
-    if (lane.shard && lane.in_flight == 0) lane.shard->abandon();
-    const std::uint32_t floor =
-        base::planted(base::Bug::kAckBelowFloor) ? target_.profile.k : floor_of(target_.profile);
-    has_failed_ = has_failed_ || live_lanes() < floor;
+    let_go_of_disk(&lane);
+    has_failed_ = has_failed_ || !has_enough();
     changed_.notify_all();
 }
 
+// The body may go on for hours, and a disk that is out of use waits to be closed.
+void BodyWrite::let_go_of_disk(Lane* lane) {
+    if (!lane->shard || lane->in_flight > 0 || (lane->is_live() && !lane->is_done)) return;
+    lane->has_left_shard = lane->shard->is_finished();
+    lane->shard.reset();
+    lane->disk.reset();
+}
+
+bool BodyWrite::has_enough() const {
+    const std::uint32_t floor =
+        base::planted(base::Bug::kAckBelowFloor) ? target_.profile.k : floor_of(target_.profile);
+    if (live_lanes() < floor) return false;
+    std::optional<std::uint32_t> last;
+    for (std::size_t slot = 0; slot < target_.hosts.size(); ++slot) {
+        if (!lanes_[slot].is_live()) continue;
+        if (last && *last != target_.hosts[slot]) return true;
+        last = target_.hosts[slot];
+    }
+    return target_.hosts.empty();
+}
+
 Error BodyWrite::too_few() const {
-    if (lanes_.size() == 1 && lanes_[0].shard) return *lanes_[0].failed;
+    if (lanes_.size() == 1 && lanes_[0].is_local) return *lanes_[0].failed;
     const bool are_full = std::ranges::all_of(lanes_, [](const Lane& lane) {
         return !lane.failed || lane.failed->code == Code::kNoSpace;
     });
@@ -188,7 +218,8 @@ Error BodyWrite::too_few() const {
     std::string why = "too few nodes take the body";
     for (std::size_t slot = 0; slot < lanes_.size(); ++slot) {
         if (!lanes_[slot].failed) continue;
-        why += "; node " + target_.nodes[slot].hex() + ": " + lanes_[slot].failed->context;
+        why += "; " + context_->client->describe(target_.disks[slot]) + ": " +
+               lanes_[slot].failed->context;
     }
     return {Code::kUnavailable, std::move(why)};
 }
@@ -217,6 +248,10 @@ Task<Result<std::uint64_t>> BodyWrite::finish() {
 // Only a lane that is behind others is dropped, and only while the body waits for it.
 void BodyWrite::on_tick(runtime::Time now) {
     keep_writes(now);
+    for (std::size_t slot = 0; slot < lanes_.size(); ++slot) {
+        const Lane& lane = lanes_[slot];
+        if (lane.disk && lane.disk->is_out()) drop(slot, out_of_use(target_.disks[slot]));
+    }
     if (!is_waiting_) return;
     const auto is_ahead = [](const Lane& lane) { return lane.is_live() && lane.is_idle(); };
     const auto ahead = std::ranges::count_if(lanes_, is_ahead);
@@ -235,7 +270,7 @@ void BodyWrite::on_tick(runtime::Time now) {
 
 // To find that there is no other place takes a look at all partitions: once a second at most.
 bool BodyWrite::leaves_hanging_disk(std::size_t slot, runtime::Time now) {
-    if (now < look_again_at_ || !context_->health->hangs(target_.nodes[slot])) return false;
+    if (now < look_again_at_ || !context_->health->hangs(target_.disks[slot])) return false;
     if (context_->health->has_good_place()) return true;
     look_again_at_ = now + std::chrono::seconds(1);
     return false;
@@ -245,7 +280,7 @@ bool BodyWrite::leaves_hanging_disk(std::size_t slot, runtime::Time now) {
 void BodyWrite::keep_writes(runtime::Time now) {
     for (std::size_t slot = 0; slot < lanes_.size(); ++slot) {
         Lane& lane = lanes_[slot];
-        const bool is_elsewhere = lane.is_live() && lane.shard == nullptr;
+        const bool is_elsewhere = lane.is_live() && !lane.is_local;
         if (!is_elsewhere || !lane.is_open || lane.is_done || !lane.is_idle()) continue;
         if (now - std::max(lane.moved_at, lane.kept_at) < kKeepWriteInterval) continue;
         if (!loop_->gate.is_open()) return;
@@ -257,7 +292,7 @@ void BodyWrite::keep_writes(runtime::Time now) {
 
 Task<void> BodyWrite::keep_write(std::shared_ptr<BodyWrite> self, std::size_t slot) {
     const base::Slot number{static_cast<std::uint8_t>(slot)};
-    co_await self->context_->client->keep_writing_at(self->target_.nodes[slot],
+    co_await self->context_->client->keep_writing_at(self->target_.disks[slot],
                                                      {self->target_.blob, number});
 }
 
@@ -270,6 +305,7 @@ void BodyWrite::give_up() {
         if (lane.is_dropped) *lane.is_dropped = true;
         held_ -= lane.queue.size();
         lane.queue.clear();
+        let_go_of_disk(&lane);
         if (!lane.is_begun || !loop_->gate.is_open()) continue;
         runtime::spawn(loop_->executor, loop_->gate, "body abandon",
                        abandon(shared_from_this(), slot));
@@ -288,12 +324,10 @@ Task<void> BodyWrite::abandon(std::shared_ptr<BodyWrite> self, std::size_t slot)
     }
     const base::Slot number{static_cast<std::uint8_t>(slot)};
     const shards::ShardId shard{self->target_.blob, number};
-    if (!lane.shard) {
-        co_await self->context_->client->abandon_at(self->target_.nodes[slot], shard);
-    } else if (lane.shard->is_finished()) {
-        co_await self->context_->local->discard(shard);
-    } else {
-        lane.shard->abandon();
+    if (!lane.is_local) {
+        co_await self->context_->client->abandon_at(self->target_.disks[slot], shard);
+    } else if (lane.has_left_shard) {
+        co_await self->context_->local->discard(self->target_.disks[slot], shard);
     }
 }
 

@@ -1,13 +1,13 @@
-// Sends one body to the nodes of its slots. Each slot has a lane, which delivers its slices in
-// order, to this node's store or to another node. Memory is leased for all slices that are under
+// Sends one body to the disks of its slots. Each slot has a lane, which delivers its slices in
+// order, to a store of this node or to another node. Memory is leased for all slices that are under
 // way.
 //
 // finish() succeeds only when every remaining lane has made its shard durable, and at least
-// floor_of() lanes remain. Otherwise the write fails and its shards are given up. A lane is
-// dropped:
-// - when its node fails;
+// floor_of() lanes remain, on two hosts if the target names hosts. Otherwise the write fails and
+// its shards are given up. A lane is dropped:
+// - when its node or its disk fails;
 // - when it holds up the body although enough other lanes could go on;
-// - when its disk hangs and a new attempt would find other nodes.
+// - when its disk hangs and a new attempt would find other disks.
 //
 // Used on the loop that made it.
 #pragma once
@@ -90,7 +90,10 @@ class BodyWrite final : public Watched, public std::enable_shared_from_this<Body
         bool is_last = false;
     };
     struct Lane {
-        std::unique_ptr<ShardWrite> shard;              // of a lane to this node
+        bool is_local = false;
+        LocalDiskPtr disk;  // these two: of a local lane, until it has ended
+        std::unique_ptr<ShardWrite> shard;
+        bool has_left_shard = false;                    // a whole one, on that disk
         std::shared_ptr<std::atomic<bool>> is_dropped;  // of another: read on the control loop
         std::vector<Item> queue;                        // a few at most
         std::size_t in_flight = 0;
@@ -111,6 +114,8 @@ class BodyWrite final : public Watched, public std::enable_shared_from_this<Body
     static runtime::Task<void> work(std::shared_ptr<BodyWrite> self, std::size_t slot);
     runtime::Task<Result<void>> send(std::size_t slot, Item item);
     void drop(std::size_t slot, Error error);
+    static void let_go_of_disk(Lane* lane);
+    [[nodiscard]] bool has_enough() const;
     static runtime::Task<void> abandon(std::shared_ptr<BodyWrite> self, std::size_t slot);
     void keep_writes(runtime::Time now);
     static runtime::Task<void> keep_write(std::shared_ptr<BodyWrite> self, std::size_t slot);

@@ -22,7 +22,8 @@ using testing::store_on;
 constexpr std::uint64_t kLarge = 300'000;
 
 Task<void> set_degraded(SimCluster* cluster, std::uint64_t number, bool is_degraded) {
-    cluster->node(number)->objects->health().note_own_disk({.is_degraded = is_degraded});
+    cluster->node(number)->objects->health().note_own_disk(testing::disk_id(number),
+                                                           {.is_degraded = is_degraded});
     co_await cluster->sleep_ms(2500);  // until every node has heard of it
 }
 
@@ -37,7 +38,7 @@ Task<void> expect_bodies(SimCluster* cluster, Profile large, bool avoids) {
         EXPECT_EQ((Profile{blob.k(), blob.m()}), (Profile{is_small ? 1 : large.k, large.m}));
         EXPECT_EQ(blob.missing(), 0U);
         if (avoids || !is_small) {
-            EXPECT_EQ(std::ranges::count(body->nodes, node_id(2)), avoids ? 0 : 1);
+            EXPECT_EQ(std::ranges::count(body->nodes, testing::disk_id(2)), avoids ? 0 : 1);
         }
     }
 }

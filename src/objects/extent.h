@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-#include "base/ids.h"
+#include "base/disk_id.h"
 #include "base/result.h"
 #include "meta/schema/layout.h"
 #include "objects/service.h"
@@ -17,14 +17,14 @@
 namespace hamster::objects {
 
 // For each slot, whom to ask for its shard, in order; nobody if it is known to be missing.
-using Holders = std::vector<std::vector<base::NodeId>>;
+using Holders = std::vector<std::vector<base::DiskId>>;
 
 // What the metadata says about a blob that is read: how it is cut, and where its shards lie.
 struct BlobMap {
     base::BlobId id;  // that the shards bear; parts may call it by another
     Shape shape;
     proto::Blob row;
-    Holders holders;  // empty: there are no other nodes
+    Holders holders;  // empty: there are no other disks
 };
 
 // `founder`: as in meta::places_of().

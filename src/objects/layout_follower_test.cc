@@ -71,8 +71,8 @@ Task<void> one_slot_moves(SimCluster* cluster) {
     EXPECT_EQ(followed->blob->geometry().missing(), 0U);
     EXPECT_EQ(pulls.orders.size(), 1U) << "the other slots are where they were";
     const PullOrder& order = pulls.orders.at(node_id(4));
-    EXPECT_EQ(before.nodes[order.slot.value], node_id(3));
-    EXPECT_EQ(followed->nodes[order.slot.value], node_id(4));
+    EXPECT_EQ(before.nodes[order.slot.value], testing::disk_id(3));
+    EXPECT_EQ(followed->nodes[order.slot.value], testing::disk_id(4));
     EXPECT_EQ(order.blob.blob.view(), before.blob->blob_id());
     EXPECT_EQ(order.blob.shape, *shape_of(before.blob->geometry()));
     for (std::uint8_t slot = 0; slot < 3; ++slot) {
@@ -93,8 +93,8 @@ Task<void> redundancy_comes(SimCluster* cluster) {
     EXPECT_EQ(before.value().nodes.size(), 1U);
     auto table = placement::Table::of_width(2);
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
-        table.set({partition, 0}, node_id(1));
-        table.set({partition, 1}, node_id(2));
+        table.set({partition, 0}, testing::disk_id(1));
+        table.set({partition, 1}, testing::disk_id(2));
     }
     const auto laid = co_await cluster->propose(meta::testing::set_layout(0, 1, 1, table));
     EXPECT_EQ(laid, proto::Answer::OK);
@@ -132,7 +132,8 @@ Task<void> some_cannot(SimCluster* cluster) {
     EXPECT_EQ(pulls.orders.size(), 2U);
     const std::uint64_t missing = followed->blob->geometry().missing();
     EXPECT_EQ(std::popcount(missing), 1);
-    EXPECT_EQ(followed->nodes[static_cast<std::size_t>(std::countr_zero(missing))], node_id(7));
+    EXPECT_EQ(followed->nodes[static_cast<std::size_t>(std::countr_zero(missing))],
+              testing::disk_id(7));
     // It changes once more, back: who has the shard already is asked for it all the same.
     co_await cluster->lay(4, 2, {1, 2, 3, 4, 5, 8});
     pulls.orders.clear();
@@ -239,12 +240,12 @@ Task<void> elsewhere(SimCluster* cluster) {
     auto table = placement::Table::of_width(3);
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         for (std::uint8_t slot = 0; slot < 3; ++slot) {
-            table.set({partition, slot}, node_id(1U + (partition + slot) % 3U));
+            table.set({partition, slot}, testing::disk_id(1U + (partition + slot) % 3U));
         }
     }
     const auto other =
         static_cast<std::uint16_t>((base::partition_of(blob) + 1) % base::partitions());
-    table.set({other, 0}, node_id(4));
+    table.set({other, 0}, testing::disk_id(4));
     co_await cluster->lay_table(2, 1, std::move(table));
     const auto accepted = co_await propose(cluster, "key", *body);
     EXPECT_EQ(accepted, proto::Answer::OK);

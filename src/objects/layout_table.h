@@ -4,13 +4,14 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <utility>
 #include <vector>
 
-#include "base/ids.h"
+#include "base/disk_id.h"
 #include "base/result.h"
 #include "erasure/codec.h"
 #include "meta/schema/level.h"
@@ -20,14 +21,20 @@
 
 namespace hamster::objects {
 
+// The disks of the members.
+struct MemberDisks {
+    std::vector<base::DiskId> leaving{};  // draining or dead, or their node leaves; in id order
+    std::map<base::DiskId, std::uint32_t> hosts{};  // of all of them; equal numbers for one host
+    bool has_several = false;                       // some node has
+    bool operator==(const MemberDisks&) const = default;
+};
+
 // Immutable once it has been read; any thread.
 class LayoutTable {
   public:
-    // `partitions`: the nodes of each, or one entry that holds for all of them. `leaving`: in id
-    // order.
+    // `partitions`: the disks of each, or one entry that holds for all of them.
     LayoutTable(std::uint64_t version, erasure::Profile profile,
-                std::vector<std::vector<base::NodeId>> partitions,
-                std::vector<base::NodeId> leaving = {});
+                std::vector<std::vector<base::DiskId>> partitions, MemberDisks members = {});
     // As a view has it. Lets others have the loop now and then.
     static runtime::Task<Result<std::shared_ptr<const LayoutTable>>> read(runtime::World* world,
                                                                           meta::View view);
@@ -35,28 +42,33 @@ class LayoutTable {
     [[nodiscard]] std::uint64_t version() const { return version_; }
     // Of new blobs that are not small.
     [[nodiscard]] erasure::Profile profile() const { return profile_; }
-    // Slot i of the partition is on the node at i.
-    [[nodiscard]] const std::vector<base::NodeId>& nodes_of(std::uint16_t partition) const {
+    // Slot i of the partition is on the disk at i.
+    [[nodiscard]] const std::vector<base::DiskId>& disks_of(std::uint16_t partition) const {
         return partitions_.size() == 1 ? partitions_.front() : partitions_[partition];
     }
-    // All members that have a slot, in id order. Nodes that are gone for good may have slots, too,
+    // All disks that have a slot, in id order. Those that are gone for good may have slots, too,
     // until there are others for these.
-    [[nodiscard]] const std::vector<base::NodeId>& nodes() const { return nodes_; }
-    // Members that are leaving, in id order. They have slots until old blobs need these no more.
-    [[nodiscard]] const std::vector<base::NodeId>& leaving() const { return leaving_; }
+    [[nodiscard]] const std::vector<base::DiskId>& disks() const { return disks_; }
+    // Disks that are leaving, in id order. They have slots until old blobs need these no more.
+    [[nodiscard]] const std::vector<base::DiskId>& leaving() const { return members_.leaving; }
+    [[nodiscard]] const MemberDisks& members() const { return members_; }
+    [[nodiscard]] bool has_several_disks() const { return members_.has_several; }
+    // Whether a node has several disks, and the slots lie on several hosts.
+    [[nodiscard]] bool has_hosts_of_disks() const { return has_hosts_of_disks_; }
+    // 0 for a disk of no member.
+    [[nodiscard]] std::uint32_t host_of(const base::DiskId& disk) const;
     // Of the cluster: it only rises, so it may be that of a moment ago.
     [[nodiscard]] std::uint32_t level() const { return level_; }
-    // The same as a view has it.
-    static Result<std::vector<base::NodeId>> leaving_of(const meta::View& view);
+    // leaving() as a view has it.
+    static Result<std::vector<base::DiskId>> leaving_of(const meta::View& view);
 
   private:
-    Result<void> forget_strangers(const meta::View& view);
-
     std::uint64_t version_;
     erasure::Profile profile_;
-    std::vector<std::vector<base::NodeId>> partitions_;
-    std::vector<base::NodeId> nodes_;
-    std::vector<base::NodeId> leaving_;
+    std::vector<std::vector<base::DiskId>> partitions_;
+    std::vector<base::DiskId> disks_;
+    MemberDisks members_;
+    bool has_hosts_of_disks_ = false;
     std::uint32_t level_ = meta::kFirstLevel;
 };
 

@@ -1,5 +1,6 @@
 #include "objects/local_disks.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/assert.h"
@@ -70,10 +71,9 @@ runtime::Task<void> LocalDisks::wait_until_unused(base::DiskId disk, runtime::Cl
     while (is_used()) co_await clock->sleep(kLookForUsersEvery);
 }
 
-// A node without an id has one disk, whatever it is called.
 LocalDiskPtr LocalDisks::find(const base::DiskId& disk) const {
     const std::lock_guard lock(mutex_);
-    const auto found = entries_.find(disk.is_zero() || first_.is_zero() ? first_ : disk);
+    const auto found = entries_.find(named(disk));
     return found == entries_.end() ? nullptr : found->second.disk;
 }
 
@@ -86,8 +86,15 @@ std::vector<LocalDiskPtr> LocalDisks::all() const {
     return disks;
 }
 
+bool LocalDisks::has_full() const {
+    const std::lock_guard lock(mutex_);
+    return std::ranges::any_of(entries_, [](const auto& entry) {
+        return entry.second.disk && entry.second.disk->shards->is_full();
+    });
+}
+
 bool LocalDisks::knows(const base::DiskId& disk) const {
-    if (disk == first_ || disk.is_zero() || first_.is_zero()) return true;
+    if (named(disk) == first_) return true;
     if (!has_several()) return false;
     const std::lock_guard lock(mutex_);
     return entries_.contains(disk);

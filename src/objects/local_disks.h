@@ -64,11 +64,19 @@ class LocalDisks {
     [[nodiscard]] LocalDiskPtr find(const base::DiskId& disk) const;
     // Those in use, in id order.
     [[nodiscard]] std::vector<LocalDiskPtr> all() const;
+    // Whether one of them refuses shards for lack of space.
+    [[nodiscard]] bool has_full() const;
     // Whether it is the first disk, or has been in use since the start.
     [[nodiscard]] bool knows(const base::DiskId& disk) const;
     // Once true, it stays so.
     [[nodiscard]] bool has_several() const { return has_several_; }
     [[nodiscard]] const base::DiskId& first() const { return first_; }
+
+    // The id itself, but first() for zero. A node without an id has one disk, whatever it is
+    // called.
+    [[nodiscard]] base::DiskId named(const base::DiskId& disk) const {
+        return disk.is_zero() || first_.is_zero() ? first_ : disk;
+    }
 
   private:
     struct Entry {

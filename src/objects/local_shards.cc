@@ -8,45 +8,65 @@ namespace hamster::objects {
 
 using runtime::Task;
 
-Task<std::vector<Holding>> LocalShards::look_up(std::vector<shards::ShardId> shards) {
-    auto work = [&shards, store = node_->shards] {
-        std::vector<Holding> holdings;
-        holdings.reserve(shards.size());
-        for (const shards::ShardId& shard : shards) {
-            const auto found = store->find(shard);
-            holdings.push_back(found && *found ? Holding::kWhole : Holding::kNone);
+Task<Result<base::Buffer>> LocalShards::read(base::DiskId disk, shards::ShardId shard,
+                                             std::uint32_t stripe) {
+    const LocalDiskPtr own = node_->disks.find(disk);
+    if (own == nullptr) co_return std::unexpected(out_of_use(disk));
+    auto slice = co_await own->shards->read(shard, stripe);
+    if (!slice && own->is_out()) co_return std::unexpected(out_of_use(disk));
+    co_return slice;
+}
+
+Task<std::vector<Holding>> LocalShards::look_up(base::DiskId disk,
+                                                std::vector<shards::ShardId> shards) {
+    std::vector<Holding> holdings(shards.size(), Holding::kUnknown);
+    const LocalDiskPtr own = node_->disks.find(disk);
+    if (own == nullptr || (node_->disks.has_several() && own->hangs())) co_return holdings;
+    const auto all = co_await own->shards->look_up_all(shards);
+    for (std::size_t i = 0; i < shards.size() && !own->is_out(); ++i) {
+        Result<std::optional<shards::ShardInfo>> found;
+        if (all) {
+            found = (*all)[i];
+        } else {  // one damaged row says nothing about the others
+            found = co_await own->shards->look_up(shards[i]);
         }
-        return holdings;
-    };
-    std::vector<Holding> holdings =
-        co_await runtime::run_blocking(&node_->control->pool, std::move(work));
-    for (std::size_t i = 0; i < shards.size(); ++i) {
-        holdings[i] = repair().holding_of(shards[i], holdings[i]);
+        const bool is_dying = !found && found.error().code != Code::kCorrupt;
+        if (own->is_out() || (is_dying && node_->disks.has_several())) break;
+        const Holding listed = found && *found ? Holding::kWhole : Holding::kNone;
+        holdings[i] = repair().holding_of(own->id, shards[i], listed);
     }
     co_return holdings;
 }
 
-Task<Result<void>> LocalShards::restore(BlobPlace blob, base::Slot slot) {
-    auto pull = repair().pull(std::move(blob), slot);
+void LocalShards::note_suspect(const base::DiskId& disk, const shards::ShardId& shard) {
+    const LocalDiskPtr own = node_->disks.find(disk);
+    if (own != nullptr && !own->is_out()) repair().note_suspect(own->id, shard);
+}
+
+Task<Result<void>> LocalShards::restore(base::DiskId disk, BlobPlace blob, base::Slot slot) {
+    auto pull = repair().pull(node_->disks.named(disk), std::move(blob), slot);
     return runtime::run_on(node_->control->executor, std::move(pull));
 }
 
 // A shard that is whole goes only if no metadata names it: whoever asks may be confused.
-Task<Result<void>> LocalShards::remove_unnamed(shards::ShardId shard) {
-    CO_TRY_ASSIGN(const auto found, node_->shards->find(shard));
+Task<Result<void>> LocalShards::remove_unnamed(base::DiskId disk, shards::ShardId shard) {
+    const LocalDiskPtr own = node_->disks.find(disk);
+    if (own == nullptr) co_return std::unexpected(out_of_use(disk));
+    std::vector<shards::ShardId> ids;
+    ids.push_back(shard);
+    auto looked = co_await own->shards->look_up(shard);
+    CO_TRY_ASSIGN(const auto found, looked);
     if (!found) co_return Result<void>{};
     auto viewed = co_await node_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(const bool is_known, view.knows_blob(shard.blob));
     if (is_known) co_return fail(Code::kConflict, "the blob was committed");
-    std::vector<shards::ShardId> ids;
-    ids.push_back(shard);
-    auto removed = co_await node_->shards->remove(std::move(ids));
+    auto removed = co_await own->shards->remove(std::move(ids));
     co_return removed;
 }
 
-Task<void> LocalShards::discard(shards::ShardId shard) {
-    auto removed = co_await remove_unnamed(shard);
+Task<void> LocalShards::discard(base::DiskId disk, shards::ShardId shard) {
+    auto removed = co_await remove_unnamed(disk, shard);
     if (!removed) {  // the orphan scan will find it
         LOG_WARN("objects", "discard of blob {}: {}", shard.blob.hex(), removed.error().context);
     }

@@ -9,6 +9,7 @@
 #include <mutex>
 #include <utility>
 
+#include "base/disk_id.h"
 #include "objects/peers/remote.h"
 #include "objects/watch.h"
 #include "runtime/sync.h"
@@ -16,8 +17,16 @@
 
 namespace hamster::objects {
 
-// Bytes that may still be sent to a node, or asked of it, by requests of one kind.
-using Windows = std::map<std::pair<base::NodeId, RemoteMethod>, runtime::Semaphore>;
+// Bytes that may still be sent to a node or to one of its disks, or asked of it, by requests of one
+// kind.
+struct WindowKey {
+    base::NodeId node;
+    base::DiskId disk;  // zero: all disks of the node
+    RemoteMethod what;
+    std::size_t bytes;  // a node that gains disks gets new windows
+    auto operator<=>(const WindowKey&) const = default;
+};
+using Windows = std::map<WindowKey, runtime::Semaphore>;
 
 // Used on its own loop only.
 class LoopState {

@@ -13,77 +13,114 @@ namespace hamster::objects {
 
 namespace {
 
-// What is believed now of each node that has a slot, asked once.
-class UpNodes {
+// What is believed now of the disks that have a slot. Each is asked for once, and only if needed.
+class UpDisks {
   public:
-    UpNodes(const LayoutTable& table, const std::function<bool(base::NodeId)>& is_up) {
-        for (const base::NodeId& node : table.nodes()) {
-            if (is_up(node)) up_.push_back(node);
-        }
+    UpDisks(const LayoutTable* table, const IsUp* is_up)
+        : disks_(table->disks()), is_up_(is_up), known_(disks_.size()) {}
+
+    bool has(const base::DiskId& disk) {
+        const auto found = std::ranges::lower_bound(disks_, disk);
+        if (found == disks_.end() || *found != disk) return false;
+        std::optional<bool>& known = known_[static_cast<std::size_t>(found - disks_.begin())];
+        if (!known.has_value()) known = (*is_up_)(disk);
+        return known.value_or(false);
     }
-    [[nodiscard]] bool has(const base::NodeId& node) const {
-        return std::ranges::binary_search(up_, node);
+    std::uint32_t count(std::span<const base::DiskId> disks) {
+        return static_cast<std::uint32_t>(
+            std::ranges::count_if(disks, [this](const base::DiskId& disk) { return has(disk); }));
     }
-    [[nodiscard]] std::size_t count() const { return up_.size(); }
 
   private:
-    std::vector<base::NodeId> up_;
+    std::span<const base::DiskId> disks_;
+    const IsUp* is_up_;
+    std::vector<std::optional<bool>> known_;
 };
 
+// The best place for one geometry. A blob takes the first slots of its partition, and no zone or
+// host has more of these than of all slots: a narrow blob survives what a wide one does.
 class Choice {
   public:
-    Choice(const LayoutTable* table, erasure::Profile profile, const UpNodes* up)
-        : table_(table), profile_(profile), up_(up) {}
+    Choice(const LayoutTable* table, erasure::Profile profile, UpDisks* up)
+        : table_(table),
+          profile_(profile),
+          up_(up),
+          wants_two_hosts_(profile.k == 1 && profile.m > 0 && table->has_hosts_of_disks()) {}
 
     // True when nothing can be better.
     bool consider(base::BlobId blob) {
-        Target target{blob, profile_, table_->version(), {}, 0};
-        const auto& nodes = table_->nodes_of(base::partition_of(blob));
-        if (nodes.size() < profile_.width()) return false;
-        for (std::uint32_t slot = 0; slot < profile_.width(); ++slot) {
-            target.nodes.push_back(nodes[slot]);
-            if (!up_->has(nodes[slot])) target.missing |= 1ULL << slot;
+        const std::span<const base::DiskId> disks = disks_for(blob);
+        if (disks.empty()) return false;
+        const Worth worth{!wants_two_hosts_ || is_on_two_hosts(disks), up_->count(disks),
+                          staying_of(disks)};
+        if (worth > worth_) {
+            worth_ = worth;
+            best_ = blob;
         }
-        const std::uint32_t on_leaving = leaving_of(target);
-        const auto is_better = [&] {
-            if (target.present() != best_->present()) return target.present() > best_->present();
-            return on_leaving < on_leaving_;
-        };
-        if (best_ && !is_better()) return false;
-        best_ = std::move(target);
-        on_leaving_ = on_leaving;
-        return best_->missing == 0 && on_leaving_ == 0;
+        return is_whole() && worth_.is_spread && worth_.staying == profile_.width();
     }
-    [[nodiscard]] bool will_do() const { return best_ && best_->present() >= floor_of(profile_); }
-    [[nodiscard]] bool is_whole() const { return best_ && best_->missing == 0; }
-    Target take() { return std::move(*best_); }
+    [[nodiscard]] bool will_do() const { return worth_.present >= floor_of(profile_); }
+    [[nodiscard]] bool is_whole() const { return worth_.present == profile_.width(); }
+    [[nodiscard]] bool is_spread() const { return worth_.is_spread; }
+
+    Target take() {
+        const std::span<const base::DiskId> disks = disks_for(best_);
+        Target target{best_, profile_, table_->version(), {disks.begin(), disks.end()}, 0};
+        for (std::size_t slot = 0; slot < disks.size(); ++slot) {
+            if (!up_->has(disks[slot])) target.missing |= 1ULL << slot;
+            if (wants_two_hosts_ && is_spread())
+                target.hosts.push_back(table_->host_of(disks[slot]));
+        }
+        return target;
+    }
 
   private:
-    // Shards that would soon have to move again.
-    [[nodiscard]] std::uint32_t leaving_of(const Target& target) const {
-        const auto& leaving = table_->leaving();
-        if (leaving.empty()) return 0;
+    // What counts most comes first.
+    struct Worth {
+        bool is_spread = false;
+        std::uint32_t present = 0;
+        std::uint32_t staying = 0;  // the other shards would soon have to move again
+        auto operator<=>(const Worth&) const = default;
+    };
+
+    // None if the partition has too few slots.
+    [[nodiscard]] std::span<const base::DiskId> disks_for(const base::BlobId& blob) const {
+        const std::span<const base::DiskId> disks = table_->disks_of(base::partition_of(blob));
+        return disks.first(disks.size() < profile_.width() ? 0 : profile_.width());
+    }
+    [[nodiscard]] std::uint32_t staying_of(std::span<const base::DiskId> disks) const {
         return static_cast<std::uint32_t>(
-            std::ranges::count_if(target.nodes, [&leaving](const base::NodeId& node) {
-                return std::ranges::binary_search(leaving, node);
+            std::ranges::count_if(disks, [this](const base::DiskId& disk) {
+                return !std::ranges::binary_search(table_->leaving(), disk);
             }));
+    }
+    bool is_on_two_hosts(std::span<const base::DiskId> disks) {
+        std::optional<std::uint32_t> last;
+        for (const base::DiskId& disk : disks) {
+            if (!up_->has(disk)) continue;
+            const std::uint32_t host = table_->host_of(disk);
+            if (last.value_or(host) != host) return true;
+            last = host;
+        }
+        return false;
     }
 
     const LayoutTable* table_;
     erasure::Profile profile_;
-    const UpNodes* up_;
-    std::optional<Target> best_;
-    std::uint32_t on_leaving_ = 0;  // of the best one
+    UpDisks* up_;
+    bool wants_two_hosts_;
+    base::BlobId best_;
+    Worth worth_;
 };
 
-// Answers the last id.
-base::BlobId draw(const Chooser& chooser, Choice* choice) {
-    base::BlobId id;
+// Answers the ids that were drawn.
+std::vector<base::BlobId> draw(const Chooser& chooser, Choice* choice) {
+    std::vector<base::BlobId> ids;
     for (int i = 0; i < kDraws; ++i) {
-        id = chooser.draw();
-        if (choice->consider(id)) break;
+        ids.push_back(chooser.draw());
+        if (choice->consider(ids.back())) break;
     }
-    return id;
+    return ids;
 }
 
 // From the partition of `id` on, until one is as good as can be.
@@ -95,61 +132,80 @@ void look_at_all(base::BlobId id, Choice* choice) {
     }
 }
 
+erasure::Profile wanted_for(const LayoutTable& table, std::uint64_t size) {
+    return size == kUnknownSize ? table.profile() : sized_profile(size, table.profile());
+}
+
+// Other stores keep the geometries that they have always had.
+bool takes_any_k(const LayoutTable& table) {
+    return table.has_several_disks() || table.profile().k > kWidestPlainK;
+}
+
+bool has_partition(const LayoutTable& table, std::uint32_t width, std::uint32_t present,
+                   const IsUp& is_up) {
+    UpDisks up(&table, &is_up);
+    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+        const std::span<const base::DiskId> disks = table.disks_of(partition);
+        if (disks.size() >= width && up.count(disks.first(width)) >= present) return true;
+    }
+    return false;
+}
+
 }  // namespace
 
 std::uint32_t Target::present() const {
-    return static_cast<std::uint32_t>(nodes.size()) -
+    return static_cast<std::uint32_t>(disks.size()) -
            static_cast<std::uint32_t>(std::popcount(missing));
 }
 
-std::optional<Target> choose(const LayoutTable& table, bool is_small, const Chooser& chooser) {
-    const UpNodes up(table, chooser.is_up);
-    const erasure::Profile copies{1, table.profile().m};
-    if (!is_small && table.profile() != copies) {
-        Choice choice(&table, table.profile(), &up);
-        (void)draw(chooser, &choice);
+std::optional<Target> choose(const LayoutTable& table, std::uint64_t size, const Chooser& chooser) {
+    UpDisks up(&table, &chooser.is_up);
+    const erasure::Profile wanted = wanted_for(table, size);
+    if (wanted.k > 1) {
+        Choice choice(&table, wanted, &up);
+        const std::vector<base::BlobId> ids = draw(chooser, &choice);
+        for (std::uint32_t k = wanted.k - 1; k > 1 && !choice.will_do() && takes_any_k(table);
+             --k) {
+            choice = Choice(&table, {k, wanted.m}, &up);
+            for (const base::BlobId& id : ids) choice.consider(id);
+        }
         if (choice.will_do()) return choice.take();
     }
     // With all nodes of a zone down there may be very few partitions that will do, which no luck
     // finds.
-    Choice choice(&table, copies, &up);
-    const base::BlobId last = draw(chooser, &choice);
+    Choice choice(&table, {1, wanted.m}, &up);
+    const base::BlobId last = draw(chooser, &choice).back();
     if (!choice.will_do()) look_at_all(last, &choice);
     if (!choice.will_do()) return std::nullopt;
     return choice.take();
 }
 
-// A narrower blob takes the first slots of its partition. No zone or host has more of these than
-// of all slots.
-std::optional<Target> choose_whole(const LayoutTable& table, bool is_small, bool may_narrow,
+std::optional<Target> choose_whole(const LayoutTable& table, std::uint64_t size, bool may_narrow,
                                    const Chooser& chooser) {
-    const UpNodes up(table, chooser.is_up);
-    const std::uint32_t m = table.profile().m;
-    const std::uint32_t widest = is_small ? 1 : table.profile().k;
+    UpDisks up(&table, &chooser.is_up);
+    const std::uint32_t all_up = up.count(table.disks());
+    const auto [widest, m] = wanted_for(table, size);
     for (std::uint32_t k = widest; k >= (may_narrow ? 1 : widest); --k) {
         const erasure::Profile profile{k, m};
-        const bool is_tested = k == widest || k == 1 || placement::is_supported(profile);
-        if (!is_tested || up.count() < profile.width()) continue;
+        const bool is_taken =
+            k == widest || k == 1 || takes_any_k(table) || placement::is_on_node_ladder(profile);
+        if (!is_taken || all_up < profile.width()) continue;
         Choice choice(&table, profile, &up);
         (void)draw(chooser, &choice);
-        if (choice.is_whole()) return choice.take();
+        if (choice.is_whole() && choice.is_spread()) return choice.take();
     }
     return std::nullopt;
 }
 
 // Copies find a place wherever the layout's profile does.
-bool has_place(const LayoutTable& table, const std::function<bool(base::NodeId)>& is_up) {
-    const UpNodes up(table, is_up);
+bool has_place(const LayoutTable& table, const IsUp& is_up) {
     const erasure::Profile copies{1, table.profile().m};
-    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
-        const auto& nodes = table.nodes_of(partition);
-        if (nodes.size() < copies.width()) continue;
-        const auto slots = std::span(nodes).first(copies.width());
-        const auto present =
-            std::ranges::count_if(slots, [&up](const base::NodeId& node) { return up.has(node); });
-        if (present >= static_cast<std::ptrdiff_t>(floor_of(copies))) return true;
-    }
-    return false;
+    return has_partition(table, copies.width(), floor_of(copies), is_up);
+}
+
+bool has_whole_place(const LayoutTable& table, std::uint64_t size, const IsUp& is_up) {
+    const std::uint32_t width = wanted_for(table, size).width();
+    return has_partition(table, width, width, is_up);
 }
 
 }  // namespace hamster::objects

@@ -1,6 +1,6 @@
-// The rules for where a new blob goes. A blob's id decides its partition, and so its nodes. Ids are
-// random, so the writer draws ids until the nodes of one are up and none of them is leaving
-// (docs/adr/0015). Pure.
+// The rules for where a new blob goes. A blob's id decides its partition, and so its disks. Ids are
+// random, so the writer draws ids until the disks of one are up and none of them is leaving
+// (docs/adr/0015, 0080). Pure.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "base/ids.h"
+#include "base/disk_id.h"
 #include "erasure/codec.h"
 #include "objects/layout_table.h"
 
@@ -16,35 +16,45 @@ namespace hamster::objects {
 
 // So many ids are drawn in each geometry; then all partitions are looked at, for copies.
 inline constexpr int kDraws = 64;
+// Of a body that is not small, and has announced no length.
+inline constexpr std::uint64_t kUnknownSize = 0;
 
 struct Target {
     base::BlobId blob;
     erasure::Profile profile;
     std::uint64_t layout_version = 0;
-    std::vector<base::NodeId> nodes;  // slot i
-    std::uint64_t missing = 0;        // bit i: its node is down, the slot is left out
+    std::vector<base::DiskId> disks;  // slot i
+    std::uint64_t missing = 0;        // bit i: its disk is down, the slot is left out
     bool keeps_hash = false;          // all members know what the hash of a body is
+    // Of the layout, if all members know the mark of a blob that is narrower.
+    std::optional<erasure::Profile> widens_to{};
+    // Of slot i, for copies that could otherwise end up on one host. Empty: it does not matter.
+    std::vector<std::uint32_t> hosts{};
     bool operator==(const Target&) const = default;
     [[nodiscard]] bool has(std::size_t slot) const { return (missing >> slot & 1U) == 0; }
     [[nodiscard]] std::uint32_t present() const;
 };
 
+using IsUp = std::function<bool(base::DiskId)>;
 struct Chooser {
     std::function<base::BlobId()> draw;
-    std::function<bool(base::NodeId)> is_up;
+    IsUp is_up;
 };
 
-// `is_small`: copies, 1+m. Otherwise the layout's profile; copies where too few nodes are up for
-// that. Nullopt: too few are up even for them.
-std::optional<Target> choose(const LayoutTable& table, bool is_small, const Chooser& chooser);
+// For a body of `size` bytes, in sized_profile(). Where too few disks are up for that, it gets
+// fewer data shards and the same parity, down to copies. Copies lie on two hosts if they can.
+// Nullopt: too few disks are up even for them.
+std::optional<Target> choose(const LayoutTable& table, std::uint64_t size, const Chooser& chooser);
 
-// A place on nodes that are all up, with the layout's parity: so the blob survives as many failures
+// A place on disks that are all up, with the layout's parity: so the blob survives as many failures
 // as any other. If the layout's profile finds none and `may_narrow`, one with fewer data shards is
 // tried, down to copies. Nullopt: the draws found none.
-std::optional<Target> choose_whole(const LayoutTable& table, bool is_small, bool may_narrow,
+std::optional<Target> choose_whole(const LayoutTable& table, std::uint64_t size, bool may_narrow,
                                    const Chooser& chooser);
 
-// Whether choose() finds a place while only the nodes for which `is_up` is true are there.
-bool has_place(const LayoutTable& table, const std::function<bool(base::NodeId)>& is_up);
+// Whether choose() finds a place while only the disks for which `is_up` is true are there.
+bool has_place(const LayoutTable& table, const IsUp& is_up);
+// Whether some partition has all disks up that a body of this size should get.
+bool has_whole_place(const LayoutTable& table, std::uint64_t size, const IsUp& is_up);
 
 }  // namespace hamster::objects

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <deque>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -51,19 +52,19 @@ struct ReadState {
 };
 
 // Of the one slot of a blob that is all on this node, as everything is on a lone one: no need to
-// gather anything.
-bool is_all_here(const LocalNode& here, const BlobMap& blob) {
-    if (blob.shape.width() > 1) return false;
-    if (blob.holders.empty()) return true;
-    return !blob.holders.front().empty() && here.is_self(blob.holders.front().front());
+// gather anything. Else null.
+LocalDiskPtr only_disk_of(const LocalNode& here, const BlobMap& blob) {
+    if (blob.shape.width() > 1) return nullptr;
+    if (blob.holders.empty()) return here.disks.find(here.disks.first());
+    return blob.holders.front().empty() ? nullptr : here.disks.find(blob.holders.front().front());
 }
 
 // `before_waiting`: as in StripeFetch::run().
 Task<Result<Pieces>> read_stripe(const StripeFetch::Context* context, LoopState* loop,
                                  StripeRead read, std::function<void()> before_waiting = {}) {
-    if (is_all_here(*context->node, *read.blob)) {
+    if (const LocalDiskPtr disk = only_disk_of(*context->node, *read.blob)) {
         const shards::ShardId shard{read.blob->id, base::Slot{0}};
-        auto slice = co_await context->node->shards->read(shard, read.stripe);
+        auto slice = co_await disk->shards->read(shard, read.stripe);
         if (slice && slice->size() == read.blob->shape.slice_length(read.stripe)) {
             Pieces pieces;
             pieces.push_back(cut(std::move(*slice), parts_of(read).front()));
@@ -179,24 +180,34 @@ std::vector<base::BlobId> blobs_of(const std::vector<Extent>& extents) {
 // Every other node that may be asked for a shard.
 void add_away_blobs(const LocalNode& here, const BlobMap& blob, std::vector<AwayBlob>* away) {
     if (!here.is_shared()) return;
-    for (const std::vector<base::NodeId>& holders : blob.holders) {
-        for (const base::NodeId& node : holders) {
+    for (const std::vector<base::DiskId>& holders : blob.holders) {
+        for (const base::DiskId& disk : holders) {
+            const base::NodeId node = here.node_of(disk);
             if (!here.is_self(node)) away->push_back({node, blob.id});
         }
     }
 }
 
-// The holders of the blobs that have no shard to spare.
+// The nodes without which too few shards of a blob would be left.
 std::vector<base::NodeId> needed_for(const LocalNode& here, const std::vector<Extent>& extents) {
-    const auto is_up = [&here](const base::NodeId& node) { return here.is_up(node); };
-    const auto is_there = [&is_up](const std::vector<base::NodeId>& slot) {
+    if (!here.is_shared()) return {};
+    const auto is_up = [&here](const base::DiskId& disk) { return here.is_disk_up(disk); };
+    const auto is_there = [&is_up](const std::vector<base::DiskId>& slot) {
         return !slot.empty() && std::ranges::all_of(slot, is_up);
     };
     std::set<base::NodeId> nodes;
     for (const Extent& extent : extents) {
         const BlobMap& blob = *extent.blob;
-        if (std::ranges::count_if(blob.holders, is_there) > blob.shape.k()) continue;
-        for (const auto& slot : blob.holders) nodes.insert(slot.begin(), slot.end());
+        std::uint32_t there = 0;
+        std::map<base::NodeId, std::uint32_t> slots;
+        for (const auto& slot : blob.holders) {
+            const std::uint32_t counts = is_there(slot) ? 1 : 0;
+            there += counts;
+            for (const base::DiskId& disk : slot) slots[here.node_of(disk)] += counts;
+        }
+        for (const auto& [node, its] : slots) {
+            if (there < blob.shape.k() + std::max(its, 1U)) nodes.insert(node);
+        }
     }
     return {nodes.begin(), nodes.end()};
 }
@@ -206,7 +217,7 @@ Result<std::shared_ptr<const BlobMap>> map_blob(const LocalNode& here, const met
     auto blob = std::make_shared<BlobMap>();
     blob->id = entry.id;
     TRY_ASSIGN(blob->shape, shape_of(entry.blob));
-    if (here.is_shared()) {
+    if (here.is_spread()) {
         TRY_ASSIGN(const auto places, view.places(base::partition_of(entry.id)));
         blob->holders = holders_by_slot(entry.blob, places, here.options.founder);
     }

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "base/ids.h"
+#include "base/disk_id.h"
 #include "base/result.h"
 #include "objects/peers/exchange.h"
 #include "runtime/task.h"
@@ -16,16 +16,18 @@ namespace hamster::objects {
 class Repair {
   public:
     virtual ~Repair() = default;
-    // Makes this node have the shard now, because a client waits for it: copied from a place of the
-    // same slot, or rebuilt from any k others.
-    virtual runtime::Task<Result<void>> pull(BlobPlace blob, base::Slot slot) = 0;
+    // Makes a disk of this node have the shard now, because a client waits for it: copied from a
+    // place of the same slot, or rebuilt from any k others.
+    virtual runtime::Task<Result<void>> pull(base::DiskId disk, BlobPlace blob,
+                                             base::Slot slot) = 0;
     // Answer RemoteMethod::kPull and kRemove.
     virtual runtime::Task<Result<std::string>> serve_pull(std::string payload) = 0;
     virtual runtime::Task<Result<std::string>> serve_remove(std::string payload) = 0;
     // A shard of this node was found damaged, or missing where it was looked for. Any loop.
-    virtual void note_suspect(const shards::ShardId& shard) = 0;
+    virtual void note_suspect(const base::DiskId& disk, const shards::ShardId& shard) = 0;
     // Corrects `found`, which the index of shards says, by the damage that is known.
-    [[nodiscard]] virtual Holding holding_of(const shards::ShardId& shard, Holding found) const = 0;
+    [[nodiscard]] virtual Holding holding_of(const base::DiskId& disk, const shards::ShardId& shard,
+                                             Holding found) const = 0;
     // Ends its background work, if it has any, and waits for it.
     virtual runtime::Task<void> stop() { co_return; }
 };

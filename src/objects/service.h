@@ -1,6 +1,6 @@
 // What S3 needs of the data path: store a body, open a body. DataPath (data_path.h) implements it.
 //
-// Any node can take a body and serve any object. The shards of a blob lie on the nodes that the
+// Any node can take a body and serve any object. The shards of a blob lie on the disks that the
 // layout names (docs/adr/0015). A body is durable when store() returns, and becomes visible only
 // when a metadata command names it. Every byte that a reader returns has been verified.
 #pragma once
@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "base/ids.h"
+#include "base/disk_id.h"
 #include "base/result.h"
 #include "keys/key_ring.h"
 #include "meta/group.h"
@@ -34,7 +34,7 @@ class BodySource {
 struct StoredBody {
     std::uint64_t size = 0;
     std::optional<proto::NewBlob> blob;  // nullopt when size is 0
-    std::vector<base::NodeId> nodes;     // slot i lies on nodes[i], unless its missing bit is set
+    std::vector<base::DiskId> nodes;     // slot i lies on this disk, unless its missing bit is set
 };
 
 // Streams a stored body out. next() answers verified bytes, empty at the end; a lost or corrupt

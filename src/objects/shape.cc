@@ -21,7 +21,7 @@ Result<Shape> read_shape(const Row& row) {
 Result<Shape> shape_of(const proto::Blob& blob) { return read_shape(blob); }
 Result<Shape> shape_of(const proto::BlobPlace& place) { return read_shape(place); }
 
-// Neither 2+2, 2+3 nor 4+3 is a profile, so the counts by geometry still tell old blobs from new.
+// Shards of these bodies stay small enough to be packed.
 erasure::Profile sized_profile(std::uint64_t size, erasure::Profile profile) {
     if (size <= kSmallBlobBytes) return {1, profile.m};
     if (profile.k <= kWidestPlainK) return profile;
@@ -36,13 +36,16 @@ bool is_of_profile(erasure::Profile geometry, erasure::Profile profile) {
 }
 
 erasure::Profile profile_of(std::uint64_t size, const proto::Reencode& wanted) {
-    return {size <= kSmallBlobBytes ? 1 : wanted.k(), wanted.m()};
+    return sized_profile(size, {wanted.k(), wanted.m()});
 }
 
 bool is_to_be_reencoded(const proto::Blob& blob, const proto::Reencode& wanted) {
     if (wanted.encrypts() && !blob.has_seal()) return true;
     if (wanted.raises_parity() && blob.m() < wanted.m()) return true;
     if (wanted.only_without_parity()) return blob.m() == 0 && wanted.m() > 0;
+    // A body that had announced no length has the whole width, which takes less space.
+    const bool is_wide = blob.k() == wanted.k() && blob.m() == wanted.m();
+    if (is_wide && blob.size() > kSmallBlobBytes) return false;
     return erasure::Profile{blob.k(), blob.m()} != profile_of(blob.size(), wanted);
 }
 

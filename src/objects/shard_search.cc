@@ -4,42 +4,46 @@
 #include <utility>
 
 #include "base/planted.h"
+#include "meta/schema/disks.h"
 
 namespace hamster::objects {
 
 using runtime::Task;
 
-Result<std::vector<base::NodeId>> members_to_search(const meta::View& view) {
-    std::vector<base::NodeId> members;
+Result<std::vector<base::DiskId>> members_to_search(const meta::View& view) {
+    std::vector<base::DiskId> members;
     if (base::planted(base::Bug::kShardsUnsought)) return members;
     TRY_ASSIGN(const auto rows, view.nodes());
     for (const proto::Node& row : rows) {
-        if (const auto id = base::NodeId::from_bytes(row.node_id())) members.push_back(*id);
+        for (const proto::Disk& disk : meta::disks_of(row)) {
+            if (const auto id = base::DiskId::from_bytes(disk.disk_id())) members.push_back(*id);
+        }
     }
     return members;
 }
 
 struct ShardSearch::Inquiry {
     std::vector<shards::ShardId> shards;  // all slots of one blob after the other
-    Result<std::vector<base::NodeId>> members;
+    Result<std::vector<base::DiskId>> members;
     std::vector<std::vector<Holding>> answers;  // of each member
     runtime::Event answered;
 
-    [[nodiscard]] Found found(std::size_t first, std::uint32_t width) const {
+    [[nodiscard]] Found found(const ShardClient& client, std::size_t first,
+                              std::uint32_t width) const {
         constexpr std::uint64_t kOddFactor = 1'000'003;
         Found out;
         if (!members) out.unknown = Error{Code::kUnavailable, members.error().context};
         for (std::size_t member = 0; member < answers.size(); ++member) {
-            const base::NodeId& node = (*members)[member];
+            const base::DiskId& disk = (*members)[member];
             for (std::size_t i = first; i < first + width; ++i) {
                 const Holding holding = answers[member][i];
                 out.mark = out.mark * kOddFactor + 1 + std::to_underlying(holding);
                 if (holding == Holding::kUnknown) {
                     out.unknown =
                         Error{Code::kUnavailable,
-                              "node " + node.hex() + " does not answer, and may have shards"};
+                              client.describe(disk) + " does not answer, and may have shards"};
                 } else if (holding != Holding::kNone) {
-                    out.shards.push_back({shards[i].slot, node});
+                    out.shards.push_back({shards[i].slot, disk});
                 }
             }
         }
@@ -68,7 +72,7 @@ Task<ShardSearch::Found> ShardSearch::find_here(base::BlobId blob, std::uint32_t
         inquiry->answered.set();
     }
     co_await inquiry->answered.wait();
-    co_return inquiry->found(first, width);
+    co_return inquiry->found(*client_, first, width);
 }
 
 Task<void> ShardSearch::ask(Inquiry* inquiry) {
@@ -76,7 +80,7 @@ Task<void> ShardSearch::ask(Inquiry* inquiry) {
     if (!inquiry->members || inquiry->members->empty()) co_return;
     std::vector<Task<std::vector<Holding>>> asking;
     asking.reserve(inquiry->members->size());
-    for (const base::NodeId& member : *inquiry->members) {
+    for (const base::DiskId& member : *inquiry->members) {
         asking.push_back(client_->look_up_at(member, inquiry->shards));
     }
     inquiry->answers = co_await runtime::when_all(std::move(asking));

@@ -1,8 +1,8 @@
-// Asks every member which shards of a blob it has. A shard may lie where the layout does not say:
-// on a drained member, on the node that had its slot before, or anywhere after a recovery. So reads
+// Asks every disk which shards of a blob it has. A shard may lie where the layout does not say:
+// on a drained disk, on the one that had its slot before, or anywhere after a recovery. So reads
 // and repair search before they give up (docs/adr/0061).
 //
-// One request is under way to each member at most. Searches that begin meanwhile share the next.
+// One request is under way to each disk at most. Searches that begin meanwhile share the next.
 #pragma once
 
 #include <cstdint>
@@ -20,8 +20,8 @@
 
 namespace hamster::objects {
 
-// All members, up or down, this node included.
-Result<std::vector<base::NodeId>> members_to_search(const meta::View& view);
+// The disks of all members, up or down, this node included.
+Result<std::vector<base::DiskId>> members_to_search(const meta::View& view);
 
 class ShardSearch {
   public:

@@ -1,4 +1,4 @@
-// Writes one shard into this node's store, slice by slice. The shard is durable when add() of its
+// Writes one shard into the store of a disk, slice by slice. The shard is durable when add() of its
 // last slice returns. A ShardWrite that is destroyed before that leaves nothing behind. A shard of
 // one small slice is packed with others, and shares their sync.
 #pragma once

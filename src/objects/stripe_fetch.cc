@@ -40,41 +40,41 @@ StripeFetch::StripeFetch(const Context* context, LoopState* loop, StripeRead rea
       parts_(read_.blob->shape.width()),
       scratch_(context->memory->rebuild()) {}
 
-std::span<const base::NodeId> StripeFetch::holders_of(std::uint32_t slot) const {
+std::span<const base::DiskId> StripeFetch::holders_of(std::uint32_t slot) const {
     const BlobMap& blob = *read_.blob;
     if (!blob.holders.empty()) return blob.holders[slot];
     if (meta::is_missing(blob.row, base::Slot{static_cast<std::uint8_t>(slot)})) return {};
-    return {&context_->node->options.self, 1};
+    return {&context_->node->disks.first(), 1};
 }
 
 // Those that are up first, and of these the healthy ones.
-std::vector<base::NodeId> StripeFetch::places_of(std::uint32_t slot) const {
-    const std::span<const base::NodeId> holders = holders_of(slot);
-    std::vector<base::NodeId> all(holders.begin(), holders.end());
+std::vector<base::DiskId> StripeFetch::places_of(std::uint32_t slot) const {
+    const std::span<const base::DiskId> holders = holders_of(slot);
+    std::vector<base::DiskId> all(holders.begin(), holders.end());
     for (const BlobPlace::Shard& shard : elsewhere_.shards) {
         if (shard.slot.value == slot) all.insert(all.begin(), shard.node);
     }
     if (all.size() < 2) return all;
     // Ranks may change meanwhile, so each is asked for once.
-    std::multimap<ReadRank, base::NodeId> ranked;
-    for (const base::NodeId& node : all) {
-        ranked.emplace(std::max(context_->health->read_rank(node), ReadRank::kUp), node);
+    std::multimap<ReadRank, base::DiskId> ranked;
+    for (const base::DiskId& disk : all) {
+        ranked.emplace(std::max(context_->health->read_rank(disk), ReadRank::kUp), disk);
     }
     all.clear();
-    for (const auto& [rank, node] : ranked) all.push_back(node);
+    for (const auto& [rank, disk] : ranked) all.push_back(disk);
     return all;
 }
 
 // A slot that moves has several places, and the shard may be only at the degraded one.
 ReadRank StripeFetch::rank_of(std::uint32_t slot) const {
-    const std::span<const base::NodeId> holders = holders_of(slot);
+    const std::span<const base::DiskId> holders = holders_of(slot);
     if (holders.size() == 1 && !has_searched_) {
         return context_->health->read_rank(holders.front());
     }
-    const std::vector<base::NodeId> places = places_of(slot);
+    const std::vector<base::DiskId> places = places_of(slot);
     if (places.empty()) return ReadRank::kDown;
-    const auto is_degraded = [this](const base::NodeId& node) {
-        return context_->health->read_rank(node) == ReadRank::kDegraded;
+    const auto is_degraded = [this](const base::DiskId& disk) {
+        return context_->health->read_rank(disk) == ReadRank::kDegraded;
     };
     if (std::any_of(places.begin() + 1, places.end(), is_degraded)) return ReadRank::kDegraded;
     return context_->health->read_rank(places.front());
@@ -156,8 +156,8 @@ void StripeFetch::ask_others() {
 }
 
 // When nothing is under way. False: there is nobody else to ask.
-Task<bool> StripeFetch::search_all_nodes() {
-    if (!context_->node->is_shared() || std::exchange(has_searched_, true)) co_return false;
+Task<bool> StripeFetch::search_all_disks() {
+    if (!context_->node->is_spread() || std::exchange(has_searched_, true)) co_return false;
     elsewhere_ = co_await context_->search->find(read_.blob->id, read_.blob->shape.width());
     std::erase_if(elsewhere_.shards, [this](const BlobPlace::Shard& shard) {
         return parts_[shard.slot.value].state != State::kFailed ||
@@ -180,25 +180,25 @@ void StripeFetch::ask(std::uint32_t slot) {
     runtime::spawn(loop_->executor, loop_->gate, "slice", fetch(shared_from_this(), slot));
 }
 
-Task<Result<base::Buffer>> StripeFetch::fetch_from(base::NodeId node, std::uint32_t slot) {
+Task<Result<base::Buffer>> StripeFetch::fetch_from(base::DiskId disk, std::uint32_t slot) {
     const shards::ShardId shard{read_.blob->id, base::Slot{static_cast<std::uint8_t>(slot)}};
-    if (!context_->node->is_self(node)) {
-        auto away = co_await context_->client->read_remote(node, {shard, read_.stripe}, length_);
+    if (!context_->node->is_local(disk)) {
+        auto away = co_await context_->client->read_remote(disk, {shard, read_.stripe}, length_);
         co_return away;
     }
-    auto here = co_await context_->node->shards->read(shard, read_.stripe);
+    auto here = co_await context_->local->read(disk, shard, read_.stripe);
     if (here && here->size() != length_) {
         here = fail(Code::kCorrupt, "a slice does not have the length its blob says");
     }
-    if (!here) context_->local->repair().note_suspect(shard);
+    if (!here) context_->local->note_suspect(disk, shard);
     co_return here;
 }
 
 Task<void> StripeFetch::fetch(std::shared_ptr<StripeFetch> self, std::uint32_t slot) {
     Result<base::Buffer> slice = fail(Code::kNotFound, "the slot has no shard");
-    const std::vector<base::NodeId> places = self->places_of(slot);
-    for (const base::NodeId& node : places) {
-        auto got = co_await self->fetch_from(node, slot);
+    const std::vector<base::DiskId> places = self->places_of(slot);
+    for (const base::DiskId& disk : places) {
+        auto got = co_await self->fetch_from(disk, slot);
         if (self->is_over_) co_return;
         // That it may be somewhere is worth more than that it is not here.
         const bool is_news = got || is_about_the_slice(slice.error());
@@ -237,7 +237,7 @@ Task<Result<void>> StripeFetch::gather() {
         }
         if (count(State::kAsked) + count(State::kSlow) == 0) {
             CO_TRY(room);
-            const bool has_found = co_await search_all_nodes();
+            const bool has_found = co_await search_all_disks();
             if (has_found) continue;
             co_return std::unexpected(failure());
         }
@@ -252,7 +252,7 @@ Task<Result<void>> StripeFetch::fetch_only() {
     wanted_.push_back(0);
     co_await fetch(shared_from_this(), 0);
     if (parts_[0].state != State::kHere) {
-        const bool has_found = co_await search_all_nodes();
+        const bool has_found = co_await search_all_disks();
         if (has_found) co_await fetch(shared_from_this(), 0);
     }
     if (parts_[0].state != State::kHere) co_return std::unexpected(failure());
@@ -317,15 +317,22 @@ Task<Result<std::vector<base::Buffer>>> StripeFetch::run(std::function<void()> b
     }
     is_over_ = true;
     watch_.reset();
-    CO_TRY(done);
+    auto pieces = done ? assemble() : std::unexpected(std::move(done).error());
+    // A disk that hangs keeps this alive, and other reads need the memory.
+    for (Part& part : parts_) part.slice = base::Buffer();
+    scratch_.shrink_to(0);
+    co_return pieces;
+}
+
+Result<std::vector<base::Buffer>> StripeFetch::assemble() {
     const auto is_here = [this](std::uint32_t slot) { return parts_[slot].state == State::kHere; };
     if (read_.blob->shape.k() == 1) {  // any copy will do
         const auto copy = std::ranges::find(parts_, State::kHere, &Part::state);
         wanted_.front() = static_cast<std::uint32_t>(copy - parts_.begin());
     } else if (!std::ranges::all_of(wanted_, is_here)) {
-        CO_TRY(rebuild());
+        TRY(rebuild());
     }
-    co_return take_pieces();
+    return take_pieces();
 }
 
 }  // namespace hamster::objects

@@ -1,7 +1,7 @@
 // Fetches the wanted bytes of one stripe. It asks for the data slices that hold them. When one of
 // these fails or is slow, it fetches other slices until it has any k, and rebuilds the wanted ones
 // from them. Of copies (k = 1) it asks for the nearest first. A dying disk is asked only when the
-// others do not suffice. Before it gives up, it searches all members.
+// others do not suffice. Before it gives up, it searches all disks.
 //
 // Every slice is verified, with its address, on its disk and again after the network. So the result
 // is the right bytes or an Error. Used on the loop that made it.
@@ -68,8 +68,8 @@ class StripeFetch final : public Watched, public std::enable_shared_from_this<St
         runtime::Time asked_at{};
     };
 
-    [[nodiscard]] std::span<const base::NodeId> holders_of(std::uint32_t slot) const;
-    [[nodiscard]] std::vector<base::NodeId> places_of(std::uint32_t slot) const;
+    [[nodiscard]] std::span<const base::DiskId> holders_of(std::uint32_t slot) const;
+    [[nodiscard]] std::vector<base::DiskId> places_of(std::uint32_t slot) const;
     [[nodiscard]] ReadRank rank_of(std::uint32_t slot) const;
     [[nodiscard]] std::optional<std::uint32_t> nearest() const;
     void start();
@@ -81,13 +81,14 @@ class StripeFetch final : public Watched, public std::enable_shared_from_this<St
     [[nodiscard]] bool needs_others() const;
     [[nodiscard]] std::optional<std::uint32_t> next_untried() const;
     void ask_others();
-    runtime::Task<bool> search_all_nodes();
+    runtime::Task<bool> search_all_disks();
     void ask(std::uint32_t slot);
     static runtime::Task<void> fetch(std::shared_ptr<StripeFetch> self, std::uint32_t slot);
-    runtime::Task<Result<base::Buffer>> fetch_from(base::NodeId node, std::uint32_t slot);
+    runtime::Task<Result<base::Buffer>> fetch_from(base::DiskId disk, std::uint32_t slot);
     [[nodiscard]] Error failure() const;
     Result<void> rebuild();
     std::vector<base::Buffer> take_pieces();
+    Result<std::vector<base::Buffer>> assemble();
 
     const Context* context_;
     LoopState* loop_;

@@ -15,56 +15,65 @@ TargetChooser::TargetChooser(const LocalNode* node, LayoutSource* layout, const 
     node->control->random.fill(seed_);
 }
 
-Task<Result<Target>> TargetChooser::choose_target(bool is_small, Width width) {
+Task<Result<Target>> TargetChooser::choose_target(std::uint64_t size, Width width) {
     auto read = co_await layout_->current();
     CO_TRY_ASSIGN(auto table, read);
-    auto target = choose_from(*table, is_small, width);
+    auto target = choose_from(*table, size, width);
     const auto is_outdated = [this](const LayoutTable& used) {
         const auto layout = node_->metadata->here().layout();
         return layout && layout->version() > used.version();
     };
     // A newer layout may be for the nodes that are left. Or it gives redundancy: `status` says so
     // at once, and apply would take a single copy all the same.
-    const bool is_poor = !target || (target->profile.m == 0 && node_->is_shared());
+    const bool is_poor = !target || (target->profile.m == 0 && node_->is_spread());
     if (is_poor && is_outdated(*table)) {
         if (target) layout_->age();
         auto again = co_await layout_->read();
         CO_TRY_ASSIGN(table, again);
-        target = choose_from(*table, is_small, width);
+        target = choose_from(*table, size, width);
     }
     if (target) target->keeps_hash = table->level() >= meta::kHashesBodiesFrom;
+    if (target && table->level() >= meta::kHasDisksFrom) target->widens_to = table->profile();
     co_return target;
 }
 
-// Nodes that took nothing a moment ago are tried again when there is no choice, but not those whose
-// disks are known to be full: they count as if they were down.
-Result<Target> TargetChooser::choose_from(const LayoutTable& table, bool is_small, Width width) {
+// Disks that took nothing a moment ago are tried again when there is no choice, but not those that
+// are known to be full: they count as if they were down.
+Result<Target> TargetChooser::choose_from(const LayoutTable& table, std::uint64_t size,
+                                          Width width) {
     if (table.version() == 0 && !node_->options.self.is_zero()) {
         // Nobody has laid out the cluster yet: what this node takes in must not depend on another.
-        if (node_->shards->is_full()) {
+        const LocalDiskPtr own = node_->disks.find(node_->disks.first());
+        if (own == nullptr) return std::unexpected(out_of_use(node_->disks.first()));
+        if (own->shards->is_full()) {
             return fail(health_->lacks_space(table) ? Code::kNoSpace : Code::kUnavailable,
                         "the disk is full, and no layout says yet who else takes bodies");
         }
-        return Target{mint_blob_id(), erasure::Profile{}, 0, {node_->options.self}, 0};
+        return Target{mint_blob_id(), erasure::Profile{}, 0, {own->id}, 0};
     }
     const auto draw = [this] { return mint_blob_id(); };
     if (health_->has_degraded()) {  // avoided only where that costs no redundancy
-        const Chooser around{draw, [this](base::NodeId node) {
-                                 return health_->takes_shards(node) && !health_->is_degraded(node);
+        const Chooser around{draw, [this](base::DiskId disk) {
+                                 return health_->takes_shards(disk) && !health_->is_degraded(disk);
                              }};
-        auto whole = choose_whole(table, is_small, width == Width::kMayNarrow, around);
+        auto whole = choose_whole(table, size, width == Width::kMayNarrow, around);
         if (whole) return std::move(*whole);
     }
-    const Chooser first{draw, [this](base::NodeId node) { return health_->takes_shards(node); }};
-    auto target = choose(table, is_small, first);
+    const Chooser first{draw, [this](base::DiskId disk) { return health_->takes_shards(disk); }};
+    auto target = choose(table, size, first);
     if (target) return std::move(*target);
-    const Chooser second{draw, [this](base::NodeId node) {
-                             return node_->is_self(node)
-                                        ? !node_->shards->is_full()
-                                        : node_->is_up(node) && health_->has_space(node);
+    const Chooser second{draw, [this](base::DiskId disk) {
+                             const LocalDiskPtr own = node_->disks.find(disk);
+                             return own ? !own->shards->is_full()
+                                        : node_->is_disk_up(disk) && health_->has_space(disk);
                          }};
-    target = choose(table, is_small, second);
+    target = choose(table, size, second);
     if (target) return std::move(*target);
+    if (table.has_several_disks()) {
+        if (health_->lacks_space(table)) return fail(Code::kNoSpace, "too many disks are full");
+        return fail(Code::kUnavailable,
+                    "too few disks work, and have space, to store a body: see `hamster disk list`");
+    }
     if (health_->lacks_space(table))
         return fail(Code::kNoSpace, "the disks of too many nodes are full");
     return fail(Code::kUnavailable, "too few nodes are up, and have space, to store a body");

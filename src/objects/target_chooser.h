@@ -1,5 +1,5 @@
-// Gives a new blob its id and its nodes. It applies the rules of placing.h to the current layout
-// and to what is known about the health of the nodes. Any loop.
+// Gives a new blob its id and its disks. It applies the rules of placing.h to the current layout
+// and to what is known about the health of the disks. Any loop.
 #pragma once
 
 #include <array>
@@ -21,12 +21,13 @@ class TargetChooser {
   public:
     TargetChooser(const LocalNode* node, LayoutSource* layout, const PeerHealth* health);
 
-    // `is_small`: copies instead of stripes. kNoSpace: too many disks are full; kUnavailable: too
-    // few nodes are up.
-    runtime::Task<Result<Target>> choose_target(bool is_small, Width width = Width::kMayNarrow);
+    // `size` of the body, or kUnknownSize. kNoSpace: too many disks are full; kUnavailable: too
+    // few disks are up.
+    runtime::Task<Result<Target>> choose_target(std::uint64_t size,
+                                                Width width = Width::kMayNarrow);
 
   private:
-    Result<Target> choose_from(const LayoutTable& table, bool is_small, Width width);
+    Result<Target> choose_from(const LayoutTable& table, std::uint64_t size, Width width);
     base::BlobId mint_blob_id();
 
     const LocalNode* node_;

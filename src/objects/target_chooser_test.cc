@@ -17,8 +17,8 @@ runtime::Task<void> choose_twice(testing::SimCluster* cluster) {
     TargetChooser first(&path.node(), &layout, &path.health());
     random = before;
     TargetChooser again(&path.node(), &layout, &path.health());
-    const auto one = co_await first.choose_target(true);
-    const auto other = co_await again.choose_target(true);
+    const auto one = co_await first.choose_target(1);
+    const auto other = co_await again.choose_target(1);
     EXPECT_TRUE(one && other && one->blob != other->blob);
 }
 TEST(TargetChooser, ASnapshotWithMemoryRepeatsNoBlobId) {

@@ -64,10 +64,10 @@ void copy_into(erasure::StripeBuilder* stripe, base::Bytes bytes) {
     }
 }
 
-std::vector<base::NodeId> receivers_of(const Target& target) {
+std::vector<base::NodeId> receivers_of(const LocalNode& here, const Target& target) {
     std::vector<base::NodeId> nodes;
-    for (std::size_t slot = 0; slot < target.nodes.size(); ++slot) {
-        if (target.has(slot)) nodes.push_back(target.nodes[slot]);
+    for (std::size_t slot = 0; slot < target.disks.size(); ++slot) {
+        if (target.has(slot)) nodes.push_back(here.node_of(target.disks[slot]));
     }
     return nodes;
 }
@@ -151,7 +151,7 @@ Task<Result<StoredBody>> WritePath::store_somewhere(BodySource* source,
     }
     std::optional<Target> target;
     if (size_hint != 0U) {
-        auto chosen = co_await chooser_.choose_target(true);
+        auto chosen = co_await chooser_.choose_target(kSmallBlobBytes);
         CO_TRY_ASSIGN(target, chosen);
     }
     Lease lease(memory_->bodies());
@@ -176,10 +176,10 @@ Task<Result<StoredBody>> WritePath::store_somewhere(BodySource* source,
 Task<Result<StoredBody>> WritePath::store_small(base::Buffer body, std::optional<Target> target,
                                                 Lease lease) {
     if (!target) {
-        auto chosen = co_await chooser_.choose_target(true);
+        auto chosen = co_await chooser_.choose_target(kSmallBlobBytes);
         CO_TRY_ASSIGN(target, chosen);
     }
-    if (target->nodes.size() == 1 && node_->is_self(target->nodes.front())) {
+    if (target->disks.size() == 1 && node_->is_local(target->disks.front())) {
         auto stored = co_await send_small(std::move(body), std::move(*target), std::move(lease));
         co_return stored;
     }
@@ -188,16 +188,16 @@ Task<Result<StoredBody>> WritePath::store_small(base::Buffer body, std::optional
     if (stored || node_->is_stopping()) co_return stored;
     const Code code = stored.error().code;
     if (code != Code::kUnavailable && code != Code::kNoSpace) co_return stored;
-    auto other = co_await chooser_.choose_target(true);
+    auto other = co_await chooser_.choose_target(kSmallBlobBytes);
     CO_TRY(other);
-    LOG_INFO("objects", "a small body goes to other nodes: {}", stored.error().context);
+    LOG_INFO("objects", "a small body goes to other disks: {}", stored.error().context);
     auto again = co_await send_copies(std::move(kept), std::move(*other));
     co_return again;
 }
 
 Task<Result<StoredBody>> WritePath::send_copies(base::Buffer body, Target target) {
     Lease lease(memory_->bodies());
-    auto room = co_await memory_->grow(&lease, body.size() * (1 + target.nodes.size()));
+    auto room = co_await memory_->grow(&lease, body.size() * (1 + target.disks.size()));
     CO_TRY(room);
     auto stored = co_await send_small(std::move(body), std::move(target), std::move(lease));
     co_return stored;
@@ -227,16 +227,17 @@ Task<Result<StoredBody>> WritePath::send_small(base::Buffer body, Target target,
 
 Task<Result<StoredBody>> WritePath::store_stream(BodySource* source, base::Buffer head,
                                                  std::uint64_t expected, Width width) {
-    auto chosen = co_await chooser_.choose_target(false, width);
+    auto chosen = co_await chooser_.choose_target(expected, width);
     CO_TRY_ASSIGN(Target target, chosen);
-    auto need = std::make_unique<Need>(context_.health->needed(), receivers_of(target));
+    auto need = std::make_unique<Need>(context_.health->needed(), receivers_of(*node_, target));
     const auto stops = [this](const base::NodeId& node) { return context_.health->stops(node); };
-    if (std::ranges::any_of(receivers_of(target), stops)) {
+    if (std::ranges::any_of(receivers_of(*node_, target), stops)) {
         // It may have asked between the choice and the need, and is gone in a moment.
-        auto again = co_await chooser_.choose_target(false, width);
+        auto again = co_await chooser_.choose_target(expected, width);
         CO_TRY_ASSIGN(target, again);
-        need = std::make_unique<Need>(context_.health->needed(), receivers_of(target));
+        need = std::make_unique<Need>(context_.health->needed(), receivers_of(*node_, target));
     }
+    target.hosts.clear();  // a stream cannot start again elsewhere
     // Its whole share at once: nobody holds a part of it and waits for the rest.
     Lease lease(memory_->bodies());
     const std::uint64_t stripe_share = target.profile.width() * std::uint64_t{shards::kSliceBytes};
@@ -313,14 +314,26 @@ StoredBody WritePath::describe(const Target& target, const Sealed& sealed) {
     blob.set_slice_bytes(shards::kSliceBytes);
     blob.set_missing(sealed.missing);
     if (target.keeps_hash) blob.set_hash(sealed.hash);
+    if (target.widens_to) {
+        blob.set_is_narrowed(target.profile.k < sized_profile(sealed.size, *target.widens_to).k);
+    }
     // Before there is a layout a body lies on the node that took it in (see choose_target).
     blob.set_placed(target.layout_version > 0 || node_->options.self.is_zero());
     if (!blob.placed()) {
         HAMSTER_ASSERT(target.profile == erasure::Profile{} &&
-                       node_->is_self(target.nodes.front()));
+                       node_->is_local(target.disks.front()));
         blob.set_holder(std::string(node_->options.self.view()));
     }
-    return {sealed.size, std::move(named), target.nodes};
+    return {sealed.size, std::move(named), target.disks};
+}
+
+// If the table is old, a try will read the new one.
+bool WritePath::has_whole_place(std::uint64_t size) const {
+    const auto table = layout_->cached();
+    const auto layout = node_->metadata->here().layout();
+    if (table == nullptr || (layout && layout->version() > table->version())) return true;
+    return objects::has_whole_place(
+        *table, size, [this](base::DiskId disk) { return context_.health->takes_shards(disk); });
 }
 
 // The client is not kept waiting for other nodes.
@@ -334,12 +347,12 @@ Task<void> WritePath::discard(StoredBody body) {
         const base::Slot slot{static_cast<std::uint8_t>(i)};
         const shards::ShardId shard{*blob, slot};
         if (meta::is_missing(body.blob->geometry(), slot)) continue;
-        const bool is_here = node_->is_self(body.nodes[i]);
-        if (is_here && !node_->is_shared()) {
-            co_await context_.local->discard(shard);
+        const bool is_here = node_->is_local(body.nodes[i]);
+        if (is_here && !node_->is_spread()) {
+            co_await context_.local->discard(body.nodes[i], shard);
         } else if (loop->gate.is_open()) {
             runtime::spawn(loop->executor, loop->gate, "discard",
-                           is_here ? context_.local->discard(shard)
+                           is_here ? context_.local->discard(body.nodes[i], shard)
                                    : context_.client->abandon_at(body.nodes[i], shard));
         }
     }

@@ -1,5 +1,5 @@
-// Stores bodies. A small body is one slice, copied to the nodes of its slots. A longer one goes
-// stripe by stripe: while the nodes make one stripe durable, the next is read from the client.
+// Stores bodies. A small body is one slice, copied to the disks of its slots. A longer one goes
+// stripe by stripe: while the disks make one stripe durable, the next is read from the client.
 // store() returns a body only when enough of its shards are durable (floor_of() in shape.h). Any
 // loop.
 #pragma once
@@ -29,6 +29,8 @@ class WritePath {
                                             const keys::Sealer* sealer,
                                             Width width = Width::kMayNarrow);
     runtime::Task<void> discard(StoredBody body);
+    // Whether a body of this size is likely to get its whole width now, with no shard missing.
+    [[nodiscard]] bool has_whole_place(std::uint64_t size) const;
 
   private:
     runtime::Task<Result<StoredBody>> store_sealed(BodySource* source,

@@ -94,7 +94,8 @@ Task<void> Reconciler::round() {
     (void)report();
 }
 
-Task<Result<void>> Reconciler::pull(objects::BlobPlace blob, base::Slot slot) {
+Task<Result<void>> Reconciler::pull(base::DiskId /*disk*/, objects::BlobPlace blob,
+                                    base::Slot slot) {
     if (slot.value >= blob.shape.width()) co_return fail(Code::kInvalid, "no such slot");
     const shards::ShardId shard{blob.blob, slot};
     const bool is_whole = co_await repairer_.is_whole(shard, blob.shape, Repairer::Pace::kUrgent);
@@ -105,7 +106,7 @@ Task<Result<void>> Reconciler::pull(objects::BlobPlace blob, base::Slot slot) {
 
 Task<Result<std::string>> Reconciler::serve_pull(std::string payload) {
     CO_TRY_ASSIGN(objects::PullOrder order, objects::decode_pull(payload));
-    auto pulled = co_await pull(std::move(order.blob), order.slot);
+    auto pulled = co_await pull(order.disk, std::move(order.blob), order.slot);
     CO_TRY(pulled);
     co_return std::string();
 }

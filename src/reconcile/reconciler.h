@@ -67,13 +67,17 @@ class Reconciler : public objects::Repair {
     Losses& losses() { return losses_; }
     LostBytes* lost_bytes() { return lost_bytes_.get(); }
 
-    runtime::Task<Result<void>> pull(objects::BlobPlace blob, base::Slot slot) override;
+    runtime::Task<Result<void>> pull(base::DiskId disk, objects::BlobPlace blob,
+                                     base::Slot slot) override;
     runtime::Task<Result<std::string>> serve_pull(std::string payload) override;
     runtime::Task<Result<std::string>> serve_remove(std::string payload) override {
         return collector_.serve_remove(std::move(payload));
     }
-    void note_suspect(const shards::ShardId& shard) override { walker_.note_suspect(shard); }
-    [[nodiscard]] objects::Holding holding_of(const shards::ShardId& shard,
+    void note_suspect(const base::DiskId& /*disk*/, const shards::ShardId& shard) override {
+        walker_.note_suspect(shard);
+    }
+    [[nodiscard]] objects::Holding holding_of(const base::DiskId& /*disk*/,
+                                              const shards::ShardId& shard,
                                               objects::Holding found) const override {
         return walker_.holding_of(shard, found);
     }

@@ -84,7 +84,7 @@ Task<void> new_bodies_avoid_it(SimCluster* cluster) {
     EXPECT_TRUE(was_let_go);
     for (std::uint64_t seed = 0; seed < 10; ++seed) {
         auto body = co_await testing::store_on(cluster->node(1), seed, 100 + seed * 50'000);
-        EXPECT_TRUE(body && std::ranges::count(body->nodes, node_id(3)) == 0) << seed;
+        EXPECT_TRUE(body && std::ranges::count(body->nodes, testing::disk_id(3)) == 0) << seed;
         co_await cluster->sleep_ms(1000);
     }
 }

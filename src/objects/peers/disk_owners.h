@@ -27,6 +27,9 @@ class DiskOwners {
     void note_in_use(const base::NodeId& node, std::vector<base::DiskId> disks);
     // True until the node has said otherwise.
     [[nodiscard]] bool is_in_use(const base::NodeId& node, const base::DiskId& disk) const;
+    [[nodiscard]] std::vector<base::DiskId> in_use(const base::NodeId& node) const {
+        return of_silent(node, runtime::Micros::min());
+    }
     // The disks that it used, if it has said nothing for so long.
     [[nodiscard]] std::vector<base::DiskId> of_silent(const base::NodeId& node,
                                                       runtime::Micros silence) const;

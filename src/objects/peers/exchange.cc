@@ -54,6 +54,22 @@ Result<Message> parse(std::string_view payload, std::size_t most = kMaxRequestBy
     return message;
 }
 
+template <class Message>
+void name_disk(const base::DiskId& disk, Message* message) {
+    if (!disk.is_zero()) message->set_disk_id(std::string(disk.view()));
+}
+
+// `disk` may be null.
+template <class Message>
+Result<void> read_disk(const Message& message, base::DiskId* disk) {
+    const auto id = base::DiskId::from_bytes(message.disk_id());
+    if (!id && !message.disk_id().empty()) {
+        return fail(Code::kInvalid, "a message of another node names no disk");
+    }
+    if (disk != nullptr) *disk = id.value_or(base::DiskId{});
+    return {};
+}
+
 // Of any message that names a blob and a slot.
 template <class Message>
 Result<shards::ShardId> shard_of(const Message& message) {
@@ -97,7 +113,7 @@ Result<BlobPlace> place_of(const proto::BlobPlace& message) {
     BlobPlace place{*blob, {}, {}};
     TRY_ASSIGN(place.shape, shape_of(message));
     for (const proto::ShardPlace& shard : message.shards()) {
-        const auto node = base::NodeId::from_bytes(shard.node());
+        const auto node = base::DiskId::from_bytes(shard.node());
         if (!node || shard.slot() >= place.shape.width()) {
             return fail(Code::kInvalid, "a request of another node names no place");
         }
@@ -113,13 +129,16 @@ std::string encode_read(const SliceAddress& address) {
     request.set_blob_id(std::string(address.shard.blob.view()));
     request.set_slot(address.shard.slot.value);
     request.set_stripe(address.stripe);
+    name_disk(address.disk, &request);
     return request.SerializeAsString();
 }
 
 Result<SliceAddress> decode_read(std::string_view payload) {
     TRY_ASSIGN(const auto request, parse<proto::ReadSlice>(payload));
     TRY_ASSIGN(const shards::ShardId shard, shard_of(request));
-    return SliceAddress{shard, request.stripe()};
+    SliceAddress address{shard, request.stripe()};
+    TRY(read_disk(request, &address.disk));
+    return address;
 }
 
 std::string encode_keep(const std::vector<base::BlobId>& blobs) {
@@ -149,8 +168,7 @@ bool says_stopping(std::string_view payload) {
     return request && request->is_stopping();
 }
 
-// The slice goes behind the message as its field 8, which is where the encoding has it anyway, so
-// that it is not copied.
+// The slice goes behind the message as its field 8, so that it is not copied.
 base::Parcel encode_write(const SliceWrite& write, base::Buffer slice) {
     HAMSTER_ASSERT(slice.size() <= shards::kSliceBytes && (write.is_last || !slice.empty()),
                    slice.size());
@@ -163,6 +181,7 @@ base::Parcel encode_write(const SliceWrite& write, base::Buffer slice) {
     request.set_is_last(write.is_last);
     request.set_hash_low(hash.low);
     request.set_hash_high(hash.high);
+    name_disk(write.address.disk, &request);
     std::string head = request.SerializeAsString() + slice_field_head(slice.size());
     return {std::move(head), std::move(slice)};
 }
@@ -178,6 +197,7 @@ Result<VerifiedWrite> decode_write(base::Parcel request) {
     TRY_ASSIGN(const shards::ShardId shard, shard_of(message));
     VerifiedWrite out{{{shard, message.stripe()}, message.shard_bytes(), message.is_last()},
                       std::move(request.body)};
+    TRY(read_disk(message, &out.write.address.disk));
     if (out.slice.empty()) out.slice = base::Buffer::copy_of(base::as_bytes(message.slice()));
     if (out.slice.size() > shards::kSliceBytes) {
         return fail(Code::kTooLarge, "a slice that is written is too long");
@@ -192,8 +212,9 @@ Result<VerifiedWrite> decode_write(base::Parcel request) {
     return out;
 }
 
-std::string encode_abandon(const shards::ShardId& shard) {
+std::string encode_abandon(const shards::ShardId& shard, const base::DiskId& disk) {
     proto::AbandonShard request;
+    name_disk(disk, &request);
     request.set_blob_id(std::string(shard.blob.view()));
     request.set_slot(shard.slot.value);
     return request.SerializeAsString();
@@ -210,6 +231,18 @@ std::string encode_intake(const Intake& intake) {
     reply.set_is_degraded(intake.disk.is_degraded);
     reply.set_disk_latency_us(static_cast<std::uint64_t>(intake.disk.latency.count()));
     reply.set_disk_baseline_us(static_cast<std::uint64_t>(intake.disk.baseline.count()));
+    if (!intake.several) return reply.SerializeAsString();
+    reply.set_lists_disks(true);
+    for (const DiskIntake& disk : *intake.several) {
+        proto::DiskIntake& listed = *reply.add_disks();
+        name_disk(disk.id, &listed);
+        listed.set_is_full(disk.is_full);
+        listed.set_is_failing(disk.is_failing);
+        listed.set_hangs(disk.hangs);
+        listed.set_is_degraded(disk.vitals.is_degraded);
+        listed.set_latency_us(static_cast<std::uint64_t>(disk.vitals.latency.count()));
+        listed.set_baseline_us(static_cast<std::uint64_t>(disk.vitals.baseline.count()));
+    }
     return reply.SerializeAsString();
 }
 Result<Intake> decode_intake(std::string_view answer) {
@@ -219,17 +252,28 @@ Result<Intake> decode_intake(std::string_view answer) {
     Intake intake{reply.is_full(), reply.is_failing() && !reply.is_stopping(), reply.hangs(), disk,
                   reply.is_stopping()};
     if (reply.has_needs_asker()) intake.needs_asker = reply.needs_asker();
+    if (!reply.lists_disks()) return intake;
+    std::vector<DiskIntake>& several = intake.several.emplace();
+    for (const proto::DiskIntake& listed : reply.disks()) {
+        const auto id = base::DiskId::from_bytes(listed.disk_id());
+        if (!id || id->is_zero()) return fail(Code::kInvalid, "an answer names no disk");
+        const disks::Vitals vitals{disks::bounded_time(listed.latency_us()),
+                                   disks::bounded_time(listed.baseline_us()), listed.is_degraded()};
+        several.push_back({*id, listed.is_full(), listed.is_failing(), listed.hangs(), vitals});
+    }
     return intake;
 }
 
-Result<shards::ShardId> decode_abandon(std::string_view payload) {
+Result<shards::ShardId> decode_abandon(std::string_view payload, base::DiskId* disk) {
     TRY_ASSIGN(const auto request, parse<proto::AbandonShard>(payload));
+    TRY(read_disk(request, disk));
     return shard_of(request);
 }
 
 std::string encode_pull(const PullOrder& order) {
     HAMSTER_ASSERT(order.blob.shards.size() <= kMaxPlaces, order.blob.shards.size());
     proto::PullShard request;
+    name_disk(order.disk, &request);
     request.set_slot(order.slot.value);
     proto::BlobPlace& blob = *request.mutable_blob();
     blob.set_blob_id(std::string(order.blob.blob.view()));
@@ -248,6 +292,7 @@ std::string encode_pull(const PullOrder& order) {
 Result<PullOrder> decode_pull(std::string_view payload) {
     TRY_ASSIGN(const auto request, parse<proto::PullShard>(payload));
     PullOrder order;
+    TRY(read_disk(request, &order.disk));
     TRY_ASSIGN(order.blob, place_of(request.blob()));
     if (request.slot() >= order.blob.shape.width()) {
         return fail(Code::kInvalid, "a request of another node names no slot of its blob");
@@ -270,9 +315,10 @@ Result<std::vector<base::BlobId>> decode_in_use(std::string_view answer) {
     return decode_blobs<proto::RemoveShardsReply>(answer, &proto::RemoveShardsReply::in_use);
 }
 
-std::string encode_look_up(std::span<const shards::ShardId> shards) {
+std::string encode_look_up(std::span<const shards::ShardId> shards, const base::DiskId& disk) {
     HAMSTER_ASSERT(shards.size() <= kMaxLookedUp, shards.size());
     proto::LookUpShards request;
+    name_disk(disk, &request);
     for (const shards::ShardId& shard : shards) {
         request.add_blob_ids(std::string(shard.blob.view()));
         request.add_slots(shard.slot.value);
@@ -280,8 +326,9 @@ std::string encode_look_up(std::span<const shards::ShardId> shards) {
     return request.SerializeAsString();
 }
 
-Result<std::vector<shards::ShardId>> decode_look_up(std::string_view payload) {
+Result<std::vector<shards::ShardId>> decode_look_up(std::string_view payload, base::DiskId* disk) {
     TRY_ASSIGN(const auto request, parse<proto::LookUpShards>(payload));
+    TRY(read_disk(request, disk));
     const auto count = static_cast<std::size_t>(request.blob_ids_size());
     if (count > kMaxLookedUp) {
         return fail(Code::kTooLarge, "a request of another node names too many shards");

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "base/ids.h"
+#include "base/disk_id.h"
 #include "base/parcel.h"
 #include "base/result.h"
 #include "disks/vitals.h"
@@ -35,9 +35,11 @@ inline constexpr std::size_t kMaxPlaces = meta::kMaxSlots + meta::kMaxSources;
 // In front of the bytes of a slice.
 inline constexpr std::size_t kAnswerHeadBytes = 16;
 
+// In all requests, a disk that is zero is the first one of the node that is asked.
 struct SliceAddress {
     shards::ShardId shard;
     std::uint32_t stripe = 0;
+    base::DiskId disk{};
     bool operator==(const SliceAddress&) const = default;
 };
 
@@ -71,6 +73,14 @@ struct VerifiedWrite {
 // kInvalid, kTooLarge; kCorrupt unless the slice is undamaged and for this address.
 Result<VerifiedWrite> decode_write(base::Parcel request);
 
+struct DiskIntake {
+    base::DiskId id;
+    bool is_full = false;  // these as in Intake
+    bool is_failing = false;
+    bool hangs = false;
+    disks::Vitals vitals{};
+    bool operator==(const DiskIntake&) const = default;
+};
 // The answer to a keep request: whether the node takes new shards.
 struct Intake {
     bool is_full = false;     // its disk has no space
@@ -79,15 +89,18 @@ struct Intake {
     disks::Vitals disk{};
     bool is_stopping = false;
     std::optional<bool> needs_asker{};  // only for one that stops; older releases do not say
+    // Those that are in use, if it has others than its first. The first four fields mean nothing
+    // then.
+    std::optional<std::vector<DiskIntake>> several{};
     bool operator==(const Intake&) const = default;
 };
 std::string encode_intake(const Intake& intake);
 // kInvalid, kTooLarge.
 Result<Intake> decode_intake(std::string_view answer);
 
-std::string encode_abandon(const shards::ShardId& shard);
+std::string encode_abandon(const shards::ShardId& shard, const base::DiskId& disk = {});
 // kInvalid, kTooLarge.
-Result<shards::ShardId> decode_abandon(std::string_view payload);
+Result<shards::ShardId> decode_abandon(std::string_view payload, base::DiskId* disk = nullptr);
 
 // A blob, and where its shards lie, for who may not have its row yet.
 struct BlobPlace {
@@ -95,7 +108,7 @@ struct BlobPlace {
     Shape shape;
     struct Shard {
         base::Slot slot;
-        base::NodeId node;
+        base::DiskId node;
         bool operator==(const Shard&) const = default;
     };
     std::vector<Shard> shards;  // that are there; a slot may have several places
@@ -103,7 +116,8 @@ struct BlobPlace {
 };
 struct PullOrder {
     BlobPlace blob;
-    base::Slot slot;  // that the receiver is to have
+    base::Slot slot;      // that the receiver is to have
+    base::DiskId disk{};  // on this disk
     bool operator==(const PullOrder&) const = default;
 };
 // At most kMaxPlaces.
@@ -119,9 +133,10 @@ std::string encode_in_use(const std::vector<base::BlobId>& blobs);
 Result<std::vector<base::BlobId>> decode_in_use(std::string_view answer);
 
 // At most kMaxLookedUp.
-std::string encode_look_up(std::span<const shards::ShardId> shards);
+std::string encode_look_up(std::span<const shards::ShardId> shards, const base::DiskId& disk = {});
 // kInvalid, kTooLarge.
-Result<std::vector<shards::ShardId>> decode_look_up(std::string_view payload);
+Result<std::vector<shards::ShardId>> decode_look_up(std::string_view payload,
+                                                    base::DiskId* disk = nullptr);
 std::string encode_holdings(const std::vector<Holding>& holdings);
 // `count` of them; what a later release may say besides counts as nothing. kInvalid, kTooLarge.
 Result<std::vector<Holding>> decode_holdings(std::string_view answer, std::size_t count);

@@ -84,7 +84,7 @@ TEST(Exchange, GoldenBytesOfIntake) {
     const Intake dying{.disk = {runtime::Micros(2), runtime::Micros(1), true}};
     EXPECT_EQ(base::hex_encode(base::as_bytes(encode_intake(dying))), "f00601f80602800701");
     EXPECT_EQ(decode_intake(encode_intake(dying)), dying);
-    for (const Intake intake :
+    for (const Intake& intake :
          {Intake{}, Intake{true, false}, Intake{false, true}, Intake{.hangs = true}}) {
         EXPECT_EQ(decode_intake(encode_intake(intake)), intake);
     }
@@ -125,16 +125,16 @@ TEST(Exchange, LookUpsThatMakeNoSense) {
     EXPECT_LE(encode_look_up(most).size(), kMaxRequestBytes);
 }
 
-base::NodeId node_of(int n) {
-    base::NodeId node;
+base::DiskId disk_numbered(int n) {
+    base::DiskId node;
     node.raw.fill(static_cast<std::byte>(n));
     return node;
 }
 
 PullOrder pull_order() {
     BlobPlace blob{address_of(0x10, 0).shard.blob, {1'000'000, {{2, 1}, 262'144}}, {}};
-    blob.shards.push_back({base::Slot{0}, node_of(0xA0)});
-    blob.shards.push_back({base::Slot{2}, node_of(0xA2)});
+    blob.shards.push_back({base::Slot{0}, disk_numbered(0xA0)});
+    blob.shards.push_back({base::Slot{2}, disk_numbered(0xA2)});
     return {blob, base::Slot{1}};
 }
 

@@ -12,9 +12,11 @@ using runtime::Task;
 Result<IncomingWrites::WritePtr> IncomingWrites::find_or_open(const Key& key,
                                                               const VerifiedWrite& put) {
     const auto found = writes_.find(key);
+    LocalDiskPtr disk = disks_->find(put.write.address.disk);
+    if (disk == nullptr) return std::unexpected(out_of_use(disks_->named(put.write.address.disk)));
     const std::uint32_t stripe = put.write.address.stripe;
     if (stripe > 0) {
-        if (found != writes_.end()) return found->second;
+        if (found != writes_.end() && found->second->disk == disk) return found->second;
         return fail(Code::kConflict, "the shard is not being written, or was given up");
     }
     if (found != writes_.end()) return fail(Code::kConflict, "the shard is being written already");
@@ -22,7 +24,7 @@ Result<IncomingWrites::WritePtr> IncomingWrites::find_or_open(const Key& key,
     if (writes_.size() >= kMaxWrites) {
         return fail(Code::kUnavailable, "too many shards are being written here");
     }
-    auto write = std::make_shared<Write>(store_, key.second, put.write.shard_bytes);
+    auto write = std::make_shared<Write>(std::move(disk), key.second, put.write.shard_bytes);
     writes_.emplace(key, write);
     return write;
 }
@@ -54,16 +56,18 @@ Task<Result<void>> IncomingWrites::put(base::NodeId from, VerifiedWrite put) {
     CO_TRY(turn);
     write->is_busy = true;
     const std::size_t bytes = put.slice.size();
-    co_await room_.acquire(bytes);
+    runtime::Semaphore& room = rooms_.try_emplace(write->disk->id, kRoom).first->second;
+    co_await room.acquire(bytes);
     auto added = co_await write->shard.add(std::move(put.slice), put.write.is_last);
-    room_.release(bytes);
+    room.release(bytes);
+    if (write->disk->is_out()) added = std::unexpected(out_of_use(write->disk->id));
     write->is_busy = false;
     ++write->next;
     write->touched = control_->clock.now();
     if (write->is_over) {  // given up meanwhile
         if (write->shard.is_finished()) {
             std::vector<shards::ShardId> ids{key.second};
-            auto removed = co_await store_->remove(std::move(ids));
+            auto removed = co_await write->disk->shards->remove(std::move(ids));
             CO_TRY(removed);
         }
         co_return fail(Code::kConflict, "the shard was given up");
@@ -97,6 +101,10 @@ void IncomingWrites::sweep() {
     const runtime::Time now = control_->clock.now();
     for (auto at = writes_.begin(); at != writes_.end();) {
         const auto [key, write] = *at++;
+        if (write->disk->is_out()) {
+            end(key, *write);
+            continue;
+        }
         const runtime::Micros limit = write->waiting > 0 ? kGap : kIdle;
         if (write->is_busy || now - write->touched < limit) continue;
         LOG_INFO("objects",

@@ -11,6 +11,7 @@
 
 #include "base/ids.h"
 #include "base/result.h"
+#include "objects/local_disks.h"
 #include "objects/peers/exchange.h"
 #include "objects/shard_write.h"
 #include "runtime/sync.h"
@@ -22,7 +23,7 @@ class IncomingWrites {
   public:
     // Writes under way at once, 1 KiB each when they are idle.
     static constexpr std::size_t kMaxWrites = 4096;
-    // Slices being taken, all together; more wait their turn. Bytes.
+    // Slices that one disk is taking; more wait their turn. Bytes.
     static constexpr std::size_t kRoom = 32UL << 20;
     // So many slices may overtake the one that is next.
     static constexpr std::uint32_t kMaxAhead = 4;
@@ -32,18 +33,18 @@ class IncomingWrites {
     static constexpr runtime::Micros kGap = std::chrono::seconds(10);
 
     // Both outlive this.
-    IncomingWrites(runtime::World* control, shards::Store* store)
-        : control_(control), store_(store) {}
+    IncomingWrites(runtime::World* control, const LocalDisks* disks)
+        : control_(control), disks_(disks) {}
 
     // One slice; of the last one it answers when the shard is durable. kConflict: it is not the
-    // next one, or the write was given up; kUnavailable: too many; the errors of the store, which
-    // end the write.
+    // next one, or the write was given up; kUnavailable: too many, or its disk is out of use; the
+    // errors of the store, which end the write.
     runtime::Task<Result<void>> put(base::NodeId from, VerifiedWrite put);
     // Gives a write up that is not finished. False when there is none.
     bool abandon(base::NodeId from, shards::ShardId shard);
     // The writer waits for its client. False when there is no such write.
     bool keep(base::NodeId from, shards::ShardId shard);
-    // Gives up what has been silent for too long; now and then.
+    // Gives up what has been silent for too long, or has lost its disk; now and then.
     void sweep();
     // Gives up all of them, so that nobody waits for a slice: the node stops.
     void stop();
@@ -53,8 +54,9 @@ class IncomingWrites {
   private:
     using Key = std::pair<base::NodeId, shards::ShardId>;
     struct Write {
-        Write(shards::Store* store, shards::ShardId id, std::uint64_t expected_bytes)
-            : shard(store, id, expected_bytes) {}
+        Write(LocalDiskPtr own, shards::ShardId id, std::uint64_t expected_bytes)
+            : disk(std::move(own)), shard(disk->shards, id, expected_bytes) {}
+        LocalDiskPtr disk;
         ShardWrite shard;
         std::uint32_t next = 0;  // stripe
         std::uint32_t waiting = 0;
@@ -70,9 +72,9 @@ class IncomingWrites {
     void end(const Key& key, Write& write);
 
     runtime::World* control_;
-    shards::Store* store_;
+    const LocalDisks* disks_;
     std::map<Key, WritePtr> writes_;
-    runtime::Semaphore room_{kRoom};
+    std::map<base::DiskId, runtime::Semaphore> rooms_;
 };
 
 }  // namespace hamster::objects

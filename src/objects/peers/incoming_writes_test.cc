@@ -35,6 +35,7 @@ VerifiedWrite write_of(int shard, std::uint32_t stripe, bool is_last, std::size_
 struct Scene {
     runtime::World* world = nullptr;
     std::unique_ptr<shards::Store> store;
+    LocalDisks disks{base::NodeId{}};
     std::unique_ptr<IncomingWrites> incoming;
     runtime::Gate gate;
     std::map<int, Result<void>> answers;
@@ -78,7 +79,8 @@ void run(Task<void> (*body)(Scene*)) {
             auto opened = co_await shards::Store::open(scene->world, "shards", options, metrics);
             EXPECT_TRUE(opened.has_value());
             scene->store = std::move(*opened);
-            scene->incoming = std::make_unique<IncomingWrites>(scene->world, scene->store.get());
+            scene->disks.add({}, scene->world, scene->store.get());
+            scene->incoming = std::make_unique<IncomingWrites>(scene->world, &scene->disks);
             co_await body(scene);
             co_await scene->gate.close();
             co_await scene->store->stop();

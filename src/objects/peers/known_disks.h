@@ -1,4 +1,4 @@
-// What each member, this node too, has said last about its disk. That it is degraded counts until
+// What each member, this node too, has said last about its disks. That one is degraded counts until
 // it says the opposite. Any thread. While no disk is degraded, the questions of reads and writes
 // take no lock.
 #pragma once
@@ -9,7 +9,7 @@
 #include <mutex>
 #include <vector>
 
-#include "base/ids.h"
+#include "base/disk_id.h"
 #include "disks/vitals.h"
 #include "runtime/world.h"
 
@@ -20,18 +20,17 @@ class KnownDisks {
     // Every node is asked each second. Older times say nothing about the present.
     static constexpr runtime::Micros kFresh = std::chrono::seconds(5);
 
-    void hear(const base::NodeId& node, const disks::Vitals& vitals, runtime::Time now) {
+    void hear(const base::DiskId& disk, const disks::Vitals& vitals, runtime::Time now) {
         const std::lock_guard lock(mutex_);
-        Heard& heard = nodes_[node];
+        Heard& heard = disks_[disk];
         degraded_ += int{vitals.is_degraded} - int{heard.vitals.is_degraded};
         heard = {vitals, now};
     }
-    // Forgets the nodes that have left.
-    void keep_only(const base::NodeId& self, const std::vector<base::NodeId>& others) {
+    // Forgets all others. `in_use`: in id order.
+    void keep_only(const std::vector<base::DiskId>& in_use) {
         const std::lock_guard lock(mutex_);
-        std::erase_if(nodes_, [&](const auto& entry) {
-            const bool has_left =
-                entry.first != self && std::ranges::count(others, entry.first) == 0;
+        std::erase_if(disks_, [&](const auto& entry) {
+            const bool has_left = !std::ranges::binary_search(in_use, entry.first);
             if (has_left && entry.second.vitals.is_degraded) --degraded_;
             return has_left;
         });
@@ -40,17 +39,17 @@ class KnownDisks {
     [[nodiscard]] bool has_degraded() const {
         return degraded_.load(std::memory_order_relaxed) > 0;
     }
-    [[nodiscard]] disks::Vitals of(const base::NodeId& node) const {
+    [[nodiscard]] disks::Vitals of(const base::DiskId& disk) const {
         const std::lock_guard lock(mutex_);
-        const auto found = nodes_.find(node);
-        return found == nodes_.end() ? disks::Vitals{} : found->second.vitals;
+        const auto found = disks_.find(disk);
+        return found == disks_.end() ? disks::Vitals{} : found->second.vitals;
     }
-    [[nodiscard]] std::vector<disks::Vitals> fresh_but(const base::NodeId& self,
+    [[nodiscard]] std::vector<disks::Vitals> fresh_but(const base::DiskId& one,
                                                        runtime::Time now) const {
         const std::lock_guard lock(mutex_);
         std::vector<disks::Vitals> fresh;
-        for (const auto& [node, heard] : nodes_) {
-            if (node != self && now - heard.at <= kFresh) fresh.push_back(heard.vitals);
+        for (const auto& [disk, heard] : disks_) {
+            if (disk != one && now - heard.at <= kFresh) fresh.push_back(heard.vitals);
         }
         return fresh;
     }
@@ -62,7 +61,7 @@ class KnownDisks {
     };
 
     mutable std::mutex mutex_;
-    std::map<base::NodeId, Heard> nodes_;
+    std::map<base::DiskId, Heard> disks_;
     std::atomic<int> degraded_{0};  // how many of them
 };
 

@@ -1,5 +1,6 @@
 #include "objects/peers/peer_health.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "objects/placing.h"
@@ -8,106 +9,156 @@ namespace hamster::objects {
 
 using runtime::Task;
 
-bool PeerHealth::takes_shards(const base::NodeId& node) const {
-    if (node_->is_self(node))
-        return !node_->shards->is_full() && !node_->shards->hangs() &&
-               !avoided_.has(node_->options.self, node_->now());
-    return node_->is_up(node) && !avoided_.has(node, node_->now());
+namespace {
+
+// A node that has missed two probes is frozen as a whole.
+constexpr runtime::Micros kFrozenAfter = std::chrono::milliseconds(2500);
+
+}  // namespace
+
+bool PeerHealth::takes_shards(const base::DiskId& disk) const {
+    if (const LocalDiskPtr own = node_->disks.find(disk)) {
+        return !own->shards->is_full() && !own->hangs() && !avoided_.has(own->id, node_->now());
+    }
+    return node_->is_disk_up(disk) && !avoided_.has(disk, node_->now()) &&
+           !stops(node_->node_of(disk));
 }
 
-Error PeerHealth::why_left_out(const base::NodeId& node) const {
-    if (!has_space(node)) return {Code::kNoSpace, "the disk is full"};
+Error PeerHealth::why_left_out(const base::DiskId& disk) const {
+    if (!has_space(disk)) return {Code::kNoSpace, "the disk is full"};
     return {Code::kUnavailable, "the node is down or stuck, or its disk fails"};
 }
 
-bool PeerHealth::has_space(const base::NodeId& node) const {
-    if (node_->is_self(node))
-        return !node_->shards->is_full() && !avoided_.is_full(node_->options.self, node_->now());
-    return !avoided_.is_full(node, node_->now());
+bool PeerHealth::has_space(const base::DiskId& disk) const {
+    const LocalDiskPtr own = node_->disks.find(disk);
+    if (own != nullptr && own->shards->is_full()) return false;
+    return !avoided_.is_full(node_->disks.named(disk), node_->now());
 }
 
-bool PeerHealth::has_good_disk(const base::NodeId& node) const {
-    return has_space(node) && !is_degraded(node) &&
-           !avoided_.is_failing(node_->is_self(node) ? node_->options.self : node, node_->now());
+bool PeerHealth::has_good_disk(const base::DiskId& disk) const {
+    return has_space(disk) && !is_degraded(disk) &&
+           !avoided_.is_failing(node_->disks.named(disk), node_->now());
 }
 
-bool PeerHealth::hangs(const base::NodeId& node) const {
-    return node_->is_self(node) ? node_->shards->hangs() : avoided_.hangs(node);
+bool PeerHealth::hangs(const base::DiskId& disk) const {
+    const LocalDiskPtr own = node_->disks.find(disk);
+    return own ? own->hangs() : avoided_.hangs(disk);
 }
 
-bool PeerHealth::is_degraded(const base::NodeId& node) const {
-    return has_degraded() &&
-           disks_.of(node_->is_self(node) ? node_->options.self : node).is_degraded;
+bool PeerHealth::is_degraded(const base::DiskId& disk) const {
+    return has_degraded() && disks_.of(node_->disks.named(disk)).is_degraded;
 }
 
-ReadRank PeerHealth::read_rank(const base::NodeId& node) const {
-    if (!node_->is_up(node)) return ReadRank::kDown;
-    if (is_degraded(node)) return ReadRank::kDegraded;
-    return node_->is_self(node) ? ReadRank::kHere : ReadRank::kUp;
+// A disk that hangs may only be spinning up, so it is asked if no other will do.
+ReadRank PeerHealth::read_rank(const base::DiskId& disk) const {
+    if (const LocalDiskPtr own = node_->disks.find(disk)) {
+        const bool is_poor = is_degraded(disk) || (node_->disks.has_several() && own->hangs());
+        return is_poor ? ReadRank::kDegraded : ReadRank::kHere;
+    }
+    if (!node_->is_disk_up(disk)) return ReadRank::kDown;
+    const bool is_poor = is_degraded(disk) ||
+                         (avoided_.hangs(disk) && node_->owners.has_several(node_->node_of(disk)));
+    return is_poor ? ReadRank::kDegraded : ReadRank::kUp;
 }
 
-std::vector<disks::Vitals> PeerHealth::other_disks() const {
-    return disks_.fresh_but(node_->options.self, node_->now());
+std::vector<disks::Vitals> PeerHealth::other_disks(const base::DiskId& disk) const {
+    return disks_.fresh_but(node_->disks.named(disk), node_->now());
 }
 
-void PeerHealth::note_own_disk(const disks::Vitals& vitals) {
-    disks_.hear(node_->options.self, vitals, node_->now());
+void PeerHealth::note_own_disk(const base::DiskId& disk, const disks::Vitals& vitals) {
+    disks_.hear(node_->disks.named(disk), vitals, node_->now());
 }
 
 bool PeerHealth::has_good_place() const {
     const auto table = layout_->cached();
     return table != nullptr && table->version() > 0 &&
-           has_place(*table, [this](const base::NodeId& node) { return takes_shards(node); });
+           has_place(*table, [this](const base::DiskId& disk) { return takes_shards(disk); });
 }
 
-// Nodes that are down count as up: when they are back there may be a place.
+// Disks that are down count as up: when they are back there may be a place.
 bool PeerHealth::lacks_space(const LayoutTable& table) const {
-    if (table.version() == 0 && node_->is_shared()) return false;  // there will be a layout soon
-    return !has_place(table, [this](const base::NodeId& node) { return has_space(node); });
+    if (table.version() == 0 && node_->is_spread()) return false;  // there will be a layout soon
+    return !has_place(table, [this](const base::DiskId& disk) { return has_space(disk); });
 }
 
 // What a node that is not full does not know yet, TargetChooser finds out before a body is read.
 bool PeerHealth::refuses_bodies() const {
-    if (!node_->shards->is_full()) return false;
+    if (!node_->disks.has_full()) return false;
     const auto table = layout_->cached();
-    return table == nullptr ? !node_->is_shared() : lacks_space(*table);
+    return table == nullptr ? !node_->is_spread() : lacks_space(*table);
 }
 
 Intake PeerHealth::intake() const {
-    return {node_->shards->is_full(), avoided_.is_failing(node_->options.self, node_->now()),
-            node_->shards->hangs(), disks_.of(node_->options.self), is_stopping_.load()};
+    std::vector<DiskIntake> all;
+    for (const LocalDiskPtr& disk : node_->disks.all()) {
+        all.push_back({disk->id, disk->shards->is_full(),
+                       avoided_.is_failing(disk->id, node_->now()), disk->hangs(),
+                       disks_.of(disk->id)});
+    }
+    if (node_->disks.has_several() || all.empty()) {
+        return {.is_stopping = is_stopping_.load(), .several = std::move(all)};
+    }
+    const DiskIntake& only = all.front();
+    return {only.is_full, only.is_failing, only.hangs, only.vitals, is_stopping_.load()};
 }
 
 // A disk that is nearly full takes something now and then: people hear a little longer that it is.
-std::string PeerHealth::refusal() const {
-    if (node_->shards->hangs()) return "its disk hangs";
-    if (!node_->shards->is_full() && avoided_.is_failing(node_->options.self, node_->now()))
-        return "its disk fails";
-    return node_->shards->is_full() || avoided_.has(node_->options.self, node_->now())
-               ? "its disk is full"
-               : "";
+std::string PeerHealth::refusal(const base::DiskId& disk) const {
+    const LocalDiskPtr own = node_->disks.find(disk);
+    if (own == nullptr) return "its disk fails";
+    if (own->hangs()) return "its disk hangs";
+    const bool is_full = own->shards->is_full();
+    if (!is_full && avoided_.is_failing(own->id, node_->now())) return "its disk fails";
+    return is_full || avoided_.has(own->id, node_->now()) ? "its disk is full" : "";
 }
 
-void PeerHealth::note_failure(const base::NodeId& node, Code code) {
-    const base::NodeId& whom = node_->is_self(node) ? node_->options.self : node;
-    if (code == Code::kNoSpace) avoided_.add_full(whom, node_->now());
-    if (code == Code::kIo) avoided_.add_failing(whom, node_->now());
-    if (node_->is_self(node)) return;
-    if (code == Code::kTimeout) avoided_.add_stuck(node, node_->now());
-    if (code == Code::kUnavailable) avoided_.add_gone(node, node_->now());
+std::string PeerHealth::refusal() const {
+    std::string why = "its disk fails";
+    for (const LocalDiskPtr& disk : node_->disks.all()) {
+        why = refusal(disk->id);
+        if (why.empty()) break;
+    }
+    return why;
+}
+
+void PeerHealth::note_failure(const base::DiskId& disk, Code code) {
+    if (code == Code::kNoSpace) avoided_.add_full(node_->disks.named(disk), node_->now());
+    if (code == Code::kIo) avoided_.add_failing(node_->disks.named(disk), node_->now());
+    if (node_->is_local(disk)) return;
+    if (code == Code::kUnavailable) avoided_.add_gone(disk, node_->now());
+    if (code != Code::kTimeout) return;
+    avoided_.add_stuck(disk, node_->now());
+    // Else each of its disks would hold up a body of its own.
+    for (const base::DiskId& other : node_->owners.of_silent(node_->node_of(disk), kFrozenAfter)) {
+        avoided_.add_stuck(other, node_->now());
+    }
+}
+
+void PeerHealth::forget_unused(const std::vector<base::NodeId>& others) {
+    std::vector<base::DiskId> in_use;
+    for (const LocalDiskPtr& disk : node_->disks.all()) in_use.push_back(disk->id);
+    for (const base::NodeId& node : others) {
+        const std::vector<base::DiskId> its = node_->owners.in_use(node);
+        in_use.insert(in_use.end(), its.begin(), its.end());
+    }
+    std::ranges::sort(in_use);
+    disks_.keep_only(in_use);
 }
 
 // What is heard of a node is remembered by whoever carries the request: Remote::is_up(). One that
 // does not answer is not waited for.
 Task<bool> PeerHealth::probe_all() {
-    if (!node_->is_shared()) co_return false;
+    if (!node_->is_shared()) {
+        if (has_degraded()) forget_unused({});
+        co_return false;
+    }
     auto read = co_await layout_->current();
     const auto table = read ? *read : layout_->cached();
     // Before there is a layout nobody chooses nodes; a probe that failed would only put off the
     // next dial, which a read may need.
     if (!table || table->version() == 0) co_return false;
     const std::vector<base::NodeId> others = node_->options.remote->others();
-    disks_.keep_only(node_->options.self, others);
+    forget_unused(others);
     for (const base::NodeId& node : others) {
         if (!node_->background().is_open() || !probed_.insert(node).second) continue;
         runtime::spawn(node_->control->executor, node_->background(), "probe", probe(node));
@@ -121,11 +172,22 @@ Task<void> PeerHealth::probe(base::NodeId node) {
         co_await node_->options.remote->call(node, RemoteMethod::kKeep, std::move(request));
     const Result<Intake> intake =
         answer ? decode_intake(*answer) : std::unexpected(std::move(answer).error());
-    if (intake && intake->is_full) avoided_.add_full(node, node_->now());
-    if (intake && intake->is_failing) avoided_.add_failing(node, node_->now());
-    if (intake) avoided_.set_hangs(node, intake->hangs);
-    if (intake) disks_.hear(node, intake->disk, node_->now());
+    if (intake) hear(node, *intake);
     probed_.erase(node);
+}
+
+void PeerHealth::hear(const base::NodeId& node, const Intake& intake) {
+    const DiskIntake only{base::first_disk_of(node), intake.is_full, intake.is_failing,
+                          intake.hangs, intake.disk};
+    std::vector<base::DiskId> in_use;
+    for (const DiskIntake& disk : intake.several.value_or(std::vector{only})) {
+        if (disk.is_full) avoided_.add_full(disk.id, node_->now());
+        if (disk.is_failing) avoided_.add_failing(disk.id, node_->now());
+        avoided_.set_hangs(disk.id, disk.hangs);
+        disks_.hear(disk.id, disk.vitals, node_->now());
+        in_use.push_back(disk.id);
+    }
+    node_->owners.note_in_use(node, std::move(in_use));
 }
 
 }  // namespace hamster::objects

@@ -1,4 +1,4 @@
-// Which nodes can take a new shard now, and whose disks are dying, this one included. It follows
+// Which disks can take a new shard now, and which are dying, the local ones included. It follows
 // from failed writes and from a probe of every member each second. All of it is a guess that only
 // steers where bodies go: a wrong guess costs a retry or a refusal, never data. Any loop, except
 // where said.
@@ -12,36 +12,36 @@
 
 #include "objects/layout_table.h"
 #include "objects/local_node.h"
-#include "objects/peers/avoided_nodes.h"
+#include "objects/peers/avoided_disks.h"
 #include "objects/peers/exchange.h"
 #include "objects/peers/known_disks.h"
 #include "objects/peers/needed_nodes.h"
 
 namespace hamster::objects {
 
-// How good it is to ask a node for a slice; the best first.
+// How good it is to ask a disk for a slice; the best first.
 enum class ReadRank : std::uint8_t { kHere, kUp, kDegraded, kDown };
 
 class PeerHealth {
   public:
     PeerHealth(LocalNode* node, LayoutSource* layout) : node_(node), layout_(layout) {}
 
-    // Whether a node is likely to take a shard.
-    [[nodiscard]] bool takes_shards(const base::NodeId& node) const;
+    // Whether a disk is likely to take a shard.
+    [[nodiscard]] bool takes_shards(const base::DiskId& disk) const;
     // Why it is not.
-    [[nodiscard]] Error why_left_out(const base::NodeId& node) const;
-    [[nodiscard]] bool has_space(const base::NodeId& node) const;
-    // Whether its disk has space and works.
-    [[nodiscard]] bool has_good_disk(const base::NodeId& node) const;
-    // Whether its disk finishes no write.
-    [[nodiscard]] bool hangs(const base::NodeId& node) const;
+    [[nodiscard]] Error why_left_out(const base::DiskId& disk) const;
+    [[nodiscard]] bool has_space(const base::DiskId& disk) const;
+    // Whether it has space and works.
+    [[nodiscard]] bool has_good_disk(const base::DiskId& disk) const;
+    // Whether it finishes no write.
+    [[nodiscard]] bool hangs(const base::DiskId& disk) const;
 
-    // Whether its disk is dying. It still takes and gives shards where no other node can.
-    [[nodiscard]] bool is_degraded(const base::NodeId& node) const;
+    // Whether it is dying. It still takes and gives shards where no other disk can.
+    [[nodiscard]] bool is_degraded(const base::DiskId& disk) const;
     [[nodiscard]] bool has_degraded() const { return disks_.has_degraded(); }
-    [[nodiscard]] ReadRank read_rank(const base::NodeId& node) const;
+    [[nodiscard]] ReadRank read_rank(const base::DiskId& disk) const;
 
-    // Whether a new body would find a place on nodes that take shards.
+    // Whether a new body would find a place on disks that take shards.
     [[nodiscard]] bool has_good_place() const;
     // Whether a body finds no place, whoever is up, because disks are full.
     [[nodiscard]] bool lacks_space(const LayoutTable& table) const;
@@ -50,12 +50,14 @@ class PeerHealth {
 
     // What this node answers to a probe.
     [[nodiscard]] Intake intake() const;
-    // Why this node takes no new shards, now or a moment ago; empty: it does.
+    // Why this node takes no new shards, now or a moment ago; empty: some disk does.
     [[nodiscard]] std::string refusal() const;
+    // The same of one of its disks.
+    [[nodiscard]] std::string refusal(const base::DiskId& disk) const;
 
-    // What the others have said about their disks a moment ago.
-    [[nodiscard]] std::vector<disks::Vitals> other_disks() const;
-    void note_own_disk(const disks::Vitals& vitals);
+    // What was said a moment ago about all other disks, here and on other nodes.
+    [[nodiscard]] std::vector<disks::Vitals> other_disks(const base::DiskId& disk) const;
+    void note_own_disk(const base::DiskId& disk, const disks::Vitals& vitals);
 
     // Orderly stops (departure.h): of this node, and what another one has said in its probe.
     void note_own_stop() { is_stopping_ = true; }
@@ -67,18 +69,20 @@ class PeerHealth {
     }
     [[nodiscard]] const std::shared_ptr<NeededNodes>& needed() const { return needed_; }
 
-    // A node, this one too, failed to take a shard.
-    void note_failure(const base::NodeId& node, Code code);
+    // A disk, a local one too, failed to take a shard.
+    void note_failure(const base::DiskId& disk, Code code);
     // Sends a probe to each member that has none under way, and does not wait for the answers.
     // False: there are no others, or no layout yet. Control loop.
     runtime::Task<bool> probe_all();
 
   private:
     runtime::Task<void> probe(base::NodeId node);
+    void hear(const base::NodeId& node, const Intake& intake);
+    void forget_unused(const std::vector<base::NodeId>& others);
 
     LocalNode* node_;
     LayoutSource* layout_;
-    AvoidedNodes avoided_;
+    AvoidedDisks avoided_;
     KnownDisks disks_;
     std::atomic<bool> is_stopping_{false};
     std::shared_ptr<NeededNodes> needed_ = std::make_shared<NeededNodes>();

@@ -14,20 +14,24 @@ namespace {
 
 // What became of a read elsewhere, for whoever reads here. What the holder says about the slice
 // itself is true here as well; whatever else goes wrong means: not now.
-std::unexpected<Error> explain(const base::NodeId& holder, Error error) {
+std::unexpected<Error> explain(const std::string& holder, Error error) {
     switch (error.code) {
         case Code::kNotFound:
         case Code::kCorrupt:
         case Code::kIo:
-            return fail(std::move(error), "node " + holder.hex());
+            return fail(std::move(error), holder);
         default:
-            return fail(Code::kUnavailable, "the data is on node " + holder.hex() +
+            return fail(Code::kUnavailable, "the data is on " + holder +
                                                 ", which does not give it now: " + error.context);
     }
 }
 
 std::unexpected<Error> unwanted() {
     return fail(Code::kUnavailable, "nobody waits for it any more");
+}
+
+runtime::Semaphore* window_of(Windows* windows, const WindowKey& key) {
+    return &windows->try_emplace(key, key.bytes).first->second;
 }
 
 }  // namespace
@@ -42,60 +46,89 @@ ShardClient::ShardClient(const LocalNode* node, LocalShards* local, LoopStates* 
       remote_failures_(metrics->counter("hamster_remote_slice_failures_total",
                                         "Slices that could not be fetched from other nodes")) {}
 
+base::DiskId ShardClient::as_sent(const base::DiskId& disk) const {
+    return disk == base::first_disk_of(node_->node_of(disk)) ? base::DiskId{} : disk;
+}
+
+std::string ShardClient::describe(const base::DiskId& disk) const {
+    const base::NodeId node = node_->node_of(disk);
+    const bool has_several =
+        node_->is_self(node) ? node_->disks.has_several() : node_->owners.has_several(node);
+    return (has_several ? "disk " + disk.hex() + " of node " : "node ") + node.hex();
+}
+
 // First come, first served. Requests of one body overtake each other only when their way changes.
-Task<Result<base::Parcel>> ShardClient::ask(base::NodeId node, RemoteMethod what,
+Task<Result<base::Parcel>> ShardClient::ask(base::DiskId disk, RemoteMethod what,
                                             base::Parcel request, std::size_t weight,
                                             Cancelled cancelled) {
     Remote* const remote = node_->options.remote;
     if (remote == nullptr) co_return fail(Code::kUnavailable, "this node reaches no others");
     LoopState* const loop = loops_->of(co_await runtime::asio::this_coro::executor);
     const std::size_t share = std::max(kLeastWindowBytes, kWindowBytes / remote->direct_loops());
-    runtime::Semaphore& window = loop->windows.try_emplace({node, what}, share).first->second;
-    weight = std::clamp(weight, kLeastRequest, share);
-    co_await window.acquire(weight);
+    const base::NodeId node = node_->node_of(disk);
+    // An only disk has the loop's whole share. Several together have what one connection bears.
+    const bool has_several = node_->owners.has_several(node);
+    runtime::Semaphore* const own =
+        window_of(&loop->windows,
+                  {node, disk, what, has_several ? std::min(share, kDiskWindowBytes) : share});
+    runtime::Semaphore* const all =
+        has_several ? window_of(&loop->windows, {node, base::DiskId{}, what, kWindowBytes})
+                    : nullptr;
+    weight = std::clamp(weight, kLeastRequest, kLeastWindowBytes);
+    co_await own->acquire(weight);
+    if (all != nullptr) co_await all->acquire(weight);
     Result<base::Parcel> answer;
     if (cancelled && cancelled->load()) {
         answer = unwanted();
     } else if (auto direct = remote->call_directly(loop->executor, node, what, &request)) {
         answer = co_await std::move(*direct);
     } else {
-        auto task = ask_here(node, what, base::joined(std::move(request)), weight, cancelled);
+        auto task = ask_here(disk, what, base::joined(std::move(request)), weight, cancelled);
         auto whole = co_await runtime::run_on(node_->control->executor, std::move(task));
         answer = base::as_parcel(std::move(whole));
     }
-    window.release(weight);
+    if (all != nullptr) all->release(weight);
+    own->release(weight);
     co_return answer;
 }
 
-Task<Result<std::string>> ShardClient::ask_here(base::NodeId node, RemoteMethod what,
+Task<Result<std::string>> ShardClient::ask_here(base::DiskId disk, RemoteMethod what,
                                                 std::string payload, std::size_t weight,
                                                 Cancelled cancelled) {
-    runtime::Semaphore& window = windows_.try_emplace({node, what}, kWindowBytes).first->second;
-    co_await window.acquire(weight);
+    const base::NodeId node = node_->node_of(disk);
+    runtime::Semaphore* const own = node_->owners.has_several(node)
+                                        ? window_of(&windows_, {node, disk, what, kDiskWindowBytes})
+                                        : nullptr;
+    runtime::Semaphore* const all =
+        window_of(&windows_, {node, base::DiskId{}, what, kWindowBytes});
+    if (own != nullptr) co_await own->acquire(weight);
+    co_await all->acquire(weight);
     Result<std::string> answer = unwanted();
     if (!cancelled || !cancelled->load()) {
         answer = co_await node_->options.remote->call(node, what, std::move(payload));
     }
-    window.release(weight);
+    all->release(weight);
+    if (own != nullptr) own->release(weight);
     co_return answer;
 }
 
-Task<Result<void>> ShardClient::write_remote(base::NodeId node, base::Parcel request,
+Task<Result<void>> ShardClient::write_remote(base::DiskId disk, base::Parcel request,
                                              Cancelled cancelled) {
     const std::size_t weight = request.size();
-    auto answer = co_await ask(node, RemoteMethod::kPutSlice, std::move(request), weight,
+    auto answer = co_await ask(disk, RemoteMethod::kPutSlice, std::move(request), weight,
                                std::move(cancelled));
     CO_TRY(answer);
     co_return Result<void>{};
 }
 
-Task<Result<base::Buffer>> ShardClient::read_remote(base::NodeId node, SliceAddress address,
+Task<Result<base::Buffer>> ShardClient::read_remote(base::DiskId disk, SliceAddress address,
                                                     std::uint32_t length) {
+    address.disk = as_sent(disk);
     base::Parcel request{.head = encode_read(address)};
-    auto answer = co_await ask(node, RemoteMethod::kReadSlice, std::move(request), length, nullptr);
+    auto answer = co_await ask(disk, RemoteMethod::kReadSlice, std::move(request), length, nullptr);
     if (!answer) {
         remote_failures_.add();
-        co_return explain(node, std::move(answer).error());
+        co_return explain(describe(disk), std::move(answer).error());
     }
     Result<base::Buffer> slice = verify_slice(address, std::move(*answer));
     if (slice && slice->size() != length) {
@@ -103,67 +136,69 @@ Task<Result<base::Buffer>> ShardClient::read_remote(base::NodeId node, SliceAddr
     }
     if (!slice) {
         remote_failures_.add();
-        LOG_ERROR("objects", "blob {} slot {} stripe {} from node {}: {}", address.shard.blob.hex(),
-                  address.shard.slot.value, address.stripe, node.hex(), slice.error().context);
-        co_return explain(node, slice.error());
+        LOG_ERROR("objects", "blob {} slot {} stripe {} from {}: {}", address.shard.blob.hex(),
+                  address.shard.slot.value, address.stripe, describe(disk), slice.error().context);
+        co_return explain(describe(disk), slice.error());
     }
     remote_slices_.add();
     co_return slice;
 }
 
-Task<void> ShardClient::abandon_at(base::NodeId node, shards::ShardId shard) {
+Task<void> ShardClient::abandon_at(base::DiskId disk, shards::ShardId shard) {
     if (node_->options.remote == nullptr) co_return;
-    auto answer =
-        co_await node_->options.remote->call(node, RemoteMethod::kAbandon, encode_abandon(shard));
+    auto answer = co_await node_->options.remote->call(node_->node_of(disk), RemoteMethod::kAbandon,
+                                                       encode_abandon(shard, as_sent(disk)));
     if (!answer) {  // a write that goes silent is given up there, and an orphan found
-        LOG_INFO("objects", "blob {} slot {} is not given up on node {}: {}", shard.blob.hex(),
-                 shard.slot.value, node.hex(), answer.error().context);
+        LOG_INFO("objects", "blob {} slot {} is not given up on {}: {}", shard.blob.hex(),
+                 shard.slot.value, describe(disk), answer.error().context);
     }
 }
 
 // Not heard, or not known there any more: the next slice meets the same.
-Task<void> ShardClient::keep_writing_at(base::NodeId node, shards::ShardId shard) {
+Task<void> ShardClient::keep_writing_at(base::DiskId disk, shards::ShardId shard) {
     if (node_->options.remote == nullptr) co_return;
-    (void)co_await node_->options.remote->call(node, RemoteMethod::kKeepWriting,
-                                               encode_abandon(shard));
+    (void)co_await node_->options.remote->call(node_->node_of(disk), RemoteMethod::kKeepWriting,
+                                               encode_abandon(shard, as_sent(disk)));
 }
 
 // Makes a node have a shard that was just written elsewhere.
-Task<bool> ShardClient::pull_to(base::NodeId node, PullOrder order) {
+Task<bool> ShardClient::pull_to(base::DiskId disk, PullOrder order) {
+    order.disk = as_sent(disk);
     Result<void> pulled;
     const base::BlobId blob = order.blob.blob;
     const std::uint32_t slot = order.slot.value;
-    if (node_->is_self(node)) {
-        pulled = co_await local_->restore(std::move(order.blob), order.slot);
+    if (node_->is_local(disk)) {
+        pulled = co_await local_->restore(disk, std::move(order.blob), order.slot);
     } else if (node_->options.remote == nullptr) {
         pulled = fail(Code::kUnavailable, "this node reaches no others");
     } else {
-        auto answer =
-            co_await node_->options.remote->call(node, RemoteMethod::kPull, encode_pull(order));
+        auto answer = co_await node_->options.remote->call(node_->node_of(disk),
+                                                           RemoteMethod::kPull, encode_pull(order));
         if (!answer) pulled = std::unexpected(std::move(answer).error());
     }
     if (!pulled) {
-        LOG_WARN("objects", "slot {} of blob {} is not on its new node {} yet: {}", slot,
-                 blob.hex(), node.hex(), pulled.error().context);
+        LOG_WARN("objects", "slot {} of blob {} is not on its new place, {}, yet: {}", slot,
+                 blob.hex(), describe(disk), pulled.error().context);
     }
     co_return pulled.has_value();
 }
 
 // Older releases do not say what they have: it is what the metadata says, as far as anybody knows.
-Task<std::vector<Holding>> ShardClient::look_up_at(base::NodeId node,
+Task<std::vector<Holding>> ShardClient::look_up_at(base::DiskId disk,
                                                    std::vector<shards::ShardId> shards) {
-    if (node_->is_self(node)) {
-        auto here = co_await local_->look_up(std::move(shards));
+    if (node_->is_local(disk)) {
+        auto here = co_await local_->look_up(disk, std::move(shards));
         co_return here;
     }
     std::vector<Holding> all;
     while (all.size() < shards.size()) {
         const std::size_t some = std::min(shards.size() - all.size(), kMaxLookedUp);
         Result<std::vector<Holding>> told = fail(Code::kUnavailable, "the node is down");
-        if (node_->is_up(node)) {
-            std::string request = encode_look_up(std::span(shards).subspan(all.size(), some));
-            auto answer = co_await node_->options.remote->call(node, RemoteMethod::kLookUp,
-                                                               std::move(request));
+        if (node_->is_disk_up(disk)) {
+            std::string request =
+                encode_look_up(std::span(shards).subspan(all.size(), some), as_sent(disk));
+            auto answer = co_await node_->options.remote->call(
+                node_->node_of(disk), RemoteMethod::kLookUp, std::move(request));
             told = answer ? decode_holdings(*answer, some)
                           : std::unexpected(std::move(answer).error());
         }

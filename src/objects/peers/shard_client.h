@@ -1,6 +1,6 @@
 // Asks other nodes for something about shards; ShardServer answers there. A slice that comes back
-// is verified before it is returned. Slices under way to or from one node are bounded by a window.
-// Any loop, except where said.
+// is verified before it is returned. Slices under way to or from one node are bounded by a window,
+// and so are those of one of its disks. Any loop, except where said.
 #pragma once
 
 #include <atomic>
@@ -25,6 +25,8 @@ namespace hamster::objects {
 inline constexpr std::size_t kWindowBytes = 8UL << 20;
 // Each loop has its share of it, and at least so much.
 inline constexpr std::size_t kLeastWindowBytes = 1UL << 20;
+// Of one disk among several. Three of them may hang, and the others still have a window.
+inline constexpr std::size_t kDiskWindowBytes = kWindowBytes / 4;
 // A request counts for so much at least, so that they do not become too many either.
 inline constexpr std::size_t kLeastRequest = 16UL << 10;
 
@@ -35,30 +37,35 @@ class ShardClient {
     ShardClient(const LocalNode* node, LocalShards* local, LoopStates* loops,
                 base::Metrics* metrics);
 
+    // How a request names the disk: zero for the first one of its node.
+    [[nodiscard]] base::DiskId as_sent(const base::DiskId& disk) const;
+    // For messages: "node ID", or "disk ID of node ID" if that has several.
+    [[nodiscard]] std::string describe(const base::DiskId& disk) const;
+
     // Writes a slice there; `request` is of encode_write(). `cancelled` is looked at when its turn
     // comes.
-    runtime::Task<Result<void>> write_remote(base::NodeId node, base::Parcel request,
+    runtime::Task<Result<void>> write_remote(base::DiskId disk, base::Parcel request,
                                              Cancelled cancelled);
     // A whole slice of `length` bytes. kNotFound: the node says that it has none; kUnavailable;
     // kCorrupt, kIo.
-    runtime::Task<Result<base::Buffer>> read_remote(base::NodeId node, SliceAddress address,
+    runtime::Task<Result<base::Buffer>> read_remote(base::DiskId disk, SliceAddress address,
                                                     std::uint32_t length);
     // Gives up a shard that nothing refers to. Best effort.
-    runtime::Task<void> abandon_at(base::NodeId node, shards::ShardId shard);
+    runtime::Task<void> abandon_at(base::DiskId disk, shards::ShardId shard);
     // Tells the node that the shard is still being written there.
-    runtime::Task<void> keep_writing_at(base::NodeId node, shards::ShardId shard);
-    // True: the node, which may be this one, has the shard now.
-    runtime::Task<bool> pull_to(base::NodeId node, PullOrder order);
-    // What the node, which may be this one, has of each. Control loop.
-    runtime::Task<std::vector<Holding>> look_up_at(base::NodeId node,
+    runtime::Task<void> keep_writing_at(base::DiskId disk, shards::ShardId shard);
+    // True: the disk, which may be a local one, has the shard now.
+    runtime::Task<bool> pull_to(base::DiskId disk, PullOrder order);
+    // What the disk, which may be a local one, has of each. Control loop.
+    runtime::Task<std::vector<Holding>> look_up_at(base::DiskId disk,
                                                    std::vector<shards::ShardId> shards);
 
   private:
     // `weight`: bytes sent or asked for. `cancelled` may be null.
-    runtime::Task<Result<base::Parcel>> ask(base::NodeId node, RemoteMethod what,
+    runtime::Task<Result<base::Parcel>> ask(base::DiskId disk, RemoteMethod what,
                                             base::Parcel request, std::size_t weight,
                                             Cancelled cancelled);
-    runtime::Task<Result<std::string>> ask_here(base::NodeId node, RemoteMethod what,
+    runtime::Task<Result<std::string>> ask_here(base::DiskId disk, RemoteMethod what,
                                                 std::string payload, std::size_t weight,
                                                 Cancelled cancelled);  // control loop
 

@@ -1,5 +1,6 @@
 #include "objects/peers/shard_server.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -29,7 +30,7 @@ ShardServer::ShardServer(const LocalNode* node, LocalShards* local, PeerHealth* 
       memory_(memory),
       kept_(node->now(), std::chrono::milliseconds(node->options.reader_lease_ms),
             node->options.remote != nullptr),
-      incoming_(node->control, node->shards),
+      incoming_(node->control, &node->disks),
       served_slices_(
           metrics->counter("hamster_served_slices_total", "Slices given to other nodes")) {}
 
@@ -79,16 +80,23 @@ Task<Result<base::Parcel>> ShardServer::serve_read(std::string payload) {
     std::vector<base::BlobId> blobs;
     blobs.push_back(address.shard.blob);
     kept_.keep(blobs, node_->control->clock.now());
+    const LocalDiskPtr disk = node_->disks.find(address.disk);
+    if (disk == nullptr) co_return std::unexpected(out_of_use(node_->disks.named(address.disk)));
+    Lease share(disk->served);
+    if (node_->disks.has_several()) {
+        auto turn = co_await memory_->grow(&share, shards::kSliceBytes);
+        CO_TRY(turn);
+    }
     Lease lease(memory_->served());
     auto room = co_await memory_->grow(&lease, shards::kSliceBytes);
     CO_TRY(room);
-    auto read = co_await node_->shards->read(address.shard, address.stripe);
+    auto read = co_await local_->read(disk->id, address.shard, address.stripe);
     for (std::uint8_t i = 0; i < meta::kMaxSlots && !read; ++i) {
         if (!base::planted(base::Bug::kReadWrongSlot)) break;
         const shards::ShardId other{address.shard.blob, base::Slot{i}};
-        read = co_await node_->shards->read(other, address.stripe);
+        read = co_await local_->read(disk->id, other, address.stripe);
     }
-    if (!read) local_->repair().note_suspect(address.shard);
+    if (!read) local_->note_suspect(disk->id, address.shard);
     CO_TRY_ASSIGN(base::Buffer slice, read);
     served_slices_.add();
     co_return encode_slice(address, std::move(slice));
@@ -108,16 +116,19 @@ Task<Result<std::string>> ShardServer::serve_keep(base::NodeId from, std::string
 
 Task<Result<base::Parcel>> ShardServer::serve_put(base::NodeId from, base::Parcel request) {
     CO_TRY_ASSIGN(VerifiedWrite put, decode_write(std::move(request)));
+    const base::DiskId disk = put.write.address.disk;
     auto taken =
         co_await runtime::run_on(node_->control->executor, incoming_.put(from, std::move(put)));
-    if (!taken) health_->note_failure(node_->options.self, taken.error().code);
+    if (!taken && node_->disks.knows(disk)) health_->note_failure(disk, taken.error().code);
     CO_TRY(taken);
     co_return base::Parcel();
 }
 
 Task<Result<std::string>> ShardServer::serve_abandon(base::NodeId from, std::string payload) {
-    CO_TRY_ASSIGN(const shards::ShardId shard, decode_abandon(payload));
-    auto abandoned = co_await runtime::run_on(node_->control->executor, abandon_here(from, shard));
+    base::DiskId disk;
+    CO_TRY_ASSIGN(const shards::ShardId shard, decode_abandon(payload, &disk));
+    auto abandoned =
+        co_await runtime::run_on(node_->control->executor, abandon_here(from, disk, shard));
     CO_TRY(abandoned);
     co_return std::string();
 }
@@ -131,9 +142,13 @@ Task<Result<std::string>> ShardServer::serve_keep_writing(base::NodeId from, std
 }
 
 Task<Result<std::string>> ShardServer::serve_look_up(std::string payload) {
-    CO_TRY_ASSIGN(std::vector<shards::ShardId> shards, decode_look_up(payload));
-    const std::vector<Holding> holdings =
-        co_await runtime::run_on(node_->control->executor, local_->look_up(std::move(shards)));
+    base::DiskId disk;
+    CO_TRY_ASSIGN(std::vector<shards::ShardId> shards, decode_look_up(payload, &disk));
+    const std::vector<Holding> holdings = co_await runtime::run_on(
+        node_->control->executor, local_->look_up(disk, std::move(shards)));
+    if (std::ranges::count(holdings, Holding::kUnknown) > 0) {
+        co_return fail(Code::kUnavailable, "the disk hangs, or is out of use");
+    }
     co_return encode_holdings(holdings);
 }
 
@@ -151,9 +166,10 @@ Task<bool> ShardServer::keep_here(base::NodeId from, shards::ShardId shard) {
     co_return incoming_.keep(from, shard);
 }
 
-Task<Result<void>> ShardServer::abandon_here(base::NodeId from, shards::ShardId shard) {
+Task<Result<void>> ShardServer::abandon_here(base::NodeId from, base::DiskId disk,
+                                             shards::ShardId shard) {
     if (incoming_.abandon(from, shard)) co_return Result<void>{};
-    auto removed = co_await local_->remove_unnamed(shard);
+    auto removed = co_await local_->remove_unnamed(disk, shard);
     co_return removed;
 }
 

@@ -56,7 +56,8 @@ class ShardServer {
     runtime::Task<Result<std::string>> serve_remove(std::string payload);
     // Control loop.
     runtime::Task<bool> keep_here(base::NodeId from, shards::ShardId shard);
-    runtime::Task<Result<void>> abandon_here(base::NodeId from, shards::ShardId shard);
+    runtime::Task<Result<void>> abandon_here(base::NodeId from, base::DiskId disk,
+                                             shards::ShardId shard);
 
     const LocalNode* node_;
     LocalShards* local_;

@@ -16,12 +16,20 @@
 #include "base/partitions.h"
 #include "meta/testing/scene.h"
 #include "objects/testing/sim_node.h"
+#include "runtime/sim/volume.h"
 
 namespace hamster::objects::testing {
 
 // Node 1 founds the cluster and has the group.
 inline base::NodeId node_id(std::uint64_t number) {
     return meta::testing::as_id<base::NodeId>(meta::testing::node_id(number));
+}
+
+// Both count from 1.
+inline base::DiskId disk_id(std::uint64_t node, std::size_t number = 1) {
+    base::DiskId id = base::first_disk_of(node_id(node));
+    id.raw[4] ^= static_cast<std::byte>(number - 1);
+    return id;
 }
 
 struct Traffic {
@@ -38,6 +46,7 @@ struct FakeNetwork {
     std::set<base::NodeId> down;        // do not answer
     std::set<base::NodeId> doubted;     // are believed to be down, until they answer
     std::set<base::NodeId> hopeful;     // doubt nobody until a call of theirs fails
+    bool is_lone = false;               // its one node knows that there are no others
     std::function<runtime::Micros(const Traffic&)> delay;         // before the request
     std::function<std::optional<Error>(const Traffic&)> trouble;  // instead of the answer
     std::function<std::optional<Error>(const Traffic&, const std::string&)> instead;  // of the node
@@ -63,6 +72,7 @@ struct FakeNetwork {
 class FakeRemote final : public Remote {
   public:
     FakeRemote(FakeNetwork* network, base::NodeId self) : network_(network), self_(self) {}
+    [[nodiscard]] bool has_others() const override { return !network_->is_lone; }
     [[nodiscard]] std::vector<base::NodeId> others() const override {
         std::vector<base::NodeId> others;
         for (const auto& [id, node] : network_->nodes) {
@@ -124,11 +134,27 @@ struct SimCluster {
     [[nodiscard]] runtime::sim::Machine* machine(std::uint64_t number) const {
         return machines[number - 1];
     }
-    [[nodiscard]] std::uint64_t number_of(const base::NodeId& id) const {
+    // Of the node that has the disk.
+    [[nodiscard]] std::uint64_t number_of(const base::DiskId& id) const {
         for (std::uint64_t number = 1; number <= nodes.size(); ++number) {
-            if (node_id(number) == id) return number;
+            if (disk_id(number) == id ||
+                std::ranges::count(node(number)->extra, id, &ExtraDisk::id) > 0)
+                return number;
         }
         return 0;
+    }
+    // Of a disk after the first one.
+    [[nodiscard]] runtime::sim::Volume& volume(std::uint64_t number, std::size_t disk) const {
+        return machine(number)->volume(node(number)->extra[disk - 2].path);
+    }
+    // The first disks of all nodes, then the second ones, and so on.
+    [[nodiscard]] std::vector<base::DiskId> all_disks() const {
+        std::vector<base::DiskId> disks;
+        for (std::size_t disk = 1; disk <= node(1)->extra.size() + 1; ++disk) {
+            for (std::uint64_t number = 1; number <= nodes.size(); ++number)
+                disks.push_back(disk_id(number, disk));
+        }
+        return disks;
     }
     Task<void> sleep_ms(std::uint64_t ms) {
         co_await node(1)->world->clock.sleep(runtime::Micros(static_cast<std::int64_t>(ms * 1000)));
@@ -154,14 +180,34 @@ struct SimCluster {
             const auto admitted = co_await propose(meta::testing::admit_node(number, joiner));
             EXPECT_EQ(admitted, proto::Answer::OK);
         }
+        for (std::uint64_t number = 1; number <= nodes.size(); ++number) {
+            if (!node(number)->extra.empty()) co_await announce_disks(number);
+        }
+    }
+    Task<void> announce_disks(std::uint64_t number) {
+        proto::Command command;
+        command.mutable_put_disks()->set_node_id(meta::testing::node_id(number));
+        for (std::uint32_t i = 1; i <= node(number)->extra.size() + 1; ++i) {
+            proto::Disk& disk = *command.mutable_put_disks()->add_disks();
+            disk.set_disk_id(std::string(disk_id(number, i).view()));
+            disk.set_number(i);
+            disk.set_capacity_bytes(1ULL << 30U);
+        }
+        const auto announced = co_await propose(std::move(command));
+        EXPECT_EQ(announced, proto::Answer::OK);
     }
     // The next layout: these nodes, begun in each partition with another one.
     Task<void> lay(std::uint32_t k, std::uint32_t m, std::vector<std::uint64_t> numbers) {
+        std::vector<base::DiskId> disks;
+        disks.reserve(numbers.size());
+        for (const std::uint64_t number : numbers) disks.push_back(disk_id(number));
+        co_await lay_disks(k, m, std::move(disks));
+    }
+    Task<void> lay_disks(std::uint32_t k, std::uint32_t m, std::vector<base::DiskId> disks) {
         auto table = placement::Table::of_width(k + m);
         for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
             for (std::uint8_t slot = 0; slot < k + m; ++slot) {
-                const std::uint64_t number = numbers[(partition + slot) % numbers.size()];
-                table.set({partition, slot}, node_id(number));
+                table.set({partition, slot}, disks[(partition + slot) % disks.size()]);
             }
         }
         co_await lay_table(k, m, std::move(table));
@@ -175,7 +221,10 @@ struct SimCluster {
     }
     [[nodiscard]] std::uint64_t shards() const {
         std::uint64_t shards = 0;
-        for (const auto& one : nodes) shards += one->shards->stats().shards;
+        for (const auto& one : nodes) {
+            shards += one->shards->stats().shards;
+            for (const ExtraDisk& disk : one->extra) shards += disk.shards->stats().shards;
+        }
         return shards;
     }
     [[nodiscard]] std::uint64_t metric(const std::string& name) const {
@@ -271,6 +320,7 @@ struct SceneOptions {
     std::uint32_t level = meta::kFirstLevel;
     bool encrypts = false;
     std::uint64_t reserve_bytes = 0;
+    std::size_t disks = 1;  // of each node; more take meta::kHasDisksFrom
 };
 
 // A node of the scene.
@@ -305,9 +355,15 @@ inline void run_scene(SceneOptions scene, Body body, const StartRepair& start_re
     runtime::sim::Simulator sim(scene.seed);
     SimCluster cluster;
     std::vector<runtime::sim::Machine*>& machines = cluster.machines;
+    cluster.network.is_lone = scene.nodes == 1 && scene.disks > 1;
     for (std::size_t i = 0; i < scene.nodes; ++i) {
         machines.push_back(&sim.machine("n" + std::to_string(i + 1)));
         SimNode* const node = add_node(&cluster, scene, &machines[i]->boot(), start_repair);
+        for (std::size_t disk = 2; disk <= scene.disks; ++disk) {
+            node->drives = &machines[i]->drives();
+            node->extra.push_back({disk_id(i + 1, disk), "/d" + std::to_string(disk)});
+            (void)cluster.volume(i + 1, disk);
+        }
         EXPECT_TRUE(sim.run_on(*machines[i], Steps::open(node)));
     }
     EXPECT_TRUE(sim.run_on(*machines[0], cluster.found()));

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -17,6 +18,7 @@
 #include "crypto/random.h"
 #include "meta/replica/replica.h"
 #include "objects/data_path.h"
+#include "runtime/drives.h"
 #include "runtime/sim/simulator.h"
 #include "shards/store.h"
 
@@ -69,13 +71,14 @@ class PatternSource final : public BodySource {
 // In place of the reconciler. A test in which a shard is pulled or collected needs the real one.
 class NoRepair final : public Repair {
   public:
-    Task<Result<void>> pull(BlobPlace /*blob*/, base::Slot /*slot*/) override {
+    Task<Result<void>> pull(base::DiskId /*disk*/, BlobPlace /*blob*/,
+                            base::Slot /*slot*/) override {
         co_return refuse();
     }
     Task<Result<std::string>> serve_pull(std::string /*payload*/) override { co_return refuse(); }
     Task<Result<std::string>> serve_remove(std::string /*payload*/) override { co_return refuse(); }
-    void note_suspect(const shards::ShardId& /*shard*/) override {}
-    [[nodiscard]] Holding holding_of(const shards::ShardId& /*shard*/,
+    void note_suspect(const base::DiskId& /*disk*/, const shards::ShardId& /*shard*/) override {}
+    [[nodiscard]] Holding holding_of(const base::DiskId& /*disk*/, const shards::ShardId& /*shard*/,
                                      Holding found) const override {
         return found;
     }
@@ -85,6 +88,15 @@ class NoRepair final : public Repair {
         ADD_FAILURE() << "this test needs a reconciler";
         return fail(Code::kUnsupported, "there is no reconciler");
     }
+};
+
+// A disk after the first one, on a volume of its own.
+struct ExtraDisk {
+    base::DiskId id;
+    std::string path;
+    std::shared_ptr<runtime::Drive> drive{};
+    std::unique_ptr<runtime::World> world{};
+    std::unique_ptr<shards::Store> shards{};
 };
 
 struct SimNode;
@@ -100,6 +112,8 @@ struct SimNode {
     std::unique_ptr<meta::Group> own_group;
     meta::Group* group = nullptr;  // set before open(): that of another node, shared
     std::unique_ptr<shards::Store> shards;
+    runtime::Drives* drives = nullptr;  // of `extra`
+    std::deque<ExtraDisk> extra;        // d2, d3 and so on; ids and paths are set before open()
     std::unique_ptr<DataPath> objects;
     std::unique_ptr<Repair> repair;
     base::BucketId bucket;
@@ -125,6 +139,17 @@ struct SimNode {
         auto opened_shards = co_await shards::Store::open(world, dir + "shards", store, &metrics);
         if (!opened_shards) co_return false;
         shards = std::move(*opened_shards);
+        for (ExtraDisk& disk : extra) {
+            auto drive = co_await drives->open(disk.path, false);
+            if (!drive) co_return false;
+            disk.drive = std::move(*drive);
+            disk.drive->guard(std::chrono::seconds(60));
+            disk.world =
+                std::make_unique<runtime::World>(runtime::world_on(*world, disk.drive.get()));
+            auto opened = co_await shards::Store::open(disk.world.get(), "shards", store, &metrics);
+            if (!opened) co_return false;
+            disk.shards = std::move(*opened);
+        }
         if (group == nullptr) {
             proto::ClusterInfo info;
             info.set_cluster_id(std::string(16, 'c'));
@@ -154,13 +179,24 @@ struct SimNode {
         repair.reset();
         options.is_overloaded = [this] { return is_overloaded; };
         objects = std::make_unique<DataPath>(world, group, shards.get(), options, &metrics);
+        for (std::size_t i = 0; i < extra.size(); ++i) use_disk(i + 2);
         repair = start_repair ? start_repair(this) : std::make_unique<NoRepair>();
         objects->start(repair.get());
+    }
+
+    // Adds the disk with this number, from 1, to those in use.
+    LocalDiskPtr use_disk(std::size_t number) {
+        LocalDisks& disks = objects->disks();
+        if (number == 1) return disks.add(disks.first(), world, shards.get());
+        const ExtraDisk& disk = extra[number - 2];
+        return disks.add(disk.id, disk.world.get(), disk.shards.get(), disk.drive.get(),
+                         "d" + std::to_string(number));
     }
 
     Task<void> close() {
         co_await objects->stop();
         co_await shards->stop();
+        for (const ExtraDisk& disk : extra) co_await disk.shards->stop();
         if (own_group) co_await own_group->stop();
     }
 

@@ -1,0 +1,89 @@
+// The disks that failed to take a shard a moment ago: they were full, failed or hang, or their node
+// was gone, stuck or stopping. New bodies avoid them for some seconds if there is a choice; reads
+// do not. Local disks can be among them. Any thread; the mutex is held for a moment.
+#pragma once
+
+#include <algorithm>
+#include <map>
+#include <mutex>
+
+#include "base/disk_id.h"
+#include "runtime/world.h"
+
+namespace hamster::objects {
+
+class AvoidedDisks {
+  public:
+    static constexpr runtime::Micros kStuck = std::chrono::seconds(5);
+    static constexpr runtime::Micros kFull = std::chrono::seconds(10);
+    static constexpr runtime::Micros kFailing = std::chrono::seconds(10);
+    static constexpr runtime::Micros kGone = std::chrono::seconds(1);
+    // So long a full disk gets nothing even if there is no choice. Every node is asked each second,
+    // so this one has room again unless it is heard to be full.
+    static constexpr runtime::Micros kSurelyFull = std::chrono::seconds(3);
+    // A node that stops says so each second.
+    static constexpr runtime::Micros kStopping = std::chrono::seconds(5);
+
+    void add_stuck(const base::DiskId& disk, runtime::Time now) { add(disk, now + kStuck, {}); }
+    void add_gone(const base::DiskId& disk, runtime::Time now) { add(disk, now + kGone, {}); }
+    void add_failing(const base::DiskId& disk, runtime::Time now) {
+        add(disk, now + kFailing, {}, now + kFailing);
+    }
+    void add_full(const base::DiskId& disk, runtime::Time now) {
+        add(disk, now + kFull, now + kSurelyFull);
+    }
+    // What its node has said last. It counts until it says the opposite.
+    void set_hangs(const base::DiskId& disk, bool hangs) {
+        const std::lock_guard lock(mutex_);
+        disks_[disk].hangs = hangs;
+    }
+    void set_stops(const base::NodeId& node, bool stops, runtime::Time now) {
+        const std::lock_guard lock(mutex_);
+        stops_until_[node] = stops ? now + kStopping : runtime::Time{};
+    }
+    [[nodiscard]] bool stops(const base::NodeId& node, runtime::Time now) const {
+        const std::lock_guard lock(mutex_);
+        const auto found = stops_until_.find(node);
+        return found != stops_until_.end() && now < found->second;
+    }
+    [[nodiscard]] bool has(const base::DiskId& disk, runtime::Time now) const {
+        const Avoided it = find(disk);
+        return it.hangs || now < it.until;
+    }
+    [[nodiscard]] bool hangs(const base::DiskId& disk) const { return find(disk).hangs; }
+    [[nodiscard]] bool is_full(const base::DiskId& disk, runtime::Time now) const {
+        return now < find(disk).full_until;
+    }
+    // It has failed to store something.
+    [[nodiscard]] bool is_failing(const base::DiskId& disk, runtime::Time now) const {
+        return now < find(disk).failing_until;
+    }
+
+  private:
+    struct Avoided {
+        runtime::Time until{};
+        runtime::Time full_until{};
+        runtime::Time failing_until{};
+        bool hangs = false;
+    };
+    // What lasts longer counts.
+    void add(const base::DiskId& disk, runtime::Time until, runtime::Time full_until,
+             runtime::Time failing_until = {}) {
+        const std::lock_guard lock(mutex_);
+        Avoided& it = disks_[disk];
+        it.until = std::max(it.until, until);
+        it.full_until = std::max(it.full_until, full_until);
+        it.failing_until = std::max(it.failing_until, failing_until);
+    }
+    [[nodiscard]] Avoided find(const base::DiskId& disk) const {
+        const std::lock_guard lock(mutex_);
+        const auto found = disks_.find(disk);
+        return found == disks_.end() ? Avoided{} : found->second;
+    }
+
+    mutable std::mutex mutex_;
+    std::map<base::DiskId, Avoided> disks_;  // of members, so not many
+    std::map<base::NodeId, runtime::Time> stops_until_;
+};
+
+}  // namespace hamster::objects
