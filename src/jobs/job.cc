@@ -108,6 +108,7 @@ Status Job::status() const {
                   spec_.is_chore,
                   room_};
     status.is_stalled = has_stalled(spec_, tracker_, control_->clock.now());
+    status.is_of_disk = spec_.is_of_disk;
     return status;
 }
 

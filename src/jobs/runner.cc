@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <tuple>
 
 namespace hamster::jobs {
@@ -13,19 +14,50 @@ namespace {
 // So soon a step that runs learns that its node leads no more.
 constexpr runtime::Micros kLookWhoLeadsEvery = std::chrono::milliseconds(250);
 
+// The sum runs while one of them does, and ends with the last one.
+void fold_into(Status* sum, const Status& one) {
+    if (!one.last_error.empty() &&
+        (sum->last_error.empty() || one.last_error_age < sum->last_error_age)) {
+        sum->last_error = one.last_error;
+        sum->last_error_age = one.last_error_age;
+    }
+    if (one.state == State::kIdle) return;
+    if (sum->state == State::kIdle) {
+        sum->progress = one.progress;
+        sum->left = one.left;
+    } else {
+        sum->progress.done += one.progress.done;
+        sum->progress.total += one.progress.total;
+        if (sum->progress.unit.empty()) sum->progress.unit = one.progress.unit;
+        sum->left = sum->left && one.left ? std::max(sum->left, one.left) : std::nullopt;
+    }
+    sum->still_for = std::max(sum->still_for, one.still_for);
+    if (sum->state == State::kRunning) return;
+    sum->state = one.state;
+    sum->waits_for = one.waits_for;
+}
+
 }  // namespace
 
 std::vector<Status> Runner::list() const {
     std::vector<Status> all;
+    std::map<std::string, Status> of_disks;
     for (const std::weak_ptr<Job>& weak : jobs_) {
         const auto job = weak.lock();
         if (job == nullptr || job->has_ended()) continue;
         Status status = job->status();
+        if (status.is_of_disk && status.state != State::kFailing && !status.is_stalled) {
+            status.subject.clear();
+            const auto [sum, is_first] = of_disks.try_emplace(status.name, status);
+            if (!is_first) fold_into(&sum->second, status);
+            continue;
+        }
         // A step that hangs on a former leader must be seen.
         if (status.who == Who::kEachNode || leads() || status.is_stalled) {
             all.push_back(std::move(status));
         }
     }
+    for (auto& [name, sum] : of_disks) all.push_back(std::move(sum));
     std::ranges::sort(all, {}, [](const Status& one) { return std::tie(one.name, one.subject); });
     return all;
 }

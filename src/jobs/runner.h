@@ -21,7 +21,7 @@ class Runner {
         : control_(control), leads_(std::move(leads)) {}
 
     [[nodiscard]] bool leads() const { return !leads_ || leads_(); }
-    // The jobs that this node has to run now, by name and subject.
+    // The jobs that this node has to run now, by name and subject. See Spec::is_of_disk.
     [[nodiscard]] std::vector<Status> list() const;
     // Cheap enough to ask each second, also with thousands of jobs.
     [[nodiscard]] std::vector<Status> stalled(std::size_t most) const;

@@ -52,6 +52,31 @@ TEST_F(Jobs, AnIdleJobLooksForWorkAndNeverStalls) {
     EXPECT_FALSE(job->status().is_stalled);
 }
 
+TEST_F(Jobs, ThoseOfDisksShareARowUnlessTheyFail) {
+    std::vector<std::shared_ptr<Job>> jobs;
+    for (const char* disk : {"d1", "d2", "d3", "d4", "d5"}) {
+        jobs.push_back(group.add({.name = "scrub",
+                                  .subject = disk,
+                                  .first_after = 1h,
+                                  .step = [this](Job* job) { return step(job); },
+                                  .is_of_disk = true}));
+    }
+    ASSERT_EQ(runner.list().size(), 1U);
+    EXPECT_EQ(runner.list()[0].state, State::kIdle);
+    jobs[1]->report({1, 10, "bytes"});
+    jobs[2]->report({2, 20, "bytes"});
+    jobs[3]->wait_for("space");
+    jobs[4]->note_error("it is broken");
+    const std::vector<Status> rows = runner.list();
+    ASSERT_EQ(rows.size(), 2U);
+    EXPECT_EQ(rows[0].subject, "");
+    EXPECT_EQ(rows[0].state, State::kRunning);
+    EXPECT_EQ(rows[0].progress.done, 3U);
+    EXPECT_EQ(rows[0].progress.total, 30U);
+    EXPECT_EQ(rows[1].subject, "d5");
+    EXPECT_EQ(rows[1].state, State::kFailing);
+}
+
 TEST_F(Jobs, AJobWithWorkTakesHalfOfTheTime) {
     answer = Next::more();
     takes = 1s;

@@ -4,7 +4,8 @@ hamster_room(reconcile
         scrub.cc surplus.cc usage_counter.cc walker.cc walker_gaps.cc walker_repair.cc
         losses/file_feed.cc losses/losses.cc losses/lost_bytes.cc losses/lost_version.cc
         losses/part_check.cc losses/put_back.cc losses/risk.cc losses/risk_survey.cc
-        compaction.cc pass.cc repair_jobs.cc stocktaking.cc
+        compaction.cc pass.cc repair_jobs.cc stocktaking.cc reencode_narrowed.cc
+        disks/disk_work.cc disks/local_removal.cc disks/member_disks.cc disks/urgent_repair.cc
     COLD losses/
     DEPS hamster_jobs hamster_objects)
 hamster_test(reconcile
@@ -13,4 +14,4 @@ hamster_test(reconcile
         fetch_window_test.cc lone_node_test.cc overload_test.cc parity_check_test.cc
         put_crash_test.cc real_test.cc reconcile_crash_test.cc reconcile_random_test.cc
         reconcile_test.cc jobs_test.cc pass_test.cc scrub_test.cc surplus_test.cc
-        urgent_test.cc walker_gaps_test.cc losses/risk_survey_test.cc)
+        urgent_test.cc walker_gaps_test.cc losses/risk_survey_test.cc disks/disk_work_test.cc)

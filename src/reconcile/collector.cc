@@ -4,7 +4,8 @@
 // grace; the row goes when all have. A node removes only what its own metadata says is garbage, and
 // nothing that is read: by a reader of its own, or of another node that said so in the last minute.
 // Who reads a blob tells it to all of the blob's nodes. Garbage never comes back to life, so
-// removing it twice is harmless, and a node that has no shard of it any more says so.
+// removing it twice is harmless, and a node that has no shard of it any more says so. A node
+// answers for all of its disks, and pins count for all of them (disks/local_removal.h).
 //
 // On a full disk the grace is shorter: deleting is how a full store is helped, and pins protect the
 // readers there are. What is left of it is for the moment between a reader's view and its pins,
@@ -26,6 +27,8 @@
 #include "objects/layout_table.h"
 #include "objects/peers/exchange.h"
 #include "reconcile/age.h"
+#include "reconcile/disks/local_removal.h"
+#include "reconcile/disks/member_disks.h"
 #include "reconcile/expected_shards.h"
 
 namespace hamster::reconcile {
@@ -60,7 +63,7 @@ constexpr runtime::Micros kTellTimeEvery = std::chrono::hours(1);
 class Homes {
   public:
     Homes(const meta::View* view, const ReconcileContext* context)
-        : view_(view), context_(context) {}
+        : view_(view), context_(context), members_(context, view) {}
 
     // The nodes that may have a shard of it. One that is no member any more has nothing of ours.
     // One that is leaving and is down may never come back, as when it is replaced because it is
@@ -73,29 +76,29 @@ class Homes {
         const objects::Options& options = context_->node->options;
         TRY(look_up(base::partition_of(id)));
         const bool is_at_holder = !is_laid_out_ && !blob.placed();
-        std::vector<NodeId> all = is_at_holder ? std::vector{holder_of(blob, options.founder)}
-                                               : homes_of(blob, places_, options.founder);
-        for (const NodeId& node : leaving_) {  // they keep the shards of slots that have moved on
-            if (std::ranges::count(all, node) == 0) all.push_back(node);
+        std::vector<base::DiskId> all = is_at_holder ? std::vector{holder_of(blob, options.founder)}
+                                                     : homes_of(blob, places_, options.founder);
+        const std::size_t of_slots = all.size();
+        for (const base::DiskId& disk : leaving_) {  // they keep the shards of slots that moved on
+            if (context_->is_disk_up(disk)) all.push_back(disk);
         }
         std::vector<NodeId> homes;
         std::vector<NodeId> leaving;
-        for (const NodeId& node : all) {
-            TRY_ASSIGN(const Member member, member_of(node));
-            const bool is_here = options.self.is_zero() || node == options.self;
-            const bool is_there = member.is_one && (!member.is_leaving || context_->is_up(node));
-            if (is_here || is_there) (member.is_leaving ? leaving : homes).push_back(node);
+        for (std::size_t i = 0; i < all.size(); ++i) {
+            TRY_ASSIGN(const MemberDisk disk, members_.of(all[i]));
+            const bool is_here = options.self.is_zero() || disk.node == options.self;
+            const bool is_there =
+                disk.is_member && (!disk.is_node_leaving || context_->is_up(disk.node));
+            const bool is_new =
+                std::ranges::count(homes, disk.node) + std::ranges::count(leaving, disk.node) == 0;
+            if (!is_new || !(is_here || is_there)) continue;
+            (disk.is_node_leaving || i >= of_slots ? leaving : homes).push_back(disk.node);
         }
         homes.insert(homes.end(), leaving.begin(), leaving.end());
         return homes;
     }
 
   private:
-    struct Member {
-        bool is_one = false;
-        bool is_leaving = false;
-    };
-
     // Garbage comes in the order of partitions.
     Result<void> look_up(std::uint16_t partition) {
         if (partition_ == partition) return {};
@@ -109,22 +112,13 @@ class Homes {
         return {};
     }
 
-    Result<Member> member_of(const NodeId& node) {
-        const auto known = members_.find(node);
-        if (known != members_.end()) return known->second;
-        TRY_ASSIGN(const auto row, view_->node(node));
-        const Member member{row.has_value(), row && row->leaving()};
-        members_.emplace(node, member);
-        return member;
-    }
-
     const meta::View* view_;
     const ReconcileContext* context_;
     std::optional<std::uint16_t> partition_;  // whose places these are
     meta::PartitionPlaces places_;
     bool is_laid_out_ = false;
-    std::vector<NodeId> leaving_;
-    std::map<NodeId, Member> members_;
+    std::vector<base::DiskId> leaving_;
+    MemberDisks members_;
 };
 
 }  // namespace
@@ -153,7 +147,7 @@ jobs::Step Collector::step(jobs::Job* job) {
     co_await keep_time_going();
     const auto level = context_->metadata->here().level();
     const bool is_listed = level && level->level() >= meta::kListsGarbageFrom;
-    const bool is_between = context_->now() < walk_at_ && !context_->shards->is_full();
+    const bool is_between = context_->now() < walk_at_ && !context_->has_full_disk();
     auto collecting = is_listed && is_between ? collect_old() : walk();
     auto collected = co_await std::move(collecting);
     if (!collected) co_return context_->wait_or_fail(collected.error());
@@ -204,7 +198,7 @@ Task<Result<void>> Collector::walk() {
     co_return Result<void>{};
 }
 
-bool Collector::hurries() const { return is_behind_ || context_->shards->is_full(); }
+bool Collector::hurries() const { return is_behind_ || context_->has_full_disk(); }
 
 // Most nodes find most pages empty, or full of what others look after. That can wait.
 std::uint64_t Collector::rest_after(const TimeSlice& page, bool has_found) const {
@@ -273,7 +267,9 @@ Result<void> Collector::add_old(const meta::View& view, const TimeSlice& time_sl
 // Whether shards of its garbage may lie here. Before there is a layout they may in any partition.
 Result<bool> Collector::is_in(const meta::View& view, std::uint16_t partition) const {
     TRY_ASSIGN(const meta::PartitionPlaces places, view.places(partition));
-    const auto is_here = [this](const NodeId& node) { return context_->is_self(node); };
+    const auto is_here = [this](const base::DiskId& disk) {
+        return context_->node->is_local(disk);
+    };
     return places.version == 0 || std::ranges::any_of(places.nodes, is_here) ||
            std::ranges::any_of(places.sources, is_here, &meta::PartitionPlaces::Source::node);
 }
@@ -288,7 +284,7 @@ Task<Result<void>> Collector::drop_some(std::vector<Due>* due, bool is_last) {
         const runtime::Time begun = context_->now();
         auto dropped = co_await drop(std::move(now));
         CO_TRY(dropped);
-        if ((is_last && due->empty()) || context_->shards->is_full()) continue;
+        if ((is_last && due->empty()) || context_->has_full_disk()) continue;
         const bool go_on =
             co_await context_->pause(std::min(context_->ms_since(begun), kMostRestMs));
         if (!go_on) break;
@@ -299,7 +295,7 @@ Task<Result<void>> Collector::drop_some(std::vector<Due>* due, bool is_last) {
 std::uint64_t Collector::garbage_grace_ms() const {
     const std::uint64_t full_ms = context_->is_shared() ? kSharedFullGraceMs : kFullGraceMs;
     const std::uint64_t grace_ms = context_->options->gc_grace_ms;
-    return context_->shards->is_full() ? std::min(grace_ms, full_ms) : grace_ms;
+    return context_->has_full_disk() ? std::min(grace_ms, full_ms) : grace_ms;
 }
 
 bool Collector::is_free(const BlobId& blob) const {
@@ -384,45 +380,21 @@ Task<Result<std::vector<BlobId>>> Collector::remove_at(NodeId node,
     co_return objects::decode_in_use(*answer);
 }
 
-// No pause between the look for readers and the removal.
 Task<Result<void>> Collector::remove_here(const std::vector<Due>* due, Left* left) {
     std::vector<BlobId> blobs;
     blobs.reserve(due->size());
     for (const Due& garbage : *due) blobs.push_back(garbage.blob);
-    auto found = co_await shards_of(&blobs);
-    CO_TRY_ASSIGN(std::vector<shards::ShardId> ids, found);
+    MayGo may_go = [this, left](const BlobId& blob) -> Result<bool> {
+        if (!is_free(blob)) left->in_use.insert(blob);
+        return !left->in_use.contains(blob);
+    };
+    auto removed = co_await remove_locally(context_, blobs, std::move(may_go));
+    CO_TRY_ASSIGN(const LocalRemoval removal, removed);
+    if (removal.error) pass_.note_error(*removal.error);
     for (const BlobId& blob : blobs) {
-        if (!is_free(blob)) left->in_use.insert(blob);  // by now
+        if (!is_free(blob) || removal.left.contains(blob)) left->in_use.insert(blob);
     }
-    std::erase_if(ids,
-                  [left](const shards::ShardId& id) { return left->in_use.contains(id.blob); });
-    if (ids.empty()) co_return Result<void>{};
-    auto removed = co_await context_->shards->remove(std::move(ids));
-    co_return removed;
-}
-
-Task<Result<std::vector<shards::ShardId>>> Collector::shards_of(
-    const std::vector<BlobId>* blobs) const {
-    std::vector<shards::ShardId> ids;
-    TimeSlice time_slice(context_);
-    for (const BlobId& blob : *blobs) {
-        if (time_slice.is_over()) co_await time_slice.renew_after(1);
-        CO_TRY(append_shards(blob, &ids));
-    }
-    co_return ids;
-}
-
-// Whatever this node has of the blob, of any slot: seldom more than one.
-Result<void> Collector::append_shards(const BlobId& blob, std::vector<shards::ShardId>* ids) const {
-    shards::ShardId last{blob, base::Slot{0}};
-    TRY_ASSIGN(const auto found, context_->shards->find(last));
-    if (found) ids->push_back(last);
-    while (true) {
-        TRY_ASSIGN(const auto next, context_->shards->list(last, 1));
-        if (next.empty() || next.front().id.blob != blob) return {};
-        last = next.front().id;
-        ids->push_back(last);
-    }
+    co_return Result<void>{};
 }
 
 Task<Result<void>> Collector::drop_rows(const std::vector<Due>* due, const Left* left) {
@@ -461,27 +433,24 @@ Task<Result<std::string>> Collector::serve_remove(std::string payload) {
     CO_TRY_ASSIGN(const std::vector<BlobId> blobs, objects::decode_remove(payload));
     auto viewed = co_await context_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
-    auto found = co_await shards_of(&blobs);
-    CO_TRY_ASSIGN(const std::vector<shards::ShardId> here, found);
-    std::vector<BlobId> stay;
-    std::vector<shards::ShardId> go;
-    for (const shards::ShardId& id : here) {
-        if (!stay.empty() && stay.back() == id.blob) continue;
-        CO_TRY_ASSIGN(const bool is_known, view.knows_blob(id.blob));
-        CO_TRY_ASSIGN(const auto live, view.blob(id.blob));
+    Blobs refused;
+    MayGo may_go = [this, &view, &refused](const BlobId& blob) -> Result<bool> {
+        TRY_ASSIGN(const bool is_known, view.knows_blob(blob));
+        TRY_ASSIGN(const auto live, view.blob(blob));
         const bool is_garbage = is_known && !live;
-        if (is_garbage && !context_->is_read(id.blob)) {
-            go.push_back(id);
-            continue;
+        if (is_garbage && !context_->is_read(blob)) return true;
+        if (refused.insert(blob).second && !is_garbage) {
+            LOG_WARN("objects", "asked to remove blob {}, which is no garbage", blob.hex());
         }
-        stay.push_back(id.blob);
-        if (!is_garbage) {
-            LOG_WARN("objects", "asked to remove blob {}, which is no garbage", id.blob.hex());
-        }
-    }
-    counters_.refused.add(stay.size());
-    auto removed = co_await context_->shards->remove(std::move(go));
+        return false;
+    };
+    const auto removed = co_await remove_locally(context_, blobs, std::move(may_go));
+    counters_.refused.add(refused.size());
     CO_TRY(removed);
+    std::vector<BlobId> stay;
+    for (const BlobId& blob : blobs) {
+        if (refused.contains(blob) || removed->left.contains(blob)) stay.push_back(blob);
+    }
     co_return objects::encode_in_use(stay);
 }
 

@@ -74,11 +74,7 @@ class Collector {
     runtime::Task<Result<std::vector<base::BlobId>>> remove_at(
         base::NodeId node, const std::vector<base::BlobId>* blobs);
     runtime::Task<Result<void>> remove_here(const std::vector<Due>* due, Left* left);
-    // Those that lie here, blob after blob.
-    runtime::Task<Result<std::vector<shards::ShardId>>> shards_of(
-        const std::vector<base::BlobId>* blobs) const;
     runtime::Task<Result<void>> drop_rows(const std::vector<Due>* due, const Left* left);
-    Result<void> append_shards(const base::BlobId& blob, std::vector<shards::ShardId>* ids) const;
 
     const ReconcileContext* context_;
     Pass pass_{context_};

@@ -4,7 +4,7 @@ namespace hamster::reconcile {
 
 namespace {
 
-jobs::Step compact_one(const ReconcileContext* context, base::Counter* rewritten, jobs::Job* job) {
+jobs::Step compact_one(const DiskContext* context, base::Counter* rewritten, jobs::Job* job) {
     const auto compacted = co_await context->shards->compact_one();
     if (!compacted) co_return context->wait_or_fail(compacted.error());
     if (!*compacted) co_return jobs::Next::idle();
@@ -16,7 +16,7 @@ jobs::Step compact_one(const ReconcileContext* context, base::Counter* rewritten
 
 }  // namespace
 
-jobs::Spec compaction_job(const ReconcileContext* context, base::Metrics* metrics) {
+jobs::Spec compaction_job(const DiskContext* context, base::Metrics* metrics) {
     base::Counter* const rewritten =
         &metrics->counter("hamster_compactions_total", "Sparse segments rewritten");
     return {.name = "compaction",

@@ -6,6 +6,6 @@
 
 namespace hamster::reconcile {
 
-jobs::Spec compaction_job(const ReconcileContext* context, base::Metrics* metrics);
+jobs::Spec compaction_job(const DiskContext* context, base::Metrics* metrics);
 
 }  // namespace hamster::reconcile

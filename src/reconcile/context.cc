@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "reconcile/disks/member_disks.h"
 #include "reconcile/expected_shards.h"
 
 namespace hamster::reconcile {
@@ -18,13 +19,18 @@ Result<jobs::Next> ReconcileContext::wait_or_fail(Error error) const {
     if (error.code == Code::kNoSpace) return jobs::Next::waits_for("space on a full disk");
     const bool lacks_answer = error.code == Code::kUnavailable || error.code == Code::kTimeout ||
                               error.code == Code::kUnknownOutcome;
-    if (lacks_answer && is_shared() && nodes_up() <= node->options.remote->others().size()) {
+    const auto is_down = [this](const base::NodeId& other) { return !is_up(other); };
+    if (lacks_answer && is_shared() &&
+        std::ranges::any_of(node->options.remote->others(), is_down)) {
         return jobs::Next::waits_for("a node that is down");
+    }
+    if (lacks_answer && is_spread() && count_disks().down > 0) {
+        return jobs::Next::waits_for("a disk that is out of use");
     }
     return std::unexpected(std::move(error));
 }
 
-Result<bool> ReconcileContext::needs(const meta::View& view, const shards::ShardId& shard) const {
+Result<bool> DiskContext::needs(const meta::View& view, const shards::ShardId& shard) const {
     TRY_ASSIGN(const auto blob, view.blob(shard.blob));
     if (!blob) return false;
     if (meta::is_accepted_as_lost(*blob)) return true;  // its slots have settled without it
@@ -32,20 +38,66 @@ Result<bool> ReconcileContext::needs(const meta::View& view, const shards::Shard
     // Without a layout a blob lies where it was taken in.
     if (layout.version() == 0 || node->options.self.is_zero()) return true;
     TRY_ASSIGN(const auto places, view.places(base::partition_of(shard.blob)));
-    return is_needed_at(node->options.self, shard.slot, *blob, places, node->options.founder);
+    return is_needed_at(disk->id, shard.slot, *blob, places, node->options.founder);
 }
 
 bool ReconcileContext::is_overload_at(const objects::BlobPlace& blob) const {
     return overload().is_here() || std::ranges::any_of(blob.shards, [this](const auto& shard) {
-               return overload().is_at(shard.node);
+               return overload().is_at(node->node_of(shard.node));
            });
 }
 
-std::size_t ReconcileContext::nodes_up() const {
-    if (node->options.remote == nullptr) return 1;
-    const std::vector<base::NodeId> others = node->options.remote->others();
-    return 1 + static_cast<std::size_t>(std::ranges::count_if(
-                   others, [this](const base::NodeId& other) { return is_up(other); }));
+runtime::Task<bool> ReconcileContext::pause(std::uint64_t ms) const {
+    if (disk_stop == nullptr || node->is_stopping()) return node->pause(ms);
+    return disk_stop->sleep(&control->clock, std::chrono::milliseconds(ms));
+}
+
+runtime::Task<bool> DiskContext::pause_in(runtime::Semaphore* line, std::uint64_t ms) const {
+    if (is_stopping()) co_return false;
+    co_await line->acquire(1);
+    const bool goes_on = co_await pause(ms);
+    line->release(1);
+    co_return goes_on;
+}
+
+bool ReconcileContext::is_stopping() const {
+    return node->is_stopping() ||
+           (disk != nullptr && (disk_stop->is_requested() || disk->is_out()));
+}
+
+bool ReconcileContext::has_full_disk() const {
+    return std::ranges::any_of(node->disks.all(),
+                               [](const auto& one) { return one->shards->is_full(); });
+}
+
+ReconcileContext::DiskCount ReconcileContext::count_disks() const {
+    DiskCount count;
+    const auto disks = disks_of_members(metadata->here());
+    if (!disks || disks->empty()) return {.up = 1};
+    for (const base::DiskId& one : *disks) ++(is_disk_up(one) ? count.up : count.down);
+    return count;
+}
+
+runtime::Task<Result<base::Buffer>> ReconcileContext::read_slice(base::DiskId from,
+                                                                 objects::SliceAddress address,
+                                                                 std::uint32_t length) const {
+    if (!node->is_local(from))
+        co_return co_await data_path->client().read_remote(from, address, length);
+    const objects::LocalDiskPtr local = node->disks.find(from);
+    if (local == nullptr) co_return std::unexpected(objects::out_of_use(from));
+    if (has_several_disks() && local->hangs())
+        co_return fail(Code::kUnavailable, "disk " + local->name + " hangs");
+    auto read = co_await local->shards->read(address.shard, address.stripe);
+    if (read && read->size() != length) {
+        read = fail(Code::kCorrupt, "a slice does not have the length its blob says");
+    }
+    if (read) co_return read;
+    if (local->is_out()) co_return std::unexpected(objects::out_of_use(from));
+    // A neighbour hears of it, as another node would.
+    if (has_several_disks() && local.get() != disk && read.error().code != Code::kUnavailable) {
+        data_path->local().repair().note_suspect(local->id, address.shard);
+    }
+    co_return read;
 }
 
 Result<bool> ReconcileContext::is_first_up(const meta::View& view) const {

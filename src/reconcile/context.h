@@ -1,11 +1,13 @@
-// What all jobs of the reconciler work with: the metadata, the shard store, the data path and the
+// What all jobs of the reconciler work with: the metadata, the disks, the data path and the
 // options. All of these outlive the jobs. Control loop, except where said.
 #pragma once
 
+#include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 
-#include "base/ids.h"
+#include "base/disk_id.h"
 #include "jobs/job.h"
 #include "meta/group.h"
 #include "meta/view/view.h"
@@ -22,10 +24,12 @@ constexpr std::chrono::milliseconds kPageGap{kPageGapMs};
 struct ReconcileContext {
     runtime::World* control;
     meta::Group* metadata;
-    shards::Store* shards;
     objects::LocalNode* node;
     objects::DataPath* data_path;
     const Options* options;
+    // These two are set for the work on one disk, which ends when the disk goes out of use.
+    const objects::LocalDisk* disk = nullptr;
+    const runtime::Stop* disk_stop = nullptr;
 
     // Between two looks for work.
     [[nodiscard]] runtime::Micros interval() const {
@@ -35,19 +39,29 @@ struct ReconcileContext {
     [[nodiscard]] jobs::Backoff backoff() const { return {interval(), 12 * interval()}; }
     // Proposes the command. A refusal is an error too.
     runtime::Task<Result<proto::Answer>> commit(proto::Command command) const;
-    // How a step ends that has met this error. A full disk and a node that is down have their own
-    // alarms, so the job only waits for them.
+    // How a step ends that has met this error. A disk that is full or down has its own
+    // alarm, so the job only waits for it.
     [[nodiscard]] Result<jobs::Next> wait_or_fail(Error error) const;
-    // Waits, or until the node stops: false then.
-    runtime::Task<bool> pause(std::uint64_t ms) const { return node->pause(ms); }
-    [[nodiscard]] bool is_stopping() const { return node->is_stopping(); }
+    // Waits, or until the work is to end: false then.
+    runtime::Task<bool> pause(std::uint64_t ms) const;
+    [[nodiscard]] bool is_stopping() const;
+    [[nodiscard]] bool has_several_disks() const { return node->disks.has_several(); }
+    [[nodiscard]] bool has_full_disk() const;
     // Clients are being served. Any loop.
     [[nodiscard]] bool is_busy() const { return data_path->memory().bodies()->used() > 0; }
     [[nodiscard]] const objects::Overload& overload() const { return data_path->overload(); }
     // Whether this node is overloaded, or one that has a shard of the blob.
     [[nodiscard]] bool is_overload_at(const objects::BlobPlace& blob) const;
-    // This one included.
-    [[nodiscard]] std::size_t nodes_up() const;
+    // Of all members.
+    struct DiskCount {
+        std::size_t up = 0;
+        std::size_t down = 0;
+    };
+    [[nodiscard]] DiskCount count_disks() const;
+    [[nodiscard]] bool is_disk_up(const base::DiskId& id) const { return node->is_disk_up(id); }
+    // A slice of `length` bytes from a disk of any node. kUnavailable: that one is down. Any loop.
+    runtime::Task<Result<base::Buffer>> read_slice(base::DiskId from, objects::SliceAddress address,
+                                                   std::uint32_t length) const;
     [[nodiscard]] bool is_self(const base::NodeId& id) const { return node->is_self(id); }
     [[nodiscard]] bool is_up(const base::NodeId& id) const { return node->is_up(id); }
     // Whether this node is the first member that is up. That node, and not the leader, does the
@@ -56,16 +70,46 @@ struct ReconcileContext {
     [[nodiscard]] Result<bool> is_first_up(const meta::View& view) const;
     // Whether other nodes may read what lies here. Any loop.
     [[nodiscard]] bool is_shared() const { return node->is_shared(); }
+    // Whether the store has more than one disk. Any loop.
+    [[nodiscard]] bool is_spread() const { return node->is_spread(); }
     // Whether somebody has the blob open, here or elsewhere. Any loop.
     [[nodiscard]] bool is_read(const base::BlobId& blob) const;
-    // Whether the metadata counts on a shard that lies here. Else it is left over: from a write
-    // that never ended, of a deleted blob, or it has moved. Nobody reads or repairs it, and the
-    // collector removes it in time. Any loop.
-    [[nodiscard]] Result<bool> needs(const meta::View& view, const shards::ShardId& shard) const;
     [[nodiscard]] runtime::Time now() const { return control->clock.now(); }
     [[nodiscard]] std::uint64_t ms_since(runtime::Time begun) const {
         return static_cast<std::uint64_t>((now() - begun).count()) / 1000;
     }
+};
+
+// Keeps the work on many disks from taking many times as much of the node.
+struct Sharing {
+    std::atomic<std::size_t> disks{0};  // in use
+    runtime::Semaphore walk_rest{1};
+    runtime::Semaphore scan_rest{1};
+    runtime::Semaphore twin_reading{1};  // surplus.h: many disks may have their twins on one
+};
+
+// For the work on one disk. There, "here" means this disk.
+struct DiskContext : ReconcileContext {
+    shards::Store* shards;
+    Sharing* sharing;
+
+    // Any loop.
+    [[nodiscard]] bool is_here(const base::DiskId& id) const {
+        return disk->id.is_zero() || (id.is_zero() ? node->disks.first() : id) == disk->id;
+    }
+    // Work for all disks of the node passes this one by for now.
+    [[nodiscard]] bool holds_up_others() const { return has_several_disks() && disk->hangs(); }
+    // Whether the metadata counts on a shard that lies here. Else it is left over: from a write
+    // that never ended, of a deleted blob, or it has moved. Nobody reads or repairs it, and the
+    // collector removes it in time. Any loop.
+    [[nodiscard]] Result<bool> needs(const meta::View& view, const shards::ShardId& shard) const;
+    // Of a limit for one disk, so that all disks together get four times as much at most. Any loop.
+    [[nodiscard]] std::uint64_t share_of(std::uint64_t limit) const {
+        constexpr std::size_t kWholeShares = 4;
+        return limit * kWholeShares / std::max(kWholeShares, sharing->disks.load());
+    }
+    // As pause(), but one disk after the other: all together read pages as often as one would.
+    runtime::Task<bool> pause_in(runtime::Semaphore* line, std::uint64_t ms) const;
 };
 
 }  // namespace hamster::reconcile

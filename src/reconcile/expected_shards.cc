@@ -6,6 +6,7 @@ namespace hamster::reconcile {
 
 namespace {
 
+using base::DiskId;
 using base::NodeId;
 using base::Slot;
 using meta::PartitionPlaces;
@@ -24,14 +25,14 @@ std::uint32_t slots_of(const proto::Blob& blob, const PartitionPlaces& places) {
 
 }  // namespace
 
-NodeId holder_of(const proto::Blob& blob, const NodeId& founder) {
-    if (blob.holder().empty()) return founder;
-    return NodeId::from_bytes(blob.holder()).value_or(NodeId{});
+DiskId holder_of(const proto::Blob& blob, const NodeId& founder) {
+    if (blob.holder().empty()) return base::first_disk_of(founder);
+    return DiskId::from_bytes(blob.holder()).value_or(DiskId{});
 }
 
 std::optional<ExpectedShard> expected_shard_before_layout(const proto::Blob& blob,
                                                           const PartitionPlaces& places,
-                                                          const NodeId& self,
+                                                          const DiskId& self,
                                                           const NodeId& founder) {
     if (blob.placed()) return expected_shard(blob, places, self, founder);
     if (holder_of(blob, founder) != self) return std::nullopt;
@@ -39,7 +40,7 @@ std::optional<ExpectedShard> expected_shard_before_layout(const proto::Blob& blo
 }
 
 std::optional<ExpectedShard> expected_shard(const proto::Blob& blob, const PartitionPlaces& places,
-                                            const NodeId& self, const NodeId& founder) {
+                                            const DiskId& self, const NodeId& founder) {
     const std::uint32_t slots = blob.placed() ? slots_of(blob, places) : 1;
     for (std::uint32_t i = 0; i < slots; ++i) {
         if (places.nodes[i] != self) continue;
@@ -51,22 +52,22 @@ std::optional<ExpectedShard> expected_shard(const proto::Blob& blob, const Parti
     return std::nullopt;
 }
 
-bool is_needed_at(const NodeId& node, Slot slot, const proto::Blob& blob,
+bool is_needed_at(const DiskId& disk, Slot slot, const proto::Blob& blob,
                   const PartitionPlaces& places, const NodeId& founder) {
     if (slot.value >= meta::width_of(blob)) return false;
-    if (!blob.placed() && slot == kFirstSlot && holder_of(blob, founder) == node) return true;
+    if (!blob.placed() && slot == kFirstSlot && holder_of(blob, founder) == disk) return true;
     if (slot.value >= places.nodes.size()) return true;  // rows that contradict each other
-    if (places.nodes[slot.value] == node) return true;
+    if (places.nodes[slot.value] == disk) return true;
     return std::ranges::any_of(places.sources, [&](const auto& source) {
-        return source.slot == slot && source.node == node;
+        return source.slot == slot && source.node == disk;
     });
 }
 
-std::vector<NodeId> homes_of(const proto::Blob& blob, const PartitionPlaces& places,
+std::vector<DiskId> homes_of(const proto::Blob& blob, const PartitionPlaces& places,
                              const NodeId& founder) {
-    std::vector<NodeId> homes;
-    const auto add = [&homes](const NodeId& node) {
-        if (std::ranges::find(homes, node) == homes.end()) homes.push_back(node);
+    std::vector<DiskId> homes;
+    const auto add = [&homes](const DiskId& disk) {
+        if (std::ranges::find(homes, disk) == homes.end()) homes.push_back(disk);
     };
     if (!blob.placed()) add(holder_of(blob, founder));
     const std::uint32_t slots = slots_of(blob, places);
@@ -84,8 +85,8 @@ Result<objects::BlobPlace> place_of(const base::BlobId& id, const proto::Blob& b
     TRY_ASSIGN(place.shape, objects::shape_of(blob));
     for (std::uint32_t i = 0; i < place.shape.width(); ++i) {
         const Slot slot{static_cast<std::uint8_t>(i)};
-        for (const NodeId& node : meta::places_of(blob, places, slot, founder)) {
-            place.shards.push_back({slot, node});
+        for (const DiskId& disk : meta::places_of(blob, places, slot, founder)) {
+            place.shards.push_back({slot, disk});
         }
     }
     return place;

@@ -11,12 +11,13 @@
 // No machine's own clock is part of it: one that was years off, and is put right while a body is on
 // its way, makes nothing old.
 //
-// Extra shards: of a live blob, on a node that is neither the slot's nor a source of it. They go
+// Extra shards: of a live blob, on a disk that is neither the slot's nor a source of it. They go
 // after the grace of garbage, which readers with an older view have, by a view that was taken after
-// a barrier. The slot may come back to this node: its walk, and the removal, take turns.
+// a barrier. The slot may come back to this disk: its walk, and the removal, take turns.
 // Before that their blob must be found whole without them (surplus.h), under the same row of the
-// partition: so no two nodes can each count on the shard of the other. A node that is leaving keeps
-// them, unless it needs the space.
+// partition: so no two disks can each count on the shard of the other. A disk that is leaving keeps
+// them, unless it needs the space. Nothing of this asks whether two disks are of one node, and a
+// disk that returns has seen nothing yet.
 #include "reconcile/orphans.h"
 
 #include <algorithm>
@@ -27,6 +28,7 @@
 #include "base/planted.h"
 #include "meta/schema/limits.h"
 #include "reconcile/age.h"
+#include "reconcile/disks/member_disks.h"
 #include "reconcile/surplus.h"
 #include "reconcile/time_slice.h"
 
@@ -41,12 +43,14 @@ namespace {
 constexpr std::size_t kMaxUnneeded = 128 * 1024;
 constexpr std::size_t kOrphanPage = 128;  // shards for one view and one barrier
 constexpr std::size_t kHurriedPage = 512;
-// A full node that has found nothing to remove looks for one part of the time in so many.
+// A full disk that has found nothing to remove looks for one part of the time in so many.
 constexpr std::uint64_t kFullScanShare = 10;
+// A disk that goes out of use must not stand in line behind one that reads for hours.
+constexpr std::uint64_t kLookForTurnMs = 100;
 
 }  // namespace
 
-OrphanScan::OrphanScan(const ReconcileContext* context, runtime::Semaphore* turns, base::Metrics* m)
+OrphanScan::OrphanScan(const DiskContext* context, runtime::Semaphore* turns, base::Metrics* m)
     : context_(context),
       turns_(turns),
       pacer_(context, Pacer::Work::kRepair, &pass_, m),
@@ -72,6 +76,7 @@ jobs::Step OrphanScan::step(jobs::Job* job) {
         const runtime::Time begun = context_->now();
         is_making_space_ |= context_->shards->is_full();
         extra_so_far_ = {};
+        has_overflown_ = false;
         const auto scanned = co_await scan();
         if (!scanned) co_return context_->wait_or_fail(scanned.error());
         extra_ = extra_so_far_;
@@ -88,20 +93,24 @@ bool OrphanScan::is_due() const {
     if (!ended_ || is_making_space_) return true;
     const std::uint64_t rested_ms = context_->ms_since(*ended_);
     if (rested_ms >= context_->options->orphan_scan_interval_ms) return true;
-    return context_->shards->is_full() && context_->is_shared() &&
+    // One of several disks remembers fewer shards, and makes up for it.
+    const bool is_behind = has_overflown_ && context_->has_several_disks();
+    return (is_behind || context_->shards->is_full()) && context_->is_spread() &&
            rested_ms >= kFullScanShare * took_ms_;
 }
 
 Task<Result<void>> OrphanScan::scan() {
     std::optional<ShardId> after;
     ++scan_;
-    do {
+    while (true) {
         auto next = co_await page(after);
         CO_TRY_ASSIGN(after, next);
-        if (after) pass_.note_partition(base::partition_of(after->blob));
-        const bool go_on = !after || co_await context_->pause(std::max(kPageGapMs, rest_ms_));
+        if (!after) break;
+        pass_.note_partition(base::partition_of(after->blob));
+        const bool go_on = co_await context_->pause_in(&context_->sharing->scan_rest,
+                                                       std::max(kPageGapMs, rest_ms_));
         if (!go_on) co_return Result<void>{};
-    } while (after);
+    }
     std::erase_if(unneeded_, [this](const auto& entry) { return entry.second.scan != scan_; });
     co_return Result<void>{};
 }
@@ -126,7 +135,10 @@ bool OrphanScan::note_unneeded(const ShardId& shard, Fate fate, std::uint64_t no
     const std::uint64_t grace_ms = fate == Fate::kOrphan ? orphan_grace_ms : options.gc_grace_ms;
     auto found = unneeded_.find(shard);
     if (found == unneeded_.end()) {
-        if (unneeded_.size() >= kMaxUnneeded) return false;
+        if (unneeded_.size() >= context_->share_of(kMaxUnneeded)) {
+            has_overflown_ |= fate == Fate::kExtra;
+            return false;
+        }
         found = unneeded_.emplace(shard, Unneeded{fate, now_ms, scan_}).first;
     }
     if (found->second.fate != fate) found->second = {fate, now_ms, scan_};
@@ -138,7 +150,8 @@ Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> aft
     // Somebody may be waiting for the space.
     const bool hurries = std::exchange(has_met_extra_, false) || context_->shards->is_full();
     const std::size_t limit = hurries ? kHurriedPage : kOrphanPage;
-    CO_TRY_ASSIGN(const auto listed, context_->shards->list(after, limit));
+    auto paged = co_await context_->shards->page(after, limit);
+    CO_TRY_ASSIGN(const auto listed, paged);
     const std::optional<ShardId> next =
         listed.size() < limit ? std::nullopt : std::optional(listed.back().id);
     auto viewed = co_await context_->metadata->view();
@@ -185,8 +198,9 @@ Task<Result<std::vector<shards::ShardInfo>>> OrphanScan::suspects_of(
 
 Result<bool> OrphanScan::keeps_extra(const meta::View& view) const {
     if (is_making_space_ || base::planted(base::Bug::kLastShardRemoved)) return false;
-    TRY_ASSIGN(const auto member, view.node(context_->node->options.self));
-    return member && member->leaving();
+    TRY_ASSIGN(const MemberDisk disk, MemberDisks(context_, &view).of(context_->disk->id));
+    // One that the rows do not list may be from after a backup that was recovered.
+    return disk.is_leaving || (!disk.is_member && context_->has_several_disks());
 }
 
 // Takes the extra shards out of `suspects` that cannot go now.
@@ -207,15 +221,22 @@ Task<Result<void>> OrphanScan::hold_back_needed(meta::View view,
     }
     if (extra.empty()) co_return Result<void>{};
     const Wholeness wanted = is_making_space_ ? Wholeness::kReadable : Wholeness::kAllSlots;
+    while (!context_->sharing->twin_reading.try_acquire(1)) {
+        pass_.note_wait("another disk of this node");
+        const bool goes_on = co_await context_->pause(kLookForTurnMs);
+        pass_.note_wait("");
+        if (!goes_on) co_return fail(Code::kUnavailable, "the scan ends");
+    }
     const auto can_go =
         co_await dispensable_of(context_, &pacer_, std::move(view), std::move(extra), wanted);
+    context_->sharing->twin_reading.release(1);
     CO_TRY(can_go);
     std::erase_if(*suspects, [&](const shards::ShardInfo& shard) {
         if (!is_extra(shard) || can_go->contains(shard.id)) return false;
         --extra_so_far_.blobs;
         extra_so_far_.bytes -= shard.bytes;
         // It may stay for long, and must leave room for those that can go.
-        if (unneeded_.size() > kMaxUnneeded / 2) unneeded_.erase(shard.id);
+        if (unneeded_.size() > context_->share_of(kMaxUnneeded) / 2) unneeded_.erase(shard.id);
         return true;
     });
     co_return Result<void>{};

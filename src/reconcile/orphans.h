@@ -1,5 +1,5 @@
-// Removes the shards of this node that nothing needs: orphans, which no row names, and extra
-// shards, whose slot has moved to another node. A shard that a command under way could still name
+// Removes the shards of one disk that nothing needs: orphans, which no row names, and extra
+// shards, whose slot has moved to another disk. A shard that a command under way could still name
 // is never removed, nor one whose blob is not known to be whole without it. The top of orphans.cc
 // has the proof. Control loop.
 #pragma once
@@ -21,9 +21,9 @@ namespace hamster::reconcile {
 class OrphanScan {
   public:
     // `turns`: as of the Walker.
-    OrphanScan(const ReconcileContext* context, runtime::Semaphore* turns, base::Metrics* metrics);
+    OrphanScan(const DiskContext* context, runtime::Semaphore* turns, base::Metrics* metrics);
 
-    // Looks at every shard of this node, and removes those that have not been needed for long
+    // Looks at every shard of the disk, and removes those that have not been needed for long
     // enough.
     [[nodiscard]] jobs::Spec job();
     // The next step scans, whenever the last one did.
@@ -50,7 +50,7 @@ class OrphanScan {
     Result<std::vector<shards::ShardId>> still_unneeded(
         const meta::View& view, const std::vector<shards::ShardInfo>& suspects);
 
-    const ReconcileContext* context_;
+    const DiskContext* context_;
     runtime::Semaphore* turns_;
     Pass pass_{context_};
     Pacer pacer_;
@@ -72,6 +72,7 @@ class OrphanScan {
     std::optional<runtime::Time> ended_;  // the last round
     std::uint64_t took_ms_ = 0;
     bool is_asked_ = false;
+    bool has_overflown_ = false;  // the last round could not remember all extra shards
     struct Counters {
         base::Counter& orphans;
         base::Counter& orphan_bytes;

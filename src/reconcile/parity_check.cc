@@ -53,7 +53,7 @@ ParityCheck::ParityCheck(const ReconcileContext* context, base::Metrics* metrics
                                        "Stripes whose parity did not fit their data")) {}
 
 bool ParityCheck::is_due(const ShardId& shard, const Turns& turns) const {
-    if (shard.slot.value != 0 || turns.count == 0 || !context_->is_shared()) return false;
+    if (shard.slot.value != 0 || turns.count == 0 || !context_->is_spread()) return false;
     const std::uint64_t turn = base::load_le64(shard.blob.raw.data() + sizeof(std::uint64_t));
     const std::uint64_t ago = (turns.now + turns.count - turn % turns.count) % turns.count;
     return ago < turns.now - turns.before;
@@ -63,16 +63,8 @@ Task<Result<base::Buffer>> ParityCheck::read(const objects::BlobPlace* blob, bas
                                              std::uint32_t stripe) {
     const auto place = std::ranges::find(blob->shards, slot, &objects::BlobPlace::Shard::slot);
     if (place == blob->shards.end()) co_return fail(Code::kNotFound, "the slot has no shard");
-    const std::uint32_t length = blob->shape.slice_length(stripe);
-    const shards::ShardId shard{blob->blob, slot};
-    if (!context_->is_self(place->node)) {
-        auto away = co_await context_->data_path->client().read_remote(place->node, {shard, stripe},
-                                                                       length);
-        co_return away;
-    }
-    auto here = co_await context_->shards->read(shard, stripe);
-    if (here && here->size() != length) here = fail(Code::kCorrupt, "a slice of a wrong length");
-    co_return here;
+    const objects::SliceAddress address{{blob->blob, slot}, stripe};
+    co_return co_await context_->read_slice(place->node, address, blob->shape.slice_length(stripe));
 }
 
 std::optional<ParityCheck::Known> ParityCheck::look_up(const base::BlobId& blob) const {

@@ -24,6 +24,7 @@ class Pass {
     // It has read some more.
     void note_look(std::optional<jobs::Progress> progress = {});
     void note_partition(std::uint16_t partition);
+    void note_wait(const char* what) { job_->wait_for(what); }
     // Whether overload holds some of its tasks back.
     void note_held_back(bool is_held_back);
     // The pass may go on. The first one counts.

@@ -9,13 +9,15 @@
 
 namespace hamster::reconcile {
 
-using runtime::Micros;
 using runtime::Task;
 
 namespace {
 
-// The rate is that of one to two spans of this length, if the report is asked for that often.
-constexpr Micros kRateSpan = std::chrono::seconds(5);
+void add_work_done(ReconcileReport* sum, const ReconcileReport& one) {
+    sum->settled_slots += one.settled_slots;
+    sum->scrubbed_bytes += one.scrubbed_bytes;
+    sum->scrub_damaged += one.scrub_damaged;
+}
 
 }  // namespace
 
@@ -24,24 +26,15 @@ Reconciler::Reconciler(objects::DataPath* data_path, jobs::Runner* runner, Optio
     : options_(options),
       context_{.control = data_path->node().control,
                .metadata = data_path->node().metadata,
-               .shards = data_path->node().shards,
                .node = &data_path->node(),
                .data_path = data_path,
                .options = &options_},
       repairer_(&context_, std::move(loops), m),
       reencoder_(&context_, m),
-      walker_(&context_, &repairer_, &reencoder_, &turns_, m),
       collector_(&context_, m),
       resealer_(&context_, m),
-      orphans_(&context_, &turns_, m),
       parity_(&context_, m),
-      scrubber_(&context_, &parity_,
-                {[this](const shards::ShardId& shard) {
-                     walker_.note_suspect(shard);
-                     urgent_->wake();  // only repair can tell whether the object is lost
-                 },
-                 [this](const base::BlobId& blob) { reencoder_.note_contradiction(blob); }},
-                m),
+      shared_{&context_, runner, m, &parity_, {&repairer_, &reencoder_}},
       missing_gauge_(m->gauge("hamster_repair_missing_shards",
                               "Shards that are lost or were never written here, as far as found")),
       moving_gauge_(m->gauge("hamster_repair_moving_shards",
@@ -55,52 +48,142 @@ Reconciler::Reconciler(objects::DataPath* data_path, jobs::Runner* runner, Optio
                            "What the backlog takes at that rate; 0: there is none, or no rate")),
       degraded_gauge_(m->gauge("hamster_degraded_blobs",
                                "Blobs of the cluster that lack a shard, by the last full look")),
-      metrics_(m),
+      scrub_gauge_(m->gauge("hamster_scrub_percent", "How far the scrub is in this pass")),
       jobs_(runner, "objects") {}
 
 void Reconciler::start() {
-    const auto walk = jobs_.add(repair_.walk_job());
     urgent_ = jobs_.add(repair_.urgent_job());
-    round_ = {
-        urgent_,
-        walk,
+    for (objects::LocalDiskPtr& disk : context_.node->disks.all()) add_disk(std::move(disk));
+    before_orphans_ = {
         jobs_.add(collector_.job()),
-        jobs_.add(expiry_job(&context_, metrics_)),
+        jobs_.add(expiry_job(&context_, shared_.metrics)),
         jobs_.add(resealer_.job()),
-        jobs_.add(orphans_.job()),
-        jobs_.add(compaction_job(&context_, metrics_)),
-        jobs_.add(losses_.job()),
-        jobs_.add(reencoder_.job()),
     };
-    scrub_ = jobs_.add(scrubber_.job());
+    after_orphans_ = {jobs_.add(losses_.job()), jobs_.add(reencoder_.job())};
     jobs_.add(repair_.pressing_job());
     jobs_.add(repair_.repair_job());
-    jobs_.add(repair_.moves_job(walk.get()));
-    jobs_.add(stocktaking_.job());
+    jobs_.add(repair_.moves_job());
     jobs_.add(usage_job(&context_));
 }
 
+Task<void> Reconciler::stop() {
+    const std::vector<DiskWorkPtr> disks = disks_.all();
+    for (const DiskWorkPtr& disk : disks) disk->end();
+    co_await jobs_.stop();
+    for (const DiskWorkPtr& disk : disks) co_await disk->group.stop();
+}
+
+void Reconciler::add_disk(objects::LocalDiskPtr disk) {
+    const base::DiskId id = disk->id;
+    if (urgent_ == nullptr || jobs_.is_ending() || disks_.find(id) != nullptr) return;
+    const auto work = std::make_shared<DiskWork>(&shared_, std::move(disk), findings_on(id));
+    if (has_doubted_) work->walker.doubt_all();
+    if (is_scrub_asked_) work->scrubber.begin_now();
+    disks_.add(work);
+    ++shared_.sharing.disks;
+    work->walk_job = work->start(repair_.walk_job(work.get()));
+    work->orphans_job = work->start(work->orphans.job());
+    work->compaction_job = work->start(compaction_job(&work->context, shared_.metrics));
+    work->scrub_job = work->start(work->scrubber.job());
+    work->start(work->stocktaking.job());
+}
+
+Task<void> Reconciler::remove_disk(base::DiskId disk) {
+    const DiskWorkPtr work = disks_.find(disk);
+    if (work == nullptr) co_return;
+    disks_.erase(disk);
+    --shared_.sharing.disks;
+    add_work_done(&of_former_disks_, work->report());
+    count_scrub_pass();
+    work->end();
+    co_await work->group.stop();
+}
+
+// Zero is the first disk. A node without an id has one disk, whatever it is called.
+DiskWorkPtr Reconciler::work_on(const base::DiskId& disk) const {
+    const base::DiskId& first = context_.node->disks.first();
+    return disks_.find(disk.is_zero() || first.is_zero() ? first : disk);
+}
+
+Scrubber::Findings Reconciler::findings_on(base::DiskId disk) {
+    Scrubber::Findings findings;
+    findings.on_damage = [this, disk](const shards::ShardId& shard) {
+        note_suspect(disk, shard);
+        urgent_->wake();  // only repair can tell whether the object is lost
+    };
+    findings.on_contradiction = [this](const base::BlobId& blob) {
+        reencoder_.note_contradiction(blob);
+    };
+    findings.on_pass = [this, disk] {
+        if (const DiskWorkPtr work = disks_.find(disk)) work->is_scrubbed = true;
+        count_scrub_pass();
+    };
+    return findings;
+}
+
+void Reconciler::count_scrub_pass() {
+    const std::vector<DiskWorkPtr> disks = disks_.all();
+    if (disks.empty() || !std::ranges::all_of(disks, &DiskWork::is_scrubbed)) return;
+    ++scrub_passes_;
+    is_scrub_asked_ = false;
+    for (const DiskWorkPtr& disk : disks) disk->is_scrubbed = false;
+}
+
 std::uint64_t Reconciler::scrub_now() {
-    scrub_->wake();
-    return scrubber_.begin_now();
+    is_scrub_asked_ = true;
+    for (const DiskWorkPtr& disk : disks_.all()) {
+        disk->is_scrubbed = false;
+        disk->scrubber.begin_now();
+        disk->scrub_job->wake();
+    }
+    return scrub_passes_ + 1;
+}
+
+void Reconciler::doubt_all() {
+    has_doubted_ = true;
+    for (const DiskWorkPtr& disk : disks_.all()) disk->walker.doubt_all();
+}
+
+bool Reconciler::doubts_all() const {
+    const std::vector<DiskWorkPtr> disks = disks_.all();
+    if (disks.empty()) return has_doubted_;
+    return std::ranges::any_of(disks, [](const auto& disk) { return disk->walker.doubts_all(); });
 }
 
 Task<void> Reconciler::run_once() { co_await runtime::run_on(context_.control->executor, round()); }
 
 Task<void> Reconciler::round() {
-    repair_.make_due();
-    orphans_.make_due();
-    for (const std::shared_ptr<jobs::Job>& job : round_) co_await job->catch_up();
+    for (const DiskWorkPtr& disk : disks_.all()) {
+        disk->walks_all = true;
+        disk->orphans.make_due();
+    }
+    reencoder_.make_due();
+    co_await urgent_->catch_up();
+    co_await catch_up_each(&DiskWork::walk_job);
+    for (const std::shared_ptr<jobs::Job>& job : before_orphans_) co_await job->catch_up();
+    co_await catch_up_each(&DiskWork::orphans_job);
+    co_await catch_up_each(&DiskWork::compaction_job);
+    for (const std::shared_ptr<jobs::Job>& job : after_orphans_) co_await job->catch_up();
     (void)report();
 }
 
-Task<Result<void>> Reconciler::pull(base::DiskId /*disk*/, objects::BlobPlace blob,
-                                    base::Slot slot) {
+Task<void> Reconciler::catch_up_each(std::shared_ptr<jobs::Job> DiskWork::* job) {
+    const std::vector<base::DiskId> ids = disks_.ids();
+    for (const base::DiskId& id : ids) {
+        const DiskWorkPtr work = disks_.find(id);
+        if (work != nullptr) co_await (*work.*job)->catch_up();
+    }
+}
+
+Task<Result<void>> Reconciler::pull(base::DiskId disk, objects::BlobPlace blob, base::Slot slot) {
     if (slot.value >= blob.shape.width()) co_return fail(Code::kInvalid, "no such slot");
+    const DiskWorkPtr work = work_on(disk);
+    if (work == nullptr) co_return std::unexpected(objects::out_of_use(disk));
+    constexpr Repairer::Pace kPace = Repairer::Pace::kUrgent;
     const shards::ShardId shard{blob.blob, slot};
-    const bool is_whole = co_await repairer_.is_whole(shard, blob.shape, Repairer::Pace::kUrgent);
+    const bool is_whole = co_await repairer_.is_whole(&work->context, shard, blob.shape, kPace);
     if (is_whole) co_return Result<void>{};
-    auto restored = co_await repairer_.restore(std::move(blob), slot, Repairer::Pace::kUrgent);
+    auto restored = co_await repairer_.restore(&work->context, std::move(blob), slot, kPace);
     co_return restored;
 }
 
@@ -111,47 +194,57 @@ Task<Result<std::string>> Reconciler::serve_pull(std::string payload) {
     co_return std::string();
 }
 
-// Shards restored in the last seconds, bytes.
-std::uint64_t Reconciler::bytes_per_s() {
-    const Mark now{context_.now(), repairer_.restored().bytes};
-    if (now.at - newer_.at >= kRateSpan) older_ = std::exchange(newer_, now);
-    const auto span_ms = static_cast<std::uint64_t>((now.at - older_.at).count()) / 1000;
-    return (now.bytes - older_.bytes) * 1000 / std::max<std::uint64_t>(1, span_ms);
+void Reconciler::note_suspect(const base::DiskId& disk, const shards::ShardId& shard) {
+    if (const DiskWorkPtr work = work_on(disk)) work->walker.note_suspect(shard);
+}
+
+objects::Holding Reconciler::holding_of(const base::DiskId& disk, const shards::ShardId& shard,
+                                        objects::Holding found) const {
+    const DiskWorkPtr work = work_on(disk);
+    return work ? work->walker.holding_of(shard, found) : objects::Holding::kUnknown;
+}
+
+proto::ShardGaps Reconciler::gaps_of(const base::DiskId& disk) const {
+    const DiskWorkPtr work = work_on(disk);
+    return work ? work->walker.gaps() : proto::ShardGaps();
+}
+
+ReconcileReport Reconciler::report_of(const base::DiskId& disk) {
+    const DiskWorkPtr work = work_on(disk);
+    return work ? work->report() : ReconcileReport();
 }
 
 ReconcileReport Reconciler::report() {
-    const Walker::Report walk = walker_.report();
-    const Scrubber::Report scrub = scrubber_.report();
+    ReconcileReport report = of_former_disks_;
+    const std::vector<DiskWorkPtr> disks = disks_.all();
+    for (const DiskWorkPtr& disk : disks) {
+        const ReconcileReport one = disk->report();
+        add_work_done(&report, one);
+        report.missing += one.missing;
+        report.moving += one.moving;
+        report.damaged += one.damaged;
+        report.extra += one.extra;
+        report.beyond_repair += one.beyond_repair;
+        report.unchecked_percent = std::max(report.unchecked_percent, one.unchecked_percent);
+        report.scrub_percent += disk->is_scrubbed ? 100 : one.scrub_percent;
+    }
+    if (!disks.empty()) report.scrub_percent /= static_cast<std::uint32_t>(disks.size());
+    report.scrub_passes = scrub_passes_;
+    report.degraded_blobs = repair_.degraded_blobs();
+    report.restored_blobs = repairer_.restored().blobs;
+    report.restored_bytes = repairer_.restored().bytes;
+    rate_.complete(context_.now(), &report);
     const Reencoder::Report reencoded = reencoder_.report();
-    const Repairer::Totals restored = repairer_.restored();
-    ReconcileReport report;
-    report.missing = walk.missing;
-    report.moving = walk.moving;
-    report.damaged = walk.damaged;
-    report.extra = orphans_.extra();
-    report.degraded_blobs = walk.degraded;
-    report.beyond_repair = walk.beyond_repair;
-    report.restored_blobs = restored.blobs;
-    report.restored_bytes = restored.bytes;
-    report.bytes_per_s = bytes_per_s();
-    const std::uint64_t backlog = report.backlog_bytes();
-    if (report.bytes_per_s > 0) report.left_s = backlog / report.bytes_per_s;
-    report.settled_slots = walk.settled;
-    report.scrubbed_bytes = scrub.bytes;
-    report.scrub_passes = scrub.passes;
-    report.scrub_percent = scrub.percent;
-    report.scrub_damaged = scrub.damaged;
-    report.unchecked_percent =
-        std::max(walker_.unchecked_percent(), stocktaking_.unchecked_percent());
     report.reencoded_blobs = reencoded.blobs;
     report.reencoded_bytes = reencoded.bytes;
     missing_gauge_.set(static_cast<std::int64_t>(report.missing.blobs));
     moving_gauge_.set(static_cast<std::int64_t>(report.moving.blobs));
     damaged_gauge_.set(static_cast<std::int64_t>(report.damaged.blobs));
-    backlog_bytes_gauge_.set(static_cast<std::int64_t>(backlog));
+    backlog_bytes_gauge_.set(static_cast<std::int64_t>(report.backlog_bytes()));
     rate_gauge_.set(static_cast<std::int64_t>(report.bytes_per_s));
     left_gauge_.set(static_cast<std::int64_t>(report.left_s));
     degraded_gauge_.set(static_cast<std::int64_t>(report.degraded_blobs));
+    scrub_gauge_.set(report.scrub_percent);
     return report;
 }
 

@@ -1,4 +1,4 @@
-// The reconciler of one node: the jobs that make its disk match the metadata.
+// The reconciler of one node: the jobs that make its disks match the metadata.
 //
 // - walker.h finds missing, damaged and moving shards, and repairer.h restores them;
 //   repair_jobs.h runs them.
@@ -7,6 +7,7 @@
 // - reencode.h stores blobs anew in another profile; resealer.h follows a rotated master key.
 // - expirer.h carries out lifecycle rules; usage_counter.h keeps the usage counted.
 // - compaction.h rewrites segments that have become sparse.
+// - disks/ holds what each disk has for itself: a walk, a scrub, orphans and compaction.
 // - losses/ reports on objects that are at risk or lost, and helps with lost ones.
 //
 // Each job runs at its own pace. All work follows from the metadata and the index of shards, so a
@@ -23,17 +24,14 @@
 #include "objects/repair.h"
 #include "reconcile/collector.h"
 #include "reconcile/context.h"
+#include "reconcile/disks/disk_work.h"
 #include "reconcile/losses/losses.h"
 #include "reconcile/losses/lost_bytes.h"
 #include "reconcile/losses/risk_survey.h"
-#include "reconcile/orphans.h"
 #include "reconcile/reencode.h"
 #include "reconcile/repair_jobs.h"
 #include "reconcile/repairer.h"
 #include "reconcile/resealer.h"
-#include "reconcile/scrub.h"
-#include "reconcile/stocktaking.h"
-#include "reconcile/walker.h"
 #include "runtime/sync.h"
 
 namespace hamster::reconcile {
@@ -46,22 +44,28 @@ class Reconciler : public objects::Repair {
     Reconciler(const Reconciler&) = delete;
     Reconciler& operator=(const Reconciler&) = delete;
 
-    // Starts the jobs. They end with DataPath::stop().
+    // Starts the jobs, for the disks that are in use now. They end with DataPath::stop().
     void start();
-    runtime::Task<void> stop() override { return jobs_.stop(); }
+    runtime::Task<void> stop() override;
+    // For a disk that comes into use later. Does nothing if it has the disk.
+    void add_disk(objects::LocalDiskPtr disk);
+    // After LocalDisks::take_out(). Waits for its jobs, so a drive that hangs must be cut off.
+    runtime::Task<void> remove_disk(base::DiskId disk);
     // Lets the jobs that restore, remove or rewrite catch up: for tests and the simulator. Any
     // loop.
     runtime::Task<void> run_once();
     // Begins to read every shard of this node anew, at the rate of repair. Answers what
     // ReconcileReport::scrub_passes will be when that is done.
     std::uint64_t scrub_now();
-    // What it has to do and has done.
+    // What it has to do and has done, on all disks that are in use.
     [[nodiscard]] ReconcileReport report();
-    // For the counts of what survives.
-    [[nodiscard]] proto::ShardGaps gaps() const { return walker_.gaps(); }
-    // As Walker's.
-    void doubt_all() { walker_.doubt_all(); }
-    [[nodiscard]] bool doubts_all() const { return walker_.doubts_all(); }
+    // These two are empty for a disk that is not in use.
+    [[nodiscard]] ReconcileReport report_of(const base::DiskId& disk);
+    [[nodiscard]] proto::ShardGaps gaps_of(const base::DiskId& disk) const;
+    [[nodiscard]] proto::ShardGaps gaps() const { return gaps_of(context_.node->disks.first()); }
+    // As Walker's, also for disks that come later.
+    void doubt_all();
+    [[nodiscard]] bool doubts_all() const;
     // For the operator: which versions are at risk or lost, and what can be done about lost ones.
     RiskSurvey& risk_survey() { return risk_survey_; }
     Losses& losses() { return losses_; }
@@ -73,42 +77,36 @@ class Reconciler : public objects::Repair {
     runtime::Task<Result<std::string>> serve_remove(std::string payload) override {
         return collector_.serve_remove(std::move(payload));
     }
-    void note_suspect(const base::DiskId& /*disk*/, const shards::ShardId& shard) override {
-        walker_.note_suspect(shard);
-    }
-    [[nodiscard]] objects::Holding holding_of(const base::DiskId& /*disk*/,
+    void note_suspect(const base::DiskId& disk, const shards::ShardId& shard) override;
+    [[nodiscard]] objects::Holding holding_of(const base::DiskId& disk,
                                               const shards::ShardId& shard,
-                                              objects::Holding found) const override {
-        return walker_.holding_of(shard, found);
-    }
+                                              objects::Holding found) const override;
 
   private:
     runtime::Task<void> round();
-    [[nodiscard]] std::uint64_t bytes_per_s();
+    runtime::Task<void> catch_up_each(std::shared_ptr<jobs::Job> DiskWork::* job);
+    [[nodiscard]] DiskWorkPtr work_on(const base::DiskId& disk) const;
+    Scrubber::Findings findings_on(base::DiskId disk);
+    void count_scrub_pass();
 
     const Options options_;
     const ReconcileContext context_;
-    runtime::Semaphore turns_{1};
     Repairer repairer_;
     Reencoder reencoder_;
-    Walker walker_;
-    RepairJobs repair_{&context_, &walker_, &repairer_, [this] { (void)report(); }};  // the gauges
     Collector collector_;
     Resealer resealer_;
-    OrphanScan orphans_;
     ParityCheck parity_;
-    Scrubber scrubber_;
-    Stocktaking stocktaking_{&context_, &walker_};
+    DiskWork::Shared shared_;
+    DisksAtWork disks_;
+    RepairJobs repair_{&context_, &disks_, &shared_.walkers, [this] { (void)report(); }};
     RiskSurvey risk_survey_{&context_};
     Losses losses_{&context_};
     std::unique_ptr<LostBytes> lost_bytes_ = make_lost_bytes(&context_);
-    // What had been restored at times some seconds apart, for the rate.
-    struct Mark {
-        runtime::Time at;
-        std::uint64_t bytes = 0;
-    };
-    Mark older_{context_.now()};
-    Mark newer_{context_.now()};
+    RestoreRate rate_{context_.now(), 0};
+    ReconcileReport of_former_disks_;  // what was done on them
+    std::uint64_t scrub_passes_ = 0;   // over all disks
+    bool is_scrub_asked_ = false;      // the present one
+    bool has_doubted_ = false;
     base::Gauge& missing_gauge_;
     base::Gauge& moving_gauge_;
     base::Gauge& damaged_gauge_;
@@ -116,11 +114,12 @@ class Reconciler : public objects::Repair {
     base::Gauge& rate_gauge_;
     base::Gauge& left_gauge_;
     base::Gauge& degraded_gauge_;
-    base::Metrics* metrics_;
+    base::Gauge& scrub_gauge_;
     jobs::Group jobs_;
-    std::vector<std::shared_ptr<jobs::Job>> round_;  // of run_once(), in its order
-    std::shared_ptr<jobs::Job> urgent_;
-    std::shared_ptr<jobs::Job> scrub_;
+    std::shared_ptr<jobs::Job> urgent_;  // null before start()
+    // Of run_once(), in its order.
+    std::vector<std::shared_ptr<jobs::Job>> before_orphans_;
+    std::vector<std::shared_ptr<jobs::Job>> after_orphans_;
 };
 
 }  // namespace hamster::reconcile

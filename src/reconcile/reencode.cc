@@ -78,10 +78,13 @@ jobs::Spec Reencoder::job() {
 jobs::Step Reencoder::step(jobs::Job* job) {
     pass_.begin(job);
     CO_TRY_ASSIGN(const proto::Layout layout, context_->metadata->here().layout());
-    if (!layout.has_reencode()) {
+    is_widening_ = !layout.has_reencode();
+    if (is_widening_) {
         co_await bookmark_.remove();
         co_await resolve_contradictions();
-        co_return pass_.end(jobs::Next::idle());
+        auto widened = co_await widen(layout);
+        CO_TRY(widened);
+        co_return pass_.end(std::move(*widened));
     }
     at_once_ = {};
     const std::uint64_t place = co_await bookmark_.open(layout.reencode().SerializeAsString());
@@ -133,35 +136,24 @@ Task<bool> Reencoder::reencode_page(std::vector<meta::BlobEntry> blobs, proto::R
         at_once_.note(go_on.size(), context_->now() - begun);
         // Most likely the next one would fail as well.
         if (std::ranges::find(go_on, false) != go_on.end()) {
-            bookmark_.move_to(partition + 1U);
+            if (!is_widening_) bookmark_.move_to(partition + 1U);
             co_return false;
         }
         pass_.note_partition(partition);
-        if (!pass_.has_worked()) continue;
+        if (is_widening_ || !pass_.has_worked()) continue;
         bookmark_.move_to(partition);
         co_await bookmark_.save();
     }
     co_return true;
 }
 
-Result<Reencoder::Members> Reencoder::members_of(const meta::View& view) {
-    TRY_ASSIGN(const auto rows, view.nodes());
-    Members members;
-    for (const proto::Node& row : rows) {
-        const auto id = base::NodeId::from_bytes(row.node_id());
-        if (id) (row.leaving() ? members.leaving : members.staying).push_back(*id);
-    }
-    std::ranges::sort(members.staying);
-    std::ranges::sort(members.leaving);
-    return members;
-}
-
-bool Reencoder::is_mine(const Members& members, const meta::PartitionPlaces& places) const {
-    for (const auto* group : {&members.staying, &members.leaving}) {
-        for (const base::NodeId& node : places.nodes) {
-            if (!std::ranges::binary_search(*group, node)) continue;
-            if (context_->is_self(node)) return true;
-            if (context_->is_up(node)) return false;
+// Only members do anything, those that are leaving as the last ones.
+Result<bool> Reencoder::is_mine(MemberDisks* members, const meta::PartitionPlaces& places) const {
+    for (const bool is_leaving : {false, true}) {
+        for (const base::DiskId& id : places.nodes) {
+            TRY_ASSIGN(const MemberDisk disk, members->of(id));
+            if (!disk.is_member || disk.is_node_leaving != is_leaving) continue;
+            if (context_->is_up(disk.node)) return context_->is_self(disk.node);
         }
     }
     return false;
@@ -170,13 +162,14 @@ bool Reencoder::is_mine(const Members& members, const meta::PartitionPlaces& pla
 Result<std::vector<meta::BlobEntry>> Reencoder::next(const meta::View& view,
                                                      const proto::Reencode& wanted,
                                                      Cursor* cursor) const {
-    TRY_ASSIGN(const Members members, members_of(view));
+    MemberDisks members(context_, &view);
     std::vector<meta::BlobEntry> found;
     const TimeSlice time_slice(context_);
     for (std::size_t room = kPage; room > 0 && cursor->partition < cursor->end;) {
         TRY_ASSIGN(const auto places, view.places(cursor->partition));
         std::vector<meta::BlobEntry> blobs;
-        if (is_mine(members, places)) {
+        TRY_ASSIGN(const bool is_own, is_mine(&members, places));
+        if (is_own) {
             TRY_ASSIGN(blobs, view.blobs_of(cursor->partition, cursor->after, room));
         }
         const bool is_last = blobs.size() < room;
@@ -197,11 +190,15 @@ Result<std::optional<proto::Blob>> Reencoder::to_do(const meta::View& view, base
                                                     const proto::Reencode& wanted) const {
     TRY_ASSIGN(const proto::Layout layout, view.layout());
     const proto::Reencode& now = layout.reencode();
-    const bool is_wanted = layout.has_reencode() && now.k() == wanted.k() && now.m() == wanted.m();
+    const erasure::Profile profile = is_widening_ ? erasure::Profile{layout.k(), layout.m()}
+                                                  : erasure::Profile{now.k(), now.m()};
+    const bool is_wanted = layout.has_reencode() != is_widening_ &&
+                           profile == erasure::Profile{wanted.k(), wanted.m()};
     if (!is_wanted) return std::nullopt;
-    TRY_ASSIGN(const Members members, members_of(view));
+    MemberDisks members(context_, &view);
     TRY_ASSIGN(const auto places, view.places(base::partition_of(blob)));
-    if (!is_mine(members, places)) return std::nullopt;
+    TRY_ASSIGN(const bool is_own, is_mine(&members, places));
+    if (!is_own) return std::nullopt;
     return view.blob(blob);
 }
 
@@ -229,7 +226,7 @@ Task<bool> Reencoder::is_worth_a_try(const meta::BlobEntry* entry) {
 // A failure leaves everything as it was. A blob that cannot be opened is no reason to leave the
 // others; what hinders the new one would hinder all of them.
 Task<bool> Reencoder::try_one(meta::BlobEntry entry, proto::Reencode wanted) {
-    if (objects::profile_of(entry.blob.size(), wanted).width() > context_->nodes_up()) {
+    if (objects::profile_of(entry.blob.size(), wanted).width() > context_->count_disks().up) {
         note_failure(entry.id, {Code::kUnavailable, "too few nodes are up"});
         co_return true;  // smaller ones may find enough, and this one has cost nothing
     }

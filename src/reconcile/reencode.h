@@ -4,6 +4,9 @@
 // the first that is up does the work; if two do, the second command is refused. A blob in
 // another profile is still to be done; the bookmark only says where to look first.
 //
+// By itself it also widens the blobs that were written narrower, once their disks are back. The
+// metadata lists them.
+//
 // A new blob replaces an old one only if both bodies have the same hash. A shard may hold wrong
 // bytes with a valid checksum, after a fault of memory. Then the body is read again without one
 // shard after the other, until the hash is right. Control loop.
@@ -21,6 +24,7 @@
 #include "meta/view/view.h"
 #include "reconcile/batch_size.h"
 #include "reconcile/context.h"
+#include "reconcile/disks/member_disks.h"
 #include "reconcile/pacer.h"
 #include "reconcile/seldom.h"
 
@@ -31,6 +35,8 @@ class Reencoder {
     Reencoder(const ReconcileContext* context, base::Metrics* metrics);
 
     [[nodiscard]] jobs::Spec job();
+    // The next step looks for narrowed blobs, whenever the last one did.
+    void make_due() { widen_at_ = context_->now(); }
     // The shards of this blob contradict each other: it is stored anew.
     void note_contradiction(const base::BlobId& blob) {
         if (!hopeless_.contains(blob)) contradicting_.insert(blob);
@@ -53,19 +59,19 @@ class Reencoder {
         std::optional<base::BlobId> after = {};
     };
     jobs::Step step(jobs::Job* job);
+    // reencode_narrowed.cc
+    jobs::Step widen(proto::Layout layout);
+    runtime::Task<Result<void>> widen_all(proto::Reencode wanted);
+    Result<std::vector<meta::BlobEntry>> next_narrowed(const meta::View& view,
+                                                       const proto::Reencode& wanted);
+    // reencode.cc
     // These two: false if the pass ends early.
     runtime::Task<Result<bool>> reencode_range(Cursor cursor, proto::Reencode wanted);
     runtime::Task<bool> reencode_page(std::vector<meta::BlobEntry> blobs, proto::Reencode wanted);
     // Blobs that are to be re-encoded by this node, from one page of rows.
     Result<std::vector<meta::BlobEntry>> next(const meta::View& view, const proto::Reencode& wanted,
                                               Cursor* cursor) const;
-    // The members, in id order: only these do anything, those that are leaving as the last ones.
-    struct Members {
-        std::vector<base::NodeId> staying;
-        std::vector<base::NodeId> leaving;
-    };
-    static Result<Members> members_of(const meta::View& view);
-    [[nodiscard]] bool is_mine(const Members& members, const meta::PartitionPlaces& places) const;
+    Result<bool> is_mine(MemberDisks* members, const meta::PartitionPlaces& places) const;
     // The blob as it is by now; nullopt: it is not to be done any more, or not by this node.
     Result<std::optional<proto::Blob>> to_do(const meta::View& view, base::BlobId blob,
                                              const proto::Reencode& wanted) const;
@@ -96,6 +102,10 @@ class Reencoder {
     const ReconcileContext* context_;
     Pass pass_{context_};
     jobs::Bookmark bookmark_{context_->control, "reencode"};
+    bool is_widening_ = false;  // in this step, which has no bookmark then
+    std::optional<base::BlobId> narrowed_after_;
+    runtime::Time widen_at_{INT64_MIN / 2};
+    Result<jobs::Next> widened_ = jobs::Next::idle();  // how the last such pass has ended
     BatchSize at_once_;
     Pacer pacer_;
     base::Counter& blobs_;

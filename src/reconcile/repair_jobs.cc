@@ -23,23 +23,24 @@ runtime::Micros RepairJobs::soon() const {
     return context_->interval() / 5 + std::chrono::milliseconds(1);
 }
 
-jobs::Spec RepairJobs::walk_job() {
-    return {.name = "walk", .every = context_->interval(), .step = [this](jobs::Job* job) {
-                return walk(job);
+jobs::Spec RepairJobs::walk_job(DiskWork* disk) {
+    return {.name = "walk", .every = context_->interval(), .step = [this, disk](jobs::Job* job) {
+                return walk(disk, job);
             }};
 }
 
-jobs::Step RepairJobs::walk(jobs::Job* job) {
-    if (!std::exchange(has_sampled_, true)) {
-        co_await walker_->take_sample(context_->metadata->here());
-        co_await walker_->renew_sample();
-        co_return walks_all_ ? Next::more() : Next::idle();
+jobs::Step RepairJobs::walk(DiskWork* disk, jobs::Job* job) {
+    if (!std::exchange(disk->has_sampled, true)) {
+        co_await disk->walker.take_sample(context_->metadata->here());
+        co_await disk->walker.renew_sample();
+        co_return disk->walks_all ? Next::more() : Next::idle();
     }
     const runtime::Time begun = context_->now();
-    if (const auto layout = context_->metadata->here().layout()) begun_layout_ = layout->version();
+    if (const auto layout = context_->metadata->here().layout())
+        disk->begun_layout = layout->version();
     Walker::Round round(context_, job);
-    co_await walker_->round(std::exchange(walks_all_, false), &round);
-    after_walk_();
+    co_await disk->walker.round(std::exchange(disk->walks_all, false), &round);
+    if (!context_->has_several_disks()) renew_gauges_();
     co_return end_round(round, begun);
 }
 
@@ -55,7 +56,7 @@ jobs::Step RepairJobs::urgent(jobs::Job* job) {
     const runtime::Time begun = context_->now();
     Walker::Round round(context_, job);
     is_in_urgent_round_ = true;
-    co_await walker_->urgent(&round);
+    co_await urgent_.run(&round);
     is_in_urgent_round_ = false;
     co_return end_round(round, begun);
 }
@@ -70,7 +71,7 @@ jobs::Spec RepairJobs::pressing_job() {
 // Overtakes an urgent round that has much to do, or that overload holds back.
 jobs::Step RepairJobs::pressing(jobs::Job* job) {
     Walker::Round round(context_, job);
-    if (is_in_urgent_round_) co_await walker_->pressing(&round);
+    if (is_in_urgent_round_) co_await urgent_.pressing(&round);
     co_return end_round(round, context_->now());
 }
 
@@ -95,31 +96,48 @@ jobs::Spec RepairJobs::repair_job() {
 }
 
 jobs::Step RepairJobs::show_repair(jobs::Job* job) {
-    const Walker::Report report = walker_->report();
-    Backlog left = report.missing;
-    // A shard that a reader has missed counts as damaged, with no bytes. Most are only on their
-    // way.
-    if (report.damaged.bytes > 0 || report.moving.blobs == 0) left += report.damaged;
-    auto next = show(job, report.repair, left, &repair_);
+    if (context_->has_several_disks()) renew_gauges_();  // not after each of so many walks
+    Backlog left;
+    bool has_lost = false;
+    bool is_unknown = false;
+    for (const DiskWorkPtr& disk : disks_->all()) {
+        const Walker::Report report = disk->walker.report();
+        left += report.missing;
+        // A shard that a reader has missed counts as damaged, with no bytes. Most are only on
+        // their way.
+        if (report.damaged.bytes > 0 || report.moving.blobs == 0) left += report.damaged;
+        has_lost |= report.beyond_repair > 0;
+        is_unknown |= disk->walker.doubts_all() || disk->walker.unchecked_percent() > 0;
+    }
+    Walker::Activity repair = walkers_->repair;
+    repair.has_more = urgent_.has_more();
+    auto next = show(job, repair, left, &repair_);
     if (!is_idle(next)) co_return next;
-    if (report.beyond_repair > 0) co_return Next::waits_for(kLostShards);
-    const bool is_unknown = walker_->doubts_all() || walker_->unchecked_percent() > 0;
+    if (has_lost) co_return Next::waits_for(kLostShards);
     co_return is_unknown ? Next::waits_for(kTheWalk) : Next::idle();
 }
 
-jobs::Spec RepairJobs::moves_job(jobs::Job* walk) {
-    return {.name = "moves", .every = soon(), .step = [this, walk](jobs::Job* job) {
-                return show_moves(job, walk);
+jobs::Spec RepairJobs::moves_job() {
+    return {.name = "moves", .every = soon(), .step = [this](jobs::Job* job) {
+                return show_moves(job);
             }};
 }
 
-jobs::Step RepairJobs::show_moves(jobs::Job* job, jobs::Job* walk) {
+jobs::Step RepairJobs::show_moves(jobs::Job* job) {
     CO_TRY_ASSIGN(const proto::Layout layout, context_->metadata->here().layout());
-    if (layout.version() != begun_layout_ && context_->now() - started_ >= soon()) walk->wake();
-    Walker::Report report = walker_->report();
-    report.moves.has_more |= layout.unsettled() > 0 && layout.version() != report.walked_layout;
-    auto next = show(job, report.moves, report.moving, &moves_);
-    const bool comes_second = next && next->what == kTheWalk && report.repair.in_work > 0;
+    Walker::Activity moves = walkers_->moves;
+    Backlog left;
+    for (const DiskWorkPtr& disk : disks_->all()) {
+        if (layout.version() != disk->begun_layout && context_->now() - started_ >= soon()) {
+            disk->walk_job->wake();
+        }
+        const Walker::Report report = disk->walker.report();
+        left += report.moving;
+        moves.has_more |= report.has_slots_to_settle ||
+                          (layout.unsettled() > 0 && layout.version() != report.walked_layout);
+    }
+    auto next = show(job, moves, left, &moves_);
+    const bool comes_second = next && next->what == kTheWalk && walkers_->repair.in_work > 0;
     if (comes_second) co_return Next::waits_for("repair, which comes first");
     co_return next;
 }

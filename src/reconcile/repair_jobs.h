@@ -1,7 +1,7 @@
-// The jobs of the Walker. Three do the work, side by side, so that what is urgent overtakes:
+// The jobs of the walkers. Three do the work, side by side, so that what is urgent overtakes:
 // `walk`, `urgent-repair` and `pressing-repair`. One batch can have both lost shards and shards
 // that move. So two others, `repair` and `moves`, add up for the operator how each kind gets on,
-// and why it waits. Control loop.
+// and why it waits. Each disk has its own `walk`; the others are for the whole node. Control loop.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "reconcile/context.h"
+#include "reconcile/disks/urgent_repair.h"
 #include "reconcile/seldom.h"
 #include "reconcile/walker.h"
 
@@ -17,21 +18,21 @@ namespace hamster::reconcile {
 
 class RepairJobs {
   public:
-    RepairJobs(const ReconcileContext* context, Walker* walker, const Repairer* repairer,
-               std::function<void()> after_walk)
+    RepairJobs(const ReconcileContext* context, const DisksAtWork* disks,
+               const Walker::Shared* walkers, std::function<void()> renew_gauges)
         : context_(context),
-          walker_(walker),
-          repairer_(repairer),
-          after_walk_(std::move(after_walk)) {}
+          disks_(disks),
+          walkers_(walkers),
+          repairer_(walkers->repairer),
+          renew_gauges_(std::move(renew_gauges)) {}
 
-    [[nodiscard]] jobs::Spec walk_job();
+    [[nodiscard]] jobs::Spec walk_job(DiskWork* disk);
     [[nodiscard]] jobs::Spec urgent_job();
     [[nodiscard]] jobs::Spec pressing_job();
     [[nodiscard]] jobs::Spec repair_job();
     // It wakes `walk` when the layout changes.
-    [[nodiscard]] jobs::Spec moves_job(jobs::Job* walk);
-    // The next walk looks at every partition.
-    void make_due() { walks_all_ = true; }
+    [[nodiscard]] jobs::Spec moves_job();
+    [[nodiscard]] std::uint64_t degraded_blobs() const { return urgent_.degraded(); }
 
   private:
     // What the last step of `repair` or `moves` has seen.
@@ -43,24 +44,23 @@ class RepairJobs {
         std::uint64_t total_bytes = 0;
     };
 
-    jobs::Step walk(jobs::Job* job);
+    jobs::Step walk(DiskWork* disk, jobs::Job* job);
     jobs::Step urgent(jobs::Job* job);
     jobs::Step pressing(jobs::Job* job);
     jobs::Next end_round(const Walker::Round& round, runtime::Time begun);
     jobs::Step show_repair(jobs::Job* job);
-    jobs::Step show_moves(jobs::Job* job, jobs::Job* walk);
+    jobs::Step show_moves(jobs::Job* job);
     Result<jobs::Next> show(jobs::Job* job, const Walker::Activity& now, Backlog left, Seen* seen);
     [[nodiscard]] runtime::Micros soon() const;
 
     const ReconcileContext* context_;
-    Walker* walker_;
+    const DisksAtWork* disks_;
+    const Walker::Shared* walkers_;
     const Repairer* repairer_;
-    std::function<void()> after_walk_;
+    std::function<void()> renew_gauges_;
+    UrgentRepair urgent_{context_, disks_};
     const runtime::Time started_ = context_->now();
-    bool has_sampled_ = false;
-    bool walks_all_ = false;
     bool is_in_urgent_round_ = false;
-    std::uint64_t begun_layout_ = 0;  // its version when the last walk began
     Seen repair_;
     Seen moves_;
     std::map<Code, Seldom> told_;

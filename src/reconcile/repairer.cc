@@ -14,7 +14,7 @@
 
 namespace hamster::reconcile {
 
-using base::NodeId;
+using base::DiskId;
 using base::Slot;
 using runtime::Task;
 
@@ -22,16 +22,12 @@ namespace {
 
 using Slices = std::vector<base::Buffer>;
 
-std::unexpected<Error> wrong_length() {
-    return fail(Code::kCorrupt, "a slice does not have the length its blob says");
-}
-
 // Finds the slices of one shard. Made on the control loop, in the frame of who restores the shard;
 // all calls of stripe() run on one loop.
 class Rebuild {
   public:
     // `asks_all`: also nodes that are likely not to answer, which takes its time.
-    Rebuild(const ReconcileContext* context, objects::BlobPlace blob, Slot slot, bool asks_all)
+    Rebuild(const DiskContext* context, objects::BlobPlace blob, Slot slot, bool asks_all)
         : context_(context),
           blob_(std::move(blob)),
           slot_(slot),
@@ -39,7 +35,7 @@ class Rebuild {
         // This node first: no network. Dying disks late, and who is likely not to answer last.
         std::multimap<objects::ReadRank, objects::BlobPlace::Shard> ranked;
         for (const objects::BlobPlace::Shard& shard : blob_.shards) {
-            const bool is_own = shard.slot == slot && context->is_self(shard.node);
+            const bool is_own = shard.slot == slot && context->is_here(shard.node);
             if (is_own || shard.slot.value >= blob_.shape.width()) continue;
             ranked.emplace(context->data_path->health().read_rank(shard.node), shard);
         }
@@ -55,12 +51,12 @@ class Rebuild {
 
     // kUnavailable, kCorrupt: as of restore().
     Task<Result<base::Buffer>> stripe(std::uint32_t stripe) {
-        auto mine = co_await read_here(slot_, stripe);
+        auto mine = co_await read_from(context_->disk->id, slot_, stripe);
         if (mine) co_return mine;
         auto copied = co_await read_slot(slot_, stripe);
         if (copied) co_return copied;
         auto rebuilt = co_await rebuild(stripe);
-        // The place that cannot be reached may have it, and so may this node's own file that could
+        // The place that cannot be reached may have it, and so may this disk's own file that could
         // not be opened.
         const bool is_hopeless = !rebuilt && rebuilt.error().code == Code::kCorrupt &&
                                  copied.error().code != Code::kUnavailable &&
@@ -72,16 +68,14 @@ class Rebuild {
   private:
     struct Place {
         Slot slot;
-        NodeId node;
+        DiskId disk;
         bool is_away = false;   // did not answer: not asked again
         bool is_empty = false;  // has no such shard
     };
 
-    Task<Result<base::Buffer>> read_here(Slot slot, std::uint32_t stripe) {
-        auto read = co_await context_->shards->read({blob_.blob, slot}, stripe);
-        CO_TRY_ASSIGN(base::Buffer slice, read);
-        if (slice.size() != blob_.shape.slice_length(stripe)) co_return wrong_length();
-        co_return slice;
+    Task<Result<base::Buffer>> read_from(DiskId disk, Slot slot, std::uint32_t stripe) {
+        return context_->read_slice(disk, {{blob_.blob, slot}, stripe},
+                                    blob_.shape.slice_length(stripe));
     }
 
     // From the first place of the slot that gives it. kUnavailable: one that may have it does not
@@ -92,12 +86,7 @@ class Rebuild {
             if (places_[i].slot != slot || places_[i].is_empty) continue;
             is_any_away |= places_[i].is_away;
             if (places_[i].is_away) continue;
-            const NodeId node = places_[i].node;
-            auto reading = context_->is_self(node) ? read_here(slot, stripe)
-                                                   : context_->data_path->client().read_remote(
-                                                         node, {{blob_.blob, slot}, stripe},
-                                                         blob_.shape.slice_length(stripe));
-            auto read = co_await std::move(reading);
+            auto read = co_await read_from(places_[i].disk, slot, stripe);
             if (read) co_return read;
             is_any_away |= note_failure(&places_[i], read.error(), stripe);
         }
@@ -107,8 +96,8 @@ class Rebuild {
 
     // True: the place may have it all the same.
     bool note_failure(Place* place, const Error& error, std::uint32_t stripe) {
-        LOG_DEBUG("objects", "blob {} slot {} stripe {} from node {}: {}", blob_.blob.hex(),
-                  place->slot.value, stripe, place->node.hex(), error.context);
+        LOG_DEBUG("objects", "blob {} slot {} stripe {} from disk {}: {}", blob_.blob.hex(),
+                  place->slot.value, stripe, place->disk.hex(), error.context);
         switch (error.code) {
             case Code::kNotFound:
                 place->is_empty = true;
@@ -168,7 +157,7 @@ class Rebuild {
         co_return std::move(slices[slot_.value]);
     }
 
-    const ReconcileContext* context_;
+    const DiskContext* context_;
     const objects::BlobPlace blob_;
     const Slot slot_;
     const erasure::Codec codec_;
@@ -185,18 +174,17 @@ static_assert(std::size_t{Repairer::kStripesAtOnce} * (erasure::kMaxSlots + 1) *
               Repairer::kMemory);
 
 // Whether the blob lacks shards and can lose no other, as long as `wanted` is not restored here. A
-// slot whose old node is down does not count, wherever it is to go. Unknown: it can lose none.
-bool has_none_to_spare(const ReconcileContext& context, const objects::BlobPlace& blob,
-                       Slot wanted) {
+// slot whose old disk is down does not count, wherever it is to go. Unknown: it can lose none.
+bool has_none_to_spare(const DiskContext& context, const objects::BlobPlace& blob, Slot wanted) {
     const auto places = context.metadata->here().places(base::partition_of(blob.blob));
     if (!places) return true;
     std::set<std::uint8_t> in_reach;
     for (const objects::BlobPlace::Shard& shard : blob.shards) {
-        const bool is_own = shard.slot == wanted && context.is_self(shard.node);
-        if (!is_own && context.is_up(shard.node)) in_reach.insert(shard.slot.value);
+        const bool is_own = shard.slot == wanted && context.is_here(shard.node);
+        if (!is_own && context.is_disk_up(shard.node)) in_reach.insert(shard.slot.value);
     }
     for (const auto& source : places->sources) {
-        if (!context.is_up(source.node)) in_reach.erase(source.slot.value);
+        if (!context.is_disk_up(source.node)) in_reach.erase(source.slot.value);
     }
     return in_reach.size() <= blob.shape.k() && in_reach.size() < blob.shape.width();
 }
@@ -212,7 +200,7 @@ struct Allowance {
 
 // Writes one shard anew. It decides on the control loop, and hands the bytes to `loop`.
 struct ShardCopy {
-    const ReconcileContext* context;
+    const DiskContext* context;
     Rebuild* rebuild;
     runtime::Executor loop;
     const Allowance* allowance;  // null: no limit
@@ -289,8 +277,7 @@ struct ShardCopy {
 
 Repairer::Repairer(const ReconcileContext* context, std::vector<runtime::Executor> loops,
                    base::Metrics* metrics)
-    : context_(context),
-      loops_(std::move(loops)),
+    : loops_(std::move(loops)),
       pacer_(context, Pacer::Work::kRepair, nullptr, metrics),
       window_(&context->control->clock),
       blobs_(metrics->counter("hamster_repaired_shards_total",
@@ -301,69 +288,75 @@ Repairer::Repairer(const ReconcileContext* context, std::vector<runtime::Executo
     if (loops_.empty()) loops_.push_back(context->control->executor);
 }
 
-Result<bool> Repairer::is_present(const shards::ShardId& shard, const objects::Shape& shape) const {
-    TRY_ASSIGN(const auto found, context_->shards->find(shard));
-    return found && found->bytes == shape.shard_bytes() && found->slices == shape.stripes();
+Repairer::Totals Repairer::restored_on(const DiskId& disk) const {
+    const auto found = restored_on_.find(disk);
+    return found == restored_on_.end() ? Totals{} : found->second;
 }
 
-Task<bool> Repairer::is_whole(shards::ShardId shard, objects::Shape shape, Pace pace) {
-    const Result<bool> present = is_present(shard, shape);
-    if (!present || !*present) co_return false;
-    auto home = co_await context_->shards->verify_home(shard);
+Task<bool> Repairer::is_whole(const DiskContext* disk, shards::ShardId shard, objects::Shape shape,
+                              Pace pace) {
+    const auto found = co_await disk->shards->look_up(shard);
+    if (!found || !is_present(*found, shape)) co_return false;
+    auto home = co_await disk->shards->verify_home(shard);
     if (!home) co_return false;
     const std::uint32_t stripes = shape.stripes();
-    for (std::uint32_t i = 0; i < stripes && !context_->is_stopping(); ++i) {
+    for (std::uint32_t i = 0; i < stripes && !disk->is_stopping(); ++i) {
         const std::uint32_t length = shape.slice_length(i);
         if (pace != Pace::kUrgent) {
-            co_await pacer_.take(length, context_->options->repair_bytes_per_s, nullptr);
+            co_await pacer_.take(length, disk->options->repair_bytes_per_s, nullptr);
         }
-        auto read = co_await context_->shards->read(shard, i);
+        auto read = co_await disk->shards->read(shard, i);
         if (!read || read->size() != length) co_return false;
         ++slices_;
     }
-    co_return !context_->is_stopping();
+    co_return !disk->is_stopping();
 }
 
 // At most one at a time restores a shard: whoever comes second looks at what the first one made.
-Task<Result<void>> Repairer::restore(objects::BlobPlace blob, Slot slot, Pace pace) {
+Task<Result<void>> Repairer::restore(const DiskContext* disk, objects::BlobPlace blob, Slot slot,
+                                     Pace pace) {
     if (slot.value >= blob.shape.width()) co_return fail(Code::kInvalid, "no such slot");
     const shards::ShardId shard{blob.blob, slot};
     const bool is_pressing =
         pace == Pace::kDamaged || pace == Pace::kUrgent ||
-        (context_->overload().is_anywhere() && has_none_to_spare(*context_, blob, slot));
+        (disk->overload().is_anywhere() && has_none_to_spare(*disk, blob, slot));
     pressing_ += is_pressing ? 1 : 0;
+    const std::pair work{disk->disk->id, shard};
     bool has_waited = false;
-    while (under_way_.contains(shard)) {
+    while (under_way_.contains(work)) {
         has_waited = true;
         co_await ended_.wait();
     }
-    under_way_.insert(shard);
+    under_way_.insert(work);
     bool is_done = false;
-    if (has_waited) is_done = co_await is_whole(shard, blob.shape, pace);
+    if (has_waited) is_done = co_await is_whole(disk, shard, blob.shape, pace);
     Result<void> restored;
-    if (!is_done) restored = co_await restore_alone(std::move(blob), slot, pace);
-    under_way_.erase(shard);
+    if (!is_done) restored = co_await restore_alone(disk, std::move(blob), slot, pace);
+    under_way_.erase(work);
     pressing_ -= is_pressing ? 1 : 0;
     ended_.notify_all();
+    if (!restored && disk->disk->is_out())
+        co_return std::unexpected(objects::out_of_use(disk->disk->id));
     co_return restored;
 }
 
-Task<Result<void>> Repairer::restore_alone(objects::BlobPlace blob, Slot slot, Pace pace) {
-    if (context_->is_stopping()) co_return fail(Code::kUnavailable, "the node is stopping");
+Task<Result<void>> Repairer::restore_alone(const DiskContext* disk, objects::BlobPlace blob,
+                                           Slot slot, Pace pace) {
+    if (disk->is_stopping()) co_return fail(Code::kUnavailable, "the node is stopping");
     // Nothing is fetched that finds no place: the next round comes when there may be space.
-    if (context_->shards->is_full()) co_return fail(Code::kNoSpace, "the disk is full");
+    if (disk->shards->is_full()) co_return fail(Code::kNoSpace, "the disk is full");
     const shards::ShardId shard{blob.blob, slot};
     const std::uint64_t bytes = blob.shape.shard_bytes();
     const std::size_t memory = memory_to_repair(blob.shape);
-    Rebuild rebuild(context_, std::move(blob), slot, pace == Pace::kUrgent);
-    const auto is_held_back = [this, &rebuild, slot] {
-        return pressing_ == 0 && context_->is_overload_at(rebuild.blob()) &&
-               !has_none_to_spare(*context_, rebuild.blob(), slot);
+    Rebuild rebuild(disk, std::move(blob), slot, pace == Pace::kUrgent);
+    const auto is_held_back = [this, disk, &rebuild, slot] {
+        return pressing_ == 0 && !disk->is_stopping() && disk->is_overload_at(rebuild.blob()) &&
+               !has_none_to_spare(*disk, rebuild.blob(), slot);
     };
     const Allowance allowance{
-        &pacer_, context_->options->repair_bytes_per_s, is_held_back, &window_,
+        &pacer_, disk->options->repair_bytes_per_s, is_held_back, &window_,
         pace == Pace::kBackground ? FetchWindow::Rank::kSecond : FetchWindow::Rank::kFirst};
-    const ShardCopy copy{context_, &rebuild, loops_[next_loop_++ % loops_.size()],
+    const ShardCopy copy{disk, &rebuild, loops_[next_loop_++ % loops_.size()],
                          pace == Pace::kUrgent ? nullptr : &allowance, &slices_};
     runtime::Semaphore& room = pace == Pace::kUrgent ? urgent_memory_ : memory_;
     co_await room.acquire(memory);
@@ -375,6 +368,9 @@ Task<Result<void>> Repairer::restore_alone(objects::BlobPlace blob, Slot slot, P
     }
     blobs_.add();
     bytes_.add(bytes);
+    Totals& totals = restored_on_[disk->disk->id];
+    ++totals.blobs;
+    totals.bytes += bytes;
     co_return Result<void>{};
 }
 

@@ -1,7 +1,7 @@
-// Restores one shard on this node; this is where a lost shard is rebuilt. Each slice is copied from
-// another place of the same slot, or computed from any k other slices of its stripe. Each stripe
-// chooses its sources anew, so shards that are damaged in different stripes can repair each other.
-// Good slices of the old shard are used too.
+// Restores a shard on a disk of this node. All disks share its pace and memory. Each slice is
+// copied from another place of the same slot, or computed from any k other slices of its stripe.
+// Each stripe chooses its sources anew, so shards that are damaged in different stripes can repair
+// each other. Good slices of the old shard are used too.
 //
 // The new shard is written beside the old one, and replaces it only when it is whole. Repair never
 // removes anything.
@@ -16,7 +16,10 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "base/metrics.h"
@@ -49,35 +52,41 @@ class Repairer {
              base::Metrics* metrics);
 
     // kUnavailable: too few slices are within reach now; kCorrupt: fewer than k are left, the shard
-    // cannot be restored; kNoSpace, kIo: of this node's disk.
-    runtime::Task<Result<void>> restore(objects::BlobPlace blob, base::Slot slot, Pace pace);
+    // cannot be restored; kNoSpace, kIo: of the disk.
+    runtime::Task<Result<void>> restore(const DiskContext* disk, objects::BlobPlace blob,
+                                        base::Slot slot, Pace pace);
     // Whether the shard is here and every byte of it verifies. Reads all of it; an error of
     // the disk counts as damage.
-    runtime::Task<bool> is_whole(shards::ShardId shard, objects::Shape shape, Pace pace);
-    // Whether the index has it in its right size. Reads nothing. Any loop.
-    [[nodiscard]] Result<bool> is_present(const shards::ShardId& shard,
-                                          const objects::Shape& shape) const;
+    runtime::Task<bool> is_whole(const DiskContext* disk, shards::ShardId shard,
+                                 objects::Shape shape, Pace pace);
+    // Whether what an index has found is the shard in its right size.
+    static bool is_present(const std::optional<shards::ShardInfo>& found,
+                           const objects::Shape& shape) {
+        return found && found->bytes == shape.shard_bytes() && found->slices == shape.stripes();
+    }
 
     struct Totals {
         std::uint64_t blobs = 0;
         std::uint64_t bytes = 0;
     };
     [[nodiscard]] Totals restored() const { return {blobs_.value(), bytes_.value()}; }
+    [[nodiscard]] Totals restored_on(const base::DiskId& disk) const;
     // Fetched or verified. It grows within a large shard, too.
     [[nodiscard]] std::uint64_t slices() const { return slices_; }
     [[nodiscard]] bool is_held_back() const { return pacer_.holds_back(); }
 
   private:
-    runtime::Task<Result<void>> restore_alone(objects::BlobPlace blob, base::Slot slot, Pace pace);
+    runtime::Task<Result<void>> restore_alone(const DiskContext* disk, objects::BlobPlace blob,
+                                              base::Slot slot, Pace pace);
 
-    const ReconcileContext* context_;
     std::vector<runtime::Executor> loops_;  // at least one
     std::size_t next_loop_ = 0;
     Pacer pacer_;
     FetchWindow window_;
     runtime::Semaphore memory_{kMemory};         // of what goes on in the background
     runtime::Semaphore urgent_memory_{kMemory};  // of what a client waits for: it passes that
-    std::set<shards::ShardId> under_way_;
+    std::set<std::pair<base::DiskId, shards::ShardId>> under_way_;
+    std::map<base::DiskId, Totals> restored_on_;
     runtime::Signal ended_;
     std::size_t pressing_ = 0;  // calls of restore() that are
     std::uint64_t slices_ = 0;

@@ -24,7 +24,7 @@ constexpr std::size_t kMaxPassedBy = 64 * 1024;
 
 }  // namespace
 
-Scrubber::Scrubber(const ReconcileContext* context, ParityCheck* parity, Findings findings,
+Scrubber::Scrubber(const DiskContext* context, ParityCheck* parity, Findings findings,
                    base::Metrics* metrics)
     : context_(context),
       parity_(parity),
@@ -32,8 +32,7 @@ Scrubber::Scrubber(const ReconcileContext* context, ParityCheck* parity, Finding
       pacer_(context, Pacer::Work::kScrub, &pass_, metrics),
       bytes_(metrics->counter("hamster_scrubbed_bytes_total", "Bytes of shards read by the scrub")),
       damaged_(metrics->counter("hamster_scrub_damaged_shards_total",
-                                "Shards that the scrub found damaged")),
-      percent_(metrics->gauge("hamster_scrub_percent", "How far the scrub is in this pass")) {}
+                                "Shards that the scrub found damaged")) {}
 
 jobs::Spec Scrubber::job() {
     return {.name = "scrub",
@@ -42,11 +41,6 @@ jobs::Spec Scrubber::job() {
             .retry = context_->backoff(),
             .step = [this](jobs::Job* job) { return step(job); },
             .resign = [this] { return save(); }};
-}
-
-std::uint64_t Scrubber::begin_now() {
-    is_asked_ = true;
-    return passes_ + 1;
 }
 
 // One page. After a failure the pass goes on at the same shard, so its end means that all was read.
@@ -58,22 +52,28 @@ jobs::Step Scrubber::step(jobs::Job* job) {
     }
     if (!std::exchange(is_in_pass_, true)) {
         begun_ = context_->now();
+        begun_ms_ = context_->control->clock.unix_ms();
         begin_turns();
     }
     if (std::exchange(is_asked_, false)) {
         after_.reset();
+        segment_ = 0;
+        begun_ms_ = context_->control->clock.unix_ms();
         is_hurried_ = true;
     }
-    auto read = co_await page();
+    auto reading = context_->has_several_disks() ? next_segment() : page();
+    auto read = co_await std::move(reading);
     CO_TRY_ASSIGN(const bool is_at_end, read);
     if (!is_at_end || is_asked_) {
         if (context_->now() - saved_at_ >= kSaveEvery) co_await save();
         co_return jobs::Next::more().after({});
     }
-    ++passes_;
+    ++report_.passes;
+    findings_.on_pass();
     is_in_pass_ = is_hurried_ = false;
     after_.reset();
-    percent_.set(100);
+    segment_ = 0;
+    report_.percent = 100;
     co_await save();
     const runtime::Time next =
         begun_ + std::chrono::milliseconds(context_->options->scrub_period_ms / kPassesPerPeriod);
@@ -82,7 +82,7 @@ jobs::Step Scrubber::step(jobs::Job* job) {
 
 // True at the end of the shards.
 Task<Result<bool>> Scrubber::page() {
-    const auto listed = context_->shards->list(after_, kListedAtOnce);
+    const auto listed = co_await context_->shards->page(after_, kListedAtOnce);
     CO_TRY(listed);
     for (const shards::ShardInfo& shard : *listed) {
         co_await scrub(shard);
@@ -92,8 +92,30 @@ Task<Result<bool>> Scrubber::page() {
         pass_.note_partition(base::partition_of(shard.id.blob));
     }
     // Ids are random: how far it is in their range tells how far it is in the bytes.
-    if (after_) percent_.set(std::to_integer<int>(after_->blob.raw[0]) * 100 / 256);
+    if (after_) report_.percent = std::to_integer<std::uint32_t>(after_->blob.raw[0]) * 100 / 256;
     co_return listed->size() < kListedAtOnce;
+}
+
+// The same. What was written during the pass is left to the next one, or it might never end.
+Task<Result<bool>> Scrubber::next_segment() {
+    auto listed = co_await context_->shards->list_segment(segment_);
+    CO_TRY_ASSIGN(const std::optional<shards::SegmentShards> next, listed);
+    if (!next) co_return true;
+    report_.percent = next->percent;
+    const std::uint64_t all = context_->shards->stats().live_bytes;
+    std::uint64_t done = all / 100 * next->percent;
+    for (const shards::ShardInfo& shard : next->shards) {
+        // A time in the future is from a clock that was wrong.
+        const bool is_new =
+            shard.sealed_ms > begun_ms_ && shard.sealed_ms <= context_->control->clock.unix_ms();
+        if (!is_new) co_await scrub(shard);
+        if (context_->is_stopping() || is_asked_) co_return false;
+        done = std::min(all, done + shard.bytes);
+        pass_.note_work();
+        pass_.note_look(jobs::Progress{done, all, "bytes"});
+    }
+    segment_ = next->segment + 1;
+    co_return false;
 }
 
 // What was written a moment ago, and is not committed or not known here yet, is read in the next
@@ -114,6 +136,7 @@ Task<void> Scrubber::scrub(shards::ShardInfo shard) {
     const bool is_alarm = co_await is_harmful(shard.id);
     if (!is_alarm) co_return;
     damaged_.add();
+    ++report_.damaged;
     findings_.on_damage(shard.id);
 }
 
@@ -132,7 +155,7 @@ void Scrubber::begin_turns() {
 // says that everything was read.
 bool Scrubber::is_damage(const ShardId& shard, const Error& error) {
     if (error.code != Code::kUnavailable || passed_by_.erase(shard) > 0 || is_hurried_) return true;
-    if (passed_by_.size() < kMaxPassedBy) passed_by_.insert(shard);
+    if (passed_by_.size() < context_->share_of(kMaxPassedBy)) passed_by_.insert(shard);
     LOG_WARN("objects", "scrub: blob {} slot {} is passed by: {}", shard.blob.hex(),
              shard.slot.value, error.context);
     return false;
@@ -140,7 +163,7 @@ bool Scrubber::is_damage(const ShardId& shard, const Error& error) {
 
 // It may have been removed meanwhile, or its object deleted. Unknown: it does harm.
 Task<bool> Scrubber::is_harmful(ShardId shard) {
-    const auto found = context_->shards->find(shard);
+    const auto found = co_await context_->shards->look_up(shard);
     if (found && !*found) co_return false;
     auto viewed = co_await context_->metadata->view();
     if (!viewed) co_return true;
@@ -156,6 +179,7 @@ Task<Result<void>> Scrubber::verify(shards::ShardInfo shard) {
         auto read = co_await context_->shards->read(shard.id, i);
         CO_TRY(read);
         bytes_.add(read->size());
+        report_.bytes += read->size();
         co_await pacer_.take(std::max<std::uint64_t>(kLeastRead, read->size()), bytes_per_s(),
                              is_held_back);
     }
@@ -169,15 +193,18 @@ std::uint64_t Scrubber::bytes_per_s() const {
     const std::uint64_t period_s =
         std::max<std::uint64_t>(1, context_->options->scrub_period_ms / 1000);
     const std::uint64_t hurried = is_hurried_ ? context_->options->repair_bytes_per_s : 1;
-    return std::max({all / period_s, context_->options->scrub_least_bytes_per_s, hurried});
+    const std::uint64_t least =
+        context_->share_of(std::max(context_->options->scrub_least_bytes_per_s, hurried));
+    return std::max({all / period_s, least, std::uint64_t{1}});
 }
 
 Task<void> Scrubber::load() {
     saved_at_ = context_->now();
-    auto read = co_await runtime::read_file(&context_->control->disk, std::string(kScrubFile),
+    auto read = co_await runtime::read_file(&context_->disk->world->disk, std::string(kScrubFile),
                                             kMaxFileBytes);
     proto::ScrubPosition position;
     if (!read || !position.ParseFromString(*read)) co_return;  // from the beginning
+    segment_ = position.segment();
     const auto blob = base::BlobId::from_bytes(position.blob_id());
     if (!blob || position.slot() > UINT8_MAX) co_return;
     after_ = ShardId{*blob, base::Slot{static_cast<std::uint8_t>(position.slot())}};
@@ -186,18 +213,14 @@ Task<void> Scrubber::load() {
 Task<void> Scrubber::save() {
     saved_at_ = context_->now();
     proto::ScrubPosition position;
+    position.set_segment(segment_);
     if (after_) {
         position.set_blob_id(std::string(after_->blob.view()));
         position.set_slot(after_->slot.value);
     }
-    auto written = co_await runtime::write_file(&context_->control->disk, std::string(kScrubFile),
-                                                position.SerializeAsString());
+    auto written = co_await runtime::write_file(
+        &context_->disk->world->disk, std::string(kScrubFile), position.SerializeAsString());
     if (!written) LOG_DEBUG("objects", "scrub position: {}", written.error().context);
-}
-
-Scrubber::Report Scrubber::report() const {
-    return {bytes_.value(), passes_, static_cast<std::uint32_t>(percent_.value()),
-            damaged_.value()};
 }
 
 }  // namespace hamster::reconcile

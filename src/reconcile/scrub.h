@@ -1,10 +1,13 @@
-// The scrub reads all shards of this node again and again, at a low rate. So damage is found while
+// The scrub reads all shards of one disk again and again, at a low rate. So damage is found while
 // other shards are still there to repair it. Now and then it also compares parity with data
 // (parity_check.h).
 //
 // It skips shards that the metadata does not need here: their damage would raise an alarm that no
 // repair ends. It may read from the page cache, because data there is too young for the damage that
 // matters.
+//
+// A node with several disks reads them segment by segment, which spares hard disks most seeks. A
+// node with one disk follows the ids.
 //
 // Its position is saved in a file now and then, so a node that restarts often still gets through
 // all shards. After a crash some shards are read twice. Control loop.
@@ -23,7 +26,7 @@
 
 namespace hamster::reconcile {
 
-// In the data directory: docs/formats/data-directory.md.
+// On each disk: docs/formats/data-directory.md.
 inline constexpr std::string_view kScrubFile = "scrub";
 
 class Scrubber {
@@ -35,14 +38,14 @@ class Scrubber {
     struct Findings {
         std::function<void(const shards::ShardId&)> on_damage;
         std::function<void(const base::BlobId&)> on_contradiction;
+        std::function<void()> on_pass;  // has ended
     };
-    Scrubber(const ReconcileContext* context, ParityCheck* parity, Findings findings,
+    Scrubber(const DiskContext* context, ParityCheck* parity, Findings findings,
              base::Metrics* metrics);
 
     [[nodiscard]] jobs::Spec job();
-    // The next step begins a pass from the first shard on, at the rate of repair. Answers how many
-    // passes will have ended when this one has.
-    std::uint64_t begin_now();
+    // The next step begins a pass from the first shard on, at the rate of repair.
+    void begin_now() { is_asked_ = true; }
 
     struct Report {
         std::uint64_t bytes = 0;    // read since start
@@ -50,13 +53,14 @@ class Scrubber {
         std::uint32_t percent = 0;  // of the shards, in this pass
         std::uint64_t damaged = 0;  // shards, since start
     };
-    [[nodiscard]] Report report() const;
+    [[nodiscard]] Report report() const { return report_; }
 
   private:
     runtime::Task<void> load();
     runtime::Task<void> save();
     jobs::Step step(jobs::Job* job);
     runtime::Task<Result<bool>> page();
+    runtime::Task<Result<bool>> next_segment();
     runtime::Task<void> scrub(shards::ShardInfo shard);
     void begin_turns();
     bool is_damage(const shards::ShardId& shard, const Error& error);
@@ -64,7 +68,7 @@ class Scrubber {
     runtime::Task<Result<void>> verify(shards::ShardInfo shard);
     [[nodiscard]] std::uint64_t bytes_per_s() const;
 
-    const ReconcileContext* context_;
+    const DiskContext* context_;
     ParityCheck* parity_;
     Findings findings_;
     Pass pass_{context_};
@@ -73,15 +77,16 @@ class Scrubber {
     bool is_in_pass_ = false;
     runtime::Time begun_;  // this pass, or the last
     std::optional<shards::ShardId> after_;
+    std::uint32_t segment_ = 0;
+    std::uint64_t begun_ms_ = 0;  // by the clock of this machine
     runtime::Time saved_at_{INT64_MIN / 2};
     bool is_asked_ = false;    // somebody wants a pass, and it has not begun
     bool is_hurried_ = false;  // the pass under way is such a one
-    std::uint64_t passes_ = 0;
+    Report report_;
     ParityCheck::Turns turns_;
     std::set<shards::ShardId> passed_by_;  // whose files could not be opened; bounded
     base::Counter& bytes_;
     base::Counter& damaged_;
-    base::Gauge& percent_;
 };
 
 }  // namespace hamster::reconcile

@@ -27,7 +27,7 @@ struct StockPage {
 };
 
 // Any thread.
-Result<StockPage> read_stock(const ReconcileContext* context, const meta::View& view,
+Result<StockPage> read_stock(const DiskContext* context, const meta::View& view,
                              std::optional<base::BlobId> after) {
     StockPage page;
     TRY_ASSIGN(const proto::Layout layout, view.layout());
@@ -38,7 +38,7 @@ Result<StockPage> read_stock(const ReconcileContext* context, const meta::View& 
     for (const auto& [id, blob] : blobs) {
         TRY_ASSIGN(const auto places, view.places(base::partition_of(id)));
         const auto expected =
-            expected_shard_before_layout(blob, places, options.self, options.founder);
+            expected_shard_before_layout(blob, places, context->disk->id, options.founder);
         if (!expected) continue;
         TRY_ASSIGN(const auto found, context->shards->find({id, expected->slot}));
         if (!found) page.absent.push_back({id, expected->slot});
@@ -47,8 +47,7 @@ Result<StockPage> read_stock(const ReconcileContext* context, const meta::View& 
     return page;
 }
 
-Task<Result<StockPage>> next_stock(const ReconcileContext* context,
-                                   std::optional<base::BlobId> after) {
+Task<Result<StockPage>> next_stock(const DiskContext* context, std::optional<base::BlobId> after) {
     auto viewed = co_await context->metadata->view();
     CO_TRY(viewed);
     auto work = [context, view = std::move(*viewed), after] {
@@ -72,7 +71,9 @@ jobs::Spec Stocktaking::job() {
 jobs::Step Stocktaking::step() {
     if (!std::exchange(has_recalled_, true)) {
         const auto layout = context_->metadata->here().layout();
-        is_counted_ = layout && layout->version() > 0;
+        // Without a layout, all lies on the first disk.
+        is_counted_ =
+            (layout && layout->version() > 0) || !context_->is_here(context_->node->disks.first());
         co_await recall();
     }
     auto next = co_await take_stock();
@@ -90,7 +91,7 @@ std::uint32_t Stocktaking::unchecked_percent() const {
 }
 
 jobs::Step Stocktaking::take_stock() {
-    if (walker_->report().damaged.blobs + 2 * kStockPage > Suspects::kMax) {
+    if (walker_->report().damaged.blobs + 2 * kStockPage > context_->share_of(Suspects::kMax)) {
         co_return jobs::Next::waits_for("repair");
     }
     std::vector<shards::ShardId> found = context_->shards->take_damaged(kStockPage);
@@ -107,8 +108,8 @@ jobs::Step Stocktaking::take_stock() {
 }
 
 Task<void> Stocktaking::recall() {
-    auto read =
-        co_await runtime::read_file(&context_->control->disk, kDamagedFile, kMaxDamagedFileBytes);
+    auto read = co_await runtime::read_file(&context_->disk->world->disk, kDamagedFile,
+                                            kMaxDamagedFileBytes);
     if (!read && read.error().code == Code::kNotFound) co_return;
     const auto content = base::without_sum(read.value_or(""));
     remembered_ = content.value_or("to be replaced");
@@ -139,7 +140,7 @@ Task<Result<void>> Stocktaking::remember() {
     }
     std::string content = known.SerializeAsString();
     if (content == remembered_) co_return Result<void>{};
-    auto written = co_await runtime::write_file(&context_->control->disk, kDamagedFile,
+    auto written = co_await runtime::write_file(&context_->disk->world->disk, kDamagedFile,
                                                 base::with_sum(content));
     if (written) remembered_ = std::move(content);
     co_return written;

@@ -17,8 +17,7 @@ namespace hamster::reconcile {
 
 class Stocktaking {
   public:
-    Stocktaking(const ReconcileContext* context, Walker* walker)
-        : context_(context), walker_(walker) {}
+    Stocktaking(const DiskContext* context, Walker* walker) : context_(context), walker_(walker) {}
 
     [[nodiscard]] jobs::Spec job();
     // Of the blobs whose shards it is looking for.
@@ -31,7 +30,7 @@ class Stocktaking {
     runtime::Task<void> recall();
     runtime::Task<Result<void>> remember();
 
-    const ReconcileContext* context_;
+    const DiskContext* context_;
     Walker* walker_;
     bool has_recalled_ = false;
     bool is_counted_ = false;

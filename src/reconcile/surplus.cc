@@ -26,7 +26,7 @@ struct Surplus {
     base::Slot slot;
     objects::BlobPlace blob;
     erasure::Slots whole{};
-    std::optional<base::NodeId> twin{};  // its node, if that calls it whole
+    std::optional<base::DiskId> twin{};  // its disk, if that calls it whole
 };
 
 Result<std::vector<Surplus>> surplus_of(const meta::View& view, const std::vector<ShardId>& extra,
@@ -42,51 +42,51 @@ Result<std::vector<Surplus>> surplus_of(const meta::View& view, const std::vecto
     return all;
 }
 
-Task<void> ask_place(const ReconcileContext* context, base::NodeId node,
-                     std::vector<Surplus>* all) {
+Task<void> ask_place(const DiskContext* context, base::DiskId disk, std::vector<Surplus>* all) {
     std::vector<ShardId> asked;
     std::vector<Surplus*> about;
     for (Surplus& one : *all) {
         for (const objects::BlobPlace::Shard& place : one.blob.shards) {
-            if (place.node != node) continue;
+            if (place.node != disk) continue;
             asked.push_back({one.blob.blob, place.slot});
             about.push_back(&one);
         }
     }
-    const auto holdings = co_await context->data_path->client().look_up_at(node, asked);
+    const auto holdings = co_await context->data_path->client().look_up_at(disk, asked);
     for (std::size_t i = 0; i < asked.size(); ++i) {
         if (holdings[i] != objects::Holding::kWhole) continue;
         about[i]->whole.add(asked[i].slot.value);
-        if (asked[i].slot == about[i]->slot && !context->is_self(node)) about[i]->twin = node;
+        if (asked[i].slot == about[i]->slot && !context->is_here(disk)) about[i]->twin = disk;
     }
 }
 
-Task<void> ask_places(const ReconcileContext* context, std::vector<Surplus>* all) {
-    std::set<base::NodeId> nodes;
+Task<void> ask_places(const DiskContext* context, std::vector<Surplus>* all) {
+    std::set<base::DiskId> disks;
     for (const Surplus& one : *all) {
-        for (const objects::BlobPlace::Shard& place : one.blob.shards) nodes.insert(place.node);
+        for (const objects::BlobPlace::Shard& place : one.blob.shards) disks.insert(place.node);
     }
-    for (const base::NodeId& node : nodes) co_await ask_place(context, node, all);
+    for (const base::DiskId& disk : disks) co_await ask_place(context, disk, all);
 }
 
 // A node that is told to pull a shard which it has verifies it, and mends it if need be. One that
 // fails to give a slice repairs it soon.
-Task<bool> has_good_twin(const ReconcileContext* context, Pacer* pacer, const Surplus* one) {
+Task<bool> has_good_twin(const DiskContext* context, Pacer* pacer, const Surplus* one) {
     const objects::Shape& shape = one->blob.shape;
     if (one->slot.value >= shape.width()) co_return true;  // it is no part of the blob
     if (!one->twin) co_return false;
-    const base::NodeId twin = *one->twin;
+    const base::DiskId twin = *one->twin;
     objects::ShardClient& client = context->data_path->client();
     const std::uint64_t rate = context->options->repair_bytes_per_s;
     const Pacer::IsHeldBack is_held_back = [context, twin] {
-        return context->overload().is_at(twin) && !context->shards->is_full();
+        return context->overload().is_at(context->node->node_of(twin)) &&
+               !context->shards->is_full();
     };
     if (shape.shard_bytes() <= kMostPulledBytes) {
         co_await pacer->take(shape.shard_bytes(), rate, is_held_back);
-        if (context->is_stopping() || !context->is_up(twin)) co_return false;
+        if (context->is_stopping() || !context->is_disk_up(twin)) co_return false;
         objects::PullOrder order{one->blob, one->slot};
         if (order.blob.shards.size() < objects::kMaxPlaces) {
-            order.blob.shards.push_back({one->slot, context->node->options.self});
+            order.blob.shards.push_back({one->slot, context->disk->id});
         }
         const bool is_there = co_await client.pull_to(twin, std::move(order));
         co_return is_there;
@@ -94,7 +94,7 @@ Task<bool> has_good_twin(const ReconcileContext* context, Pacer* pacer, const Su
     for (std::uint32_t stripe = 0; stripe < shape.stripes(); ++stripe) {
         co_await pacer->take(shape.slice_length(stripe), rate, is_held_back);
         const objects::SliceAddress address{{one->blob.blob, one->slot}, stripe};
-        const auto read = co_await client.read_remote(twin, address, shape.slice_length(stripe));
+        const auto read = co_await context->read_slice(twin, address, shape.slice_length(stripe));
         if (!read || context->is_stopping()) co_return false;
     }
     co_return true;
@@ -109,7 +109,7 @@ void drop_incomplete(Wholeness wanted, std::vector<Surplus>* all) {
 
 }  // namespace
 
-Task<Result<std::set<ShardId>>> dispensable_of(const ReconcileContext* context, Pacer* pacer,
+Task<Result<std::set<ShardId>>> dispensable_of(const DiskContext* context, Pacer* pacer,
                                                meta::View view, std::vector<ShardId> extra,
                                                Wholeness wanted) {
     if (base::planted(base::Bug::kLastShardRemoved)) co_return std::set(extra.begin(), extra.end());

@@ -1,8 +1,8 @@
-// Finds out whether blobs are whole without the extra shards that this node has of them
+// Finds out whether blobs are whole without the extra shards that this disk has of them
 // (docs/adr/0061). It removes nothing. Control loop.
 //
-// 1. The nodes of all slots of the blob say that they have their shard, and know of no damage. Each
-//    node gets one request for all blobs.
+// 1. The disks of all slots of the blob say that they have their shard, and know of no damage. Each
+//    disk gets one request for all blobs.
 // 2. The twin of the extra shard, which has its slot now, is read to its end. So the extra one has
 //    no byte that is not elsewhere.
 #pragma once
@@ -26,7 +26,7 @@ enum class Wholeness : std::uint8_t {
 };
 
 // Those of `extra` that can go. What is not known is not among them.
-runtime::Task<Result<std::set<shards::ShardId>>> dispensable_of(const ReconcileContext* context,
+runtime::Task<Result<std::set<shards::ShardId>>> dispensable_of(const DiskContext* context,
                                                                 Pacer* pacer, meta::View view,
                                                                 std::vector<shards::ShardId> extra,
                                                                 Wholeness wanted);

@@ -1,4 +1,4 @@
-// The shards of this node that a read found damaged or missing, and that repair has not looked at
+// The shards of one disk that a read found damaged or missing, and that repair has not looked at
 // yet. The set is bounded. Any loop; the mutex is held for a moment.
 #pragma once
 
@@ -20,9 +20,9 @@ class Suspects {
     static constexpr std::size_t kMax = 64 * 1024;
 
     // `bytes` of the shard, 0 if it is not there. False: it is noted already, or there is no room.
-    bool note(const shards::ShardId& shard, std::uint64_t bytes) {
+    bool note(const shards::ShardId& shard, std::uint64_t bytes, std::size_t room) {
         const std::lock_guard lock(mutex_);
-        if (shards_.size() >= kMax || !shards_.emplace(shard, bytes).second) return false;
+        if (shards_.size() >= room || !shards_.emplace(shard, bytes).second) return false;
         bytes_ += bytes;
         return true;
     }

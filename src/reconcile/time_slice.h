@@ -20,6 +20,10 @@ class TimeSlice {
     [[nodiscard]] bool is_over() const {
         return context_->now() - begun_ >= context_->options->time_slice;
     }
+    // For a read of an index that began then. With several disks, the loop was free meanwhile.
+    void leave_out(runtime::Time since) {
+        if (context_->has_several_disks()) begun_ = begun_ + (context_->now() - since);
+    }
     // The pause that leaves nine tenths of the loop to others: for work that can wait.
     [[nodiscard]] std::uint64_t rest_ms() const {
         constexpr std::uint64_t kMostMs = 50;  // or a slow disk would make it last for days

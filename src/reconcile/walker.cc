@@ -35,26 +35,25 @@ runtime::Micros millis(std::uint64_t ms) {
     return runtime::Micros(static_cast<std::int64_t>(ms) * 1000);
 }
 
-// A slot whose shards are still with a node that is down is not, wherever they are to go.
+// A slot whose shards are still on a disk that is down is not, wherever they are to go.
 std::ptrdiff_t slots_in_reach(const ReconcileContext& context,
                               const meta::PartitionPlaces& places) {
     std::ptrdiff_t slots = 0;
     for (std::size_t i = 0; i < places.nodes.size(); ++i) {
         const bool is_complete = std::ranges::all_of(places.sources, [&](const auto& source) {
-            return source.slot.value != i || context.is_up(source.node);
+            return source.slot.value != i || context.is_disk_up(source.node);
         });
-        slots += is_complete && context.is_up(places.nodes[i]) ? 1 : 0;
+        slots += is_complete && context.is_disk_up(places.nodes[i]) ? 1 : 0;
     }
     return slots;
 }
 
 }  // namespace
 
-Walker::Walker(const ReconcileContext* context, Repairer* repairer, const Reencoder* reencoder,
-               runtime::Semaphore* turns, base::Metrics* metrics)
+Walker::Walker(const DiskContext* context, Shared* shared, runtime::Semaphore* turns,
+               base::Metrics* metrics)
     : context_(context),
-      repairer_(repairer),
-      reencoder_(reencoder),
+      shared_(shared),
       turns_(turns),
       settled_(metrics->counter("hamster_slots_settled_total",
                                 "Slots of partitions whose shards have all arrived here")),
@@ -131,14 +130,14 @@ Task<Result<void>> Walker::survey(bool all, Pass* pass) {
         auto page_view = co_await context_->metadata->view();
         Result<void> done;
         if (page_view) {
-            done = survey_some(*page_view, all, &cursor);
+            done = co_await survey_some(*page_view, all, &cursor);
         } else {
             done = std::unexpected(page_view.error());
         }
         turns_->release(1);
         CO_TRY(done);
         pass->note_partition(cursor.partition);
-        const bool go_on = co_await context_->pause(kPageGapMs);
+        const bool go_on = co_await context_->pause_in(&context_->sharing->walk_rest, kPageGapMs);
         if (!go_on) co_return Result<void>{};
     }
     surveyed_layout_ = layout.version();
@@ -158,16 +157,16 @@ bool Walker::Cursor::passes_by(const Error& error, std::optional<Error>* noted) 
 }
 
 // One page, over as many partitions as it takes.
-Result<void> Walker::survey_some(const meta::View& view, bool all, Cursor* cursor) {
-    const TimeSlice time_slice(context_);
+Task<Result<void>> Walker::survey_some(meta::View view, bool all, Cursor* cursor) {
+    TimeSlice time_slice(context_);
     for (std::size_t room = kWalkPage; room > 0 && cursor->partition < base::partitions();) {
         if (room < kWalkPage && time_slice.is_over()) break;
         const std::uint16_t partition = cursor->partition;
         const auto read = view.places(partition);
         --room;
         if (!read && cursor->passes_by(read.error(), &passed_by_)) continue;
-        TRY_ASSIGN(const meta::PartitionPlaces places, read);
-        const bool is_known = partitions_[partition].walked == places.version + 1;
+        CO_TRY_ASSIGN(const meta::PartitionPlaces places, read);
+        const bool is_known = walked_[partition] == places.version + 1;
         if (!cursor->has_begun && !all && is_known) {
             ++cursor->partition;
             continue;
@@ -175,10 +174,12 @@ Result<void> Walker::survey_some(const meta::View& view, bool all, Cursor* curso
         if (!cursor->has_begun || cursor->version != places.version) {
             *cursor = {partition, true, places.version, std::nullopt, {}};
         }
-        const std::size_t limit = std::min(room + 1, kBlobsInOneGo);
-        const auto next = read_page(view, partition, cursor->after, limit);
+        const Rows rows{partition, cursor->after, std::min(room + 1, kBlobsInOneGo)};
+        Result<Page> next = Page{.version = places.version, .is_last = true};
+        const bool has_slot = std::ranges::count(places.nodes, context_->disk->id) > 0;
+        if (has_slot) next = co_await read_page(&view, rows, &time_slice);
         if (!next && cursor->passes_by(next.error(), &passed_by_)) continue;
-        TRY_ASSIGN(const Page page, next);
+        CO_TRY_ASSIGN(const Page page, next);
         room -= std::min(room, page.blobs);
         for (const Job& job : page.jobs) cursor->tally.add(job);
         cursor->after = page.last;
@@ -187,44 +188,54 @@ Result<void> Walker::survey_some(const meta::View& view, bool all, Cursor* curso
         *cursor = {};
         cursor->partition = static_cast<std::uint16_t>(partition + 1);
     }
-    return {};
+    co_return Result<void>{};
 }
 
-// What this node lacks of up to `limit` blobs of a partition.
-Result<Walker::Page> Walker::read_page(const meta::View& view, std::uint16_t partition,
-                                       std::optional<BlobId> after, std::size_t limit) const {
-    Page page;
-    TRY_ASSIGN(const meta::PartitionPlaces places, view.places(partition));
-    page.version = places.version;
-    const auto mine = std::ranges::find(places.nodes, context_->node->options.self);
-    if (mine == places.nodes.end()) {
-        page.is_last = true;
-        return page;
-    }
-    page.slot = Slot{static_cast<std::uint8_t>(mine - places.nodes.begin())};
+// What this disk lacks of some blobs of a partition.
+Task<Result<Walker::Page>> Walker::read_page(const meta::View* view, Rows rows,
+                                             TimeSlice* time_slice) const {
+    CO_TRY_ASSIGN(const meta::PartitionPlaces places, view->places(rows.partition));
+    Page page{.version = places.version, .is_last = true};
+    const auto mine = std::ranges::find(places.nodes, context_->disk->id);
+    if (mine == places.nodes.end()) co_return page;
+    const Slot slot{static_cast<std::uint8_t>(mine - places.nodes.begin())};
+    page.slot = slot;
     page.has_sources = std::ranges::any_of(
-        places.sources, [&](const auto& source) { return source.slot == *page.slot; });
-    TRY_ASSIGN(const auto entries, view.blobs_of(partition, after, limit));
-    Common common{&view};
-    for (const meta::BlobEntry& entry : entries) {
-        TRY_ASSIGN(std::optional<Job> job, job_of(&common, entry, places));
+        places.sources, [slot](const auto& source) { return source.slot == slot; });
+    CO_TRY_ASSIGN(auto entries, view->blobs_of(rows.partition, rows.after, rows.limit));
+    page.blobs = entries.size();
+    page.is_last = entries.size() < rows.limit;
+    page.last = entries.empty() ? rows.after : std::optional(entries.back().id);
+    std::erase_if(entries, [&](const meta::BlobEntry& entry) {
+        return !expected_shard(entry.blob, places, context_->disk->id,
+                               context_->node->options.founder);
+    });
+    if (entries.empty()) co_return page;
+    std::vector<shards::ShardId> expected;
+    expected.reserve(entries.size());
+    for (const meta::BlobEntry& entry : entries) expected.push_back({entry.id, slot});
+    const runtime::Time asked = context_->now();
+    const auto found = co_await context_->shards->look_up_all(std::move(expected));
+    time_slice->leave_out(asked);
+    CO_TRY(found);
+    Common common(context_, view);
+    for (std::size_t i = 0; i < entries.size(); ++i) {
+        CO_TRY_ASSIGN(std::optional<Job> job, job_of(&common, entries[i], places, (*found)[i]));
         if (job) page.jobs.push_back(std::move(*job));
     }
-    page.blobs = entries.size();
-    page.is_last = entries.size() < limit;
-    page.last = entries.empty() ? after : std::optional(entries.back().id);
-    return page;
+    co_return page;
 }
 
-Result<std::optional<Walker::Job>> Walker::job_of(Common* common, const meta::BlobEntry& entry,
-                                                  const meta::PartitionPlaces& places) const {
+Result<std::optional<Walker::Job>> Walker::job_of(
+    Common* common, const meta::BlobEntry& entry, const meta::PartitionPlaces& places,
+    const std::optional<shards::ShardInfo>& found) const {
     const objects::Options& options = context_->node->options;
-    const auto expected = expected_shard(entry.blob, places, options.self, options.founder);
+    const auto expected = expected_shard(entry.blob, places, context_->disk->id, options.founder);
     if (!expected) return std::nullopt;
     Job job;
     TRY_ASSIGN(job.blob, place_of(entry.id, entry.blob, places, options.founder));
     job.slot = expected->slot;
-    TRY_ASSIGN(const bool is_present, repairer_->is_present(job.shard(), job.blob.shape));
+    const bool is_present = Repairer::is_present(found, job.blob.shape);
     // Of a shard that came back to where it had been before the only other copy is about to go: so
     // this one must verify.
     const bool is_last_copy = expected->is_moving && job.blob.shape.m() == 0;
@@ -255,17 +266,22 @@ Result<bool> Walker::waits_for_parity(Common* common, const Job& job) const {
         TRY_ASSIGN(const proto::Level level, common->view->level());
         common->adds_parity = layout.m() > 0 && level.level() >= meta::kAddsParityFrom;
     }
-    return *common->adds_parity && !reencoder_->is_unreadable(job.blob.blob);
+    return *common->adds_parity && !shared_->reencoder->is_unreadable(job.blob.blob);
 }
 
 void Walker::end_partition(std::uint16_t partition, const Page& page, const Tally& lacks) {
-    partitions_[partition] = {lacks, lacks.is_empty() ? page.version + 1 : 0};
+    walked_[partition] = lacks.is_empty() ? page.version + 1 : 0;
+    if (lacks.is_empty()) {
+        lacks_.erase(partition);
+    } else {
+        lacks_[partition] = lacks;
+    }
     const bool has_all = lacks.is_empty() || base::planted(base::Bug::kSettleUnfetched);
     if (!has_all || !page.has_sources) return;
     proto::SettleSlots::Settled& settled = to_settle_.emplace_back();
     settled.set_partition(partition);
     settled.set_slot(page.slot->value);
-    settled.set_node(std::string(context_->node->options.self.view()));
+    settled.set_node(std::string(context_->disk->id.view()));
     settled.set_version(page.version);
 }
 
@@ -282,13 +298,14 @@ Task<void> Walker::propose_settled_slots(Pass* pass) {
             co_return;
         }
         settled_.add(count);
+        settled_here_ += count;
         to_settle_.erase(to_settle_.begin(),
                          to_settle_.begin() + static_cast<std::ptrdiff_t>(count));
     }
 }
 
 // Lost shards before those that move; of each, where the most slots are out of reach. Among equals
-// the last comes first: urgent() begins at the other end, and would restore the same shards.
+// the last comes first: the search for degraded blobs begins at the other end.
 std::vector<std::uint16_t> Walker::partitions_to_restore(const meta::View& view) const {
     struct Due {
         bool is_moving = false;
@@ -297,13 +314,9 @@ std::vector<std::uint16_t> Walker::partitions_to_restore(const meta::View& view)
     };
     std::vector<Due> due;
     // A scan of all rows pays only when many are needed.
-    const auto lacking = std::ranges::count_if(
-        partitions_, [](const auto& partition) { return !partition.lacks.is_empty(); });
     std::vector<Result<meta::PartitionPlaces>> all;
-    if (lacking > base::partitions() / 8) all = view.places_of(0, base::partitions());
-    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
-        const Tally& lacks = partitions_[partition].lacks;
-        if (lacks.is_empty()) continue;
+    if (lacks_.size() > base::partitions() / 8U) all = view.places_of(0, base::partitions());
+    for (const auto& [partition, lacks] : lacks_) {
         const auto places = all.empty() ? view.places(partition) : std::move(all[partition]);
         const std::ptrdiff_t in_reach = places ? slots_in_reach(*context_, *places) : 0;
         due.push_back({lacks.missing.blobs == 0, in_reach, partition});
@@ -319,7 +332,8 @@ std::vector<std::uint16_t> Walker::partitions_to_restore(const meta::View& view)
 
 Task<void> Walker::restore_partitions(Round* round) {
     Route route{.partitions = partitions_to_restore(context_->metadata->here())};
-    const std::size_t nodes_up = context_->nodes_up();
+    if (route.partitions.empty()) co_return;
+    const std::size_t disks_up = context_->count_disks().up;
     std::map<std::uint16_t, Tally> lacks;  // what could not be restored
     while (route.next < route.partitions.size()) {
         auto batch = co_await next_batch(&route);
@@ -339,7 +353,7 @@ Task<void> Walker::restore_partitions(Round* round) {
         // The rest may be held back for long. The next round puts first what is at risk by now.
         const auto layout = context_->metadata->here().layout();
         if (layout && layout->version() != surveyed_layout_) co_return;
-        if (context_->nodes_up() < nodes_up) co_return;
+        if (context_->count_disks().up < disks_up) co_return;
     }
 }
 
@@ -347,23 +361,30 @@ Task<Result<Walker::Batch>> Walker::next_batch(Route* route) {
     co_await turns_->acquire(1);
     auto viewed = co_await context_->metadata->view();
     const TimeSlice time_slice(context_);
-    Result<Batch> batch = viewed ? read_batch(*viewed, route) : std::unexpected(viewed.error());
+    Result<Batch> batch;
+    if (viewed) {
+        batch = co_await read_batch(*viewed, route);
+    } else {
+        batch = std::unexpected(viewed.error());
+    }
     turns_->release(1);
     const bool all_wait =
         batch && !batch->jobs.empty() && std::ranges::all_of(batch->jobs, &Job::is_waiting);
-    if (all_wait) (void)co_await context_->pause(time_slice.rest_ms());
+    if (all_wait)
+        (void)co_await context_->pause_in(&context_->sharing->walk_rest, time_slice.rest_ms());
     co_return batch;
 }
 
 // Over as many partitions as it takes: one alone often has too few shards to share anything.
-Result<Walker::Batch> Walker::read_batch(const meta::View& view, Route* route) const {
-    const TimeSlice time_slice(context_);
+Task<Result<Walker::Batch>> Walker::read_batch(meta::View view, Route* route) const {
+    TimeSlice time_slice(context_);
     Batch batch;
     for (std::size_t rows = 0; rows < kWalkPage && route->next < route->partitions.size();) {
         if (batch.jobs.size() == kBatch || (rows > 0 && time_slice.is_over())) break;
         const std::uint16_t partition = route->partitions[route->next];
-        Result<Page> page = read_page(view, partition, route->after, kBatch - batch.jobs.size());
-        if (!page && page.error().code != Code::kCorrupt) return std::unexpected(page.error());
+        const Rows next{partition, route->after, kBatch - batch.jobs.size()};
+        Result<Page> page = co_await read_page(&view, next, &time_slice);
+        if (!page && page.error().code != Code::kCorrupt) co_return std::unexpected(page.error());
         if (!page) {
             LOG_WARN("objects", "partition {} is passed by: {}", partition, page.error().context);
         }
@@ -380,26 +401,21 @@ Result<Walker::Batch> Walker::read_batch(const meta::View& view, Route* route) c
         route->version.reset();
         route->after.reset();
     }
-    return batch;
+    co_return batch;
 }
 
 Walker::Report Walker::report() const {
     Report report;
-    report.repair = repair_;
-    report.repair.has_more =
-        at_risk_.has_failed || at_risk_.had_failed || others_.has_failed || others_.had_failed;
-    report.moves = moves_;
-    report.moves.has_more = !to_settle_.empty();
+    report.has_slots_to_settle = !to_settle_.empty();
     report.walked_layout = surveyed_layout_.value_or(0);
-    for (const Partition& partition : partitions_) {
-        report.missing += partition.lacks.missing;
-        report.moving += partition.lacks.moving;
+    for (const auto& [partition, lacks] : lacks_) {
+        report.missing += lacks.missing;
+        report.moving += lacks.moving;
     }
     const Suspects::Size suspects = suspects_.size();
     report.damaged = {suspects.shards, suspects.bytes};
     report.beyond_repair = beyond_repair_.size();
-    report.degraded = degraded_;
-    report.settled = settled_.value();
+    report.settled = settled_here_;
     return report;
 }
 

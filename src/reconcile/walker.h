@@ -1,18 +1,18 @@
-// Finds the shards that this node should have but lacks, and has the Repairer restore them.
+// Finds the shards that one disk should have but lacks, and has the Repairer restore them.
 //
-// - urgent() takes the shards that are known to be damaged, or that their blob's row marks as never
-//   written.
+// - look_into_suspects() takes the shards that are known to be damaged, and fill_in() those that
+//   their blob's row marks as never written.
 // - round() walks the partitions and finds all others. Lost shards come before shards that only
 //   move here.
 //
-// In both, the blobs with the fewest shards to spare come first. repair_jobs.h calls them.
+// The blobs with the fewest shards to spare come first. repair_jobs.h calls them.
 //
-// Nothing is stored about the progress: a node walks all partitions once when it starts, again at
+// Nothing is stored about the progress: all partitions are walked when a disk comes into use, at
 // an interval, and sooner when a shard was found missing. When the layout changes, it walks the
 // partitions that changed.
 //
 // A slot that has moved here is settled (the command SettleSlots) only after a walk has found all
-// of its shards here. Only then may the old node remove its copies. Blobs that are committed later
+// of its shards here. Only then may the old disk remove its copies. Blobs that are committed later
 // have their shard here, or say that they lack it (docs/adr/0015). A shard that is beyond repair
 // keeps its slot from settling. So does a blob that waits where it is to get parity (reencode.h). A
 // blob whose loss is accepted (losses/losses.h) does not, and raises no alarm; each walk still
@@ -34,22 +34,45 @@
 #include "base/metrics.h"
 #include "proto/cluster.pb.h"
 #include "proto/commands.pb.h"
+#include "reconcile/disks/member_disks.h"
 #include "reconcile/expected_shards.h"
 #include "reconcile/pass.h"
 #include "reconcile/reencode.h"
 #include "reconcile/repairer.h"
 #include "reconcile/report.h"
 #include "reconcile/suspects.h"
+#include "reconcile/time_slice.h"
 
 namespace hamster::reconcile {
 
+// The jobs of these names show how shards get on, and stall if they do not.
+inline constexpr const char* kRestoring = "repair and moves";
+
 class Walker {
   public:
+    // Repair, or moves, of all rounds and disks together.
+    struct Activity {
+        std::size_t in_work = 0;  // shards
+        std::uint64_t done_bytes = 0;
+        // Why shards were left since the last one that was restored. kPrecondition: for parity.
+        std::optional<Error> hindrance;
+        runtime::Time hindered_at;
+        bool has_more = false;  // that no backlog counts; only in a copy that is shown
+        void hinder(const Error& error, runtime::Time now);
+    };
+    // What the walkers of a node have in common.
+    struct Shared {
+        Repairer* repairer;
+        const Reencoder* reencoder;
+        Activity repair{};
+        Activity moves{};
+    };
+
     // `turns`: held by who decides from a view and the index that a shard is here, and by who
     // removes shards that nobody needs here any more. Else a slot that comes back might count as
     // settled with a shard that is just being removed.
-    Walker(const ReconcileContext* context, Repairer* repairer, const Reencoder* reencoder,
-           runtime::Semaphore* turns, base::Metrics* metrics);
+    Walker(const DiskContext* context, Shared* shared, runtime::Semaphore* turns,
+           base::Metrics* metrics);
 
     // One step of a job, and what it could not do.
     struct Round {
@@ -65,41 +88,32 @@ class Walker {
     };
     // Everything that is due now; `all`: walks every partition. One call at a time.
     runtime::Task<void> round(bool all, Round* round);
-    // What is urgent, beside it. One call at a time.
-    runtime::Task<void> urgent(Round* round);
-    // The first part of that: damaged shards, and blobs that can lose no other. It may run beside
-    // the rest, which can take long.
-    runtime::Task<void> pressing(Round* round);
-    // A shard of this node was found damaged or missing. Any loop.
+    // These three may run beside it.
+    runtime::Task<void> look_into_suspects(Round* round);
+    // Restores what the rows of these blobs, which are of `view`, say is missing here. False: not
+    // all of it.
+    runtime::Task<bool> fill_in(meta::View view, std::vector<meta::BlobEntry> blobs, Round* round);
+    runtime::Task<void> forget_deleted(jobs::Job* worker);
+    // Brings its part of the gauge up to date. That is none once its work is to end.
+    void count_beyond_repair();
+    // A shard of this disk was found damaged or missing. Any loop.
     void note_suspect(const shards::ShardId& shard);
 
     // As in Repair.
     [[nodiscard]] objects::Holding holding_of(const shards::ShardId& shard,
                                               objects::Holding found) const;
 
-    // Repair, or moves, in all rounds together.
-    struct Activity {
-        std::size_t in_work = 0;  // shards
-        std::uint64_t done_bytes = 0;
-        // Why shards were left since the last one that was restored. kPrecondition: for parity.
-        std::optional<Error> hindrance;
-        runtime::Time hindered_at;
-        bool has_more = false;  // that no backlog counts; only in a Report
-        void hinder(const Error& error, runtime::Time now);
-    };
     struct Report {
-        Activity repair;
-        Activity moves;
+        bool has_slots_to_settle = false;
         std::uint64_t walked_layout = 0;  // its version
         Backlog missing;                  // never written, or lost
-        Backlog moving;                   // other nodes have them for this one
+        Backlog moving;                   // other disks have them for this one
         Backlog damaged;
         std::uint64_t beyond_repair = 0;
-        std::uint64_t degraded = 0;  // blobs of the cluster that say they lack a shard
-        std::uint64_t settled = 0;   // slots, since start
+        std::uint64_t settled = 0;  // slots, since start
     };
     [[nodiscard]] Report report() const;
-    // The shards that the metadata counts on, and that this node has found lost or damaged.
+    // The shards that the metadata counts on, and that this disk has found lost or damaged.
     [[nodiscard]] proto::ShardGaps gaps() const;
     // Looks for the shards of a few blobs. The first walk can take an hour, and an empty disk must
     // not pass for a full one for so long.
@@ -119,9 +133,11 @@ class Walker {
 
     // What is the same for all blobs of a page, as far as it has been looked up.
     struct Common {
+        Common(const ReconcileContext* context, const meta::View* of)
+            : view(of), members(context, of) {}
         const meta::View* view;
-        std::set<base::NodeId> members{};
-        std::optional<bool> adds_parity{};
+        MemberDisks members;
+        std::optional<bool> adds_parity;
         Result<void> forget_strangers(const ReconcileContext& context, objects::BlobPlace* blob);
     };
     // A shard to restore, and what the metadata is to hear then.
@@ -147,18 +163,14 @@ class Walker {
         void add(const Job& job);
         [[nodiscard]] bool is_empty() const { return missing.blobs + moving.blobs + given_up == 0; }
     };
-    struct Partition {
-        Tally lacks;
-        std::uint64_t walked = 0;  // the row's version when all was here, and 1; 0: never
-    };
     struct Page {
-        Jobs jobs;
-        std::optional<base::Slot> slot;  // this node's
+        Jobs jobs{};
+        std::optional<base::Slot> slot{};  // this disk's
         std::uint64_t version = 0;
         bool has_sources = false;  // of that slot
         bool is_last = false;
         std::size_t blobs = 0;
-        std::optional<base::BlobId> last;
+        std::optional<base::BlobId> last{};
     };
     struct Cursor {
         std::uint16_t partition = 0;
@@ -188,42 +200,34 @@ class Walker {
     };
 
     // walker_gaps.cc
-    [[nodiscard]] Result<Sample> sample_of(const meta::View& view,
-                                           std::span<const meta::BlobEntry> blobs) const;
+    runtime::Task<Result<Sample>> sample_of(meta::View view,
+                                            std::vector<meta::BlobEntry> blobs) const;
     void retire_sample();
     // walker.cc
     runtime::Task<Result<void>> survey(bool all, Pass* pass);
-    Result<void> survey_some(const meta::View& view, bool all, Cursor* cursor);
+    runtime::Task<Result<void>> survey_some(meta::View view, bool all, Cursor* cursor);
     runtime::Task<void> restore_partitions(Round* round);
     [[nodiscard]] std::vector<std::uint16_t> partitions_to_restore(const meta::View& view) const;
     runtime::Task<Result<Batch>> next_batch(Route* route);
-    Result<Batch> read_batch(const meta::View& view, Route* route) const;
-    Result<Page> read_page(const meta::View& view, std::uint16_t partition,
-                           std::optional<base::BlobId> after, std::size_t limit) const;
+    runtime::Task<Result<Batch>> read_batch(meta::View view, Route* route) const;
+    struct Rows {
+        std::uint16_t partition = 0;
+        std::optional<base::BlobId> after;
+        std::size_t limit = 0;
+    };
+    runtime::Task<Result<Page>> read_page(const meta::View* view, Rows rows,
+                                          TimeSlice* time_slice) const;
     // Nullopt: nothing is to be done.
-    [[nodiscard]] Result<std::optional<Job>> job_of(Common* common, const meta::BlobEntry& entry,
-                                                    const meta::PartitionPlaces& places) const;
+    [[nodiscard]] Result<std::optional<Job>> job_of(
+        Common* common, const meta::BlobEntry& entry, const meta::PartitionPlaces& places,
+        const std::optional<shards::ShardInfo>& found) const;
     [[nodiscard]] Result<bool> waits_for_parity(Common* common, const Job& job) const;
     void end_partition(std::uint16_t partition, const Page& page, const Tally& lacks);
     runtime::Task<void> propose_settled_slots(Pass* pass);
     // walker_repair.cc
-    runtime::Task<void> forget_deleted(jobs::Job* worker);
     runtime::Task<void> retry_if_changed(Jobs hopeless, jobs::Job* worker);
-    enum class Which : std::uint8_t { kAtRisk, kOthers };
-    runtime::Task<Result<void>> fill_degraded(Which which, Round* round);
-    // What is to be done of one page of degraded blobs.
-    struct Degraded {
-        Jobs jobs;
-        std::size_t rows = 0;
-        std::optional<base::BlobId> last;  // nullopt: there are no others behind it
-    };
-    runtime::Task<Result<Degraded>> look_for_degraded(Which which,
-                                                      std::optional<base::BlobId> after);
-    [[nodiscard]] Result<Degraded> degraded_of(const meta::View& view, Which which,
-                                               std::optional<base::BlobId> after) const;
-    Result<Jobs> fillings_of(const meta::View& view, std::span<const meta::BlobEntry> blobs,
-                             Which which) const;
-    runtime::Task<Result<void>> look_into_suspects(Round* round);
+    Result<Jobs> fillings_of(const meta::View& view, std::span<const meta::BlobEntry> blobs) const;
+    Result<Jobs> next_suspects(const meta::View& view, std::optional<shards::ShardId>* after);
     // Nullopt: nobody expects this shard here.
     Result<std::optional<Job>> job_for(const meta::View& view, const shards::ShardId& shard) const;
     // Answers what could not be done.
@@ -242,13 +246,13 @@ class Walker {
     void note_failure(const Job& job, const Error& error, Round* round);
     void recheck_beyond_repair(const meta::View& view, bool again);
 
-    const ReconcileContext* context_;
-    Repairer* repairer_;
-    const Reencoder* reencoder_;
+    const DiskContext* context_;
+    Shared* shared_;
     runtime::Semaphore* turns_;
     Suspects suspects_;
-    runtime::Semaphore one_pressing_{1};
-    std::array<Partition, base::kPartitions> partitions_;
+    // By partition. The row's version when all was here, and 1; 0: never.
+    std::array<std::uint64_t, base::kPartitions> walked_{};
+    std::map<std::uint16_t, Tally> lacks_;  // none is empty
     std::vector<proto::SettleSlots::Settled> to_settle_;
     std::optional<std::uint64_t> surveyed_layout_;  // its version
     runtime::Time surveyed_at_{INT64_MIN / 2};      // all of it
@@ -257,22 +261,12 @@ class Walker {
     std::uint64_t doubts_walked_ = 0;               // those before the last whole walk
     Sample sample_;
     bool is_sampled_ = false;  // from a view that was up to date
-    // How far each search through the degraded blobs is.
-    struct Search {
-        std::optional<base::BlobId> after;
-        std::uint64_t seen = 0;
-        bool has_failed = false;  // to restore a shard
-        bool had_failed = false;  // in the search before
-    };
-    Search at_risk_;
-    Search others_;
-    std::uint64_t degraded_ = 0;
     std::set<shards::ShardId> beyond_repair_;
     std::optional<shards::ShardId> rechecked_;  // the last one of those
     // Of those, ShardSearch::Found::mark when they were rechecked last.
     std::map<shards::ShardId, std::uint64_t> marks_;
-    Activity repair_;
-    Activity moves_;
+    std::int64_t counted_beyond_ = 0;  // in the gauge
+    std::uint64_t settled_here_ = 0;
     std::optional<Error> passed_by_;  // a partition that the last walk could not read
     base::Counter& settled_;
     base::Counter& lost_;

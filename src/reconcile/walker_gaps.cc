@@ -1,4 +1,4 @@
-// The part of Walker that tells the leader which shards this node has lost.
+// The part of Walker that tells the leader which shards this disk has lost.
 #include <algorithm>
 #include <utility>
 
@@ -43,6 +43,25 @@ class GapList {
     std::vector<bool> has_ = std::vector<bool>(base::partitions());
 };
 
+// One disk of many is in few partitions, and the first blobs of a large store are all in one.
+Result<std::vector<meta::BlobEntry>> first_blobs_on(const meta::View& view,
+                                                    const base::DiskId& disk) {
+    TRY_ASSIGN(auto blobs,
+               meta::blobs_between(view, 0, base::partitions(), std::nullopt, kSampledBlobs));
+    if (blobs.size() < kSampledBlobs) return blobs;
+    std::vector<meta::BlobEntry> own;
+    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+        TRY_ASSIGN(const meta::PartitionPlaces places, view.places(partition));
+        // Small blobs have only the first slots.
+        if (places.nodes.empty() || places.nodes.front() != disk) continue;
+        TRY_ASSIGN(const auto more,
+                   view.blobs_of(partition, std::nullopt, kSampledBlobs - own.size()));
+        own.insert(own.end(), more.begin(), more.end());
+        if (own.size() == kSampledBlobs) return own;
+    }
+    return blobs;
+}
+
 }  // namespace
 
 proto::ShardGaps Walker::gaps() const {
@@ -55,10 +74,14 @@ proto::ShardGaps Walker::gaps() const {
         if (bytes > 0) list.add(shard, proto::ShardGaps::Shard::DAMAGED);
     });
     for (const shards::ShardId& shard : sample_.lost) list.add(shard, kAbsent);
-    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
-        const auto& [lacks, walked] = partitions_[partition];
+    const bool is_complete = lacks_.empty() && !doubts_all() && !sample_.is_in_doubt;
+    const Tally nothing;
+    for (std::uint16_t partition = 0; !is_complete && partition < base::partitions(); ++partition) {
+        const auto found = lacks_.find(partition);
+        const Tally& lacks = found == lacks_.end() ? nothing : found->second;
         // On a disk in doubt, a shard that seems to be on its way may have been here already.
-        const bool is_open = (walked == 0 && lacks.is_empty()) || lacks.moving.blobs > 0;
+        const bool is_open =
+            (walked_[partition] == 0 && lacks.is_empty()) || lacks.moving.blobs > 0;
         if (doubts_all() || (sample_.is_in_doubt && is_open) ||
             lacks.lost > lacks.first_lost.size()) {
             list.add_partition(partition);
@@ -75,37 +98,45 @@ proto::ShardGaps Walker::gaps() const {
 
 // A sample that cannot be read changes nothing: the walk meets the same error, and tells of it.
 runtime::Task<void> Walker::take_sample(meta::View view) {
-    auto work = [view] {
-        return meta::blobs_between(view, 0, base::partitions(), std::nullopt, kSampledBlobs);
+    auto work = [view, disk = context_->disk->id, is_alone = !context_->has_several_disks()] {
+        return is_alone
+                   ? meta::blobs_between(view, 0, base::partitions(), std::nullopt, kSampledBlobs)
+                   : first_blobs_on(view, disk);
     };
-    const auto blobs = co_await runtime::run_blocking(&context_->control->pool, std::move(work),
-                                                      runtime::WorkKind::kComputes);
+    auto blobs = co_await runtime::run_blocking(&context_->control->pool, std::move(work),
+                                                runtime::WorkKind::kComputes);
     if (!blobs) co_return;
-    if (auto sample = sample_of(view, *blobs)) sample_ = std::move(*sample);
+    auto sample = co_await sample_of(std::move(view), std::move(*blobs));
+    if (sample) sample_ = std::move(*sample);
 }
 
-Result<Walker::Sample> Walker::sample_of(const meta::View& view,
-                                         std::span<const meta::BlobEntry> blobs) const {
+runtime::Task<Result<Walker::Sample>> Walker::sample_of(meta::View view,
+                                                        std::vector<meta::BlobEntry> blobs) const {
     const objects::Options& options = context_->node->options;
-    const std::vector<base::NodeId> only_here{options.self};
-    Sample sample;
-    std::size_t expected = 0;
+    const std::vector<base::DiskId> only_here{context_->disk->id};
+    std::vector<shards::ShardId> expected;
+    std::vector<objects::Shape> shapes;
     for (const auto& [id, blob] : blobs) {
         if (meta::is_accepted_as_lost(blob)) continue;
-        TRY_ASSIGN(const meta::PartitionPlaces places, view.places(base::partition_of(id)));
-        TRY_ASSIGN(const objects::Shape shape, objects::shape_of(blob));
+        CO_TRY_ASSIGN(const meta::PartitionPlaces places, view.places(base::partition_of(id)));
+        CO_TRY_ASSIGN(const objects::Shape shape, objects::shape_of(blob));
         for (std::uint32_t i = 0; i < shape.width(); ++i) {
             const shards::ShardId shard{id, base::Slot{static_cast<std::uint8_t>(i)}};
             if (meta::places_of(blob, places, shard.slot, options.founder) != only_here) continue;
-            ++expected;
-            TRY_ASSIGN(const bool is_present, repairer_->is_present(shard, shape));
-            if (!is_present) sample.lost.push_back(shard);
+            expected.push_back(shard);
+            shapes.push_back(shape);
         }
+    }
+    const auto found = co_await context_->shards->look_up_all(expected);
+    CO_TRY(found);
+    Sample sample;
+    for (std::size_t i = 0; i < expected.size(); ++i) {
+        if (!Repairer::is_present((*found)[i], shapes[i])) sample.lost.push_back(expected[i]);
     }
     const bool has_seen_all = blobs.size() < kSampledBlobs;
     sample.is_all = has_seen_all;
-    sample.is_in_doubt = !has_seen_all && sample.lost.size() * kDoubtOneIn > expected;
-    return sample;
+    sample.is_in_doubt = !has_seen_all && sample.lost.size() * kDoubtOneIn > expected.size();
+    co_return sample;
 }
 
 // At the start, and in the first round. Without a layout no walk follows, so a sample that
@@ -123,9 +154,9 @@ std::uint32_t Walker::unchecked_percent() const {
     if (surveyed_layout_ || (is_sampled_ && sample_.is_all)) return 0;
     const auto layout = context_->metadata->here().layout();
     if (is_sampled_ && layout && layout->version() == 0) return 0;  // no walk follows
-    const auto walked = std::ranges::count_if(partitions_, [](const Partition& partition) {
-        return partition.walked > 0 || !partition.lacks.is_empty();
-    });
+    const auto walked =
+        std::ssize(lacks_) +
+        std::ranges::count_if(walked_, [](std::uint64_t version) { return version > 0; });
     return std::max(1U, 100 - static_cast<std::uint32_t>(walked * 100 / base::partitions()));
 }
 
@@ -135,7 +166,7 @@ void Walker::retire_sample() {
     sample_.lost.clear();
     if (!sample_.is_in_doubt) return;
     sample_.is_in_doubt = std::ranges::any_of(
-        partitions_, [](const Partition& partition) { return partition.lacks.moving.blobs > 0; });
+        lacks_, [](const auto& partition) { return partition.second.moving.blobs > 0; });
 }
 
 }  // namespace hamster::reconcile

@@ -19,28 +19,23 @@ constexpr std::size_t kSuspectsAtOnce = 16;
 // Bytes of the shards of a batch that are restored at once; a large one counts for a quarter. More
 // of them would only make the disks seek, and their queues long.
 constexpr std::uint64_t kBytesInWork = 4ULL << 20;
-constexpr std::size_t kDegradedPage = 256;  // rows
-constexpr std::size_t kPagesAtRisk = 512;   // looked through in a round
-constexpr std::size_t kPagesOfOthers = 16;
 constexpr std::size_t kMaxBeyondRepair = 64 * 1024;
 constexpr std::size_t kRecheckedAtOnce = 256;
-// The jobs of these names show how shards get on, and stall if they do not.
-constexpr const char* kRestoring = "repair and moves";
 
 // For a shard that its places could not restore, with `failure`. It is beyond repair only if all
 // members have answered.
-Task<Result<void>> restore_from_anywhere(const ReconcileContext* context, Repairer* repairer,
+Task<Result<void>> restore_from_anywhere(const DiskContext* context, Repairer* repairer,
                                          objects::PullOrder wanted, Repairer::Pace pace,
                                          Error failure) {
     objects::BlobPlace& blob = wanted.blob;
     const auto found = co_await context->data_path->search().find(blob.blob, blob.shape.width());
     const std::size_t tried = blob.shards.size();
     for (const objects::BlobPlace::Shard& shard : found.shards) {
-        const bool is_own = shard.slot == wanted.slot && context->is_self(shard.node);
+        const bool is_own = shard.slot == wanted.slot && context->is_here(shard.node);
         if (!is_own && std::ranges::count(blob.shards, shard) == 0) blob.shards.push_back(shard);
     }
     if (blob.shards.size() > tried) {
-        auto restored = co_await repairer->restore(std::move(blob), wanted.slot, pace);
+        auto restored = co_await repairer->restore(context, std::move(blob), wanted.slot, pace);
         if (restored) co_return restored;
         failure = std::move(restored).error();
     }
@@ -57,26 +52,19 @@ Task<T> within(runtime::Semaphore* room, std::size_t bytes, Task<T> task) {
     co_return result;
 }
 
-// One shard less, and it could not be read.
-bool can_lose_no_shard(const ReconcileContext& context, const proto::Blob& blob,
-                       const meta::PartitionPlaces& places) {
-    std::uint32_t away = 0;
-    for (std::size_t i = 0; i < std::min<std::size_t>(meta::width_of(blob), places.nodes.size());
-         ++i) {
-        const base::Slot slot{static_cast<std::uint8_t>(i)};
-        away += meta::is_missing(blob, slot) || !context.is_up(places.nodes[i]) ? 1 : 0;
-    }
-    return away >= blob.m();
-}
-
 }  // namespace
 
 // Not of a blob that was given up: nodes that ask each other for its shards would never stop.
 void Walker::note_suspect(const ShardId& shard) {
     const auto blob = context_->metadata->here().blob(shard.blob);
     if (blob && *blob && meta::is_accepted_as_lost(**blob)) return;
-    const auto found = context_->shards->find(shard);
-    suspects_.note(shard, found && *found ? (*found)->bytes : 0);
+    const auto found = context_->shards->peek(shard);
+    std::uint64_t bytes = found && *found ? (*found)->bytes : 0;
+    // Nobody waits for the disk here. What is not known to be absent counts as damaged.
+    if (!found && found.error().code == Code::kUnavailable && blob && *blob) {
+        if (const auto shape = objects::shape_of(**blob)) bytes = shape->shard_bytes();
+    }
+    suspects_.note(shard, bytes, context_->share_of(Suspects::kMax));
 }
 
 objects::Holding Walker::holding_of(const ShardId& shard, objects::Holding found) const {
@@ -85,24 +73,9 @@ objects::Holding Walker::holding_of(const ShardId& shard, objects::Holding found
                                                                      : found;
 }
 
-Task<void> Walker::urgent(Round* round) {
-    co_await pressing(round);
-    const auto filled = co_await fill_degraded(Which::kOthers, round);
-    if (!filled) round->pass.note_error(filled.error());
-    co_await forget_deleted(round->worker);
-}
-
-Task<void> Walker::pressing(Round* round) {
-    if (!one_pressing_.try_acquire(1)) {
-        round->worker->wait_for(kRestoring);
-        co_await one_pressing_.acquire(1);
-        round->worker->wait_for("");
-    }
-    const auto looked = co_await look_into_suspects(round);
-    if (!looked) round->pass.note_error(looked.error());
-    const auto filled = co_await fill_degraded(Which::kAtRisk, round);
-    if (!filled) round->pass.note_error(filled.error());
-    one_pressing_.release(1);
+void Walker::count_beyond_repair() {
+    const std::int64_t now = context_->is_stopping() ? 0 : std::ssize(beyond_repair_);
+    beyond_gauge_.add(now - std::exchange(counted_beyond_, now));
 }
 
 // An alarm ends soon after what it is about: some of the shards beyond repair each time, in turn.
@@ -128,14 +101,14 @@ Task<void> Walker::forget_deleted(jobs::Job* worker) {
         }
     }
     turns_->release(1);
-    beyond_gauge_.set(static_cast<std::int64_t>(beyond_repair_.size()));
+    count_beyond_repair();
     co_await retry_if_changed(std::move(hopeless), worker);
 }
 
 // Shards turn up, as when a node gets its files back. To ask for them costs little, while another
 // try reads all that is left.
 Task<void> Walker::retry_if_changed(Jobs hopeless, jobs::Job* worker) {
-    if (hopeless.empty() || !context_->is_shared()) co_return;
+    if (hopeless.empty() || !context_->is_spread()) co_return;
     std::vector<Task<objects::ShardSearch::Found>> searches;
     searches.reserve(hopeless.size());
     for (const Job& job : hopeless) {
@@ -151,63 +124,26 @@ Task<void> Walker::retry_if_changed(Jobs hopeless, jobs::Job* worker) {
     }
 }
 
-// Some pages of rows; the next round goes on. What is at risk is looked for in many more. A page
-// of which all could be restored does not count: work does not wait for another round.
-Task<Result<void>> Walker::fill_degraded(Which which, Round* round) {
-    const bool is_at_risk = which == Which::kAtRisk;
-    Search& search = is_at_risk ? at_risk_ : others_;
-    const std::size_t pages = is_at_risk ? kPagesAtRisk : kPagesOfOthers;
-    for (std::size_t counted = 0; counted < pages;) {
-        auto found = co_await look_for_degraded(which, search.after);
-        CO_TRY(found);
-        const bool has_jobs = !found->jobs.empty();
-        const Jobs failed = co_await run(std::move(found->jobs), round);
-        counted += has_jobs && failed.empty() ? 0 : 1;
-        round->pass.note_look();
-        search.has_failed |= !failed.empty();
-        search.seen += found->rows;
-        search.after = found->last;
-        if (!found->last) {
-            if (is_at_risk) degraded_ = search.seen;
-            search.seen = 0;
-            search.had_failed = std::exchange(search.has_failed, false);
-            break;
-        }
-        const bool go_on = co_await context_->pause(kPageGapMs);
-        if (!go_on) break;
-    }
-    co_return Result<void>{};
-}
-
-Task<Result<Walker::Degraded>> Walker::look_for_degraded(Which which,
-                                                         std::optional<base::BlobId> after) {
+Task<bool> Walker::fill_in(meta::View view, std::vector<meta::BlobEntry> blobs, Round* round) {
+    // A removal that goes by an older view ends first. Later ones see what this view does.
     co_await turns_->acquire(1);
-    auto viewed = co_await context_->metadata->view();
-    Result<Degraded> found =
-        viewed ? degraded_of(*viewed, which, after) : std::unexpected(viewed.error());
+    Result<Jobs> jobs = fillings_of(meta::View(std::move(view)), blobs);
     turns_->release(1);
-    co_return found;
-}
-
-Result<Walker::Degraded> Walker::degraded_of(const meta::View& view, Which which,
-                                             std::optional<base::BlobId> after) const {
-    TRY_ASSIGN(const auto blobs, view.degraded(after, kDegradedPage));
-    Degraded found;
-    found.rows = blobs.size();
-    if (blobs.size() == kDegradedPage) found.last = blobs.back().id;
-    TRY_ASSIGN(found.jobs, fillings_of(view, blobs, which));
-    return found;
+    if (!jobs) {
+        round->pass.note_error(jobs.error());
+        co_return false;
+    }
+    const Jobs failed = co_await run(std::move(*jobs), round);
+    co_return failed.empty();
 }
 
 Result<Walker::Jobs> Walker::fillings_of(const meta::View& view,
-                                         std::span<const meta::BlobEntry> blobs,
-                                         Which which) const {
+                                         std::span<const meta::BlobEntry> blobs) const {
     Jobs jobs;
+    Common common(context_, &view);
     for (const meta::BlobEntry& entry : blobs) {
         TRY_ASSIGN(const auto places, view.places(base::partition_of(entry.id)));
-        if (can_lose_no_shard(*context_, entry.blob, places) != (which == Which::kAtRisk)) continue;
-        Common common{&view};
-        auto read = job_of(&common, entry, places);
+        auto read = job_of(&common, entry, places, std::nullopt);
         if (!read && read.error().code == Code::kCorrupt) continue;  // a row that cannot be right
         TRY_ASSIGN(std::optional<Job> job, std::move(read));
         if (!job || !job->is_to_fill) continue;
@@ -217,31 +153,36 @@ Result<Walker::Jobs> Walker::fillings_of(const meta::View& view,
     return jobs;
 }
 
-Task<Result<void>> Walker::look_into_suspects(Round* round) {
+Task<void> Walker::look_into_suspects(Round* round) {
     std::optional<ShardId> after;
-    while (!context_->is_stopping()) {
-        auto viewed = co_await context_->metadata->view();
-        CO_TRY_ASSIGN(const meta::View now_view, viewed);
-        Jobs jobs;
-        while (jobs.size() < kSuspectsAtOnce) {
-            const auto shard = suspects_.next(after);
-            if (!shard) break;
-            after = shard;
-            CO_TRY_ASSIGN(std::optional<Job> job, job_for(now_view, *shard));
-            if (job && !job->is_to_fill) {
-                job->pace = Repairer::Pace::kDamaged;
-                jobs.push_back(std::move(*job));
-            } else {
-                suspects_.erase(*shard);
-            }
-        }
-        if (jobs.empty()) co_return Result<void>{};
+    while (!context_->is_stopping() && suspects_.next(after)) {
+        const auto viewed = co_await context_->metadata->view();
+        const Result<Jobs> jobs =
+            viewed ? next_suspects(*viewed, &after) : std::unexpected(viewed.error());
+        if (!jobs) round->pass.note_error(jobs.error());
+        if (!jobs || jobs->empty()) co_return;
         std::vector<Task<bool>> tasks;
-        tasks.reserve(jobs.size());
-        for (const Job& job : jobs) tasks.push_back(examine(&job, round));
+        tasks.reserve(jobs->size());
+        for (const Job& job : *jobs) tasks.push_back(examine(&job, round));
         (void)co_await runtime::when_all(std::move(tasks));
     }
-    co_return Result<void>{};
+}
+
+Result<Walker::Jobs> Walker::next_suspects(const meta::View& view, std::optional<ShardId>* after) {
+    Jobs jobs;
+    while (jobs.size() < kSuspectsAtOnce) {
+        const auto shard = suspects_.next(*after);
+        if (!shard) break;
+        *after = shard;
+        TRY_ASSIGN(std::optional<Job> job, job_for(view, *shard));
+        if (job && !job->is_to_fill) {
+            job->pace = Repairer::Pace::kDamaged;
+            jobs.push_back(std::move(*job));
+        } else {
+            suspects_.erase(*shard);
+        }
+    }
+    return jobs;
 }
 
 Result<std::optional<Walker::Job>> Walker::job_for(const meta::View& view,
@@ -253,12 +194,12 @@ Result<std::optional<Walker::Job>> Walker::job_for(const meta::View& view,
     TRY_ASSIGN(const proto::Layout layout, view.layout());
     const auto expected =
         layout.version() > 0
-            ? expected_shard(*blob, places, options.self, options.founder)
-            : expected_shard_before_layout(*blob, places, options.self, options.founder);
+            ? expected_shard(*blob, places, context_->disk->id, options.founder)
+            : expected_shard_before_layout(*blob, places, context_->disk->id, options.founder);
     if (!expected || expected->slot != shard.slot) return std::nullopt;
     Job job;
     TRY_ASSIGN(job.blob, place_of(shard.blob, *blob, places, options.founder));
-    Common common{&view};
+    Common common(context_, &view);
     TRY(common.forget_strangers(*context_, &job.blob));
     job.slot = shard.slot;
     job.version = places.version;
@@ -271,41 +212,36 @@ Result<std::optional<Walker::Job>> Walker::job_for(const meta::View& view,
 }
 
 // The shards of a blob that was given up stay where they are when its slots move on, so any member
-// may have one. Nobody waits for a node that is down and is being replaced.
+// may have one. Nobody waits for a disk that is down and is written off.
 Result<void> Walker::look_everywhere(const meta::View& view, Job* job) const {
     job->is_given_up = true;
     std::vector<objects::BlobPlace::Shard>& places = job->blob.shards;
-    TRY_ASSIGN(const auto members, view.nodes());
-    for (const proto::Node& member : members) {
-        const auto replaced = base::NodeId::from_bytes(member.replaces());
-        if (replaced && !context_->is_up(*replaced)) {
-            std::erase_if(places, [&](const auto& place) { return place.node == *replaced; });
-        }
-        const auto node = base::NodeId::from_bytes(member.node_id());
-        if (!node || !context_->is_up(*node)) continue;
+    TRY_ASSIGN(const auto written_off, written_off_disks(view));
+    std::erase_if(places, [&](const auto& place) {
+        return written_off.contains(place.node) && !context_->is_disk_up(place.node);
+    });
+    TRY_ASSIGN(const auto disks, disks_of_members(view));
+    for (const base::DiskId& disk : disks) {
+        if (!context_->is_disk_up(disk)) continue;
         for (std::uint32_t i = 0; i < job->blob.shape.width(); ++i) {
             const base::Slot slot{static_cast<std::uint8_t>(i)};
             const auto is_it = [&](const auto& place) {
-                return place.slot == slot && place.node == *node;
+                return place.slot == slot && place.node == disk;
             };
-            if (std::ranges::none_of(places, is_it)) places.push_back({slot, *node});
+            if (std::ranges::none_of(places, is_it)) places.push_back({slot, disk});
         }
     }
     return {};
 }
 
-// Who is no member never comes back: what only such nodes had is lost, and is to be called so.
+// Who is no member never comes back: what only such disks had is lost, and is to be called so.
 Result<void> Walker::Common::forget_strangers(const ReconcileContext& context,
                                               objects::BlobPlace* blob) {
     std::vector<objects::BlobPlace::Shard> there;
     for (const objects::BlobPlace::Shard& shard : blob->shards) {
-        bool is_there = context.is_self(shard.node) || members.contains(shard.node);
-        if (!is_there) {
-            TRY_ASSIGN(const auto row, view->node(shard.node));
-            is_there = row.has_value();
-            if (is_there) members.insert(shard.node);
-        }
-        if (is_there) there.push_back(shard);
+        TRY_ASSIGN(const MemberDisk disk, members.of(shard.node));
+        if (disk.is_member || context.node->disks.find(shard.node) != nullptr)
+            there.push_back(shard);
     }
     blob->shards = std::move(there);
     return {};
@@ -313,9 +249,10 @@ Result<void> Walker::Common::forget_strangers(const ReconcileContext& context,
 
 // True: the shard is in order. What could not be decided stays a suspect.
 Task<bool> Walker::examine(const Job* job, Round* round) {
-    const Result<bool> is_present = repairer_->is_present(job->shard(), job->blob.shape);
+    const auto found = co_await context_->shards->look_up(job->shard());
     const bool is_known = job->is_given_up || beyond_repair_.contains(job->shard());
-    const bool is_lost = is_present && !*is_present && !job->is_moving && !is_known;
+    const bool is_lost =
+        found && !Repairer::is_present(*found, job->blob.shape) && !job->is_moving && !is_known;
     if (is_lost) {
         lost_.add();
         wants_survey_ = true;  // there may be more
@@ -356,7 +293,7 @@ void Walker::Activity::hinder(const Error& error, runtime::Time now) {
 }
 
 Task<Walker::Restored> Walker::restore(const Job* job, Round* round) {
-    Activity& activity = job->is_moving ? moves_ : repair_;
+    Activity& activity = job->is_moving ? shared_->moves : shared_->repair;
     if (job->is_waiting) {
         ++round->waiting;
         activity.hinder({Code::kPrecondition, ""}, context_->now());
@@ -366,10 +303,10 @@ Task<Walker::Restored> Walker::restore(const Job* job, Round* round) {
     ++round->in_work;
     round->worker->wait_for(kRestoring);
     const auto restored = co_await try_to_restore(job);
-    if (!restored) {
+    if (!restored && !context_->is_stopping()) {
         note_failure(*job, restored.error(), round);
         activity.hinder(restored.error(), context_->now());
-    } else if (*restored == Restored::kWhole) {
+    } else if (restored && *restored == Restored::kWhole) {
         activity.done_bytes += job->blob.shape.shard_bytes();
         activity.hindrance.reset();
         round->pass.note_work();
@@ -383,17 +320,19 @@ Task<Walker::Restored> Walker::restore(const Job* job, Round* round) {
 // all of it verifies.
 Task<Result<Walker::Restored>> Walker::try_to_restore(const Job* job) {
     const Repairer::Pace pace = job->pace;
-    const bool is_whole = co_await repairer_->is_whole(job->shard(), job->blob.shape, pace);
+    const bool is_whole =
+        co_await shared_->repairer->is_whole(context_, job->shard(), job->blob.shape, pace);
     Result<void> restored;
-    if (!is_whole) restored = co_await repairer_->restore(job->blob, job->slot, pace);
+    if (!is_whole)
+        restored = co_await shared_->repairer->restore(context_, job->blob, job->slot, pace);
     const bool lacks_shards = !restored && (restored.error().code == Code::kCorrupt ||
                                             restored.error().code == Code::kUnavailable);
     // A node that is left alone may have the shard of another slot.
-    const bool may_lie_elsewhere = context_->is_shared() || job->blob.shape.width() > 1;
-    if (lacks_shards && !job->is_given_up && may_lie_elsewhere) {
+    const bool may_lie_elsewhere = context_->is_spread() || job->blob.shape.width() > 1;
+    if (lacks_shards && !context_->is_stopping() && !job->is_given_up && may_lie_elsewhere) {
         objects::PullOrder wanted{job->blob, job->slot};
-        restored = co_await restore_from_anywhere(context_, repairer_, std::move(wanted), pace,
-                                                  restored.error());
+        restored = co_await restore_from_anywhere(context_, shared_->repairer, std::move(wanted),
+                                                  pace, restored.error());
     }
     if (!restored) {
         bool is_expected = true;
@@ -404,7 +343,7 @@ Task<Result<Walker::Restored>> Walker::try_to_restore(const Job* job) {
         co_return std::unexpected(std::move(restored).error());
     }
     if (beyond_repair_.erase(job->shard()) > 0) {
-        beyond_gauge_.set(static_cast<std::int64_t>(beyond_repair_.size()));
+        count_beyond_repair();
     }
     co_return Restored::kWhole;
 }
@@ -424,9 +363,11 @@ void Walker::note_failure(const Job& job, const Error& error, Round* round) {
         round->first = Error{error.code, fmt::format("blob {} slot {}: {}", job.blob.blob.hex(),
                                                      job.slot.value, error.context)};
     }
-    if (error.code != Code::kCorrupt || beyond_repair_.size() >= kMaxBeyondRepair) return;
+    if (error.code != Code::kCorrupt ||
+        beyond_repair_.size() >= context_->share_of(kMaxBeyondRepair))
+        return;
     if (!beyond_repair_.insert(job.shard()).second) return;
-    beyond_gauge_.set(static_cast<std::int64_t>(beyond_repair_.size()));
+    count_beyond_repair();
     LOG_ERROR("objects", "blob {} slot {} cannot be repaired: {}", job.blob.blob.hex(),
               job.slot.value, error.context);
 }
@@ -438,7 +379,7 @@ Task<void> Walker::fill(std::vector<const Job*> jobs, Pass* pass) {
         auto* filled = command.mutable_fill_slots()->add_filled();
         filled->set_blob_id(std::string(job->blob.blob.view()));
         filled->set_slot(job->slot.value);
-        filled->set_node(std::string(context_->node->options.self.view()));
+        filled->set_node(std::string(context_->disk->id.view()));
         filled->set_version(job->version);
     }
     const auto told = co_await context_->commit(std::move(command));
@@ -453,7 +394,7 @@ void Walker::recheck_beyond_repair(const meta::View& view, bool again) {
         if (again && job && *job && !(*job)->is_to_fill) note_suspect(shard);
         return job && (!*job || (*job)->is_given_up);
     });
-    beyond_gauge_.set(static_cast<std::int64_t>(beyond_repair_.size()));
+    count_beyond_repair();
 }
 
 }  // namespace hamster::reconcile

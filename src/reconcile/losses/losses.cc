@@ -208,9 +208,9 @@ Task<void> Losses::hasten_repair(const Remains* remains) {
     for (const objects::BlobPlace::Shard& place : remains->places) {
         if (there.has(place.slot.value)) continue;
         const objects::SliceAddress first{{remains->entry.id, place.slot}, 0};
-        if (context_->is_self(place.node)) {
-            context_->data_path->local().note_suspect(place.node, first.shard);
-        } else if (context_->is_up(place.node)) {
+        if (context_->node->is_local(place.node)) {
+            context_->data_path->local().repair().note_suspect(place.node, first.shard);
+        } else if (context_->is_disk_up(place.node)) {
             (void)co_await context_->data_path->client().read_remote(
                 place.node, first, remains->shape.slice_length(0));
         }

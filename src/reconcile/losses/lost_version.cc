@@ -7,6 +7,7 @@
 #include "base/partitions.h"
 #include "meta/schema/level.h"
 #include "meta/view/named_versions.h"
+#include "reconcile/disks/member_disks.h"
 #include "reconcile/expected_shards.h"
 
 namespace hamster::reconcile {
@@ -19,17 +20,14 @@ namespace {
 struct RemainsSurvey {
     std::vector<Remains> blobs;
     std::vector<shards::ShardId> shards;  // all slots of one blob after the other
-    std::vector<base::NodeId> members;
+    std::vector<base::DiskId> members;
 };
 
 Result<RemainsSurvey> survey_remains(const meta::View& view, const objects::Options& options,
                                      const std::vector<meta::BlobEntry>& blobs) {
     RemainsSurvey survey;
-    TRY_ASSIGN(const auto nodes, view.nodes());
-    for (const proto::Node& node : nodes) {
-        if (const auto id = base::NodeId::from_bytes(node.node_id())) survey.members.push_back(*id);
-    }
-    if (survey.members.empty()) survey.members.push_back(options.self);
+    TRY_ASSIGN(survey.members, disks_of_members(view));
+    if (survey.members.empty()) survey.members.push_back(base::first_disk_of(options.self));
     for (const meta::BlobEntry& entry : blobs) {
         TRY_ASSIGN(const auto places, view.places(base::partition_of(entry.id)));
         TRY_ASSIGN(objects::BlobPlace place,
@@ -42,16 +40,16 @@ Result<RemainsSurvey> survey_remains(const meta::View& view, const objects::Opti
     return survey;
 }
 
-void note_holdings(const base::NodeId& node, const std::vector<objects::Holding>& holdings,
+void note_holdings(const base::DiskId& disk, const std::vector<objects::Holding>& holdings,
                    RemainsSurvey* survey) {
     auto holding = holdings.begin();
     for (Remains& blob : survey->blobs) {
         for (std::uint32_t i = 0; i < blob.shape.width(); ++i, ++holding) {
-            if (*holding == objects::Holding::kUnknown) blob.silent = node;
+            if (*holding == objects::Holding::kUnknown) blob.silent = disk;
             if (*holding == objects::Holding::kUnknown || *holding == objects::Holding::kNone)
                 continue;
             blob.is_beyond_repair |= *holding == objects::Holding::kBeyondRepair;
-            blob.shards.push_back({base::Slot{static_cast<std::uint8_t>(i)}, node});
+            blob.shards.push_back({base::Slot{static_cast<std::uint8_t>(i)}, disk});
         }
     }
 }
@@ -95,16 +93,13 @@ Result<LostVersion> read_version(const meta::View& view, const VersionPlace& pla
     return lost;
 }
 
-Result<void> judge_parts(LostVersion* lost) {
+Result<void> judge_parts(const meta::View& view, LostVersion* lost) {
     std::set<base::BlobId> blobs;
     for (LostVersion::Part& part : lost->parts) {
         const Remains& remains = part.remains;
         if (!remains.is_short()) continue;
         if (remains.silent) {
-            return fail(Code::kPrecondition,
-                        fmt::format("node {} does not answer, and may have shards of this version. "
-                                    "Start it. If it is gone for good: `hamster remove NODE -lost`",
-                                    remains.silent->hex()));
+            return fail(Code::kPrecondition, about_silent_disk(view, *remains.silent));
         }
         part.is_lost = blobs.insert(remains.entry.id).second;
         const std::uint64_t lost_ms = remains.entry.blob.lost_ms();
@@ -134,8 +129,8 @@ Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context, m
     CO_TRY_ASSIGN(RemainsSurvey survey, surveyed);
     std::vector<Task<std::vector<objects::Holding>>> asking;
     asking.reserve(survey.members.size());
-    for (const base::NodeId& node : survey.members) {
-        asking.push_back(context->data_path->client().look_up_at(node, survey.shards));
+    for (const base::DiskId& disk : survey.members) {
+        asking.push_back(context->data_path->client().look_up_at(disk, survey.shards));
     }
     const std::vector<std::vector<objects::Holding>> answers =
         co_await runtime::when_all(std::move(asking));
@@ -161,7 +156,7 @@ Task<Result<LostVersion>> find_lost(const ReconcileContext* context, VersionPlac
     for (std::size_t i = 0; i < lost.parts.size(); ++i) {
         lost.parts[i].remains = std::move((*asked)[i]);
     }
-    CO_TRY(judge_parts(&lost));
+    CO_TRY(judge_parts(view, &lost));
     co_return lost;
 }
 

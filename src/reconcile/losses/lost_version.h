@@ -20,7 +20,7 @@ struct Remains {
     std::vector<objects::BlobPlace::Shard> places;  // where the layout has its shards
     std::vector<objects::BlobPlace::Shard>
         shards;                          // those that a member has, whole or not, anywhere
-    std::optional<base::NodeId> silent;  // a member that may have one, and has not answered
+    std::optional<base::DiskId> silent;  // a disk that may have one, and has not answered
     bool is_beyond_repair = false;       // as a node has found
 
     // Too few shards, by those who have answered.

@@ -110,9 +110,7 @@ Task<Result<base::Buffer>> PartCheck::read_slice(objects::BlobPlace::Shard shard
                                                  std::uint32_t stripe) {
     const Remains& remains = part_->remains;
     const shards::ShardId id{remains.entry.id, shard.slot};
-    if (context_->is_self(shard.node)) return context_->shards->read(id, stripe);
-    return context_->data_path->client().read_remote(shard.node, {id, stripe},
-                                                     remains.shape.slice_length(stripe));
+    return context_->read_slice(shard.node, {id, stripe}, remains.shape.slice_length(stripe));
 }
 
 // A slice that does not verify says nothing. One that cannot be had just now might.

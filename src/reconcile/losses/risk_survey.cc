@@ -11,6 +11,7 @@
 #include "meta/view/named_versions.h"
 #include "objects/shape.h"
 #include "objects/shard_search.h"
+#include "reconcile/disks/member_disks.h"
 #include "reconcile/losses/lost_version.h"
 
 namespace hamster::reconcile {
@@ -56,7 +57,7 @@ struct Inquiry {
 struct Survey {
     RiskPage page;
     std::vector<SurveyedBlob> blobs;
-    std::map<base::NodeId, std::vector<Inquiry>> inquiries;
+    std::map<base::DiskId, std::vector<Inquiry>> inquiries;
 };
 
 class Surveyor {
@@ -82,7 +83,7 @@ class Surveyor {
     const base::NodeId founder_;
     const keys::KeyRing* ring_;  // may be null
     keys::KeySurvey keys_;
-    std::set<base::NodeId> members_;
+    std::set<base::DiskId> members_;
     std::map<std::uint16_t, meta::PartitionPlaces> places_;
     Survey out_;
 };
@@ -99,10 +100,8 @@ Result<std::optional<proto::Bucket>> Surveyor::bucket_at(const VersionPlace& at)
 }
 
 Result<void> Surveyor::read_members() {
-    TRY_ASSIGN(const auto nodes, view_->nodes());
-    for (const proto::Node& node : nodes) {
-        if (const auto id = base::NodeId::from_bytes(node.node_id())) members_.insert(*id);
-    }
+    TRY_ASSIGN(const auto disks, disks_of_members(*view_));
+    members_.insert(disks.begin(), disks.end());
     return {};
 }
 
@@ -201,9 +200,9 @@ Result<void> Surveyor::add_blob(const proto::Part& part) {
     TRY_ASSIGN(const auto* places, this->places(base::partition_of(entry.id)));
     for (std::uint32_t i = 0; i < shape->width(); ++i) {
         const base::Slot slot{static_cast<std::uint8_t>(i)};
-        for (const base::NodeId& node : meta::places_of(entry.blob, *places, slot, founder_)) {
-            if (!node.is_zero() && !members_.contains(node)) continue;  // it never comes back
-            out_.inquiries[node].push_back({{entry.id, slot}, out_.blobs.size() - 1});
+        for (const base::DiskId& disk : meta::places_of(entry.blob, *places, slot, founder_)) {
+            if (!disk.is_zero() && !members_.contains(disk)) continue;  // it never comes back
+            out_.inquiries[disk].push_back({{entry.id, slot}, out_.blobs.size() - 1});
         }
     }
     return {};
@@ -234,17 +233,17 @@ void note_answer(const std::vector<Inquiry>& inquiries, const std::vector<object
     }
 }
 
-// For the blobs that seem unreadable: every slot that they lack, of each of `nodes`.
-std::map<base::NodeId, std::vector<Inquiry>> inquiries_of_all_nodes(
-    const std::vector<SurveyedBlob>& blobs, const std::vector<base::NodeId>& nodes) {
-    std::map<base::NodeId, std::vector<Inquiry>> inquiries;
-    for (std::size_t i = 0; i < blobs.size() && !nodes.empty(); ++i) {
+// For the blobs that seem unreadable: every slot that they lack, of each of `disks`.
+std::map<base::DiskId, std::vector<Inquiry>> inquiries_of_all_disks(
+    const std::vector<SurveyedBlob>& blobs, const std::vector<base::DiskId>& disks) {
+    std::map<base::DiskId, std::vector<Inquiry>> inquiries;
+    for (std::size_t i = 0; i < blobs.size() && !disks.empty(); ++i) {
         const SurveyedBlob& blob = blobs[i];
         if (risk_of(blob.k, blob.slots) < Risk::kUnavailable) continue;
         for (std::size_t slot = 0; slot < blob.slots.size(); ++slot) {
             if (blob.slots[slot] == objects::Holding::kWhole) continue;
             const shards::ShardId shard{blob.id, base::Slot{static_cast<std::uint8_t>(slot)}};
-            for (const base::NodeId& node : nodes) inquiries[node].push_back({shard, i});
+            for (const base::DiskId& disk : disks) inquiries[disk].push_back({shard, i});
         }
     }
     return inquiries;
@@ -266,18 +265,18 @@ Task<Result<RiskPage>> ask_holders(const ReconcileContext* context, meta::View v
                                    Survey survey) {
     for (const bool is_first : {true, false}) {
         if (!is_first) {
-            CO_TRY_ASSIGN(const auto nodes, objects::members_to_search(view));
-            survey.inquiries = inquiries_of_all_nodes(survey.blobs, nodes);
+            CO_TRY_ASSIGN(const auto disks, objects::members_to_search(view));
+            survey.inquiries = inquiries_of_all_disks(survey.blobs, disks);
         }
         std::vector<Task<std::vector<objects::Holding>>> asking;
         asking.reserve(survey.inquiries.size());
-        for (const auto& [node, inquiries] : survey.inquiries) {
-            asking.push_back(context->data_path->client().look_up_at(node, shards_of(inquiries)));
+        for (const auto& [disk, inquiries] : survey.inquiries) {
+            asking.push_back(context->data_path->client().look_up_at(disk, shards_of(inquiries)));
         }
         if (asking.empty()) continue;
         const auto answers = co_await runtime::when_all(std::move(asking));
         auto answer = answers.begin();
-        for (const auto& [node, inquiries] : survey.inquiries) {
+        for (const auto& [disk, inquiries] : survey.inquiries) {
             note_answer(inquiries, *answer++, &survey.blobs);
         }
     }

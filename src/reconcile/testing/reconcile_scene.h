@@ -51,9 +51,10 @@ struct ReconcileScene {
     bool encrypts = false;
     runtime::Micros time_slice = Options().time_slice;
     std::uint64_t reserve_bytes = 0;
+    std::size_t disks = 1;
 
     [[nodiscard]] SceneOptions of_data_path() const {
-        return {nodes, seed, body_memory_bytes, level, encrypts, reserve_bytes};
+        return {nodes, seed, body_memory_bytes, level, encrypts, reserve_bytes, disks};
     }
     [[nodiscard]] StartRepair start_repair() const {
         Options options;

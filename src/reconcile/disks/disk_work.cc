@@ -1,0 +1,120 @@
+#include "reconcile/disks/disk_work.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace hamster::reconcile {
+
+namespace {
+
+// The rate is that of one to two spans of this length, if the report is asked for that often.
+constexpr runtime::Micros kRateSpan = std::chrono::seconds(5);
+
+DiskContext context_for(DiskWork::Shared* shared, const objects::LocalDisk* disk,
+                        const runtime::Stop* stop) {
+    DiskContext context{*shared->context, disk->shards, &shared->sharing};
+    context.disk = disk;
+    context.disk_stop = stop;
+    return context;
+}
+
+// A disk that is cut off has its own alarm.
+jobs::Step step_while_in_use(const DiskContext* context,
+                             const std::function<jobs::Step(jobs::Job*)>* step, jobs::Job* job) {
+    if (context->is_stopping()) co_return jobs::Next::idle();
+    auto next = co_await (*step)(job);
+    if (context->is_stopping()) co_return jobs::Next::idle();
+    co_return next;
+}
+
+}  // namespace
+
+void RestoreRate::complete(runtime::Time now, ReconcileReport* report) {
+    if (now - newer_.at >= kRateSpan) older_ = std::exchange(newer_, {now, report->restored_bytes});
+    const auto span_ms = static_cast<std::uint64_t>((now - older_.at).count()) / 1000;
+    report->bytes_per_s =
+        (report->restored_bytes - older_.bytes) * 1000 / std::max<std::uint64_t>(1, span_ms);
+    if (report->bytes_per_s > 0) report->left_s = report->backlog_bytes() / report->bytes_per_s;
+}
+
+DiskWork::DiskWork(Shared* of_node, objects::LocalDiskPtr used, Scrubber::Findings findings)
+    : shared(of_node),
+      disk(std::move(used)),
+      context(context_for(shared, disk.get(), &stop)),
+      walker(&context, &shared->walkers, &turns, shared->metrics),
+      orphans(&context, &turns, shared->metrics),
+      scrubber(&context, shared->parity, std::move(findings), shared->metrics),
+      rate(context.now(), shared->walkers.repairer->restored_on(disk->id).bytes),
+      group(shared->runner, "objects") {}
+
+std::shared_ptr<jobs::Job> DiskWork::start(jobs::Spec spec) {
+    spec.is_of_disk = true;
+    if (context.has_several_disks()) spec.subject = disk->name;
+    spec.step = [this, step = spec.step](jobs::Job* job) {
+        return step_while_in_use(&context, &step, job);
+    };
+    return group.add(std::move(spec));
+}
+
+void DiskWork::end() {
+    stop.request();
+    group.end();
+    walker.count_beyond_repair();
+}
+
+ReconcileReport DiskWork::report() {
+    const Walker::Report walk = walker.report();
+    const Scrubber::Report scrub = scrubber.report();
+    const Repairer::Totals restored = shared->walkers.repairer->restored_on(disk->id);
+    ReconcileReport report;
+    report.missing = walk.missing;
+    report.moving = walk.moving;
+    report.damaged = walk.damaged;
+    report.extra = orphans.extra();
+    report.beyond_repair = walk.beyond_repair;
+    report.unchecked_percent =
+        std::max(walker.unchecked_percent(), stocktaking.unchecked_percent());
+    report.restored_blobs = restored.blobs;
+    report.restored_bytes = restored.bytes;
+    report.settled_slots = walk.settled;
+    report.scrubbed_bytes = scrub.bytes;
+    report.scrub_passes = scrub.passes;
+    report.scrub_percent = scrub.percent;
+    report.scrub_damaged = scrub.damaged;
+    rate.complete(context.now(), &report);
+    return report;
+}
+
+void DisksAtWork::add(const DiskWorkPtr& work) {
+    const std::lock_guard lock(mutex_);
+    disks_[work->disk->id] = work;
+}
+
+void DisksAtWork::erase(const base::DiskId& disk) {
+    const std::lock_guard lock(mutex_);
+    disks_.erase(disk);
+}
+
+DiskWorkPtr DisksAtWork::find(const base::DiskId& disk) const {
+    const std::lock_guard lock(mutex_);
+    const auto found = disks_.find(disk);
+    return found == disks_.end() ? nullptr : found->second;
+}
+
+std::vector<DiskWorkPtr> DisksAtWork::all() const {
+    const std::lock_guard lock(mutex_);
+    std::vector<DiskWorkPtr> all;
+    all.reserve(disks_.size());
+    for (const auto& [id, work] : disks_) all.push_back(work);
+    return all;
+}
+
+std::vector<base::DiskId> DisksAtWork::ids() const {
+    const std::lock_guard lock(mutex_);
+    std::vector<base::DiskId> ids;
+    ids.reserve(disks_.size());
+    for (const auto& [id, work] : disks_) ids.push_back(id);
+    return ids;
+}
+
+}  // namespace hamster::reconcile

@@ -1,0 +1,93 @@
+// The parts of the reconciler that each disk has for itself. They live from when the disk comes
+// into use until it goes out of use, so nothing is believed about a disk that returns. Control
+// loop, except where said.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <vector>
+
+#include "jobs/runner.h"
+#include "reconcile/orphans.h"
+#include "reconcile/scrub.h"
+#include "reconcile/stocktaking.h"
+#include "reconcile/walker.h"
+
+namespace hamster::reconcile {
+
+// How fast shards were restored in the last seconds.
+class RestoreRate {
+  public:
+    RestoreRate(runtime::Time now, std::uint64_t bytes) : older_{now, bytes}, newer_{now, bytes} {}
+    // Sets the rate and the time that is left, from the other figures.
+    void complete(runtime::Time now, ReconcileReport* report);
+
+  private:
+    struct Mark {
+        runtime::Time at;
+        std::uint64_t bytes = 0;
+    };
+    Mark older_;
+    Mark newer_;
+};
+
+struct DiskWork {
+    // What all disks of the node have in common. It outlives them.
+    struct Shared {
+        const ReconcileContext* context;
+        jobs::Runner* runner;
+        base::Metrics* metrics;
+        ParityCheck* parity;
+        Walker::Shared walkers;
+        Sharing sharing{};
+    };
+    DiskWork(Shared* of_node, objects::LocalDiskPtr used, Scrubber::Findings findings);
+
+    // Starts a job of this disk. It takes no step once the disk is cut off.
+    std::shared_ptr<jobs::Job> start(jobs::Spec spec);
+    // Ends its work, and does not wait.
+    void end();
+    [[nodiscard]] ReconcileReport report();
+
+    Shared* const shared;
+    const objects::LocalDiskPtr disk;
+    runtime::Stop stop;
+    const DiskContext context;
+    runtime::Semaphore turns{1};
+    Walker walker;
+    OrphanScan orphans;
+    Scrubber scrubber;
+    Stocktaking stocktaking{&context, &walker};
+    RestoreRate rate;
+
+    jobs::Group group;
+    std::shared_ptr<jobs::Job> walk_job;
+    std::shared_ptr<jobs::Job> orphans_job;
+    std::shared_ptr<jobs::Job> compaction_job;
+    std::shared_ptr<jobs::Job> scrub_job;
+    bool has_sampled = false;
+    bool walks_all = false;          // the next walk looks at every partition
+    std::uint64_t begun_layout = 0;  // its version when the last walk began
+    bool is_scrubbed = false;        // in the present pass over all disks
+};
+// It keeps the shard store open: let it go soon after the disk is out of use.
+using DiskWorkPtr = std::shared_ptr<DiskWork>;
+
+// Any loop; the mutex is held for a moment.
+class DisksAtWork {
+  public:
+    void add(const DiskWorkPtr& work);
+    void erase(const base::DiskId& disk);
+    // Null: it is not in use.
+    [[nodiscard]] DiskWorkPtr find(const base::DiskId& disk) const;
+    [[nodiscard]] std::vector<DiskWorkPtr> all() const;
+    [[nodiscard]] std::vector<base::DiskId> ids() const;
+
+  private:
+    mutable std::mutex mutex_;
+    std::map<base::DiskId, DiskWorkPtr> disks_;
+};
+
+}  // namespace hamster::reconcile

@@ -1,0 +1,105 @@
+#include "reconcile/disks/local_removal.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "base/partitions.h"
+#include "reconcile/disks/member_disks.h"
+#include "reconcile/time_slice.h"
+
+namespace hamster::reconcile {
+
+using base::BlobId;
+using runtime::Task;
+
+namespace {
+
+constexpr std::ptrdiff_t kLookedUpInOneGo = 16;  // blobs, without a look at the clock
+
+// Most disks of a large node have nothing of a blob. An extra shard that is missed here becomes an
+// orphan, as on a node that has no slot of the blob.
+Result<std::map<base::DiskId, std::vector<BlobId>>> where_to_look(
+    const ReconcileContext* context, const std::vector<BlobId>& blobs) {
+    std::map<base::DiskId, std::vector<BlobId>> parts;
+    const meta::View view = context->metadata->here();
+    MemberDisks members(context, &view);
+    std::set<base::DiskId> by_slot;
+    for (const objects::LocalDiskPtr& disk : context->node->disks.all()) {
+        TRY_ASSIGN(const MemberDisk member, members.of(disk->id));
+        // The first one has the blobs from before the layout.
+        if (disk->id == context->node->disks.first() || member.is_leaving ||
+            disk->shards->is_full()) {
+            parts[disk->id] = blobs;
+        } else {
+            by_slot.insert(disk->id);
+        }
+    }
+    if (by_slot.empty()) return parts;
+    for (const BlobId& blob : blobs) {
+        TRY_ASSIGN(const meta::PartitionPlaces places, view.places(base::partition_of(blob)));
+        std::set<base::DiskId> disks(places.nodes.begin(), places.nodes.end());
+        for (const auto& source : places.sources) disks.insert(source.node);
+        for (const base::DiskId& disk : disks) {
+            if (by_slot.contains(disk)) parts[disk].push_back(blob);
+        }
+    }
+    return parts;
+}
+
+Task<Result<void>> remove_from_store(const ReconcileContext* context, shards::Store* store,
+                                     const std::vector<BlobId>* blobs, const MayGo* may_go) {
+    std::vector<shards::ShardId> here;
+    TimeSlice time_slice(context);
+    for (auto next = blobs->begin(); next != blobs->end();) {
+        if (time_slice.is_over()) co_await time_slice.renew_after(1);
+        const auto first =
+            std::exchange(next, next + std::min(kLookedUpInOneGo, blobs->end() - next));
+        std::vector<BlobId> some(first, next);
+        const auto found = co_await store->shards_of(std::move(some));
+        CO_TRY(found);
+        for (const shards::ShardInfo& shard : *found) here.push_back(shard.id);
+    }
+    std::vector<shards::ShardId> going;
+    for (const shards::ShardId& shard : here) {
+        CO_TRY_ASSIGN(const bool goes, (*may_go)(shard.blob));
+        if (goes) going.push_back(shard);
+    }
+    if (going.empty()) co_return Result<void>{};
+    co_return co_await store->remove(std::move(going));
+}
+
+// False: not now.
+Task<Result<bool>> remove_from_disk(const ReconcileContext* context, base::DiskId id,
+                                    const std::vector<BlobId>* blobs, const MayGo* may_go) {
+    const objects::LocalDiskPtr disk = context->node->disks.find(id);
+    if (disk == nullptr || disk->is_out()) co_return true;
+    if (context->has_several_disks() && disk->hangs()) co_return false;
+    const auto removed = co_await remove_from_store(context, disk->shards, blobs, may_go);
+    if (removed || disk->is_out()) co_return true;
+    if (context->has_several_disks()) co_return fail(removed.error(), "disk " + disk->name);
+    co_return std::unexpected(removed.error());
+}
+
+}  // namespace
+
+Task<Result<LocalRemoval>> remove_locally(const ReconcileContext* context,
+                                          std::vector<BlobId> blobs, MayGo may_go) {
+    CO_TRY_ASSIGN(const auto parts, where_to_look(context, blobs));
+    std::vector<Task<Result<bool>>> tasks;
+    tasks.reserve(parts.size());
+    for (const auto& [disk, part] : parts)
+        tasks.push_back(remove_from_disk(context, disk, &part, &may_go));
+    const auto answers = co_await runtime::when_all(std::move(tasks));
+    LocalRemoval removal;
+    auto answer = answers.begin();
+    for (const auto& [disk, part] : parts) {
+        if (!answer->value_or(false)) removal.left.insert(part.begin(), part.end());
+        if (!*answer && !removal.error) removal.error = answer->error();
+        ++answer;
+    }
+    if (removal.error && !context->has_several_disks()) co_return std::unexpected(*removal.error);
+    co_return removal;
+}
+
+}  // namespace hamster::reconcile

@@ -1,0 +1,41 @@
+// What one view says about the disks that slots name. It reads each row once.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "reconcile/context.h"
+
+namespace hamster::reconcile {
+
+struct MemberDisk {
+    bool is_member = false;  // else it never comes back: it was removed, or its node was
+    base::NodeId node;
+    bool is_node_leaving = false;
+    bool is_leaving = false;  // with its node, or alone
+};
+
+class MemberDisks {
+  public:
+    // The pointers outlive it.
+    MemberDisks(const ReconcileContext* context, const meta::View* view)
+        : context_(context), view_(view) {}
+
+    Result<MemberDisk> of(const base::DiskId& disk);
+
+  private:
+    const ReconcileContext* context_;
+    const meta::View* view_;
+    std::map<base::DiskId, MemberDisk> known_;
+};
+
+// Up or down. None before there are members.
+Result<std::vector<base::DiskId>> disks_of_members(const meta::View& view);
+// The disks that are dead, or that are being replaced, alone or with their node.
+Result<std::set<base::DiskId>> written_off_disks(const meta::View& view);
+// For the operator: what to do about a disk that may have shards, and does not answer.
+std::string about_silent_disk(const meta::View& view, const base::DiskId& disk);
+
+}  // namespace hamster::reconcile

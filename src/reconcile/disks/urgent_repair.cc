@@ -1,0 +1,124 @@
+#include "reconcile/disks/urgent_repair.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "base/partitions.h"
+
+namespace hamster::reconcile {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kDegradedPage = 256;  // rows
+constexpr std::size_t kPagesAtRisk = 512;   // looked through in a round
+constexpr std::size_t kPagesOfOthers = 16;
+
+// One shard less, and it could not be read.
+bool can_lose_no_shard(const ReconcileContext& context, const proto::Blob& blob,
+                       const meta::PartitionPlaces& places) {
+    std::uint32_t away = 0;
+    for (std::size_t i = 0; i < std::min<std::size_t>(meta::width_of(blob), places.nodes.size());
+         ++i) {
+        const base::Slot slot{static_cast<std::uint8_t>(i)};
+        away += meta::is_missing(blob, slot) || !context.is_disk_up(places.nodes[i]) ? 1 : 0;
+    }
+    return away >= blob.m();
+}
+
+// These two keep the disk only as long as they need it.
+Task<bool> fill_in_on(DiskWorkPtr disk, meta::View view, std::vector<meta::BlobEntry> blobs,
+                      Walker::Round* round) {
+    if (disk->context.holds_up_others()) co_return false;
+    co_return co_await disk->walker.fill_in(std::move(view), std::move(blobs), round);
+}
+
+Task<bool> look_into_suspects_on(DiskWorkPtr disk, Walker::Round* round) {
+    if (disk->context.holds_up_others()) co_return false;
+    co_await disk->walker.look_into_suspects(round);
+    co_return true;
+}
+
+}  // namespace
+
+Task<void> UrgentRepair::run(Walker::Round* round) {
+    co_await pressing(round);
+    const auto filled = co_await fill_degraded(&others_, round);
+    if (!filled) round->pass.note_error(filled.error());
+    const std::vector<base::DiskId> ids = disks_->ids();
+    for (const base::DiskId& id : ids) {
+        const DiskWorkPtr disk = disks_->find(id);
+        if (disk == nullptr || disk->context.holds_up_others()) continue;
+        co_await disk->walker.forget_deleted(round->worker);
+    }
+}
+
+Task<void> UrgentRepair::pressing(Walker::Round* round) {
+    if (!one_pressing_.try_acquire(1)) {
+        round->worker->wait_for(kRestoring);
+        co_await one_pressing_.acquire(1);
+        round->worker->wait_for("");
+    }
+    std::vector<Task<bool>> looks;
+    for (DiskWorkPtr& disk : disks_->all()) {
+        if (disk->walker.report().damaged.blobs == 0) continue;
+        looks.push_back(look_into_suspects_on(std::move(disk), round));
+    }
+    (void)co_await runtime::when_all(std::move(looks));
+    const auto filled = co_await fill_degraded(&at_risk_, round);
+    if (!filled) round->pass.note_error(filled.error());
+    one_pressing_.release(1);
+}
+
+// Some pages of rows; the next round goes on. What is at risk is looked for in many more. A page
+// of which all could be restored does not count: work does not wait for another round.
+Task<Result<void>> UrgentRepair::fill_degraded(Search* search, Walker::Round* round) {
+    const std::size_t pages = search->is_for_risk ? kPagesAtRisk : kPagesOfOthers;
+    for (std::size_t counted = 0; counted < pages;) {
+        auto fillings = co_await next_page(search, round);
+        CO_TRY(fillings);
+        const std::vector<bool> done = co_await runtime::when_all(std::move(*fillings));
+        const bool has_failed = std::ranges::count(done, false) > 0;
+        counted += done.empty() || has_failed ? 1 : 0;
+        round->pass.note_look();
+        search->has_failed |= has_failed;
+        if (!search->after) {
+            if (search->is_for_risk) degraded_ = search->seen;
+            search->seen = 0;
+            search->had_failed = std::exchange(search->has_failed, false);
+            break;
+        }
+        const bool go_on = co_await context_->pause(kPageGapMs);
+        if (!go_on) break;
+    }
+    co_return Result<void>{};
+}
+
+Task<Result<UrgentRepair::Fillings>> UrgentRepair::next_page(Search* search, Walker::Round* round) {
+    auto viewed = co_await context_->metadata->view();
+    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const auto blobs, view.degraded(search->after, kDegradedPage));
+    std::map<base::DiskId, std::vector<meta::BlobEntry>> parts;
+    for (const meta::BlobEntry& entry : blobs) {
+        CO_TRY_ASSIGN(const auto places, view.places(base::partition_of(entry.id)));
+        if (can_lose_no_shard(*context_, entry.blob, places) != search->is_for_risk) continue;
+        for (std::size_t i = 0; i < places.nodes.size(); ++i) {
+            const bool is_missing =
+                meta::is_missing(entry.blob, base::Slot{static_cast<std::uint8_t>(i)});
+            if (is_missing && disks_->find(places.nodes[i]))
+                parts[places.nodes[i]].push_back(entry);
+        }
+    }
+    search->seen += blobs.size();
+    search->after = blobs.size() < kDegradedPage ? std::nullopt : std::optional(blobs.back().id);
+    Fillings fillings;
+    fillings.reserve(parts.size());
+    for (auto& [disk, part] : parts) {
+        fillings.push_back(fill_in_on(disks_->find(disk), view, std::move(part), round));
+    }
+    co_return fillings;
+}
+
+}  // namespace hamster::reconcile

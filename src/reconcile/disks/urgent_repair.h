@@ -1,0 +1,55 @@
+// Repair that does not wait for a walk, on all disks of the node: of shards that were found
+// damaged, and of those that writes had to leave out. It reads the rows of degraded blobs once, and
+// gives each disk its part. Control loop.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "reconcile/disks/disk_work.h"
+
+namespace hamster::reconcile {
+
+class UrgentRepair {
+  public:
+    UrgentRepair(const ReconcileContext* context, const DisksAtWork* disks)
+        : context_(context), disks_(disks) {}
+
+    // One call at a time.
+    runtime::Task<void> run(Walker::Round* round);
+    // The first part of that: damaged shards, and blobs that can lose no other. It may run beside
+    // the rest, which can take long.
+    runtime::Task<void> pressing(Walker::Round* round);
+
+    // Blobs of the cluster that say they lack a shard.
+    [[nodiscard]] std::uint64_t degraded() const { return degraded_; }
+    // Whether it has lately left a shard that no backlog counts.
+    [[nodiscard]] bool has_more() const {
+        return at_risk_.has_failed || at_risk_.had_failed || others_.has_failed ||
+               others_.had_failed;
+    }
+
+  private:
+    // How far a search through the degraded blobs is.
+    struct Search {
+        bool is_for_risk = false;
+        std::optional<base::BlobId> after{};
+        std::uint64_t seen = 0;
+        bool has_failed = false;  // to restore a shard
+        bool had_failed = false;  // in the search before
+    };
+    runtime::Task<Result<void>> fill_degraded(Search* search, Walker::Round* round);
+    // A task for each disk that lacks a shard of the next page.
+    using Fillings = std::vector<runtime::Task<bool>>;
+    runtime::Task<Result<Fillings>> next_page(Search* search, Walker::Round* round);
+
+    const ReconcileContext* context_;
+    const DisksAtWork* disks_;
+    runtime::Semaphore one_pressing_{1};
+    Search at_risk_{.is_for_risk = true};
+    Search others_;
+    std::uint64_t degraded_ = 0;
+};
+
+}  // namespace hamster::reconcile
