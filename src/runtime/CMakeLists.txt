@@ -2,6 +2,7 @@ hamster_room(runtime
     SOURCES
         asio_impl.cc beast_impl.cc lent_stream.cc stop.cc sync.cc task.cc waiter.cc world.cc
         real/cgroup.cc real/descriptors.cc real/disk.cc real/file.cc real/local_process.cc real/loops.cc
+        real/drives/calls.cc real/drives/devices.cc real/drives/drives.cc real/drives/threads.cc
         real/network.cc real/node_tls.cc real/strays.cc
         real/os.cc real/pem_files.cc real/pool.cc real/priority.cc real/program.cc real/resolver.cc
         real/socket.cc real/supervisor.cc real/text_file.cc real/tls.cc real/tls_context.cc real/unix_socket.cc
@@ -10,12 +11,12 @@ if(BUILD_TESTING)
     hamster_room(runtime_sim
         SOURCES
             sim/connection.cc sim/disk.cc sim/disk_state.cc sim/file_state.cc sim/image.cc
-            sim/network.cc sim/scheduler.cc sim/simulator.cc
+            sim/drives.cc sim/mounts.cc sim/network.cc sim/scheduler.cc sim/simulator.cc sim/volume.cc
         DEPS hamster_runtime)
 endif()
 hamster_test(runtime
     SOURCES
-        real/cgroup_test.cc
+        real/cgroup_test.cc real/drives/devices_test.cc real/drives/drives_test.cc sim/drives_test.cc
         stop_test.cc sync_test.cc real/stirred_random_test.cc
         real/disk_test.cc real/network_test.cc real/node_tls_test.cc real/pool_test.cc real/program_test.cc
         sim/disk_test.cc sim/link_test.cc sim/network_test.cc sim/node_stream_test.cc

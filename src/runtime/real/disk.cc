@@ -136,12 +136,20 @@ Result<std::vector<std::string>> Root::list(const std::string& name) const {
 
 using RootPtr = std::shared_ptr<Root>;
 
-Task<Result<std::unique_ptr<File>>> open_file(RootPtr root, BlockingPool* pool, BlockingPool* bulk,
-                                              std::string path, Disk::Mode mode) {
-    auto open = [root, path, mode] { return root->open(path, mode); };
-    auto opened = co_await run_blocking(pool, std::move(open));
+Task<Result<std::unique_ptr<File>>> open_file(RootPtr root, Runner runner,
+                                              std::shared_ptr<Drive> drive, std::string path,
+                                              Disk::Mode mode) {
+    auto open = [root, path, mode, calls = runner.calls] {
+        auto file = root->open(path, mode);
+        if (file && calls != nullptr) {
+            keep_access_time((*file)->buffered);
+            *file = calls->own(std::move(*file));
+        }
+        return file;
+    };
+    auto opened = co_await runner.run(std::move(open));
     CO_TRY_ASSIGN(auto file, std::move(opened));
-    co_return make_file(std::move(file), pool, bulk);
+    co_return make_file(std::move(file), std::move(runner), std::move(drive));
 }
 
 constexpr const char* kTagAttribute = "user.hamster";
@@ -169,13 +177,14 @@ void add_birth(const Fd& file, Inode* inode) {
 }
 
 Result<Inode> read_inode(const Root& root, const std::string& name) {
-    TRY_ASSIGN(const Fd file, open_at(root, name, O_RDONLY | O_NOFOLLOW));
+    TRY_ASSIGN(const Fd file, open_at(root, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK));
     struct stat facts{};
     if (::fstat(file.get(), &facts) != 0) return os_error(errno, "look at " + name);
     Inode inode;
     inode.written_ns = (static_cast<std::uint64_t>(facts.st_mtim.tv_sec) * 1'000'000'000) +
                        static_cast<std::uint64_t>(facts.st_mtim.tv_nsec);
     inode.number = facts.st_ino;
+    inode.is_foreign = facts.st_uid != 0 && facts.st_uid != ::geteuid();
     add_birth(file, &inode);
     inode.tag.resize(kMaxTagBytes);
     const ssize_t size = ::fgetxattr(file.get(), kTagAttribute, inode.tag.data(), kMaxTagBytes);
@@ -198,75 +207,89 @@ Result<void> write_tag(const Root& root, const std::string& name, const std::str
 
 class RealDisk final : public Disk {
   public:
-    RealDisk(RootPtr root, BlockingPool* pool, BlockingPool* bulk)
-        : root_(std::move(root)), pool_(pool), bulk_(bulk) {}
+    RealDisk(RootPtr root, Runner runner, std::weak_ptr<Drive> drive)
+        : root_(std::move(root)), runner_(std::move(runner)), drive_(std::move(drive)) {}
 
     Task<Result<std::unique_ptr<File>>> open(std::string path, Mode mode) override {
-        return open_file(root_, pool_, bulk_, std::move(path), mode);
+        return open_file(root_, runner_, drive_.lock(), std::move(path), mode);
     }
     Task<Result<void>> remove(std::string path) override {
-        return run_blocking(pool_, [root = root_, path] { return root->remove(path); });
+        return runner_.run([root = root_, path] { return root->remove(path); }, kChangesSpace);
     }
     Task<Result<void>> rename(std::string from, std::string to) override {
-        return run_blocking(pool_, [root = root_, from, to] { return root->rename(from, to); });
+        return runner_.run([root = root_, from, to] { return root->rename(from, to); },
+                           kChangesSpace);
     }
     Task<Result<void>> make_dir(std::string path) override {
-        return run_blocking(pool_, [root = root_, path] { return root->make_dir(path); });
+        return runner_.run([root = root_, path] { return root->make_dir(path); });
     }
     Task<Result<void>> sync_dir(std::string path) override {
-        return run_blocking(pool_, [root = root_, path] { return root->sync_dir(path); });
+        return runner_.run([root = root_, path] { return root->sync_dir(path); });
     }
     Task<Result<std::vector<std::string>>> list(std::string path) override {
-        return run_blocking(pool_, [root = root_, path] {
+        return runner_.run([root = root_, path] {
             auto names = root->list(path);
             if (names) std::erase_if(*names, is_stray);
             return names;
         });
     }
     Task<Result<Inode>> inode(std::string path) override {
-        return run_blocking(pool_, [root = root_, path] { return read_inode(*root, path); });
+        return runner_.run([root = root_, path] { return read_inode(*root, path); });
     }
     Task<Result<void>> set_tag(std::string path, std::string tag) override {
-        return run_blocking(pool_,
-                            [root = root_, path, tag] { return write_tag(*root, path, tag); });
+        return runner_.run([root = root_, path, tag] { return write_tag(*root, path, tag); });
     }
     Result<void> lock(std::string path) override;
     Result<DiskSpace> space() override;
     bool copies_on_write() override { return root_->copies_on_write; }
     // btrfs hands blocks out again when its transaction ends, which no fsync brings about.
     Task<Result<void>> settle_space() override {
-        return run_blocking(pool_, [root = root_]() -> Result<void> {
-            if (!root->copies_on_write || ::syncfs(root->fd.get()) == 0) return {};
-            return os_error(errno, "sync the file system");
-        });
+        return runner_.run(
+            [root = root_]() -> Result<void> {
+                if (!root->copies_on_write || ::syncfs(root->fd.get()) == 0) return {};
+                return os_error(errno, "sync the file system");
+            },
+            kChangesSpace);
     }
     std::uint64_t durable_writes() override { return root_->traffic->durable_writes(); }
     std::uint64_t errors() override { return root_->traffic->errors(); }
     std::string real_path(std::string_view path) override {
         return path.empty() ? root_->path : root_->path + "/" + std::string(path);
     }
+    std::shared_ptr<Drive> drive_of(std::string_view /*path*/) override { return drive_.lock(); }
 
   private:
     RootPtr root_;
-    BlockingPool* pool_;
-    BlockingPool* bulk_;
+    const Runner runner_;
+    const std::weak_ptr<Drive> drive_;
     std::mutex mutex_;
     std::map<std::string, Fd> locks_;  // by path; guarded by mutex_
 };
 
+Result<Fd> take_lock(const Root& root, const std::string& name) {
+    TRY_ASSIGN(Fd fd, open_at(root, name, O_RDWR | O_CREAT));
+    if (retry([&] { return ::flock(fd.get(), LOCK_EX | LOCK_NB); }) == 0) return fd;
+    if (errno == EWOULDBLOCK) return fail(Code::kConflict, root.path + "/" + name + " is locked");
+    return os_error(errno, "lock " + name);
+}
+
 Result<void> RealDisk::lock(std::string path) {
+    constexpr Micros kPatience = std::chrono::seconds(2);
     const std::lock_guard guard(mutex_);
+    DriveCalls* const calls = runner_.calls.get();
+    if (calls != nullptr && calls->is_cut_off()) return calls->refusal();
     if (locks_.contains(path)) return {};
-    TRY_ASSIGN(Fd fd, open_at(*root_, path, O_RDWR | O_CREAT));
-    if (retry([&] { return ::flock(fd.get(), LOCK_EX | LOCK_NB); }) != 0) {
-        if (errno == EWOULDBLOCK) return fail(Code::kConflict, real_path(path) + " is locked");
-        return os_error(errno, "lock " + path);
-    }
+    auto take = [root = root_, path] { return take_lock(*root, path); };
+    auto taken = runner_.is_guarded() ? calls->call(take, kPatience) : std::optional(take());
+    if (!taken) return fail(Code::kTimeout, root_->path + " does not answer");
+    TRY_ASSIGN(Fd fd, *taken);
+    if (calls != nullptr) calls->keep_while_in_use(Fd(fd.release()));
     locks_.emplace(std::move(path), std::move(fd));
     return {};
 }
 
 Result<DiskSpace> RealDisk::space() {
+    if (runner_.is_guarded()) return runner_.calls->space();
     struct statvfs status{};
     if (::fstatvfs(root_->fd.get(), &status) != 0) return os_error(errno, "statvfs");
     return DiskSpace{status.f_bavail * status.f_frsize, status.f_blocks * status.f_frsize};
@@ -290,6 +313,12 @@ Result<void> make_root(const std::string& root) {
 
 Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, BlockingPool* pool,
                                         BlockingPool* bulk) {
+    return open_disk(std::move(root), create, Runner{pool, bulk != nullptr ? bulk : pool, nullptr},
+                     {});
+}
+
+Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, const Runner& runner,
+                                        std::weak_ptr<Drive> drive) {
     HAMSTER_ASSERT(!root.empty());
     while (root.size() > 1 && root.ends_with('/')) {
         root.pop_back();
@@ -304,8 +333,12 @@ Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, BlockingP
     if (absolute == nullptr) return os_error(errno, "data directory " + root);
     std::string path(absolute);
     std::free(absolute);
-    return std::make_unique<RealDisk>(std::make_shared<Root>(std::move(path), std::move(fd)), pool,
-                                      bulk != nullptr ? bulk : pool);
+    auto opened = std::make_shared<Root>(std::move(path), std::move(fd));
+    if (runner.calls != nullptr) {
+        TRY(runner.calls->attach(opened->fd.get()));
+        opened = runner.calls->own(std::move(opened));
+    }
+    return std::make_unique<RealDisk>(std::move(opened), runner, std::move(drive));
 }
 
 }  // namespace hamster::runtime::real

@@ -14,4 +14,10 @@ namespace hamster::runtime::real {
 Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, BlockingPool* pool,
                                         BlockingPool* bulk = nullptr);
 
+struct Runner;  // drives/calls.h
+
+// The same for a drive, which its files keep alive.
+Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, const Runner& runner,
+                                        std::weak_ptr<Drive> drive);
+
 }  // namespace hamster::runtime::real

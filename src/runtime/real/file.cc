@@ -313,67 +313,120 @@ Task<Result<std::size_t>> read_at(FilePtr file, BlockingPool* pool, std::uint64_
     co_return have + more;
 }
 
+Task<Result<std::size_t>> read_guarded(FilePtr file, std::shared_ptr<DriveCalls> calls,
+                                       std::uint64_t offset, MutableBytes out) {
+    if (calls->may_try_cache()) {
+        iovec whole{out.data(), out.size()};
+        const ssize_t n = ::preadv2(file->buffered.get(), &whole, 1, as_off(offset), RWF_NOWAIT);
+        if (std::cmp_equal(n, out.size())) co_return out.size();
+    }
+    auto read = [file, calls, offset, out] {
+        base::Buffer large;
+        const MutableBytes own = call_memory(out.size(), &large);
+        auto got = file->read(offset, own);
+        if (got) calls->borrow([&] { std::copy_n(own.data(), *got, out.data()); });
+        return got;
+    };
+    co_return co_await DriveCalls::run(calls, std::move(read), {});
+}
+
 class RealFile final : public File {
   public:
-    RealFile(FilePtr file, BlockingPool* pool, BlockingPool* bulk)
-        : file_(std::move(file)), pool_(pool), bulk_(bulk) {}
+    RealFile(FilePtr file, Runner runner, std::shared_ptr<Drive> drive)
+        : drive_(std::move(drive)), file_(std::move(file)), runner_(std::move(runner)) {}
 
     Task<Result<std::size_t>> read(std::uint64_t offset, MutableBytes out) override {
-        return read_at(file_, pool_, offset, out);
+        if (runner_.is_guarded()) return read_guarded(file_, runner_.calls, offset, out);
+        return read_at(file_, runner_.pool, offset, out);
     }
     Task<Result<void>> write_durable(std::uint64_t offset, std::vector<Bytes> pieces) override {
-        BlockingPool* const pool = pool_for(pieces);
-        return run_blocking(pool, [file = file_, offset, pieces = std::move(pieces)] {
-            return file->write_durable(offset, pieces);
-        });
+        auto how = [file = file_, offset](const Pieces& all) {
+            return file->write_durable(offset, all);
+        };
+        return write_by<void>(std::move(how), std::move(pieces), true);
     }
     Task<Result<void>> write_direct(std::uint64_t offset, std::vector<Bytes> pieces) override {
-        BlockingPool* const pool = pool_for(pieces);
-        return run_blocking(pool, [file = file_, offset, pieces = std::move(pieces)] {
-            return file->write_direct(offset, pieces);
-        });
+        auto how = [file = file_, offset](const Pieces& all) {
+            return file->write_direct(offset, all);
+        };
+        return write_by<void>(std::move(how), std::move(pieces), true);
     }
     Task<Result<TimedWrite>> write_timed(std::uint64_t offset, Bytes block) override {
-        return run_blocking(
-            pool_, [file = file_, offset, block] { return file->write_timed(offset, block); });
+        auto how = [file = file_, offset](const Pieces& all) {
+            return file->write_timed(offset, all.front());
+        };
+        return write_by<TimedWrite>(std::move(how), {block}, true);
     }
     Task<Result<void>> write(std::uint64_t offset, std::vector<Bytes> pieces) override {
-        return run_blocking(pool_, [file = file_, offset, pieces = std::move(pieces)] {
-            return file->write(offset, pieces);
-        });
+        auto how = [file = file_, offset](const Pieces& all) { return file->write(offset, all); };
+        return write_by<void>(std::move(how), std::move(pieces), false);
     }
     Task<Result<void>> sync() override {
-        return run_blocking(pool_, [file = file_] { return file->sync(); });
+        return runner_.run([file = file_] { return file->sync(); }, kChangesSpace);
     }
     Task<Result<void>> allocate(std::uint64_t offset, std::uint64_t length, bool zeroed) override {
-        return run_blocking(pool_, [file = file_, offset, length, zeroed] {
+        auto work = [file = file_, offset, length, zeroed] {
             return file->allocate(offset, length, zeroed);
-        });
+        };
+        return runner_.run(std::move(work), kChangesSpace);
     }
     Task<Result<void>> punch(std::uint64_t offset, std::uint64_t length) override {
-        return run_blocking(pool_,
-                            [file = file_, offset, length] { return file->punch(offset, length); });
+        return runner_.run([file = file_, offset, length] { return file->punch(offset, length); },
+                           kChangesSpace);
     }
     Task<Result<void>> truncate(std::uint64_t size) override {
-        return run_blocking(pool_, [file = file_, size] { return file->truncate(size); });
+        return runner_.run([file = file_, size] { return file->truncate(size); }, kChangesSpace);
     }
-    Result<std::uint64_t> size() override { return file_->size(); }
+    Result<std::uint64_t> size() override {
+        if (!runner_.is_guarded()) return file_->size();
+        if (runner_.calls->is_cut_off()) return runner_.calls->refusal();
+        // fstat() would ask the server of a file system that has one.
+        struct statx facts{};
+        constexpr int kFlags = AT_EMPTY_PATH | AT_STATX_DONT_SYNC;
+        if (::statx(file_->buffered.get(), "", kFlags, STATX_SIZE, &facts) != 0)
+            return file_->size();
+        return facts.stx_size;
+    }
 
   private:
-    [[nodiscard]] BlockingPool* pool_for(const std::vector<Bytes>& pieces) const {
-        return size_of(pieces) >= kBulkWriteBytes ? bulk_ : pool_;
+    using Pieces = std::vector<Bytes>;
+
+    // The drive's thread makes the copy, so that no loop has that work.
+    template <class T, class How>
+    Task<Result<T>> write_by(How how, Pieces pieces, bool reaches_device) {
+        const CallKind kind{.is_bulk = reaches_device && size_of(pieces) >= kBulkWriteBytes,
+                            .is_progress = reaches_device};
+        if (!runner_.is_guarded()) {
+            auto work = [how = std::move(how), pieces = std::move(pieces)] { return how(pieces); };
+            return run_blocking(kind.is_bulk ? runner_.bulk : runner_.pool, std::move(work));
+        }
+        auto work = [how = std::move(how), pieces = std::move(pieces),
+                     calls = runner_.calls]() -> Result<T> {
+            base::Buffer large;
+            const MutableBytes own = call_memory(size_of(pieces), &large);
+            const bool is_copied = calls->borrow([&] {
+                std::byte* to = own.data();
+                for (const Bytes piece : pieces) to = std::copy_n(piece.data(), piece.size(), to);
+            });
+            if (!is_copied) return calls->refusal();
+            return how(Pieces{own});
+        };
+        return DriveCalls::run(runner_.calls, std::move(work), kind);
     }
 
-    FilePtr file_;
-    BlockingPool* pool_;
-    BlockingPool* bulk_;
+    const std::shared_ptr<Drive> drive_;
+    const FilePtr file_;
+    const Runner runner_;
 };
 
 }  // namespace
 
-std::unique_ptr<File> make_file(std::shared_ptr<OpenFile> file, BlockingPool* pool,
-                                BlockingPool* bulk) {
-    return std::make_unique<RealFile>(std::move(file), pool, bulk);
+// Only its owner may ask for that. Others do without.
+void keep_access_time(const Fd& file) { (void)::fcntl(file.get(), F_SETFL, O_NOATIME); }
+
+std::unique_ptr<File> make_file(std::shared_ptr<OpenFile> file, Runner runner,
+                                std::shared_ptr<Drive> drive) {
+    return std::make_unique<RealFile>(std::move(file), std::move(runner), std::move(drive));
 }
 
 }  // namespace hamster::runtime::real

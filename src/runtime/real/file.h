@@ -9,6 +9,7 @@
 #include <string>
 
 #include "runtime/disk_traffic.h"
+#include "runtime/real/drives/calls.h"
 #include "runtime/real/os.h"
 #include "runtime/world.h"
 
@@ -59,8 +60,11 @@ struct OpenFile {
 // A durable or direct write of so many bytes is a bulk write.
 inline constexpr std::size_t kBulkWriteBytes = 256 * 1024;
 
-// `bulk` runs the bulk writes, and `pool` all else.
-std::unique_ptr<File> make_file(std::shared_ptr<OpenFile> file, BlockingPool* pool,
-                                BlockingPool* bulk);
+// Noting a read may wait for the journal, even if the cache has the bytes.
+void keep_access_time(const Fd& file);
+
+// `drive` may be null.
+std::unique_ptr<File> make_file(std::shared_ptr<OpenFile> file, Runner runner,
+                                std::shared_ptr<Drive> drive);
 
 }  // namespace hamster::runtime::real

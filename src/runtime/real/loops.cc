@@ -21,6 +21,7 @@
 #include "base/assert.h"
 #include "runtime/real/cgroup.h"
 #include "runtime/real/disk.h"
+#include "runtime/real/drives/drives.h"
 #include "runtime/real/network.h"
 #include "runtime/real/pool.h"
 #include "runtime/real/socket.h"
@@ -167,7 +168,7 @@ class RealLoops final : public Loops {
     ~RealLoops() override;
 
     World& control() override { return control_->world; }
-    Drives& drives() override { std::abort(); }
+    Drives& drives() override { return *drives_; }
     std::vector<World*> io() override {
         std::vector<World*> worlds;
         worlds.reserve(io_.size());
@@ -185,6 +186,7 @@ class RealLoops final : public Loops {
 
     std::unique_ptr<ThreadPool> pool_;
     std::unique_ptr<ThreadPool> bulk_;  // of the disk; null without one
+    std::unique_ptr<LinuxDrives> drives_ = LinuxDrives::create(pool_.get());
     std::unique_ptr<Disk> disk_;
     std::unique_ptr<Loop> control_;
     std::vector<std::unique_ptr<Loop>> io_;
@@ -214,6 +216,7 @@ void RealLoops::stop() {
     for (const auto& loop : io_) {
         if (loop->thread.joinable()) loop->thread.join();
     }
+    drives_->stop();
     pool_->stop();
     if (bulk_) bulk_->stop();
 }

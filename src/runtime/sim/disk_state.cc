@@ -97,7 +97,7 @@ Result<NodePtr> DiskState::create(std::string_view path, bool directory) {
     auto node = std::make_shared<Node>(directory);
     node->links = 1;
     node->inode.written_ns = next_change_ << 32U;  // each write adds one
-    node->inode.born_ns = next_change_;
+    node->inode.born_ns = (number_ << 32U) + next_change_;
     nodes_.push_back(node);
     change_tree({{std::move(place.directory), std::move(place.name), node}});
     return node;
@@ -182,6 +182,7 @@ std::uint64_t DiskState::free_pages() const {
 }
 
 bool DiskState::boundary() {
+    if (first_ != nullptr) return first_->boundary();
     ++boundaries_;
     if (crash_after_ != 0 && --crash_after_ == 0) {
         crash_due_ = true;
@@ -208,7 +209,6 @@ void DiskState::recount(Node& node) {
 }
 
 void DiskState::crash() {
-    disarm();
     ++epoch_;
     open_files_ = 0;
     for (const auto& change : changes_) {

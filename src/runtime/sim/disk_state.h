@@ -1,4 +1,4 @@
-// The disk of one simulated machine: its directory tree, what of it is durable, its space, its
+// A disk of one simulated machine: its directory tree, what of it is durable, its space, its
 // faults. Survives crashes of the machine. The fault model is in disk.h.
 #pragma once
 
@@ -43,6 +43,11 @@ void make_tree_readable(const NodePtr& root);
 class DiskState {
   public:
     DiskState(Scheduler* scheduler, std::string name);
+    // It is a further disk of the machine of `first`, which counts the I/O boundaries of all.
+    void join(std::shared_ptr<DiskState> first, std::uint64_t number) {
+        first_ = std::move(first);
+        number_ = number;
+    }
 
     // --- the tree, as the running incarnation sees it
     [[nodiscard]] Result<NodePtr> find(std::string_view path) const;
@@ -129,6 +134,8 @@ class DiskState {
 
     Scheduler* scheduler_;
     std::string name_;
+    std::shared_ptr<DiskState> first_;  // null: it is the first itself
+    std::uint64_t number_ = 0;
     NodePtr root_;
     std::list<TreeChange> changes_;
     std::uint64_t next_change_ = 1;

@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "runtime/sim/disk.h"
+#include "runtime/sim/mounts.h"
 #include "runtime/sim/network.h"
 #include "runtime/sim/scheduler.h"
 #include "runtime/sync.h"
@@ -95,7 +96,8 @@ struct Life {
     std::unique_ptr<Disk> disk;
     std::unique_ptr<Network> network;
     SimPool pool;
-    Gate gate;  // of tasks started by run() and run_on()
+    std::unique_ptr<Drives> drives;  // the harness has none
+    Gate gate;                       // of tasks started by run() and run_on()
     World world;
 };
 
@@ -107,6 +109,7 @@ struct Machine::Impl {
     std::string name;
     std::shared_ptr<DiskState> disk;
     std::shared_ptr<NetworkState> network;
+    std::unique_ptr<Mounts> mounts;
     std::unique_ptr<Life> life;
     std::int64_t clock_offset_ms = 0;
     std::function<void()> on_crash;
@@ -162,6 +165,7 @@ Machine& Simulator::machine(const std::string& name) {
         impl->seed = impl_->seed;
         impl->name = name;
         impl->disk = std::make_shared<DiskState>(&impl_->scheduler, name);
+        impl->mounts = std::make_unique<Mounts>(&impl_->scheduler, name, impl->disk);
         impl->network = impl_->network;
         machine.reset(new Machine(std::move(impl)));
     }
@@ -275,6 +279,7 @@ World& Machine::boot() {
     impl_->life =
         std::make_unique<Life>(impl_->scheduler, impl_->seed, impl_->name, impl_->disk,
                                impl_->network, &impl_->clock_offset_ms, impl_->scheduler->begin());
+    impl_->life->drives = make_drives(impl_->scheduler, impl_->mounts.get(), &impl_->life->pool);
     const std::uint64_t dice = mix64(mix64(impl_->seed) + impl_->life->incarnation->id);
     if (impl_->lives == 1 || impl_->reboots.value_or(dice % 2 == 0)) {
         impl_->boot_id = impl_->name + " " + std::to_string(impl_->lives);
@@ -295,6 +300,16 @@ World& Machine::world() {
     return impl_->life->world;
 }
 
+Drives& Machine::drives() {
+    HAMSTER_ASSERT(impl_->life != nullptr, impl_->name);
+    return *impl_->life->drives;
+}
+
+Volume& Machine::volume(const std::string& path) { return impl_->mounts->volume(path); }
+Volume& Machine::mount_new(const std::string& path) { return impl_->mounts->mount_new(path); }
+void Machine::mount(const std::string& path, Volume& volume) { impl_->mounts->mount(path, volume); }
+Volume& Machine::unmount(const std::string& path) { return impl_->mounts->unmount(path); }
+
 void Machine::crash(const std::function<void()>& teardown) {
     HAMSTER_ASSERT(impl_->life != nullptr, impl_->name);
     const std::uint32_t id = impl_->life->incarnation->id;
@@ -304,7 +319,7 @@ void Machine::crash(const std::function<void()>& teardown) {
         if (teardown) teardown();
         impl_->life.reset();
     });
-    impl_->disk->crash();
+    impl_->mounts->crash();
     impl_->network->crash(id);
 }
 
@@ -340,24 +355,15 @@ std::uint64_t Machine::allocated_bytes() const { return impl_->disk->used_bytes(
 std::size_t Machine::most_open_files() const { return impl_->disk->most_open(); }
 
 Result<std::string> Machine::durable_content(const std::string& path) const {
-    TRY_ASSIGN(const NodePtr node, impl_->disk->find_durable(path));
-    if (node->is_directory) return fail(Code::kInvalid, path + " is a directory");
-    const Image image = node->file.certain();
-    std::string content(image.size(), '\0');
-    image.read(0, MutableBytes(reinterpret_cast<std::byte*>(content.data()), content.size()));
-    return content;
+    return impl_->mounts->first().durable_content(path);
 }
 
 void Machine::flip_bit(const std::string& path, std::uint64_t bit) {
-    const auto node = impl_->disk->find(path);
-    HAMSTER_ASSERT(node.has_value() && !(*node)->is_directory, path);
-    HAMSTER_ASSERT(bit / 8 < (*node)->file.cached().size(), path, bit);
-    (*node)->file.flip_bit(bit);
+    impl_->mounts->first().flip_bit(path, bit);
 }
 
 bool Machine::make_unreadable(const std::string& path, std::uint64_t offset) {
-    const auto node = impl_->disk->find(path);
-    return node && (*node)->file.make_unreadable(offset);
+    return impl_->mounts->first().make_unreadable(path, offset);
 }
 
 void Machine::make_readable() { make_tree_readable(*impl_->disk->find("")); }
@@ -368,13 +374,11 @@ bool Machine::is_readable(const std::string& path) const {
 }
 
 void Machine::cut_file(const std::string& path, std::uint64_t size) {
-    const auto node = impl_->disk->find(path);
-    HAMSTER_ASSERT(node.has_value() && !(*node)->is_directory, path);
-    impl_->disk->account(**node, [&] { (*node)->file.cut(size); });
+    impl_->mounts->first().cut_file(path, size);
 }
 
 std::shared_ptr<const DiskImage> Machine::take_image() const {
-    return std::make_shared<const DiskImage>(image_of(*impl_->disk->find("")));
+    return impl_->mounts->first().take_image();
 }
 
 void Machine::set_back(const DiskImage& image) {
@@ -384,18 +388,13 @@ void Machine::set_back(const DiskImage& image) {
 }
 
 std::uint64_t Machine::size_of(const std::string& path) const {
-    const auto node = impl_->disk->find(path);
-    return !node || (*node)->is_directory ? 0 : (*node)->file.cached().size();
+    return impl_->mounts->first().size_of(path);
 }
 
 void Machine::remove_file(const std::string& path) { impl_->disk->erase_everywhere(path); }
 
 std::vector<std::string> Machine::durable_names(const std::string& path) const {
-    std::vector<std::string> names;
-    const auto node = impl_->disk->find_durable(path);
-    if (!node || !(*node)->is_directory) return names;
-    for (const auto& [name, entry] : (*node)->durable) names.push_back(name);
-    return names;
+    return impl_->mounts->first().durable_names(path);
 }
 
 void Machine::empty_disk() {

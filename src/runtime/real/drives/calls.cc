@@ -1,0 +1,218 @@
+#include "runtime/real/drives/calls.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/statvfs.h>
+
+#include <algorithm>
+#include <future>
+
+#include "runtime/real/socket.h"
+
+namespace hamster::runtime::real {
+
+namespace {
+
+constexpr Micros kCallIsLate = std::chrono::milliseconds(200);
+constexpr Micros kSpaceIsFresh = std::chrono::milliseconds(20);
+// The free space comes from memory within microseconds. An old figure is worth a short wait, which
+// a disk that hangs causes only once.
+constexpr Micros kSpaceIsOld = std::chrono::seconds(1);
+constexpr Micros kSpacePatience = std::chrono::milliseconds(2);
+
+}  // namespace
+
+// Who closes the last descriptor of a file system that was detached waits for its unmount.
+DriveCalls::~DriveCalls() {
+    if (directory_ != nullptr && is_guarded()) threads_.post([last = std::move(directory_)] {});
+}
+
+Result<void> DriveCalls::attach(int directory) {
+    directory_ = std::make_shared<Fd>(::fcntl(directory, F_DUPFD_CLOEXEC, 0));
+    if (!*directory_) return os_error(errno, path_);
+    const std::string link = "/proc/self/fd/" + std::to_string(directory_->get());
+    if (::access(link.c_str(), F_OK) == 0) anchor_ = link;
+    measure_space();
+    return {};
+}
+
+void DriveCalls::cut_off(std::string why) {
+    const std::lock_guard memory(borrowed_);
+    const std::lock_guard lock(mutex_);
+    if (is_cut_off_.exchange(true)) return;
+    why_ = why.empty() ? "it was given up" : std::move(why);
+    for (auto& [number, call] : calls_) {
+        if (call.answer) std::exchange(call.answer, nullptr)(false);
+    }
+    if (calls_.empty() && !locks_.empty()) {
+        threads_.post([self = shared_from_this()] { self->free_locks(); });
+    }
+}
+
+std::string DriveCalls::why_cut_off() const {
+    const std::lock_guard lock(mutex_);
+    return why_;
+}
+
+std::unexpected<Error> DriveCalls::refusal() const {
+    return fail(Code::kIo, path_ + " is out of use: " + why_cut_off());
+}
+
+Micros DriveCalls::waited_since(Time floor) const {
+    Time oldest = Time::never();
+    for (const auto& [number, call] : calls_) oldest = std::min(oldest, call.begun);
+    return oldest == Time::never() ? Micros(0) : steady_now() - std::max(oldest, floor);
+}
+
+Micros DriveCalls::stuck_for() const {
+    const std::lock_guard lock(mutex_);
+    return waited_since(progress_);
+}
+
+void DriveCalls::watch(bool was_paused) {
+    const Micros limit(limit_us_);
+    if (limit == Micros(0) || is_cut_off_) return;
+    {
+        const std::lock_guard lock(mutex_);
+        if (was_paused) progress_ = resumed_ = steady_now();
+        const Micros stuck = waited_since(progress_);
+        is_late_ = stuck >= kCallIsLate;
+        if (stuck < limit && waited_since(resumed_) / kLimitsOfOneCall < limit) return;
+    }
+    cut_off("it has not answered for " + std::to_string(limit.count() / 1'000'000) + " s");
+}
+
+void DriveCalls::begin(Work work, CallKind kind, std::move_only_function<void(bool)> answer) {
+    std::uint64_t number = 0;
+    {
+        const std::lock_guard lock(mutex_);
+        if (is_cut_off_) {
+            if (answer) answer(false);
+            return;
+        }
+        number = next_call_++;
+        calls_[number].answer = std::move(answer);
+    }
+    (kind.is_bulk ? bulk_ : threads_)
+        .post([self = shared_from_this(), number, work = std::move(work), kind]() mutable {
+            self->perform(number, std::move(work), kind);
+        });
+}
+
+void DriveCalls::perform(std::uint64_t number, Work work, CallKind kind) {
+    std::unique_lock lock(mutex_);
+    const auto call = calls_.find(number);
+    call->second.begun = steady_now();
+    lock.unlock();
+    if (!is_cut_off_) work();
+    work = nullptr;
+    if (kind.changes_space && !is_cut_off_) measure_space();
+    lock.lock();
+    if (kind.is_progress) progress_ = steady_now();
+    // Under the mutex: after cut_off() the loops may be gone.
+    if (call->second.answer) call->second.answer(true);
+    calls_.erase(call);
+    const bool is_last = is_cut_off_ && calls_.empty();
+    lock.unlock();
+    if (is_last) free_locks();
+}
+
+Task<bool> DriveCalls::await(Work work, CallKind kind) {
+    return asio::async_initiate<const asio::use_awaitable_t<>, void(bool)>(
+        [this, kind](auto handler, Work given) {
+            begin(std::move(given), kind, [handler = std::move(handler)](bool has_ended) mutable {
+                auto loop = asio::get_associated_executor(handler);
+                asio::post(loop, [handler = std::move(handler), has_ended]() mutable {
+                    std::move(handler)(has_ended);
+                });
+            });
+        },
+        asio::use_awaitable, std::move(work));
+}
+
+bool DriveCalls::wait(Work work, std::optional<Micros> patience) {
+    std::promise<bool> promise;
+    std::future<bool> ended = promise.get_future();
+    begin(std::move(work), {},
+          [promise = std::move(promise)](bool has_ended) mutable { promise.set_value(has_ended); });
+    if (patience && ended.wait_for(*patience) != std::future_status::ready) return false;
+    return ended.get();
+}
+
+void DriveCalls::dispose(std::shared_ptr<void> thing) {
+    if (!is_guarded()) return;
+    threads_.post([self = shared_from_this(), thing = std::move(thing)]() mutable {
+        thing.reset();
+        if (!self->is_cut_off_) self->measure_space();  // it may have had no name any more
+    });
+}
+
+void DriveCalls::keep_while_in_use(Fd lock) {
+    const std::lock_guard guard(mutex_);
+    locks_.push_back(std::move(lock));
+    ++locks_taken_;
+}
+
+void DriveCalls::free_locks() {
+    std::unique_lock lock(mutex_);
+    std::vector<Fd> locks = std::exchange(locks_, {});
+    const std::size_t count = locks.size();
+    lock.unlock();
+    locks.clear();
+    lock.lock();
+    locks_taken_ -= count;
+    unlocked_.notify_all();
+}
+
+void DriveCalls::close() {
+    if (!is_guarded()) free_locks();
+    cut_off("it is closed");
+    std::unique_lock lock(mutex_);
+    if (waited_since(resumed_) >= kCallIsLate) return;
+    unlocked_.wait_for(lock, kCallIsLate, [this] { return locks_taken_ == 0; });
+}
+
+void DriveCalls::measure_space() {
+    const Time asked = steady_now();
+    struct statvfs status{};
+    Result<DiskSpace> space;
+    if (::fstatvfs(directory_->get(), &status) == 0) {
+        space = DiskSpace{status.f_bavail * status.f_frsize, status.f_blocks * status.f_frsize};
+    } else {
+        space = os_error(errno, "statvfs");
+    }
+    const std::lock_guard lock(mutex_);
+    if (asked < measured_) return;
+    measured_ = asked;
+    space_ = std::move(space);
+}
+
+Result<DiskSpace> DriveCalls::space() {
+    if (is_cut_off_) return refusal();
+    std::unique_lock lock(mutex_);
+    const Micros age = steady_now() - measured_;
+    if (age < kSpaceIsFresh || is_measuring_.exchange(true)) return space_;
+    lock.unlock();
+    Work measure = [this] {
+        measure_space();
+        is_measuring_ = false;
+    };
+    if (age < kSpaceIsOld) {
+        begin(std::move(measure), {}, nullptr);
+    } else {
+        (void)wait(std::move(measure), kSpacePatience);
+    }
+    lock.lock();
+    return space_;
+}
+
+MutableBytes call_memory(std::size_t bytes, base::Buffer* large) {
+    constexpr std::size_t kMostKeptBytes = 4 << 20;
+    thread_local base::Buffer kept;
+    base::Buffer& buffer = bytes > kMostKeptBytes ? *large : kept;
+    if (buffer.capacity() < bytes) buffer = base::Buffer(bytes);
+    buffer.resize(bytes);
+    return buffer.writable();
+}
+
+}  // namespace hamster::runtime::real

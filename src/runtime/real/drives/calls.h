@@ -1,0 +1,164 @@
+// The system calls of one drive. Once it is guarded they run on its own threads, and their callers
+// can be answered while a thread is still stuck in the device. So a call owns all that it uses,
+// and reaches its caller's memory only through borrow(). Any thread.
+#pragma once
+
+#include <atomic>
+#include <condition_variable>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <shared_mutex>
+#include <string>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "runtime/real/drives/threads.h"
+#include "runtime/real/os.h"
+#include "runtime/world.h"
+
+namespace hamster::runtime::real {
+
+struct CallKind {
+    bool is_bulk = false;        // no small call waits for a thread behind these
+    bool is_progress = false;    // no cache can answer it: its end shows that the device works
+    bool changes_space = false;  // its caller may ask for the free space next
+};
+
+inline constexpr CallKind kChangesSpace{.changes_space = true};
+
+class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
+  public:
+    using Work = std::move_only_function<void()>;
+    // A call that takes so many times the limit cuts the drive off, even if others end.
+    static constexpr int kLimitsOfOneCall = 4;
+
+    explicit DriveCalls(std::string path) : path_(std::move(path)) {}
+    ~DriveCalls();
+    // Once, before the first call on a file. Blocks.
+    Result<void> attach(int directory);
+    // Leads to the directory, whatever is mounted at its path later. Empty: there is no /proc.
+    [[nodiscard]] const std::string& anchor() const { return anchor_; }
+
+    // As those of Drive.
+    void guard(Micros limit) { limit_us_ = std::max<std::int64_t>(1, limit.count()); }
+    [[nodiscard]] bool is_guarded() const { return limit_us_ != 0; }
+    void cut_off(std::string why);
+    [[nodiscard]] std::string why_cut_off() const;
+    [[nodiscard]] Micros stuck_for() const;
+    [[nodiscard]] bool is_cut_off() const { return is_cut_off_; }
+    // Whether calls must go through here.
+    [[nodiscard]] bool is_needed() const { return is_guarded() || is_cut_off(); }
+    // Whether a loop may try the page cache. The kernel may read ahead then, and wait for that if
+    // the queue of the device is full.
+    [[nodiscard]] bool may_try_cache() const { return !is_cut_off_ && !is_late_; }
+    [[nodiscard]] std::unexpected<Error> refusal() const;
+
+    // Several times a second. `was_paused`: the process itself has not run since the last time.
+    void watch(bool was_paused);
+
+    // `fn` returns a Result. Resumes on the caller's loop.
+    template <class Fn>
+    static Task<std::invoke_result_t<Fn>> run(std::shared_ptr<DriveCalls> calls, Fn fn,
+                                              CallKind kind) {
+        const auto result = std::make_shared<std::optional<std::invoke_result_t<Fn>>>();
+        Work work = [result, fn = std::move(fn)]() mutable { result->emplace(fn()); };
+        const bool has_ended = co_await calls->await(std::move(work), kind);
+        if (!has_ended) co_return calls->refusal();
+        co_return std::move(*result).value();
+    }
+    // Blocks. nullopt: the drive was cut off, or `patience` has passed; then `fn` must not borrow.
+    template <class Fn>
+    std::optional<std::invoke_result_t<Fn>> call(Fn fn, std::optional<Micros> patience = {}) {
+        const auto result = std::make_shared<std::optional<std::invoke_result_t<Fn>>>();
+        Work work = [result, fn = std::move(fn)]() mutable { result->emplace(fn()); };
+        if (!wait(std::move(work), patience)) return std::nullopt;
+        return std::move(*result);
+    }
+    // For a call: runs `touch`, which must not block, unless the caller has left.
+    template <class Touch>
+    bool borrow(Touch touch) {
+        const std::shared_lock lock(borrowed_);
+        if (is_cut_off_) return false;
+        touch();
+        return true;
+    }
+    // Closing a file may block too. Whoever lets go of the result last does not wait for that.
+    template <class T>
+    std::shared_ptr<T> own(std::shared_ptr<T> thing) {
+        T* const raw = thing.get();
+        return std::shared_ptr<T>(raw, [self = shared_from_this(), thing = std::move(thing)](
+                                           T*) mutable { self->dispose(std::move(thing)); });
+    }
+    // A lock: kept until the drive is cut off and no call is under way.
+    void keep_while_in_use(Fd lock);
+    // Cuts it off. Unless a call is stuck, the locks are free when this returns.
+    void close();
+    // As it was a moment ago, and after the last call that changes it.
+    Result<DiskSpace> space();
+
+  private:
+    struct Call {
+        std::move_only_function<void(bool has_ended)>
+            answer;                  // called under the mutex; may be null
+        Time begun = Time::never();  // when a thread took it
+    };
+    Task<bool> await(Work work, CallKind kind);
+    bool wait(Work work, std::optional<Micros> patience);
+    void begin(Work work, CallKind kind, std::move_only_function<void(bool)> answer);
+    void perform(std::uint64_t number, Work work, CallKind kind);
+    void dispose(std::shared_ptr<void> thing);
+    void free_locks();
+    void measure_space();
+    [[nodiscard]] Micros waited_since(Time floor) const;  // under the mutex
+
+    static constexpr std::size_t kThreads = 12;     // enough reads at once for an SSD
+    static constexpr std::size_t kBulkThreads = 2;  // one writes while the other copies
+
+    const std::string path_;
+    std::string anchor_;
+    std::shared_ptr<Fd> directory_;
+    std::atomic<std::int64_t> limit_us_{0};
+    std::atomic<bool> is_cut_off_{false};
+    std::atomic<bool> is_late_{false};
+    std::atomic<bool> is_measuring_{false};
+    std::shared_mutex borrowed_;
+    mutable std::mutex mutex_;  // guards what follows
+    std::string why_;
+    std::map<std::uint64_t, Call> calls_;
+    std::uint64_t next_call_ = 0;
+    Time progress_;
+    Time resumed_;  // after a pause of the process
+    std::vector<Fd> locks_;
+    std::size_t locks_taken_ = 0;  // also those that are being freed
+    std::condition_variable unlocked_;
+    Result<DiskSpace> space_;
+    Time measured_;
+    LazyThreads threads_{"drive", kThreads};
+    LazyThreads bulk_{"drive-bulk", kBulkThreads};
+};
+
+// Where the blocking calls of a Disk and of its files run.
+struct Runner {
+    BlockingPool* pool = nullptr;
+    BlockingPool* bulk = nullptr;
+    std::shared_ptr<DriveCalls> calls;  // null: it is no drive
+
+    [[nodiscard]] bool is_guarded() const { return calls != nullptr && calls->is_needed(); }
+    // `fn` owns all that it uses.
+    template <class Fn>
+    Task<std::invoke_result_t<Fn>> run(Fn fn, CallKind kind = {}) const {
+        if (is_guarded()) return DriveCalls::run(calls, std::move(fn), kind);
+        return run_blocking(pool, std::move(fn));
+    }
+};
+
+// Aligned memory for the call that runs on this thread, until the next use. `large` holds it if it
+// is too much to be kept.
+MutableBytes call_memory(std::size_t bytes, base::Buffer* large);
+
+}  // namespace hamster::runtime::real

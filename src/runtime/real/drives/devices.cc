@@ -1,0 +1,176 @@
+#include "runtime/real/drives/devices.h"
+
+#include <algorithm>
+#include <charconv>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <set>
+#include <sstream>
+#include <system_error>
+
+namespace hamster::runtime::real {
+
+namespace {
+
+using SystemPath = std::filesystem::path;
+
+struct MountLine {
+    std::string number;
+    std::string point;
+    std::string type;
+    std::string source;
+    std::string id;
+};
+
+// The kernel writes a space as \040.
+std::string without_octal_escapes(const std::string& text) {
+    std::string out;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        auto code = static_cast<unsigned char>(text[at]);
+        if (code == '\\' && at + 3 < text.size()) {
+            (void)std::from_chars(&text[at + 1], &text[at + 4], code, 8);
+            at += 3;
+        }
+        out.push_back(static_cast<char>(code));
+    }
+    return out;
+}
+
+// proc_pid_mountinfo(5).
+std::vector<MountLine> read_mount_lines(const std::string& top) {
+    std::vector<MountLine> mounts;
+    std::ifstream file(top + "/proc/self/mountinfo");
+    for (std::string line; std::getline(file, line);) {
+        std::istringstream in(line);
+        const std::vector<std::string> words(std::istream_iterator<std::string>(in), {});
+        const auto dash = std::ranges::find(words, "-");
+        if (dash - words.begin() < 6 || words.end() - dash < 3) continue;
+        mounts.push_back({words[2], without_octal_escapes(words[4]), dash[1],
+                          without_octal_escapes(dash[2]), words[0]});
+    }
+    return mounts;
+}
+
+// The innermost; of several at one point, the last. If one has `number`, only those count: others
+// are hidden by it. A subvolume of btrfs has a number that no mount has.
+MountLine mount_over(const std::vector<MountLine>& mounts, const std::string& path,
+                     const std::string& number) {
+    MountLine best;
+    for (const MountLine& mount : mounts) {
+        if (mount.point != "/" && !(path + "/").starts_with(mount.point + "/")) continue;
+        if (mount.number == number) return mount;
+        if (mount.point.size() >= best.point.size()) best = mount;
+    }
+    if (best.type != "btrfs" && best.type != "overlay" && !number.empty())
+        return {number, {}, {}, {}, {}};
+    return best;
+}
+
+// A device chooses these texts, and people's terminals show them.
+std::string printable_fact(std::string text) {
+    constexpr std::size_t kMostBytes = 64;
+    std::erase_if(text, [](char c) { return c < ' ' || c > '~'; });
+    text.erase(0, text.find_first_not_of(' '));
+    return text.substr(0, std::min(kMostBytes, text.find_last_not_of(' ') + 1));
+}
+
+std::string read_fact(const SystemPath& path, std::streamsize skipped_bytes = 0) {
+    std::ifstream file(path);
+    std::string line;
+    std::getline(file.ignore(skipped_bytes), line);
+    return printable_fact(line);
+}
+
+std::vector<SystemPath> entries_of(const SystemPath& folder) {
+    std::vector<SystemPath> entries;
+    std::error_code error;
+    for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end;
+         at.increment(error)) {
+        entries.push_back(at->path());
+    }
+    return entries;
+}
+
+// Through partitions, encryption, logical volumes and RAID.
+void add_whole_disks(const SystemPath& link, std::set<SystemPath>* disks, int depth = 0) {
+    constexpr int kMostLayers = 8;
+    std::error_code error;
+    SystemPath block = std::filesystem::canonical(link, error);
+    if (error || depth > kMostLayers) return;
+    if (std::filesystem::exists(block / "partition", error)) block = block.parent_path();
+    const std::vector<SystemPath> lower = entries_of(block / "slaves");
+    if (lower.empty()) disks->insert(block);
+    for (const SystemPath& one : lower) add_whole_disks(one, disks, depth + 1);
+}
+
+std::string serial_of(const SystemPath& disk, const std::string& top) {
+    constexpr std::streamsize kPageHeaderBytes = 4;  // of SCSI's page "unit serial number"
+    constexpr std::string_view kOfUdev = "E:ID_SERIAL_SHORT=";
+    std::ifstream known(top + "/run/udev/data/b" + read_fact(disk / "dev"));
+    for (std::string line; std::getline(known, line);) {
+        if (line.starts_with(kOfUdev)) return printable_fact(line.substr(kOfUdev.size()));
+    }
+    std::string serial = read_fact(disk / "device/serial");
+    if (serial.empty()) serial = read_fact(disk / "device/vpd_pg80", kPageHeaderBytes);
+    if (serial.empty()) serial = read_fact(disk / "serial");
+    return serial;
+}
+
+std::set<SystemPath> disks_under(const MountLine& mount, const std::string& top) {
+    std::set<SystemPath> disks;
+    if (!mount.number.empty()) add_whole_disks(top + "/sys/dev/block/" + mount.number, &disks);
+    if (disks.empty() && mount.source.starts_with("/dev/")) {
+        std::error_code error;
+        const SystemPath node = std::filesystem::weakly_canonical(top + mount.source, error);
+        if (!error) add_whole_disks(top + "/sys/class/block/" + node.filename().string(), &disks);
+    }
+    return disks;
+}
+
+std::string failure_key(const MountLine& mount, const std::set<SystemPath>& disks) {
+    if (mount.type == "zfs") return "zfs:" + mount.source.substr(0, mount.source.find('/'));
+    std::string key;
+    for (const SystemPath& disk : disks) key += (key.empty() ? "" : "+") + disk.filename().string();
+    return key.empty() ? mount.number : key;
+}
+
+}  // namespace
+
+Device device_of(const std::string& path, const std::string& number, const std::string& top) {
+    const std::vector<MountLine> mounts = read_mount_lines(top);
+    const MountLine mount = mount_over(mounts, path, number);
+    const MountLine root = mount_over(mounts, "/", "");
+    const std::set<SystemPath> disks = disks_under(mount, top);
+    Device device;
+    device.key = failure_key(mount, disks);
+    device.is_system = device.key == failure_key(root, disks_under(root, top));
+    device.name = printable_fact(mount.source);
+    device.is_rotational = std::ranges::any_of(
+        disks, [](const SystemPath& disk) { return read_fact(disk / "queue/rotational") == "1"; });
+    if (disks.size() == 1) {
+        const SystemPath& disk = *disks.begin();
+        device.name = "/dev/" + disk.filename().string();
+        device.serial = serial_of(disk, top);
+        device.model = read_fact(disk / "device/model");
+    }
+    return device;
+}
+
+std::string mount_id_of(const std::string& path) {
+    return mount_over(read_mount_lines(""), path, "").id;
+}
+
+std::vector<std::string> local_mount_points(const std::string& top) {
+    std::set<std::string> points;
+    for (const MountLine& mount : read_mount_lines(top)) {
+        const bool is_image = mount.type == "squashfs" || mount.type == "iso9660";
+        const bool is_local = mount.source.starts_with("/dev/") ||
+                              !mount.number.starts_with("0:") || mount.type == "zfs" ||
+                              mount.type == "bcachefs";
+        if (is_local && !is_image) points.insert(mount.point);
+    }
+    return {points.begin(), points.end()};
+}
+
+}  // namespace hamster::runtime::real

@@ -1,0 +1,76 @@
+#include "runtime/real/drives/devices.h"
+
+#include <fstream>
+
+#include "runtime/testing/loops.h"
+
+namespace hamster::runtime::real {
+namespace {
+
+class DeviceFacts : public testing::Test {
+  protected:
+    DeviceFacts() {
+        put("proc/self/mountinfo",
+            "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n"
+            "2 1 8:2 / /home rw shared:1 - ext4 /dev/sda2 rw\n"
+            "3 1 253:0 / /mnt/my\\040disk rw - xfs /dev/mapper/crypt rw\n"
+            "4 1 0:40 / /mnt/b rw - btrfs /dev/sdb2 rw\n"
+            "5 1 0:50 / /tank/a rw - zfs tank/a rw\n"
+            "6 1 0:51 / /tank/b rw - zfs tank/b rw\n"
+            "7 1 0:60 / /net rw - nfs4 server:/x rw\n"
+            "nonsense\n");
+        for (const std::string part : {"sda/sda1", "sda/sda2", "sdb/sdb1", "sdb/sdb2"}) {
+            put("sys/block/" + part + "/partition", "1\n");
+        }
+        link("sys/dev/block/8:1", "sda/sda1");
+        link("sys/dev/block/8:2", "sda/sda2");
+        link("sys/dev/block/253:0", "dm-0");
+        link("sys/block/dm-0/slaves/sdb1", "sdb/sdb1");
+        link("sys/class/block/sdb2", "sdb/sdb2");
+        put("sys/block/sdb/queue/rotational", "1\n");
+        put("sys/block/sdb/device/model", "Big\x1b Disk   \n");
+        put("sys/block/sdb/device/vpd_pg80", std::string("\0\x80\0\n", 4) + "    ZA1234");
+    }
+    std::filesystem::path place(const std::string& name) {
+        std::filesystem::path path = top_.path() + "/" + name;
+        std::filesystem::create_directories(path.parent_path());
+        return path;
+    }
+    void put(const std::string& name, const std::string& text) {
+        std::ofstream(place(name)) << text;
+    }
+    void link(const std::string& name, const std::string& block) {
+        std::filesystem::create_symlink(top_.path() + "/sys/block/" + block, place(name));
+    }
+    Device of(const std::string& path, const std::string& number) {
+        return device_of(path, number, top_.path());
+    }
+    TempDir top_;
+};
+
+TEST_F(DeviceFacts, NameTheDiskUnderAllLayers) {
+    const Device device = of("/mnt/my disk/data", "253:0");
+    EXPECT_EQ(device.name, "/dev/sdb");
+    EXPECT_EQ(device.serial, "ZA1234");
+    EXPECT_EQ(device.model, "Big Disk");
+    EXPECT_TRUE(device.is_rotational);
+    EXPECT_FALSE(device.is_system);
+}
+
+TEST_F(DeviceFacts, WhatFailsTogetherHasOneKey) {
+    EXPECT_EQ(of("/mnt/b/subvolume", "0:41").key, of("/mnt/my disk", "253:0").key);
+    EXPECT_EQ(of("/tank/a", "0:50").key, of("/tank/b", "0:51").key);
+    EXPECT_NE(of("/tank/a", "0:50").key, of("/net", "0:60").key);
+    EXPECT_TRUE(of("/home/x", "8:2").is_system);
+    EXPECT_TRUE(of("/mnt/bare", "8:1").is_system);
+    EXPECT_EQ(device_of("/x", "8:1", top_.path() + "/none").key, "8:1");
+}
+
+TEST_F(DeviceFacts, OnlyLocalMountsAreListed) {
+    const std::vector<std::string> local{"/",       "/home",  "/mnt/b", "/mnt/my disk",
+                                         "/tank/a", "/tank/b"};
+    EXPECT_EQ(local_mount_points(top_.path()), local);
+}
+
+}  // namespace
+}  // namespace hamster::runtime::real

@@ -1,0 +1,201 @@
+#include "runtime/real/drives/drives.h"
+
+#include <pthread.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+
+#include <thread>
+
+#include "runtime/real/cgroup.h"
+#include "runtime/real/disk.h"
+#include "runtime/real/drives/devices.h"
+#include "runtime/real/pool.h"
+#include "runtime/real/priority.h"
+#include "runtime/real/socket.h"
+
+namespace hamster::runtime::real {
+
+namespace {
+
+constexpr Micros kOpenLimit = std::chrono::seconds(20);  // a disk that sleeps needs up to 15
+constexpr Micros kWatchEvery = std::chrono::milliseconds(100);
+constexpr Micros kLongestTurn = std::chrono::seconds(1);  // of the watch; more is a pause
+
+// For work that makes guarded calls and waits for them: it ends when the drive is cut off.
+class DrivePool final : public BlockingPool, public std::enable_shared_from_this<DrivePool> {
+  public:
+    DrivePool(std::shared_ptr<DriveCalls> of, BlockingPool* process)
+        : calls(std::move(of)), process_(process) {}
+
+    void post(std::move_only_function<void()> work, WorkKind kind) override {
+        if (kind == WorkKind::kComputes || !calls->is_guarded()) {
+            process_->post(std::move(work), kind);
+            return;
+        }
+        const bool is_long = kind == WorkKind::kBackground;
+        (is_long ? long_ : short_)
+            .post([self = shared_from_this(), is_long, work = std::move(work)]() mutable {
+                if (is_long) make_way();
+                std::exchange(work, nullptr)();
+            });
+    }
+    void wait_idle() {
+        short_.wait_idle();
+        long_.wait_idle();
+    }
+
+    const std::shared_ptr<DriveCalls> calls;
+
+  private:
+    static constexpr std::size_t kThreads = 8;
+    BlockingPool* process_;
+    LazyThreads short_{"drive-work", kThreads};
+    LazyThreads long_{"drive-scan", ThreadPool::kBackgroundThreads};
+};
+
+struct LinuxDrive final : Drive {
+    LinuxDrive(std::string at, BlockingPool* process)
+        : given_path(std::move(at)),
+          calls(std::make_shared<DriveCalls>(given_path)),
+          threads(std::make_shared<DrivePool>(calls, process)) {}
+    ~LinuxDrive() override { calls->close(); }
+
+    [[nodiscard]] const std::string& path() const override { return given_path; }
+    [[nodiscard]] const Device& device() const override { return facts; }
+    Disk& disk() override { return *files; }
+    BlockingPool& pool() override { return *threads; }
+    void guard(Micros limit) override { calls->guard(limit); }
+    [[nodiscard]] bool is_guarded() const override { return calls->is_guarded(); }
+    void cut_off(std::string why) override { calls->cut_off(std::move(why)); }
+    [[nodiscard]] std::string why_cut_off() const override { return calls->why_cut_off(); }
+    [[nodiscard]] Micros stuck_for() const override { return calls->stuck_for(); }
+
+    const std::string given_path;
+    const std::shared_ptr<DriveCalls> calls;
+    const std::shared_ptr<DrivePool> threads;
+    std::unique_ptr<Disk> files;  // these two are set by its opening
+    Device facts;
+};
+
+// Blocks.
+Result<void> open_drive(const std::shared_ptr<LinuxDrive>& drive, bool create,
+                        const Runner& runner) {
+    TRY_ASSIGN(drive->files, open_disk(drive->given_path, create, runner, drive));
+    const std::string path = drive->files->real_path("");
+    const std::string& anchor = drive->calls->anchor();
+    struct stat facts{};
+    if (::stat((anchor.empty() ? path : anchor).c_str(), &facts) != 0) return os_error(errno, path);
+    drive->facts = device_of(
+        path, std::to_string(major(facts.st_dev)) + ":" + std::to_string(minor(facts.st_dev)));
+    return {};
+}
+
+class WatchedDrives final : public LinuxDrives {
+  public:
+    explicit WatchedDrives(BlockingPool* pool) : pool_(pool) {}
+    ~WatchedDrives() override { stop(); }
+
+    Task<Result<std::shared_ptr<Drive>>> open(std::string path, bool create) override;
+    std::vector<std::string> mount_points() override { return local_mount_points(); }
+    void stop() override;
+
+  private:
+    void start();
+    void watch();
+    std::vector<std::shared_ptr<DrivePool>> living();
+
+    BlockingPool* pool_;
+    std::unique_ptr<ThreadPool> bulk_;                        // of the drives that are not guarded
+    std::map<std::string, std::weak_ptr<DriveCalls>> stuck_;  // openings, by path; control loop
+    std::thread watch_;
+    std::mutex mutex_;  // guards what follows
+    std::vector<std::weak_ptr<DrivePool>> watched_;
+    std::condition_variable stopped_;
+    bool is_stopped_ = false;
+};
+
+void WatchedDrives::start() {
+    ::umask(S_IRWXG | S_IRWXO);  // RocksDB makes its files with whatever this leaves them
+    bulk_ = std::make_unique<ThreadPool>(usable_cores() + 1, 1);
+    watch_ = std::thread([this] { watch(); });
+    pthread_setname_np(watch_.native_handle(), "drive-watch");
+}
+
+Task<Result<std::shared_ptr<Drive>>> WatchedDrives::open(std::string path, bool create) {
+    if (path.empty() || path.contains('\0')) co_return fail(Code::kNotFound, "this is no path");
+    if (bulk_ == nullptr) start();
+    while (path.size() > 1 && path.ends_with('/')) path.pop_back();
+    // Each try would cost a thread for good. A disk that is mounted there instead gets its own.
+    const std::string place = path + '\0' + mount_id_of(path);
+    std::erase_if(stuck_, [](const auto& entry) { return entry.second.expired(); });
+    if (stuck_.contains(place)) co_return fail(Code::kTimeout, path + " does not answer");
+    const auto drive = std::make_shared<LinuxDrive>(path, pool_);
+    const auto opening = std::make_shared<DrivePool>(std::make_shared<DriveCalls>(path), pool_);
+    opening->calls->guard(kOpenLimit);
+    {
+        const std::lock_guard lock(mutex_);
+        watched_.insert(watched_.end(), {opening, drive->threads});
+    }
+    auto work = [drive, create, runner = Runner{pool_, bulk_.get(), drive->calls}] {
+        return open_drive(drive, create, runner);
+    };
+    auto opened = co_await DriveCalls::run(opening->calls, std::move(work), {});
+    if (!opened && opening->calls->is_cut_off()) {
+        stuck_[place] = opening->calls;
+        co_return fail(Code::kTimeout, path + " does not answer");
+    }
+    // Such as ENOTCONN of a file system whose program has ended.
+    if (!opened && opened.error().code == Code::kClosed) opened.error().code = Code::kIo;
+    CO_TRY(opened);
+    co_return drive;
+}
+
+std::vector<std::shared_ptr<DrivePool>> WatchedDrives::living() {
+    std::vector<std::shared_ptr<DrivePool>> all;
+    const std::lock_guard lock(mutex_);
+    std::erase_if(watched_, [](const auto& weak) { return weak.expired(); });
+    for (const auto& weak : watched_) {
+        if (auto one = weak.lock()) all.push_back(std::move(one));
+    }
+    return all;
+}
+
+void WatchedDrives::watch() {
+    for (Time last = steady_now();;) {
+        std::unique_lock lock(mutex_);
+        if (stopped_.wait_for(lock, kWatchEvery, [this] { return is_stopped_; })) return;
+        lock.unlock();
+        const Time now = steady_now();
+        for (const auto& one : living()) one->calls->watch(steady_now() - last > kLongestTurn);
+        last = now;
+    }
+}
+
+void WatchedDrives::stop() {
+    if (!watch_.joinable()) return;
+    {
+        const std::lock_guard lock(mutex_);
+        is_stopped_ = true;
+    }
+    stopped_.notify_all();
+    watch_.join();
+    const auto all = living();
+    for (const auto& one : all) {
+        if (one->calls->is_guarded()) one->calls->cut_off("the process ends");
+    }
+    for (const auto& one : all) one->wait_idle();
+    bulk_->stop();
+}
+
+}  // namespace
+
+std::unique_ptr<LinuxDrives> LinuxDrives::create(BlockingPool* pool) {
+    return std::make_unique<WatchedDrives>(pool);
+}
+
+std::shared_ptr<DriveCalls> calls_of(const Drive* drive) {
+    const auto* const own = dynamic_cast<const LinuxDrive*>(drive);
+    return own == nullptr ? nullptr : own->calls;
+}
+
+}  // namespace hamster::runtime::real

@@ -1,0 +1,101 @@
+#include "runtime/real/drives/drives.h"
+
+#include "runtime/testing/loops.h"
+#include "runtime/testing/stuck_drive.h"
+
+namespace hamster::runtime::real {
+namespace {
+
+constexpr Micros kNeverStuck = std::chrono::hours(1);
+
+Task<std::shared_ptr<Drive>> guarded_drive(Loops* loops, std::string path) {
+    auto opened = co_await loops->drives().open(std::move(path), true);
+    opened.value()->guard(kNeverStuck);
+    co_return *opened;
+}
+
+void with_drives(Task<void> (*test)(Loops*, std::string)) {
+    const TempDir dir;
+    const auto loops = make_loops("");
+    run_main(*loops, test(loops.get(), dir.path()));
+}
+
+TEST(RealDrives, AGuardedOneWritesAndReads) {
+    with_drives([](Loops* loops, std::string dir) -> Task<void> {
+        const auto missing = co_await loops->drives().open(dir + "/a", false);
+        EXPECT_EQ(missing.error().code, Code::kNotFound);
+        auto drive = co_await guarded_drive(loops, dir + "/a");
+        EXPECT_NE(drive->device().key, "");
+        EXPECT_GT(drive->disk().space().value().total_bytes, 0U);
+        const auto file = (co_await drive->disk().open("file", Disk::Mode::kCreate)).value();
+        drive.reset();  // its file keeps it
+        for (const std::size_t bytes : {base::kBlock, std::size_t{5} << 20}) {
+            const std::string text = std::string(bytes, 'a') + std::string(base::kBlock, 'b');
+            const base::Buffer all = base::Buffer::copy_of(base::as_bytes(text));
+            const std::vector<Bytes> pieces{all.bytes().first(bytes), all.bytes().subspan(bytes)};
+            expect_ok(co_await file->write_durable(0, pieces));
+            EXPECT_EQ(file->size(), text.size());
+            std::string read(text.size() + 1, '-');
+            const auto got = co_await file->read(0, into(&read));
+            EXPECT_EQ(got, text.size());
+            EXPECT_TRUE(read == text + "-");
+        }
+    });
+}
+
+TEST(RealDrives, AStuckOneIsCutOffAndHoldsUpNoOther) {
+    with_drives([](Loops* loops, std::string dir) -> Task<void> {
+        auto drive = co_await guarded_drive(loops, dir);
+        const auto other = (co_await loops->drives().open(dir, false)).value();
+        expect_ok(drive->disk().lock("lock"));
+        std::optional<StuckDrive> stuck(*drive);
+        expect_ok(co_await write_file(&other->disk(), "other", "text"));
+        expect_ok(drive->disk().space());
+        drive->guard(std::chrono::milliseconds(50));
+        const auto written = co_await write_file(&drive->disk(), "late", "text");
+        EXPECT_EQ(written.error().code, Code::kIo);
+        EXPECT_NE(drive->why_cut_off(), "");
+        drive.reset();
+        EXPECT_EQ(other->disk().lock("lock").error().code, Code::kConflict);
+        stuck.reset();
+        while (!other->disk().lock("lock")) co_await loops->control().clock.sleep(Micros(1000));
+        EXPECT_FALSE(std::filesystem::exists(dir + "/late.tmp"));
+    });
+}
+
+TEST(RealDrives, TheLoopsEndWhileACallIsStuck) {
+    const TempDir dir;
+    std::optional<StuckDrive> stuck;
+    const auto loops = make_loops("");
+    const auto leave = [](Loops* of, std::string path,
+                          std::optional<StuckDrive>* out) -> Task<void> {
+        const auto drive = co_await guarded_drive(of, path);
+        out->emplace(*drive);
+        drive->pool().post([drive] { EXPECT_FALSE(calls_of(drive.get())->call([] { return 1; })); },
+                           WorkKind::kWaits);
+    };
+    run_main(*loops, leave(loops.get(), dir.path(), &stuck));
+}
+
+TEST(RealDrives, APauseOfTheProcessIsNoHangAndALateCallGetsNoMemory) {
+    const auto calls = std::make_shared<DriveCalls>("path");
+    std::promise<void> end;
+    const auto borrowed = std::make_shared<std::promise<bool>>();
+    const auto late = [calls, borrowed, over = end.get_future().share()] {
+        over.wait();
+        borrowed->set_value(calls->borrow([] {}));
+        return true;
+    };
+    EXPECT_FALSE(calls->call(late, Micros(0)));
+    constexpr Micros kLimit = std::chrono::seconds(1);
+    calls->guard(kLimit);
+    while (calls->stuck_for() < kLimit) ::usleep(10'000);
+    calls->watch(true);
+    EXPECT_FALSE(calls->is_cut_off());
+    calls->cut_off("enough");
+    end.set_value();
+    EXPECT_FALSE(borrowed->get_future().get());
+}
+
+}  // namespace
+}  // namespace hamster::runtime::real

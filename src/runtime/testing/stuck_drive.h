@@ -1,0 +1,26 @@
+// For tests: a real drive whose threads for small calls are all stuck, as long as this lives.
+#pragma once
+
+#include <future>
+
+#include "runtime/real/drives/drives.h"
+
+namespace hamster::runtime::real {
+
+class StuckDrive {
+  public:
+    explicit StuckDrive(const Drive& drive) {
+        constexpr int kMoreThanThreads = 32;
+        const std::shared_future<void> over = end_.get_future().share();
+        const auto stick = [over] {
+            over.wait();
+            return true;
+        };
+        for (int i = 0; i < kMoreThanThreads; ++i) (void)calls_of(&drive)->call(stick, Micros(0));
+    }
+
+  private:
+    std::promise<void> end_;
+};
+
+}  // namespace hamster::runtime::real
