@@ -60,6 +60,13 @@ Result<RowCache::Value> get_through(RowCache* cache, const Rows& rows, std::uint
     return read;
 }
 
+struct RowsInMemory {
+    const Store* store;
+    [[nodiscard]] Result<RowCache::Value> get(std::string_view key) const {
+        return store->peek(key);
+    }
+};
+
 class CachedSnapshot final : public Snapshot {
   public:
     CachedSnapshot(std::shared_ptr<const Snapshot> inner, std::uint64_t state,
@@ -105,6 +112,11 @@ class CachedStore final : public Store {
     [[nodiscard]] Result<std::optional<std::string>> get(std::string_view key) const override {
         return get_through(cache_.get(), *inner_, state_.load(), key);
     }
+    [[nodiscard]] Result<std::optional<std::string>> peek(std::string_view key) const override {
+        return get_through(cache_.get(), RowsInMemory{inner_.get()}, state_.load(), key);
+    }
+    [[nodiscard]] bool is_behind() const override { return inner_->is_behind(); }
+    void resize_cache(std::uint64_t bytes) override { inner_->resize_cache(bytes); }
     std::shared_ptr<const Snapshot> snapshot() const override {
         const std::lock_guard lock(mutex_);
         return newest_;

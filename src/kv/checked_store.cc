@@ -17,6 +17,11 @@ class CheckedStore final : public Store {
     [[nodiscard]] Result<std::optional<std::string>> get(std::string_view key) const override {
         return inner_->get(key);
     }
+    [[nodiscard]] Result<std::optional<std::string>> peek(std::string_view key) const override {
+        return inner_->peek(key);
+    }
+    [[nodiscard]] bool is_behind() const override { return inner_->is_behind(); }
+    void resize_cache(std::uint64_t bytes) override { inner_->resize_cache(bytes); }
     std::shared_ptr<const Snapshot> snapshot() const override;
     runtime::Task<Result<void>> flush() override { return inner_->flush(); }
     runtime::Task<Result<void>> verify() override { return inner_->verify(); }

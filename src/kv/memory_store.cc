@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/assert.h"
+#include "base/hash.h"
 #include "kv/scan_faults.h"
 
 namespace hamster::kv {
@@ -182,6 +183,12 @@ Result<void> MemoryStore::write(Batch& batch) {
 Result<std::optional<std::string>> MemoryStore::get(std::string_view key) const {
     count_row(rows_read_);
     return find(tree(), key);
+}
+
+Result<std::optional<std::string>> MemoryStore::peek(std::string_view key) const {
+    if (base::xxh3_64(base::as_bytes(key)) % 4 == 0)
+        return fail(Code::kUnavailable, "not in memory");
+    return get(key);
 }
 
 std::shared_ptr<const Snapshot> MemoryStore::snapshot() const {

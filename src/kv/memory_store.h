@@ -58,6 +58,8 @@ class MemoryStore final : public Store {
     std::unique_ptr<Batch> batch() override;
     Result<void> write(Batch& batch) override;
     [[nodiscard]] Result<std::optional<std::string>> get(std::string_view key) const override;
+    // Not for a quarter of the keys, so that the simulator takes both ways.
+    [[nodiscard]] Result<std::optional<std::string>> peek(std::string_view key) const override;
     std::shared_ptr<const Snapshot> snapshot() const override;
     runtime::Task<Result<void>> flush() override;
     // Opening has read all of it.

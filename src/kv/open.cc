@@ -51,7 +51,9 @@ runtime::Task<Result<std::unique_ptr<Store>>> open(runtime::World* world, std::s
     }
     const std::uint64_t row_bytes = options.cache_bytes / kRowCacheShare;
     options.cache_bytes -= row_bytes;
-    auto work = [world, path, options] { return open_rocksdb(world, path, options, nullptr); };
+    auto work = [world, path, options, drive = world->disk.drive_of(dir)] {
+        return open_rocksdb(world, path, options, nullptr, drive);
+    };
     auto opened = co_await runtime::run_blocking(&world->pool, std::move(work));
     CO_TRY_ASSIGN(std::unique_ptr<Store> store, opened);
     co_return cached_store(checked_store(std::move(store)), row_bytes);

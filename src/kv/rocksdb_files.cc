@@ -64,9 +64,9 @@ class PortableManifest final : public rocksdb::FSWritableFileOwnerWrapper {
 };
 
 // What the device cannot read is as lost as what does not verify. Not so a file that cannot be
-// opened: that may be for want of descriptors or rights.
+// opened: that may be for want of descriptors or rights. Nor a drive that was cut off.
 IOStatus as_damage(IOStatus read) {
-    if (!read.IsIOError()) return read;
+    if (!read.IsIOError() || read.IsIOFenced()) return read;
     return IOStatus::Corruption("a part of a file cannot be read", read.ToString());
 }
 

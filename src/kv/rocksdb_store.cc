@@ -1,9 +1,11 @@
 #include "kv/rocksdb_store.h"
 
+#include <rocksdb/advanced_cache.h>
 #include <rocksdb/convenience.h>
 #include <rocksdb/db.h>
 #include <rocksdb/env.h>
 #include <rocksdb/listener.h>
+#include <rocksdb/table.h>
 #include <rocksdb/write_batch.h>
 
 #include <algorithm>
@@ -17,6 +19,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "kv/rocksdb_drive.h"
 #include "kv/rocksdb_files.h"
 #include "kv/rocksdb_options.h"
 #include "runtime/real/priority.h"
@@ -154,6 +157,11 @@ class HealthListener final : public rocksdb::EventListener {
         const std::lock_guard lock(mutex_);
         return sealed_.size() < kMaxWriteBuffers;
     }
+    [[nodiscard]] bool is_behind() {
+        const std::lock_guard lock(mutex_);
+        return sealed_.size() + 1 >= kMaxWriteBuffers && health() == Health::kGood &&
+               !has_failed_to_compact();
+    }
     Result<void> wait_for_memtable() {
         std::unique_lock lock(mutex_);
         while (sealed_.size() >= kMaxWriteBuffers) {
@@ -215,6 +223,7 @@ class YieldingListener final : public rocksdb::EventListener {
 struct Database {
     std::shared_ptr<HealthListener> listener;
     std::unique_ptr<rocksdb::Env> env;
+    std::shared_ptr<rocksdb::Cache> blocks;
     std::unique_ptr<rocksdb::DB> db;
     std::atomic<bool> resuming{false};
 
@@ -379,6 +388,19 @@ class RocksStore final : public Store {
         return get_from(*database_, rocksdb::ReadOptions(), key);
     }
 
+    [[nodiscard]] Result<std::optional<std::string>> peek(std::string_view key) const override {
+        rocksdb::ReadOptions in_memory;
+        in_memory.read_tier = rocksdb::kBlockCacheTier;
+        std::string value;
+        const rocksdb::Status status = database_->db->Get(in_memory, slice(key), &value);
+        if (status.IsNotFound()) return std::nullopt;
+        // RocksDB also uses an empty value for "it may exist".
+        if (!status.ok() || value.empty()) return fail(Code::kUnavailable, "not in memory");
+        return value;
+    }
+    [[nodiscard]] bool is_behind() const override { return database_->listener->is_behind(); }
+    void resize_cache(std::uint64_t bytes) override { database_->blocks->SetCapacity(bytes); }
+
     std::shared_ptr<const Snapshot> snapshot() const override {
         return std::make_shared<RocksSnapshot>(database_.get());
     }
@@ -475,11 +497,15 @@ Result<void> refuse_headless(rocksdb::Env* env, const std::string& path) {
 }  // namespace
 
 Result<std::unique_ptr<Store>> open_rocksdb(runtime::World* world, const std::string& path,
-                                            Options options, rocksdb::Env* env) {
+                                            Options options, rocksdb::Env* env,
+                                            std::shared_ptr<runtime::Drive> drive) {
     auto database = std::make_shared<Database>();
     database->listener = std::make_shared<HealthListener>();
-    database->env = guarded_env(env);
+    database->env = env_on_drive(std::move(drive));
+    if (database->env == nullptr) database->env = guarded_env(env);
     rocksdb::Options tuning = tuned(options, database->env.get());
+    database->blocks =
+        tuning.table_factory->GetOptions<rocksdb::BlockBasedTableOptions>()->block_cache;
     tuning.listeners.push_back(database->listener);
     tuning.listeners.push_back(std::make_shared<YieldingListener>());
     TRY(refuse_headless(tuning.env, path));

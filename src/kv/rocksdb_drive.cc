@@ -1,0 +1,427 @@
+#include "kv/rocksdb_drive.h"
+
+#include <fcntl.h>
+#include <rocksdb/file_system.h>
+#include <sys/uio.h>
+
+#include <algorithm>
+#include <system_error>
+#include <utility>
+
+#include "kv/rocksdb_files.h"
+#include "runtime/real/drives/drives.h"
+#include "runtime/real/file.h"
+
+namespace hamster::kv {
+namespace {
+
+using rocksdb::FileOptions;
+using rocksdb::IODebugContext;
+using rocksdb::IOOptions;
+using rocksdb::IOStatus;
+using runtime::real::DriveCalls;
+using runtime::real::Fd;
+
+struct WayToDrive {
+    std::shared_ptr<DriveCalls> calls;
+    std::string root;  // as RocksDB and people know it
+
+    [[nodiscard]] std::string anchored(const std::string& path) const {
+        if (calls->anchor().empty() || !path.starts_with(root)) return path;
+        return calls->anchor() + path.substr(root.size());
+    }
+    // `fn` owns all that it uses.
+    template <class Fn>
+    IOStatus run(Fn fn) const {
+        if (!calls->is_needed()) return readable(fn());
+        auto status = calls->call(std::move(fn));
+        if (!status) return IOStatus::IOFenced(calls->refusal().error().context);
+        return readable(*std::move(status));
+    }
+    // The same for `fn(T*)`.
+    template <class T, class Fn>
+    IOStatus fetch(T* out, Fn fn) const {
+        const auto own = std::make_shared<T>();
+        IOStatus status = run([own, fn = std::move(fn)] { return fn(own.get()); });
+        if (status.ok()) *out = std::move(*own);
+        return status;
+    }
+    [[nodiscard]] IOStatus readable(IOStatus status) const {
+        if (!status.IsIOError() || status.getState() == nullptr) return status;
+        std::string text = status.getState();
+        const std::size_t at = text.find(calls->anchor());
+        if (calls->anchor().empty() || at == std::string::npos) return status;
+        text.replace(at, calls->anchor().size(), root);
+        IOStatus named = IOStatus::IOError(text);
+        if (status.IsNoSpace()) named = IOStatus::NoSpace(text);
+        if (status.IsPathNotFound()) named = IOStatus::PathNotFound(text);
+        named.SetRetryable(status.GetRetryable());
+        return named;
+    }
+};
+
+IOStatus status_of_errno(int error, const std::string& what) {
+    const std::string text = std::system_category().message(error);
+    return error == ENOENT ? IOStatus::PathNotFound(what, text) : IOStatus::IOError(what, text);
+}
+
+struct ReadFile {
+    Fd fd;
+    std::string path;
+
+    IOStatus read(std::uint64_t offset, std::size_t bytes, char* space, std::size_t* got) const {
+        for (*got = 0; *got < bytes;) {
+            const ssize_t n = runtime::real::retry([&] {
+                return ::pread(fd.get(), space + *got, bytes - *got,
+                               static_cast<off_t>(offset + *got));
+            });
+            const int error = errno;
+            if (n < 0) return status_of_errno(error, "read " + path);
+            if (n == 0) break;
+            *got += static_cast<std::size_t>(n);
+        }
+        return IOStatus::OK();
+    }
+};
+
+// RocksDB's own does not show its descriptor, which is needed to try the page cache.
+class TableOnDrive final : public rocksdb::FSRandomAccessFile {
+  public:
+    TableOnDrive(WayToDrive way, std::shared_ptr<ReadFile> file)
+        : way_(std::move(way)), file_(std::move(file)) {}
+
+    IOStatus Read(std::uint64_t offset, std::size_t bytes, const IOOptions& /*options*/,
+                  rocksdb::Slice* got, char* space, IODebugContext* /*context*/) const override {
+        std::size_t size = 0;
+        IOStatus status = way_.calls->is_needed() ? read_guarded(offset, bytes, space, &size)
+                                                  : file_->read(offset, bytes, space, &size);
+        *got = rocksdb::Slice(space, status.ok() ? size : 0);
+        return status;
+    }
+    IOStatus Prefetch(std::uint64_t offset, std::size_t bytes, const IOOptions& /*options*/,
+                      IODebugContext* /*context*/) override {
+        return way_.run([file = file_, offset, bytes] {
+            (void)::readahead(file->fd.get(), static_cast<off_t>(offset),
+                              bytes);  // a read will tell
+            return IOStatus::OK();
+        });
+    }
+    void Hint(AccessPattern pattern) override {
+        (void)::posix_fadvise(file_->fd.get(), 0, 0,
+                              pattern == kRandom ? POSIX_FADV_RANDOM : POSIX_FADV_NORMAL);
+    }
+
+  private:
+    IOStatus read_guarded(std::uint64_t offset, std::size_t bytes, char* space,
+                          std::size_t* size) const {
+        if (way_.calls->may_try_cache()) {
+            const iovec whole{space, bytes};
+            const ssize_t n =
+                ::preadv2(file_->fd.get(), &whole, 1, static_cast<off_t>(offset), RWF_NOWAIT);
+            *size = bytes;
+            if (std::cmp_equal(n, bytes)) return IOStatus::OK();
+        }
+        return way_.fetch(
+            size, [file = file_, calls = way_.calls, offset, bytes, space](std::size_t* got) {
+                base::Buffer large;
+                char* const own =
+                    reinterpret_cast<char*>(runtime::real::call_memory(bytes, &large).data());
+                IOStatus status = file->read(offset, bytes, own, got);
+                calls->borrow([&] { std::copy_n(own, *got, space); });
+                return status;
+            });
+    }
+
+    const WayToDrive way_;
+    const std::shared_ptr<ReadFile> file_;
+};
+
+class SequenceOnDrive final : public rocksdb::FSSequentialFile {
+  public:
+    explicit SequenceOnDrive(std::unique_ptr<rocksdb::FSRandomAccessFile> file)
+        : file_(std::move(file)) {}
+    IOStatus Read(std::size_t bytes, const IOOptions& options, rocksdb::Slice* got, char* space,
+                  IODebugContext* context) override {
+        IOStatus status = file_->Read(offset_, bytes, options, got, space, context);
+        offset_ += got->size();
+        return status;
+    }
+    IOStatus Skip(std::uint64_t bytes) override {
+        offset_ += bytes;
+        return IOStatus::OK();
+    }
+
+  private:
+    const std::unique_ptr<rocksdb::FSRandomAccessFile> file_;
+    std::uint64_t offset_ = 0;
+};
+
+class WritableOnDrive final : public rocksdb::FSWritableFile {
+  public:
+    WritableOnDrive(WayToDrive way, std::shared_ptr<rocksdb::FSWritableFile> file)
+        : way_(std::move(way)), file_(std::move(file)) {}
+
+    using FSWritableFile::Append;
+    IOStatus Append(const rocksdb::Slice& data, const IOOptions& /*options*/,
+                    IODebugContext* /*context*/) override {
+        IOStatus status = way_.run(
+            [file = file_, own = data.ToString()] { return file->Append(own, {}, nullptr); });
+        if (status.ok()) size_ += data.size();
+        return status;
+    }
+    IOStatus Truncate(std::uint64_t size, const IOOptions& /*options*/,
+                      IODebugContext* /*context*/) override {
+        size_ = size;
+        return way_.run([file = file_, size] { return file->Truncate(size, {}, nullptr); });
+    }
+    IOStatus Close(const IOOptions& /*options*/, IODebugContext* /*context*/) override {
+        return way_.run([file = file_] { return file->Close({}, nullptr); });
+    }
+    IOStatus Flush(const IOOptions& /*options*/, IODebugContext* /*context*/) override {
+        return way_.run([file = file_] { return file->Flush({}, nullptr); });
+    }
+    IOStatus Sync(const IOOptions& /*options*/, IODebugContext* /*context*/) override {
+        return way_.run([file = file_] { return file->Sync({}, nullptr); });
+    }
+    IOStatus Fsync(const IOOptions& /*options*/, IODebugContext* /*context*/) override {
+        return way_.run([file = file_] { return file->Fsync({}, nullptr); });
+    }
+    IOStatus RangeSync(std::uint64_t offset, std::uint64_t bytes, const IOOptions& /*options*/,
+                       IODebugContext* /*context*/) override {
+        return way_.run(
+            [file = file_, offset, bytes] { return file->RangeSync(offset, bytes, {}, nullptr); });
+    }
+    std::uint64_t GetFileSize(const IOOptions& /*options*/, IODebugContext* /*context*/) override {
+        return size_;
+    }
+
+  private:
+    const WayToDrive way_;
+    const std::shared_ptr<rocksdb::FSWritableFile> file_;
+    std::uint64_t size_ = 0;
+};
+
+class FolderOnDrive final : public rocksdb::FSDirectory {
+  public:
+    FolderOnDrive(WayToDrive way, std::shared_ptr<rocksdb::FSDirectory> folder)
+        : way_(std::move(way)), folder_(std::move(folder)) {}
+    IOStatus Fsync(const IOOptions& /*options*/, IODebugContext* /*context*/) override {
+        return way_.run([folder = folder_] { return folder->Fsync({}, nullptr); });
+    }
+    IOStatus FsyncWithDirOptions(const IOOptions& /*options*/, IODebugContext* /*context*/,
+                                 const rocksdb::DirFsyncOptions& given) override {
+        rocksdb::DirFsyncOptions how = given;
+        how.renamed_new_name = way_.anchored(how.renamed_new_name);
+        return way_.run(
+            [folder = folder_, how] { return folder->FsyncWithDirOptions({}, nullptr, how); });
+    }
+    IOStatus Close(const IOOptions& /*options*/, IODebugContext* /*context*/) override {
+        return IOStatus::OK();  // its end closes it
+    }
+
+  private:
+    const WayToDrive way_;
+    const std::shared_ptr<rocksdb::FSDirectory> folder_;
+};
+
+// RocksDB remembers its locks by their names, and a later drive may get the same anchor. So one
+// must be given back after a cut-off, too.
+struct SystemLock {
+    ~SystemLock() { give_back().PermitUncheckedError(); }
+    IOStatus give_back() {
+        return lock == nullptr ? IOStatus::OK()
+                               : files->UnlockFile(std::exchange(lock, nullptr), {}, nullptr);
+    }
+    std::shared_ptr<rocksdb::FileSystem> files = rocksdb::FileSystem::Default();
+    rocksdb::FileLock* lock = nullptr;
+};
+
+struct LockOnDrive final : rocksdb::FileLock {
+    std::shared_ptr<SystemLock> held;
+};
+
+// No wrapper: what is not here is refused, and cannot go around the drive.
+class FilesOnDrive final : public rocksdb::FileSystem {
+  public:
+    explicit FilesOnDrive(WayToDrive way) : way_(std::move(way)) {}
+    [[nodiscard]] const char* Name() const override { return "FilesOnDrive"; }
+    void SupportedOps(std::int64_t& operations) override { operations = 0; }
+
+    IOStatus NewRandomAccessFile(const std::string& path, const FileOptions& /*options*/,
+                                 std::unique_ptr<rocksdb::FSRandomAccessFile>* out,
+                                 IODebugContext* /*context*/) override {
+        const auto file = way_.calls->own(std::make_shared<ReadFile>(Fd(), path));
+        IOStatus status = way_.run([file, at = way_.anchored(path)] {
+            const int fd =
+                runtime::real::retry([&] { return ::open(at.c_str(), O_RDONLY | O_CLOEXEC); });
+            const int error = errno;
+            if (fd < 0) return status_of_errno(error, "open " + file->path);
+            file->fd = Fd(fd);
+            runtime::real::keep_access_time(file->fd);
+            return IOStatus::OK();
+        });
+        if (status.ok()) *out = std::make_unique<TableOnDrive>(way_, file);
+        return status;
+    }
+    IOStatus NewSequentialFile(const std::string& path, const FileOptions& options,
+                               std::unique_ptr<rocksdb::FSSequentialFile>* out,
+                               IODebugContext* context) override {
+        std::unique_ptr<rocksdb::FSRandomAccessFile> file;
+        IOStatus status = NewRandomAccessFile(path, options, &file, context);
+        if (status.ok()) *out = std::make_unique<SequenceOnDrive>(std::move(file));
+        return status;
+    }
+    IOStatus NewWritableFile(const std::string& path, const FileOptions& options,
+                             std::unique_ptr<rocksdb::FSWritableFile>* out,
+                             IODebugContext* /*context*/) override {
+        std::unique_ptr<rocksdb::FSWritableFile> file;
+        IOStatus status =
+            way_.fetch(&file, [files = files_, at = way_.anchored(path), options](auto* made) {
+                return files->NewWritableFile(at, options, made, nullptr);
+            });
+        if (!status.ok()) return status;
+        *out = std::make_unique<WritableOnDrive>(way_,
+                                                 way_.calls->own(std::shared_ptr(std::move(file))));
+        return status;
+    }
+    IOStatus NewDirectory(const std::string& path, const IOOptions& /*options*/,
+                          std::unique_ptr<rocksdb::FSDirectory>* out,
+                          IODebugContext* /*context*/) override {
+        std::unique_ptr<rocksdb::FSDirectory> folder;
+        IOStatus status = ask(&FileSystem::NewDirectory, path, &folder);
+        if (!status.ok()) return status;
+        *out = std::make_unique<FolderOnDrive>(way_,
+                                               way_.calls->own(std::shared_ptr(std::move(folder))));
+        return status;
+    }
+    IOStatus LockFile(const std::string& path, const IOOptions& /*options*/,
+                      rocksdb::FileLock** out, IODebugContext* /*context*/) override {
+        auto lock = std::make_unique<LockOnDrive>();
+        lock->held = way_.calls->own(std::make_shared<SystemLock>());
+        IOStatus status = way_.run([held = lock->held, at = way_.anchored(path)] {
+            return held->files->LockFile(at, {}, &held->lock, nullptr);
+        });
+        *out = status.ok() ? lock.release() : nullptr;
+        return status;
+    }
+    IOStatus UnlockFile(rocksdb::FileLock* given, const IOOptions& /*options*/,
+                        IODebugContext* /*context*/) override {
+        const std::unique_ptr<LockOnDrive> lock(static_cast<LockOnDrive*>(given));
+        return way_.run([held = lock->held] { return held->give_back(); });
+    }
+    IOStatus RenameFile(const std::string& from, const std::string& to,
+                        const IOOptions& /*options*/, IODebugContext* /*context*/) override {
+        return way_.run([files = files_, source = way_.anchored(from), target = way_.anchored(to)] {
+            return files->RenameFile(source, target, {}, nullptr);
+        });
+    }
+    IOStatus FileExists(const std::string& path, const IOOptions& /*options*/,
+                        IODebugContext* /*context*/) override {
+        return tell(&FileSystem::FileExists, path);
+    }
+    IOStatus DeleteFile(const std::string& path, const IOOptions& /*options*/,
+                        IODebugContext* /*context*/) override {
+        return tell(&FileSystem::DeleteFile, path);
+    }
+    IOStatus CreateDir(const std::string& path, const IOOptions& /*options*/,
+                       IODebugContext* /*context*/) override {
+        return tell(&FileSystem::CreateDir, path);
+    }
+    IOStatus CreateDirIfMissing(const std::string& path, const IOOptions& /*options*/,
+                                IODebugContext* /*context*/) override {
+        return tell(&FileSystem::CreateDirIfMissing, path);
+    }
+    IOStatus DeleteDir(const std::string& path, const IOOptions& /*options*/,
+                       IODebugContext* /*context*/) override {
+        return tell(&FileSystem::DeleteDir, path);
+    }
+    IOStatus GetChildren(const std::string& path, const IOOptions& /*options*/,
+                         std::vector<std::string>* out, IODebugContext* /*context*/) override {
+        return ask(&FileSystem::GetChildren, path, out);
+    }
+    IOStatus GetFileSize(const std::string& path, const IOOptions& /*options*/, std::uint64_t* out,
+                         IODebugContext* /*context*/) override {
+        return ask(&FileSystem::GetFileSize, path, out);
+    }
+    IOStatus GetFileModificationTime(const std::string& path, const IOOptions& /*options*/,
+                                     std::uint64_t* out, IODebugContext* /*context*/) override {
+        return ask(&FileSystem::GetFileModificationTime, path, out);
+    }
+    IOStatus GetFreeSpace(const std::string& path, const IOOptions& /*options*/, std::uint64_t* out,
+                          IODebugContext* /*context*/) override {
+        return ask(&FileSystem::GetFreeSpace, path, out);
+    }
+    IOStatus IsDirectory(const std::string& path, const IOOptions& /*options*/, bool* out,
+                         IODebugContext* /*context*/) override {
+        return ask(&FileSystem::IsDirectory, path, out);
+    }
+    IOStatus GetAbsolutePath(const std::string& path, const IOOptions& /*options*/,
+                             std::string* out, IODebugContext* /*context*/) override {
+        *out = path;
+        return IOStatus::OK();
+    }
+    IOStatus GetTestDirectory(const IOOptions& /*options*/, std::string* /*out*/,
+                              IODebugContext* /*context*/) override {
+        return IOStatus::NotSupported();
+    }
+    [[nodiscard]] FileOptions OptimizeForManifestWrite(const FileOptions& options) const override {
+        return files_->OptimizeForManifestWrite(options);
+    }
+    [[nodiscard]] FileOptions OptimizeForLogWrite(
+        const FileOptions& options, const rocksdb::DBOptions& of_store) const override {
+        return files_->OptimizeForLogWrite(options, of_store);
+    }
+
+  private:
+    template <class Method>
+    IOStatus tell(Method method, const std::string& path) {
+        return way_.run([files = files_, method, at = way_.anchored(path)] {
+            return (*files.*method)(at, IOOptions(), nullptr);
+        });
+    }
+    template <class Method, class T>
+    IOStatus ask(Method method, const std::string& path, T* out) {
+        return way_.fetch(out, [files = files_, method, at = way_.anchored(path)](T* answer) {
+            return (*files.*method)(at, IOOptions(), answer, nullptr);
+        });
+    }
+
+    const WayToDrive way_;
+    const std::shared_ptr<FileSystem> files_ = Default();
+};
+
+// All stores of a process share RocksDB's two threads, and one disk that hangs would keep them.
+class EnvOnDrive final : public rocksdb::EnvWrapper {
+  public:
+    EnvOnDrive(std::unique_ptr<rocksdb::Env> below, std::shared_ptr<runtime::Drive> drive)
+        : EnvWrapper(std::move(below)), drive_(std::move(drive)) {
+        file_system_ = target()->GetFileSystem();
+        system_clock_ = target()->GetSystemClock();
+    }
+    [[nodiscard]] const char* Name() const override { return "EnvOnDrive"; }
+    void Schedule(void (*work)(void*), void* state, Priority priority, void* tag,
+                  void (*drop)(void*)) override {
+        if (drive_->is_guarded()) {
+            threads_.post([work, state] { work(state); });
+        } else {
+            target()->Schedule(work, state, priority, tag, drop);
+        }
+    }
+
+  private:
+    static constexpr std::size_t kThreads = 3;  // one more than a store has jobs
+    const std::shared_ptr<runtime::Drive> drive_;
+    runtime::real::LazyThreads threads_{"drive-rocksdb", kThreads};
+};
+
+}  // namespace
+
+std::unique_ptr<rocksdb::Env> env_on_drive(std::shared_ptr<runtime::Drive> drive) {
+    std::shared_ptr<DriveCalls> calls = runtime::real::calls_of(drive.get());
+    if (calls == nullptr) return nullptr;
+    const WayToDrive way{std::move(calls), drive->disk().real_path("")};
+    const auto plain = rocksdb::NewCompositeEnv(std::make_shared<FilesOnDrive>(way));
+    return std::make_unique<EnvOnDrive>(guarded_env(plain.get()), std::move(drive));
+}
+
+}  // namespace hamster::kv
