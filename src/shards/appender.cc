@@ -26,6 +26,8 @@ void SmallLane::retry_prepare() {
 
 runtime::Task<Result<bool>> SmallLane::append(std::shared_ptr<Append> record) {
     HAMSTER_ASSERT(record->payload.size() <= kSliceBytes, record->payload.size());
+    auto held = co_await core_->index->hold(std::span(&record->id, 1));  // until its commit
+    CO_TRY(held);
     for (auto it = on_the_way_.find(record->id); it != on_the_way_.end();
          it = on_the_way_.find(record->id)) {
         if (record->replaces) co_return false;  // the row it meant to replace is going away
@@ -34,13 +36,13 @@ runtime::Task<Result<bool>> SmallLane::append(std::shared_ptr<Append> record) {
     }
     if (core_->stopping) co_return fail(Code::kUnavailable, "the shard store is stopping");
     if (!record->replaces && record->mode == Mode::kNew) {
-        CO_TRY_ASSIGN(const std::optional<Row> row, core_->index->get(record->id));
+        CO_TRY_ASSIGN(const std::optional<Row> row, core_->index->current(record->id));
         if (row) co_return fail(Code::kAlreadyExists, "this shard is stored already");
     }
     // A move that is too late must not reach the disk: a replay would take it for the newest
     // record. From here on only a removal can change the row; other records wait for this one.
     if (record->replaces) {
-        CO_TRY_ASSIGN(const std::optional<Row> row, core_->index->get(record->id));
+        CO_TRY_ASSIGN(const std::optional<Row> row, core_->index->current(record->id));
         if (!row || row->sequence != *record->replaces) co_return false;
     }
     on_the_way_.emplace(record->id, record);
@@ -59,6 +61,7 @@ runtime::Task<void> SmallLane::write_loop() {
             next_changed_.notify_all();
             co_return;
         }
+        co_await core_->index->await_room();
         const std::uint64_t need = base::round_up(
             small_span(static_cast<std::uint32_t>(queue_.front()->payload.size())), base::kBlock);
         auto room = co_await make_room(need);

@@ -90,9 +90,9 @@ runtime::Task<Result<void>> Compactor::rewrite(SegmentRef segment) {
 }
 
 std::shared_ptr<Append> Compactor::plan_move(const Segment& segment, const Header& header,
-                                             base::Bytes payload) const {
+                                             base::Bytes payload,
+                                             const Result<std::optional<Row>>& row) {
     const ShardId id{header.blob, header.slot};
-    const auto row = core_->index->get(id);
     if (!row || !*row) return nullptr;
     const Row& current = **row;
     if (current.home.segment != segment.id || current.home.offset != header.offset) return nullptr;
@@ -132,7 +132,9 @@ runtime::Task<Result<void>> Compactor::rewrite_small(SegmentRef segment) {
         auto step = co_await window.next();
         CO_TRY_ASSIGN(const std::optional<ScanRecord> record, step);
         if (record) {
-            auto move = plan_move(*segment, record->header, record->payload);
+            const ShardId id{record->header.blob, record->header.slot};
+            const auto row = co_await core_->index->fetch(id);
+            auto move = plan_move(*segment, record->header, record->payload, row);
             if (move == nullptr) continue;  // removed or replaced: whatever it holds is no damage
             if (!record->payload_ok) {
                 core_->meters.corrupt_slice();
@@ -157,8 +159,9 @@ runtime::Task<Result<void>> Compactor::rewrite_small(SegmentRef segment) {
 runtime::Task<Result<void>> Compactor::rewrite_large(SegmentRef segment) {
     std::optional<ShardId> last;
     for (;;) {
-        CO_TRY_ASSIGN(const std::vector<ShardId> ids,
-                      core_->index->in_segment(segment->id, last, 64));
+        const auto list = [&] { return core_->index->in_segment(segment->id, last, 64); };
+        auto listed = co_await core_->index->off_loop(list);
+        CO_TRY_ASSIGN(const std::vector<ShardId> ids, listed);
         if (ids.empty() || core_->stopping) co_return Result<void>();
         for (const ShardId& id : ids) {
             auto moved = co_await move_shard(segment, id);
@@ -169,7 +172,8 @@ runtime::Task<Result<void>> Compactor::rewrite_large(SegmentRef segment) {
 }
 
 runtime::Task<Result<void>> Compactor::move_shard(SegmentRef segment, ShardId id) {
-    CO_TRY_ASSIGN(const std::optional<Row> row, core_->index->get(id));
+    auto found = co_await core_->index->fetch(id);
+    CO_TRY_ASSIGN(const std::optional<Row> row, found);
     if (!row || !row->large) co_return Result<void>();
     Geometry moved = *row->large;
     moved.extents.clear();

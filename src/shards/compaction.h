@@ -37,8 +37,9 @@ class Compactor {
                                             const Geometry* geometry, std::uint32_t first_stripe,
                                             Extent extent, LargeWrite* out);
     runtime::Task<Result<void>> append_all(Appends appends);
-    std::shared_ptr<Append> plan_move(const Segment& segment, const Header& header,
-                                      base::Bytes payload) const;
+    static std::shared_ptr<Append> plan_move(const Segment& segment, const Header& header,
+                                             base::Bytes payload,
+                                             const Result<std::optional<Row>>& row);
 
     Core* core_;
     SmallLane* small_;

@@ -10,33 +10,40 @@
 #include "runtime/sync.h"
 #include "shards/hang_watch.h"
 #include "shards/index.h"
+#include "shards/index_tie.h"
 #include "shards/meters.h"
 #include "shards/segment.h"
+#include "shards/share.h"
 #include "shards/space.h"
 
 namespace hamster::shards {
 
-// Bytes accepted for large shards and not written yet, over all writers.
-inline constexpr std::size_t kWriteBudget = 64 << 20;
-
 struct Core {
     Core(runtime::World* world_in, std::string dir_in, const Options& options_in,
-         base::Metrics* metrics)
+         base::Metrics* metrics, const IndexPlace& place = {})
         : world(world_in),
           segments_dir(dir_in + "/segments"),
           directory(world_in, segments_dir),
-          index_dir(dir_in + "/index"),
+          index_world{world->executor, world->clock,
+                      world->random,   place.disk != nullptr ? *place.disk : world->disk,
+                      world->network,  world->pool},
+          index_dir(place.disk != nullptr ? place.dir : dir_in + "/index"),
+          tie(place.disk != nullptr ? std::make_unique<IndexTie>(world, dir_in + "/index")
+                                    : nullptr),
           options(options_in),
           meters(metrics),
-          files(world_in, &directory, options_in.open_segments, &meters),
+          files(world_in, &directory, share.open_segments, &meters),
           table(&meters),
           space(world_in, options_in) {}
 
     runtime::World* const world;
     const std::string segments_dir;
-    Directory directory;  // of that path
+    Directory directory;         // of that path
+    runtime::World index_world;  // with the disk of `index_dir`
     const std::string index_dir;
+    const std::unique_ptr<IndexTie> tie;  // null: the index lies beside the segments
     const Options options;
+    const Share share = share_of(options, options.stores);
     Meters meters;
     Files files;
     SegmentTable table;
@@ -45,7 +52,7 @@ struct Core {
     std::unique_ptr<Index> index;  // set by open, then never changed
     runtime::Gate gate;
     runtime::Signal sync_ended;
-    runtime::Semaphore write_budget{kWriteBudget};
+    runtime::Semaphore write_budget{share.write_bytes};
     std::set<ShardId> damaged;      // for Store::take_damaged()
     bool is_index_suspect = false;  // the next start knows of its damage
     bool stopping = false;

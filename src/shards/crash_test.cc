@@ -41,6 +41,7 @@ struct Weather {
     runtime::sim::DiskFaults faults;
     bool lose_index = false;
     bool rot = false;  // damage may have hit anything: only wrong bytes count
+    bool has_fast_drive = false;
 };
 
 struct Trial {
@@ -332,6 +333,11 @@ void campaign(const Weather& weather, std::uint64_t first_seed, int seeds,
          ++seed) {
         Trial run(seed);
         run.weather = weather;
+        if (weather.has_fast_drive) {
+            run.scene.is_guarded = true;
+            run.scene.fast_path = "/fast";
+            run.scene.machine.mount_new("/fast");
+        }
         for (int i = 0; i < 7 && run.failure.empty(); ++i) {
             incarnation(&run, i);
         }
@@ -381,6 +387,14 @@ TEST_F(StoreCrash, ASmallDiskThatCopiesOnWrite) {
 }
 
 TEST_F(StoreCrash, SlowDisk) { campaign({.faults = {.slow_ppm = 5000}}, 5000, 8, {"compacted"}); }
+
+TEST_F(StoreCrash, GuardedWithTheIndexElsewhere) {
+    campaign({.faults = {}, .has_fast_drive = true}, 7000, 12, {"compacted"});
+    campaign({.faults = {.write_eio_ppm = 5000, .slow_ppm = 1000}, .has_fast_drive = true}, 7100, 8,
+             {"compacted"});
+    campaign({.faults = {.capacity_bytes = 9 * kTinySegment}, .has_fast_drive = true}, 7200, 8,
+             {"compacted"});
+}
 
 TEST_F(StoreCrash, BitRot) {
     campaign({.faults = {.bit_rot_ppm = 5000}, .lose_index = true, .rot = true}, 6000, 15,

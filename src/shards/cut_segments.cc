@@ -102,10 +102,13 @@ runtime::Task<Result<std::uint64_t>> filled_of_large(Core* core, SegmentRef segm
         const std::uint64_t filled = co_await zeros_before(core, segment, segment->end, header);
         if (filled > header) co_return size;
     }
-    CO_TRY_ASSIGN(const auto ids, core->index->in_segment(segment->id, std::nullopt, SIZE_MAX));
+    auto listed = co_await core->index->off_loop(
+        [&] { return core->index->in_segment(segment->id, std::nullopt, SIZE_MAX); });
+    CO_TRY_ASSIGN(const auto ids, listed);
     std::uint64_t end = 0;
     for (const ShardId& id : ids) {
-        CO_TRY_ASSIGN(const std::optional<Row> row, core->index->get(id));
+        auto found = co_await core->index->fetch(id);
+        CO_TRY_ASSIGN(const std::optional<Row> row, found);
         if (row && row->large) end = std::max(end, end_in(*row->large, segment->id));
     }
     const std::uint64_t filled = co_await zeros_before(core, segment, end, kSegmentStart);
@@ -129,10 +132,14 @@ runtime::Task<Result<void>> find_cut_shards(Core* core, BySegment sizes) {
         if (segment->lane == Lane::kSmall) {
             if (size < segment->end) short_ones.emplace(id, size);
         } else if (size < segment->end || !segment->sealed) {
-            CO_TRY(find_cut_extents(core, segment.get(), size, &counts));
+            auto found = co_await core->index->off_loop(
+                [&] { return find_cut_extents(core, segment.get(), size, &counts); });
+            CO_TRY(found);
         }
     }
-    CO_TRY(find_cut_homes(core, short_ones, &counts));
+    auto found =
+        co_await core->index->off_loop([&] { return find_cut_homes(core, short_ones, &counts); });
+    CO_TRY(found);
     for (const auto& [id, count] : counts) {
         const SegmentRef segment = core->table.find(id);
         segment->stuck = true;  // somebody may have the whole file

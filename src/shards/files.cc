@@ -106,6 +106,15 @@ bool Files::close_one() {
     return true;
 }
 
+void Files::set_limit(std::size_t limit) {
+    HAMSTER_ASSERT(limit >= kLeast, limit);
+    limit_ = limit;
+    while (count() > limit_) {
+        if (!close_one()) break;
+    }
+    meters_->set_open_segments(count());
+}
+
 void Files::adopt(const SegmentFileRef& file, OpenFile open) {
     const std::lock_guard lock(mutex_);
     HAMSTER_ASSERT(file->open_ == nullptr && !file->is_deleted_, file->name_.id);

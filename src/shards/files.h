@@ -62,6 +62,7 @@ class Files {
     void adopt(const SegmentFileRef& file, OpenFile open);
     // Its name is gone. The space comes back once nobody holds it any more.
     void forget(const SegmentFileRef& file);
+    void set_limit(std::size_t limit);
 
     [[nodiscard]] Directory* directory() const { return directory_; }
     [[nodiscard]] std::size_t count() const {
@@ -78,7 +79,7 @@ class Files {
 
     runtime::World* control_;
     Directory* directory_;
-    const std::size_t limit_;
+    std::size_t limit_;
     Meters* meters_;
     // Each open file has a copy: so a place is free as soon as the file is closed, wherever that
     // is.

@@ -77,6 +77,13 @@ bool get_u32(std::string_view& in, std::uint32_t& out) {
     return true;
 }
 
+Result<std::optional<Row>> as_row(Result<std::optional<std::string>> read) {
+    TRY_ASSIGN(const std::optional<std::string> value, read);
+    if (!value) return std::optional<Row>();
+    TRY_ASSIGN(Row row, decode_row(*value));
+    return std::optional<Row>(std::move(row));
+}
+
 constexpr char kSingleRow = 1;
 constexpr char kLargeRow = 2;
 
@@ -148,11 +155,82 @@ Result<SegmentRow> decode_segment_row(std::string_view in) {
     return row;
 }
 
-Result<std::optional<Row>> Index::get(ShardId id) const {
-    TRY_ASSIGN(const std::optional<std::string> value, store_->get(row_key(id)));
-    if (!value) return std::optional<Row>();
-    TRY_ASSIGN(Row row, decode_row(*value));
-    return std::optional<Row>(std::move(row));
+Result<std::optional<Row>> row_in(const kv::Snapshot& snapshot, ShardId id) {
+    return as_row(snapshot.get(row_key(id)));
+}
+
+Result<std::optional<Row>> Index::get(ShardId id) const { return as_row(store_->get(row_key(id))); }
+
+Result<std::optional<Row>> Index::peek(ShardId id) const {
+    return is_guarded() ? as_row(store_->peek(row_key(id))) : get(id);
+}
+
+runtime::Task<Result<std::optional<Row>>> Index::fetch(ShardId id) const {
+    auto row = peek(id);
+    if (row || row.error().code != Code::kUnavailable) co_return row;
+    co_return co_await off_loop([this, id] { return get(id); });
+}
+
+// Each Change keeps it up to date.
+struct Index::HeldRow {
+    HeldRow(std::shared_ptr<HeldRows> among, ShardId of) : all(std::move(among)), id(of) {}
+    ~HeldRow() { all->erase(id); }
+    void set(std::optional<Row> now) {
+        row = std::move(now);
+        is_known = true;
+    }
+
+    const std::shared_ptr<HeldRows> all;
+    const ShardId id;
+    bool is_known = false;
+    std::optional<Row> row;
+};
+
+std::shared_ptr<Index::HeldRow> Index::find_held(ShardId id) const {
+    const auto found = held_->find(id);
+    return found == held_->end() ? nullptr : found->second.lock();
+}
+
+runtime::Task<Result<Index::Held>> Index::hold(std::span<const ShardId> ids) {
+    Held held;
+    if (!is_guarded()) co_return held;
+    std::vector<ShardId> cold;
+    for (const ShardId& id : ids) {
+        std::shared_ptr<HeldRow>& one = held.emplace_back(find_held(id));
+        if (one == nullptr) (*held_)[id] = one = std::make_shared<HeldRow>(held_, id);
+        if (one->is_known) continue;
+        if (auto row = peek(id)) {
+            one->set(*std::move(row));
+        } else {
+            cold.push_back(id);
+        }
+    }
+    if (cold.empty()) co_return held;
+    std::vector<std::optional<Row>> rows;
+    const auto read_cold = [&]() -> Result<void> {
+        for (const ShardId& id : cold) {
+            TRY_ASSIGN(rows.emplace_back(), get(id));
+        }
+        return {};
+    };
+    auto read = co_await off_loop(read_cold);
+    CO_TRY(read);
+    for (std::size_t i = 0; i < cold.size(); ++i) {
+        const std::shared_ptr<HeldRow> one = find_held(cold[i]);
+        if (!one->is_known) one->set(std::move(rows[i]));  // else a change came in between
+    }
+    co_return held;
+}
+
+Result<std::optional<Row>> Index::current(ShardId id) const {
+    const std::shared_ptr<HeldRow> held = find_held(id);
+    if (held != nullptr && held->is_known) return held->row;
+    return get(id);
+}
+
+runtime::Task<void> Index::await_room() const {
+    constexpr runtime::Micros kAskAgain = std::chrono::milliseconds(5);
+    while (is_guarded() && store_->is_behind()) co_await world_->clock.sleep(kAskAgain);
 }
 
 Result<std::vector<std::pair<ShardId, Row>>> Index::rows(std::optional<ShardId> after,
@@ -299,7 +377,7 @@ Change::Change(Index* index, SegmentTable* table, Meters* meters)
 Result<std::optional<Row>> Change::lookup(ShardId id) const {
     const auto it = overlay_.find(id);
     if (it != overlay_.end()) return it->second;
-    return index_->get(id);
+    return index_->current(id);
 }
 
 void Change::count(const Row& row, std::int64_t sign) {
@@ -405,6 +483,9 @@ Result<std::vector<Hole>> Change::commit() {
         batch_->put(segment_key(kSegments, id), encode_segment_row(row));
     }
     TRY(index_->store()->write(*batch_));
+    for (const auto& [id, row] : overlay_) {
+        if (const auto held = index_->find_held(id)) held->set(row);
+    }
     for (const auto& [id, delta] : deltas_) {
         const SegmentRef segment = table_->find(id);
         if (segment == nullptr || dropped_.contains(id)) continue;

@@ -7,6 +7,7 @@
 //   s | segment                   -> SegmentRow
 //   h | segment | offset          -> epoch, length: freed, to be punched
 //   u | segment | from | to       -> a range that a start could not read: unread.h
+//   t                             -> stamps, if it lies on another drive: index_tie.h
 //   m                             -> format version
 #pragma once
 
@@ -19,6 +20,7 @@
 #include <vector>
 
 #include "kv/store.h"
+#include "runtime/drives.h"
 #include "shards/record.h"
 #include "shards/segment.h"
 
@@ -70,12 +72,37 @@ std::string encode_row(const Row& row);
 Result<Row> decode_row(std::string_view bytes);
 std::string encode_segment_row(const SegmentRow& row);
 Result<SegmentRow> decode_segment_row(std::string_view bytes);
+Result<std::optional<Row>> row_in(const kv::Snapshot& snapshot, ShardId id);
 
 class Index {
   public:
-    explicit Index(std::unique_ptr<kv::Store> store) : store_(std::move(store)) {}
+    // `drive`: on which the store lies; may be null.
+    Index(std::unique_ptr<kv::Store> store, runtime::World* world,
+          std::shared_ptr<runtime::Drive> drive)
+        : world_(world), drive_(std::move(drive)), store_(std::move(store)) {}
+
+    // No loop may wait for a guarded drive. On any other, nothing in this group suspends.
+    [[nodiscard]] bool is_guarded() const { return drive_ != nullptr && drive_->is_guarded(); }
+    // Runs `fn`, which may use the reads that block.
+    template <class Fn>
+    runtime::Task<std::invoke_result_t<Fn>> off_loop(Fn fn) const {
+        if (!is_guarded()) co_return fn();
+        co_return co_await runtime::run_blocking(&world_->pool, std::move(fn));
+    }
+    // kUnavailable: only fetch() can tell.
+    [[nodiscard]] Result<std::optional<Row>> peek(ShardId id) const;
+    // The row as it was at some time during the call.
+    runtime::Task<Result<std::optional<Row>>> fetch(ShardId id) const;
+    // While the result lives, current() and Change::lookup() of these need no disk. Control loop.
+    struct HeldRow;
+    using Held = std::vector<std::shared_ptr<HeldRow>>;
+    runtime::Task<Result<Held>> hold(std::span<const ShardId> ids);
+    [[nodiscard]] Result<std::optional<Row>> current(ShardId id) const;
+    // Before many changes: returns when they need not wait for a flush. Control loop.
+    runtime::Task<void> await_room() const;
 
     [[nodiscard]] kv::Store* store() const { return store_.get(); }
+    // The reads from here on may block.
     [[nodiscard]] Result<std::optional<Row>> get(ShardId id) const;
     [[nodiscard]] Result<std::vector<ShardInfo>> list(std::optional<ShardId> after,
                                                       std::size_t limit) const;
@@ -99,7 +126,13 @@ class Index {
 
   private:
     friend class Change;
+    using HeldRows = std::map<ShardId, std::weak_ptr<HeldRow>>;
+    [[nodiscard]] std::shared_ptr<HeldRow> find_held(ShardId id) const;
+
+    runtime::World* world_;
+    const std::shared_ptr<runtime::Drive> drive_;
     std::unique_ptr<kv::Store> store_;
+    const std::shared_ptr<HeldRows> held_ = std::make_shared<HeldRows>();
 };
 
 // One atomic change of rows and of the bookkeeping of the segments they touch.

@@ -18,7 +18,7 @@ runtime::Task<Result<void>> check_index(Core* core) {
     const std::uint64_t bytes = index->store()->disk_bytes();
     const std::string note = core->index_dir + kSuspectIndexFile;
     if (bytes > kSmallIndexBytes) {
-        auto noted = co_await runtime::read_file(&core->world->disk, note, 1);
+        auto noted = co_await runtime::read_file(&core->index_world.disk, note, 1);
         if (!noted && noted.error().code == Code::kNotFound) co_return Result<void>();
     }
     auto read = co_await index->store()->verify();
@@ -27,11 +27,11 @@ runtime::Task<Result<void>> check_index(Core* core) {
         co_return fail(Code::kCorrupt, read.error().context);
     CO_TRY(read);
     auto work = [index] { return index->check_counts(); };
-    if (bytes <= kTinyIndexBytes) co_return work();
+    if (bytes <= kTinyIndexBytes) co_return co_await index->off_loop(work);
     auto counted =
         co_await runtime::run_blocking(&core->world->pool, work, runtime::WorkKind::kBackground);
     CO_TRY(counted);
-    auto removed = co_await core->world->disk.remove(note);
+    auto removed = co_await core->index_world.disk.remove(note);
     (void)removed;  // mostly there is none; else the next start reads the index again
     co_return Result<void>();
 }
@@ -42,8 +42,8 @@ runtime::Task<void> note_index_damage(Core* core) {
     LOG_ERROR("shards",
               "the index is damaged: restart this node, which rebuilds it from the segments. Check "
               "the disk");
-    auto noted =
-        co_await runtime::write_file(&core->world->disk, core->index_dir + kSuspectIndexFile, "");
+    auto noted = co_await runtime::write_file(&core->index_world.disk,
+                                              core->index_dir + kSuspectIndexFile, "");
     core->is_index_suspect = noted.has_value();
 }
 

@@ -123,7 +123,8 @@ void LargeWrite::place(Piece piece) {
 bool LargeWrite::should_write() const {
     if (draining_ || queued_bytes_ >= kWriteBytes) return true;
     if (in_flight_ > 0) return false;
-    return lane_->writes_in_flight == 0 || core_->write_budget.available() < kWriteBudget / 2;
+    return lane_->writes_in_flight == 0 ||
+           core_->write_budget.available() < core_->share.write_bytes / 2;
 }
 
 void LargeWrite::pump() {

@@ -48,6 +48,13 @@ void Meters::publish() {
     shards_gauge_.set(static_cast<std::int64_t>(now.shards));
 }
 
+void Meters::withdraw() {
+    for (Part* part : {&live_gauge_, &disk_gauge_, &garbage_gauge_, &segments_gauge_, &open_gauge_,
+                       &shards_gauge_}) {
+        part->withdraw();
+    }
+}
+
 Stats Meters::stats() const {
     Stats stats;
     stats.shards = shards_;

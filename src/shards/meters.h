@@ -28,8 +28,27 @@ class Meters {
     // Copies the sums above to the gauges.
     void publish();
     [[nodiscard]] Stats stats() const;
+    // Takes this store out of the gauges, for good.
+    void withdraw();
 
   private:
+    // What this store adds to a gauge of all stores of the node.
+    class Part {
+      public:
+        explicit Part(base::Gauge& sum) : sum_(&sum) {}
+        void set(std::int64_t value) {
+            if (sum_ != nullptr) sum_->add(value - std::exchange(value_, value));
+        }
+        void withdraw() {
+            set(0);
+            sum_ = nullptr;
+        }
+
+      private:
+        base::Gauge* sum_;
+        std::int64_t value_ = 0;
+    };
+
     base::Counter& written_;
     base::Counter& groups_;
     base::Counter& grouped_;
@@ -37,12 +56,12 @@ class Meters {
     base::Counter& poisoned_;
     base::Counter& opened_;
     base::Histogram& sync_;
-    base::Gauge& live_gauge_;
-    base::Gauge& disk_gauge_;
-    base::Gauge& garbage_gauge_;
-    base::Gauge& segments_gauge_;
-    base::Gauge& open_gauge_;
-    base::Gauge& shards_gauge_;
+    Part live_gauge_;
+    Part disk_gauge_;
+    Part garbage_gauge_;
+    Part segments_gauge_;
+    Part open_gauge_;
+    Part shards_gauge_;
     std::atomic<std::uint64_t> shards_{0};
     std::atomic<std::uint64_t> live_{0};
     std::atomic<std::uint64_t> disk_{0};

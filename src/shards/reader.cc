@@ -75,7 +75,9 @@ runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
     std::optional<Error> unopened;  // what was tried last
     std::optional<Error> unread;
     for (;;) {
-        CO_TRY_ASSIGN(const std::optional<Row> row, core->index->get(id));
+        auto found = core->index->peek(id);
+        if (!found) found = co_await core->index->fetch(id);
+        CO_TRY_ASSIGN(const std::optional<Row> row, found);
         if (!row) co_return fail(Code::kNotFound, "no such shard");
         const std::optional<SlicePlace> place =
             stripe ? locate(*row, *stripe) : std::optional(locate_home(*row));
@@ -101,6 +103,11 @@ runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
         }
         CO_TRY_ASSIGN(SliceRead record, read);
         if (record.payload_ok) co_return std::move(record.payload);
+    }
+    // A drive that was given up says nothing about what is on it.
+    const auto drive = core->world->disk.drive_of(core->segments_dir);
+    if (drive != nullptr && !drive->why_cut_off().empty()) {
+        co_return fail(Code::kIo, drive->path() + " is out of use: " + drive->why_cut_off());
     }
     if (unopened) {
         LOG_WARN("shards", "blob {} slot {} cannot be read now: {}", id.blob.hex(), id.slot.value,

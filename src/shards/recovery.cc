@@ -64,7 +64,11 @@ runtime::Task<Result<void>> Recovery::run() {
     if (!done && done.error().code == Code::kCorrupt) {
         auto works = co_await check_disk();
         CO_TRY(works);
-        LOG_WARN("shards", "the index is damaged ({}): rebuilding it", done.error().context);
+        if (core_->tie != nullptr && core_->tie->was_broken()) {
+            LOG_INFO("shards", "{}: {}: rebuilding it", core_->index_dir, done.error().context);
+        } else {
+            LOG_WARN("shards", "the index is damaged ({}): rebuilding it", done.error().context);
+        }
         core_->index.reset();
         auto wiped = co_await wipe_index();
         CO_TRY(wiped);
@@ -149,12 +153,19 @@ runtime::Task<Result<void>> Recovery::attempt() {
     CO_TRY(index);
     auto segments = co_await open_segments();
     CO_TRY(segments);
+    if (core_->tie != nullptr) {
+        auto fits = co_await core_->tie->check_newest(&core_->files, &states_, &opened_);
+        CO_TRY(fits);
+    }
     CO_TRY(check_missing());
-    CO_TRY(adopt_states());
+    auto adopted = co_await core_->index->off_loop([&] { return adopt_states(); });
+    CO_TRY(adopted);
     auto whole = co_await check_index(core_);
     CO_TRY(whole);
-    CO_TRY_ASSIGN(holes_, core_->index->holes());
-    CO_TRY(unread_.load());
+    auto holes = co_await core_->index->off_loop([&] { return core_->index->holes(); });
+    CO_TRY_ASSIGN(holes_, holes);
+    auto loaded = co_await core_->index->off_loop([&] { return unread_.load(); });
+    CO_TRY(loaded);
     auto replayed = co_await replay_all();
     CO_TRY(replayed);
     CO_TRY(unread_.conclude());
@@ -178,15 +189,17 @@ runtime::Task<Result<void>> Recovery::attempt() {
 
 runtime::Task<Result<void>> Recovery::open_index() {
     kv::Options options;
-    options.cache_bytes = core_->options.index_cache_bytes;
-    options.write_buffer_bytes = 8ULL << 20;
-    options.open_tables = core_->options.open_tables;
+    options.cache_bytes = core_->share.cache_bytes;
+    options.write_buffer_bytes = core_->share.memtable_bytes;
+    options.open_tables = core_->share.open_tables;
     options.stalls = core_->options.index_stalls;
     options.scan_faults = core_->options.scan_faults;
-    auto opened = co_await kv::open(core_->world, core_->index_dir, options);
+    auto opened = co_await kv::open(&core_->index_world, core_->index_dir, options);
     CO_TRY_ASSIGN(std::unique_ptr<kv::Store> store, opened);
-    core_->index = std::make_unique<Index>(std::move(store));
-    CO_TRY_ASSIGN(const bool exists, core_->index->exists());
+    core_->index = std::make_unique<Index>(std::move(store), core_->world,
+                                           core_->index_world.disk.drive_of(core_->index_dir));
+    auto found = co_await core_->index->off_loop([&] { return core_->index->exists(); });
+    CO_TRY_ASSIGN(const bool exists, found);
     if (!exists) {
         // Its mark is written last: what is there without it is a rebuild that was cut short.
         rebuild_ = true;
@@ -194,19 +207,25 @@ runtime::Task<Result<void>> Recovery::open_index() {
         batch->erase_range(std::string_view("\0", 1), "\xff");
         CO_TRY(core_->index->store()->write(*batch));
     }
-    CO_TRY_ASSIGN(states_, core_->index->segments());
+    if (core_->tie != nullptr) {
+        auto tied = co_await core_->index_world.disk.sync_dir("");  // its parent may be new too
+        if (tied) tied = co_await core_->tie->begin(core_->index.get(), rebuild_);
+        CO_TRY(tied);
+    }
+    auto states = co_await core_->index->off_loop([&] { return core_->index->segments(); });
+    CO_TRY_ASSIGN(states_, states);
     co_return Result<void>();
 }
 
 runtime::Task<Result<void>> Recovery::wipe_index() {
-    auto listed = co_await core_->world->disk.list(core_->index_dir);
+    auto listed = co_await core_->index_world.disk.list(core_->index_dir);
     if (!listed && listed.error().code == Code::kNotFound) co_return Result<void>();
     CO_TRY_ASSIGN(const std::vector<std::string> names, listed);
     for (const std::string& name : names) {
-        auto removed = co_await core_->world->disk.remove(core_->index_dir + "/" + name);
+        auto removed = co_await core_->index_world.disk.remove(core_->index_dir + "/" + name);
         CO_TRY(removed);
     }
-    auto synced = co_await core_->world->disk.sync_dir(core_->index_dir);
+    auto synced = co_await core_->index_world.disk.sync_dir(core_->index_dir);
     co_return synced;
 }
 
@@ -249,7 +268,10 @@ runtime::Task<Result<void>> Recovery::open_segment(std::string file_name) {
         CO_TRY_ASSIGN(size_[name->id], open->size());
     }
     if (state == states_.end()) {  // it would count as empty, and be deleted
-        CO_TRY(core_->index->check_unknown(name->id));
+        const std::uint32_t id = name->id;
+        auto unknown =
+            co_await core_->index->off_loop([&] { return core_->index->check_unknown(id); });
+        CO_TRY(unknown);
     }
     if (head.has_bad_blocks) {
         auto works = co_await check_disk();
@@ -449,6 +471,9 @@ runtime::Task<Result<void>> Recovery::replay(SegmentRef segment, std::uint64_t f
     Replay state{segment, Window(&core_->files, segment, from, to), from, from};
     bool more = true;
     while (more) {
+        // Other disks serve meanwhile, and what the page cache has is read without a pause.
+        if (core_->index->is_guarded()) co_await runtime::yield();
+        co_await core_->index->await_room();
         Change change = core_->change();
         change.touch(segment->id);
         for (std::size_t n = 0; n < kBatchRows; ++n) {
@@ -546,6 +571,8 @@ runtime::Task<Result<void>> Recovery::apply(Change* change, Header header, std::
     const SegmentRef segment = core_->table.find(header.segment);
     HAMSTER_ASSERT(segment != nullptr, header.segment);
     segment->last_sequence = std::max(segment->last_sequence, header.sequence);
+    auto held = co_await core_->index->hold(std::span(&id, 1));
+    CO_TRY(held);
     CO_TRY_ASSIGN(const std::optional<Row> before, change->lookup(id));
     if (before && before->home.segment == segment->id && before->home.offset == header.offset &&
         !states_.contains(segment->id)) {
@@ -640,11 +667,13 @@ runtime::Task<Result<void>> Recovery::settle_small(SegmentRef segment) {
 // Punches whatever no shard uses: unfinished ones, and room reserved ahead.
 runtime::Task<Result<void>> Recovery::settle_large(SegmentRef segment) {
     if (segment->live == 0) co_return Result<void>();
-    CO_TRY_ASSIGN(const std::vector<ShardId> ids,
-                  core_->index->in_segment(segment->id, std::nullopt, SIZE_MAX));
+    auto listed = co_await core_->index->off_loop(
+        [&] { return core_->index->in_segment(segment->id, std::nullopt, SIZE_MAX); });
+    CO_TRY_ASSIGN(const std::vector<ShardId> ids, listed);
     std::vector<std::pair<std::uint64_t, std::uint64_t>> used{{0, kSegmentStart}};
     for (const ShardId& id : ids) {
-        CO_TRY_ASSIGN(const std::optional<Row> row, core_->index->get(id));
+        auto found = co_await core_->index->fetch(id);
+        CO_TRY_ASSIGN(const std::optional<Row> row, found);
         if (!row || !row->large) continue;
         std::uint64_t stripe = 0;
         for (std::size_t i = 0; i < row->large->extents.size(); ++i) {

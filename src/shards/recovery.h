@@ -2,7 +2,7 @@
 // and leaves every old segment sealed; an index that is missing or damaged is rebuilt from the
 // segments. Segments that the index needs and that are not there stop it: most likely a disk is not
 // mounted, and dropping their rows would be final. Unreadable sectors do not stop it (unread.h).
-// Control loop, before anything else runs.
+// Control loop, before anything else of this store runs: so a step may also run on the pool.
 #pragma once
 
 #include <map>

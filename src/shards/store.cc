@@ -8,6 +8,7 @@
 #include "shards/index_check.h"
 #include "shards/reader.h"
 #include "shards/recovery.h"
+#include "shards/segment_list.h"
 #include "shards/store_impl.h"
 
 namespace hamster::shards {
@@ -26,6 +27,12 @@ constexpr std::size_t kRemoveChunk = 256;  // shards per index change
 // offsets and the extents' arithmetic allow.
 constexpr std::uint64_t kLeastSegment = kSegmentStart + kMaxSpan + base::kBlock;
 constexpr std::uint64_t kMostSegment = 1ULL << 31;
+
+Result<std::optional<ShardInfo>> info_of(ShardId id, Result<std::optional<Row>> found) {
+    TRY_ASSIGN(const std::optional<Row> row, found);
+    if (!row) return std::optional<ShardInfo>();
+    return row->info(id);
+}
 
 class Handle final : public Writer {
   public:
@@ -48,15 +55,14 @@ class Handle final : public Writer {
 
 runtime::Task<Result<std::unique_ptr<Store>>> Store::open(runtime::World* control, std::string dir,
                                                           Options options, base::Metrics* metrics,
-                                                          IndexPlace /*index*/) {
+                                                          IndexPlace index) {
     HAMSTER_ASSERT(metrics != nullptr);
     const auto fit = [](std::uint64_t bytes) {
         return std::clamp(base::round_up(bytes, base::kBlock), kLeastSegment, kMostSegment);
     };
     options.segment_bytes = fit(options.segment_bytes);
     options.small_segment_bytes = fit(options.small_segment_bytes);
-    options.open_segments = std::max(options.open_segments, Files::kLeast);
-    auto store = std::make_unique<StoreImpl>(control, std::move(dir), options, metrics);
+    auto store = std::make_unique<StoreImpl>(control, std::move(dir), options, metrics, index);
     auto started = co_await store->start();
     CO_TRY(started);
     co_return std::unique_ptr<Store>(std::move(store));
@@ -65,6 +71,7 @@ runtime::Task<Result<std::unique_ptr<Store>>> Store::open(runtime::World* contro
 runtime::Task<Result<void>> StoreImpl::start() {
     Recovery recovery(&core_, &reclaimer_);
     auto recovered = co_await recovery.run();
+    if (!recovered) core_.meters.withdraw();
     CO_TRY(recovered);
     core_.space.refresh();
     small_.start();
@@ -140,9 +147,7 @@ runtime::Task<Result<void>> StoreImpl::verify_home(ShardId id) {
 }
 
 Result<std::optional<ShardInfo>> StoreImpl::find(ShardId id) const {
-    TRY_ASSIGN(const std::optional<Row> row, core_.index->get(id));
-    if (!row) return std::optional<ShardInfo>();
-    return row->info(id);
+    return info_of(id, core_.index->get(id));
 }
 
 Result<std::vector<ShardInfo>> StoreImpl::list(std::optional<ShardId> after,
@@ -151,36 +156,46 @@ Result<std::vector<ShardInfo>> StoreImpl::list(std::optional<ShardId> after,
 }
 
 runtime::Task<Result<std::optional<ShardInfo>>> StoreImpl::look_up(ShardId id) {
-    co_return find(id);
+    auto found = co_await core_.index->fetch(id);
+    co_return info_of(id, std::move(found));
 }
 
 runtime::Task<Result<std::vector<ShardInfo>>> StoreImpl::page(std::optional<ShardId> after,
                                                               std::size_t limit) {
-    co_return list(after, limit);
+    return core_.index->off_loop([this, after, limit] { return list(after, limit); });
 }
 
 runtime::Task<Result<std::optional<SegmentShards>>> StoreImpl::list_segment(std::uint32_t from) {
-    if (from > 0) co_return std::nullopt;
-    CO_TRY_ASSIGN(auto all, list(std::nullopt, SIZE_MAX));
-    co_return SegmentShards{0, 0, std::move(all)};
+    return on_control(list_next_segment(&core_, from));
 }
 
 runtime::Task<Result<std::vector<std::optional<ShardInfo>>>> StoreImpl::look_up_all(
     std::vector<ShardId> ids) {
-    std::vector<std::optional<ShardInfo>> found;
-    for (const ShardId& id : ids) {
-        CO_TRY_ASSIGN(found.emplace_back(), find(id));
-    }
-    co_return found;
+    using Found = std::vector<std::optional<ShardInfo>>;
+    return core_.index->off_loop([this, ids = std::move(ids)]() -> Result<Found> {
+        Found found;
+        for (const ShardId& id : ids) {
+            TRY_ASSIGN(found.emplace_back(), find(id));
+        }
+        return found;
+    });
 }
 
 runtime::Task<Result<std::vector<ShardInfo>>> StoreImpl::shards_of(std::vector<BlobId> blobs) {
-    co_return core_.index->of_blobs(blobs);
+    return core_.index->off_loop(
+        [this, blobs = std::move(blobs)] { return core_.index->of_blobs(blobs); });
 }
 
-Result<std::optional<ShardInfo>> StoreImpl::peek(ShardId id) const { return find(id); }
+Result<std::optional<ShardInfo>> StoreImpl::peek(ShardId id) const {
+    return info_of(id, core_.index->peek(id));
+}
 
-void StoreImpl::share_among(std::size_t /*stores*/) {}
+void StoreImpl::share_among(std::size_t stores) {
+    const Share share = share_of(core_.options, stores);
+    core_.files.set_limit(share.open_segments);
+    if (stores != std::exchange(stores_, stores))
+        core_.index->store()->resize_cache(share.cache_bytes);
+}
 
 std::vector<ShardId> StoreImpl::take_damaged(std::size_t limit) {
     std::vector<ShardId> taken;
@@ -213,7 +228,8 @@ runtime::Task<Result<std::unique_ptr<Writer>>> StoreImpl::create_here(ShardId id
                                                                       std::uint64_t expected_bytes,
                                                                       Mode mode) {
     CO_TRY(check_space(0));
-    CO_TRY_ASSIGN(const std::optional<Row> row, core_.index->get(id));
+    auto found = co_await core_.index->fetch(id);
+    CO_TRY_ASSIGN(const std::optional<Row> row, found);
     if (row && mode == Mode::kNew)
         co_return fail(Code::kAlreadyExists, "this shard is stored already");
     auto write = std::make_shared<LargeWrite>(&core_, &large_, &reclaimer_, id, expected_bytes, 0);
@@ -261,7 +277,11 @@ runtime::Task<Result<void>> StoreImpl::remove_here(std::vector<ShardId> ids) {
     ids.erase(doubles.begin(), doubles.end());
     for (std::size_t at = 0; at < ids.size(); at += kRemoveChunk) {
         const std::size_t n = std::min(kRemoveChunk, ids.size() - at);
-        CO_TRY(remove_chunk(std::span(ids).subspan(at, n)));
+        const std::span<const ShardId> chunk = std::span(ids).subspan(at, n);
+        auto held = co_await core_.index->hold(chunk);
+        CO_TRY(held);
+        co_await core_.index->await_room();
+        CO_TRY(remove_chunk(chunk));
         // Let others have the loop.
         co_await runtime::asio::post(core_.world->executor, runtime::asio::use_awaitable);
     }
@@ -363,6 +383,7 @@ runtime::Task<void> StoreImpl::stop() {
     auto flushed = co_await reclaimer_.flush();
     (void)flushed;  // logged; the next start scans more
     writes_.clear();
+    core_.meters.withdraw();
 }
 
 }  // namespace hamster::shards

@@ -16,8 +16,8 @@ namespace hamster::shards {
 class StoreImpl final : public Store {
   public:
     StoreImpl(runtime::World* control, std::string dir, const Options& options,
-              base::Metrics* metrics)
-        : core_(control, std::move(dir), options, metrics) {}
+              base::Metrics* metrics, const IndexPlace& index)
+        : core_(control, std::move(dir), options, metrics, index) {}
 
     // Recovers, then starts the background tasks. On the control loop.
     runtime::Task<Result<void>> start();
@@ -84,6 +84,7 @@ class StoreImpl final : public Store {
     Result<void> check_space(std::size_t bytes);
 
     Core core_;
+    std::size_t stores_ = core_.options.stores;
     Reclaimer reclaimer_{&core_};
     SmallLane small_{&core_, &reclaimer_};
     LargeLane large_{&core_};

@@ -8,7 +8,7 @@
 #include <memory>
 #include <string>
 
-#include "runtime/sim/simulator.h"
+#include "runtime/sim/volume.h"
 #include "shards/store.h"
 
 namespace hamster::shards {
@@ -56,6 +56,12 @@ class StoreScene {
 
     runtime::sim::Simulator sim;
     runtime::sim::Machine& machine;
+    // Of the next open: on a guarded drive; and then with the index on the volume at this path.
+    bool is_guarded = false;
+    std::string fast_path;
+    std::shared_ptr<runtime::Drive> drive;
+    std::shared_ptr<runtime::Drive> fast;
+    std::unique_ptr<runtime::World> on_drive;
     std::unique_ptr<Store> store;
     std::unique_ptr<base::Metrics> metrics = std::make_unique<base::Metrics>();
 
@@ -68,7 +74,10 @@ class StoreScene {
         return out;
     }
     void crash_only() {
-        machine.crash([this] { store.reset(); });
+        machine.crash([this] {
+            store.reset();
+            on_drive.reset();
+        });
     }
     Result<void> restart() {
         if (machine.is_up()) crash_only();
@@ -123,9 +132,27 @@ class StoreScene {
         auto result = co_await std::move(task);
         *out = std::move(result);
     }
+    static runtime::Task<std::shared_ptr<runtime::Drive>> open_guarded(StoreScene* scene,
+                                                                       std::string path) {
+        auto opened = co_await scene->machine.drives().open(std::move(path), false);
+        opened.value()->guard(std::chrono::seconds(30));
+        co_return *opened;
+    }
     static runtime::Task<void> open_task(StoreScene* scene, Result<void>* out) {
-        auto opened = co_await Store::open(&scene->machine.world(), "shards", scene->options_,
-                                           scene->metrics.get());
+        runtime::World* world = &scene->machine.world();
+        IndexPlace place;
+        if (scene->is_guarded) {
+            scene->drive = co_await open_guarded(scene, runtime::sim::kFirstVolume);
+            scene->on_drive =
+                std::make_unique<runtime::World>(world_on(*world, scene->drive.get()));
+            world = scene->on_drive.get();
+        }
+        if (!scene->fast_path.empty()) {
+            scene->fast = co_await open_guarded(scene, scene->fast_path);
+            place = {&scene->fast->disk(), "index/one"};
+        }
+        auto opened =
+            co_await Store::open(world, "shards", scene->options_, scene->metrics.get(), place);
         if (!opened) {
             *out = std::unexpected(opened.error());
             co_return;

@@ -1,0 +1,32 @@
+// What one store may use of the memory and the files that all stores of a node have. Each has its
+// own part, so that one whose disk hangs keeps nothing from the others. Pure.
+#pragma once
+
+#include <algorithm>
+
+#include "shards/files.h"
+
+namespace hamster::shards {
+
+struct Share {
+    std::size_t open_segments = 0;
+    std::uint64_t cache_bytes = 0;
+    // These stay as they were when the store was opened.
+    int open_tables = 0;
+    std::uint64_t memtable_bytes = 0;
+    std::size_t write_bytes = 0;  // accepted for large shards and not written yet, over all writers
+};
+
+inline Share share_of(const Options& options, std::size_t stores) {
+    constexpr std::uint64_t kMiB = 1ULL << 20U;
+    constexpr int kLeastTables = 20;  // RocksDB takes no fewer
+    stores = std::max<std::size_t>(stores, 1);
+    const std::uint64_t cache = options.index_cache_bytes;
+    return {.open_segments = std::max(options.open_segments / stores, Files::kLeast),
+            .cache_bytes = std::max(cache / stores, std::min(cache, kMiB)),
+            .open_tables = std::max(options.open_tables / static_cast<int>(stores), kLeastTables),
+            .memtable_bytes = std::clamp(64 * kMiB / stores, kMiB, 8 * kMiB),
+            .write_bytes = std::clamp(256 * kMiB / stores, 8 * kMiB, 64 * kMiB)};
+}
+
+}  // namespace hamster::shards
