@@ -125,8 +125,11 @@ Answered apply_delete_object(Txn& txn, const proto::DeleteObject& command) {
     KeyVersions versions(&txn, *bucket, &command.key(), &*counters);
     TRY(versions.load());
     if (!command.if_mark().empty()) {
-        if (versions.present() == nullptr) return refuse(Answer::NO_SUCH_KEY);
-        if (mark_of(command.bucket_id(), *versions.present()) != command.if_mark()) {
+        const auto present = versions.present_id();
+        if (!present) return refuse(Answer::NO_SUCH_KEY);
+        TRY_ASSIGN(const auto whole,
+                   txn.load<proto::Version>(version_row(*bucket, command.key(), *present)));
+        if (!whole || mark_of(command.bucket_id(), *whole) != command.if_mark()) {
             return refuse(Answer::PRECONDITION_FAILED, std::string(kIfMark));
         }
     }
