@@ -11,7 +11,7 @@ hamster_room(meta
         apply/upload_watch.cc feed/moves.cc transfer/batons.cc transfer/unsent.cc view/batons.cc
         feed/append.cc feed/command_record.cc feed/targets.cc feed/trim.cc feed/values.cc
         recovery/backup_state.cc recovery/checkpoint_file.cc recovery/checkpoints.cc recovery/log_check.cc
-        recovery/open_without_store.cc recovery/rebuild_store.cc recovery/restore_older.cc
+        recovery/open_without_store.cc recovery/rebuild_store.cc recovery/restore_older.cc recovery/lost_store.cc
         recovery/log_salvage.cc recovery/lone_vote.cc recovery/sole_voter.cc recovery/starting_points.cc
         replica/active_store.cc replica/applier.cc replica/blob_census.cc
         replica/checkpointer.cc replica/confirmed_reader.cc

@@ -19,19 +19,11 @@ constexpr std::size_t kCheckpointsKept = 2;
 // Each start reads it: some seconds.
 constexpr std::uint64_t kMostLogBetween = 1ULL << 30;
 constexpr runtime::Micros kTryCheckpointAgain = std::chrono::minutes(10);
+constexpr runtime::Micros kTryVitalCheckpointAgain = std::chrono::seconds(30);
 constexpr int kCheckpointRest = 3;  // a quarter of one disk's and one thread's time at most
 
 std::string checkpoint_name(base::LogIndex index) {
     return fmt::format("{:020}{}", index.value, kCheckpointSuffix);
-}
-
-// Whether what was written after the checkpoint is in the log.
-Task<bool> goes_on_from(raft::Log* log, raft::Tail at) {
-    if (at.index.value + 1 < log->first_index().value || at.index > log->last_index()) {
-        co_return false;
-    }
-    auto follows = co_await log->check_follows(at.index, at.chain);
-    co_return follows.has_value();
 }
 
 Task<void> remove_checkpoint(runtime::Disk* disk, std::string path) {
@@ -40,6 +32,14 @@ Task<void> remove_checkpoint(runtime::Disk* disk, std::string path) {
 }
 
 }  // namespace
+
+Task<bool> goes_on_from(raft::Log* log, raft::Tail at) {
+    if (at.index.value + 1 < log->first_index().value || at.index > log->last_index()) {
+        co_return false;
+    }
+    auto follows = co_await log->check_follows(at.index, at.chain);
+    co_return follows.has_value();
+}
 
 Task<Result<std::vector<Checkpoint>>> list_checkpoints(runtime::Disk* disk, std::string dir) {
     std::vector<Checkpoint> found;
@@ -93,12 +93,18 @@ Task<void> Checkpoints::open(raft::Log* log) {
 
 bool Checkpoints::is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
                          const std::function<std::uint64_t()>& metadata_bytes) {
-    if (making_ || world_->clock.now() < not_before_) return false;
+    const runtime::Time now = world_->clock.now();
+    if (making_ || now < not_before_) return false;
     // The log of an older release, or one that was given up: nothing is safe until there is one.
     if (kept_.empty() && !has_whole_log_) return true;
     if (!unusable_.empty()) return true;
     if (since_ms_ == 0) since_ms_ = stamp_ms;
     if (stamp_ms >= since_ms_ + options_.after_ms) return true;
+    // Only a newer checkpoint lets the log go, which must not eat up the reserve.
+    if (are_vital(options_) && log_bytes > options_.reserve_bytes / 8 && now >= next_look_) {
+        next_look_ = now + std::chrono::seconds(1);
+        if (affordable() < kCheckpointsKept) return true;
+    }
     if (log_bytes <= wanted_bytes_) return false;
     wanted_bytes_ = std::max(options_.after_bytes, std::min(metadata_bytes(), kMostLogBetween));
     return log_bytes > wanted_bytes_;
@@ -107,9 +113,11 @@ bool Checkpoints::is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
 Task<Result<void>> Checkpoints::make(OutgoingSnapshot from, const std::atomic<bool>* is_over) {
     HAMSTER_ASSERT(making_ && *making_ == from.at, from.at.index.value);
     auto written = co_await write(std::move(from), is_over);
+    if (std::exchange(is_making_void_, false)) co_await keep(0);
     making_.reset();
     wanted_bytes_ = options_.after_bytes;
-    if (!written) not_before_ = world_->clock.now() + kTryCheckpointAgain;
+    const auto rest = are_vital(options_) ? kTryVitalCheckpointAgain : kTryCheckpointAgain;
+    if (!written) not_before_ = world_->clock.now() + rest;
     co_return written;
 }
 
@@ -121,11 +129,13 @@ Task<Result<void>> Checkpoints::write(OutgoingSnapshot from, const std::atomic<b
     auto known = co_await world_->disk.sync_dir("");
     CO_TRY(known);
     CO_TRY_ASSIGN(const runtime::DiskSpace space, world_->disk.space());
-    if (space.free_bytes < 2 * options_.reserve_bytes) {
+    const std::uint64_t kept_free =
+        are_vital(options_) ? options_.reserve_bytes / 8 : 2 * options_.reserve_bytes;
+    if (space.free_bytes < kept_free) {
         co_return fail(Code::kNoSpace, "the disk is nearly full");
     }
     const std::string unfinished = dir() + std::string(kUnfinishedCheckpoint);
-    const Pace pace{is_over, 2 * options_.reserve_bytes, kCheckpointRest};
+    const Pace pace{is_over, kept_free, kCheckpointRest};
     auto written = co_await write_checkpoint(world_, unfinished, std::move(from), pace);
     if (!written) {
         co_await remove_checkpoint(&world_->disk, unfinished);
@@ -172,12 +182,14 @@ Task<void> Checkpoints::keep(std::size_t count) {
 std::size_t Checkpoints::affordable() const {
     const auto space = world_->disk.space();
     if (!space || space->free_bytes >= options_.reserve_bytes / 2 * 3) return kCheckpointsKept;
-    return space->free_bytes >= options_.reserve_bytes / 4 * 5 ? 1 : 0;
+    return are_vital(options_) || space->free_bytes >= options_.reserve_bytes / 4 * 5 ? 1 : 0;
 }
 
 bool Checkpoints::has_to_give_way() const {
     if (is_log_too_long_) return true;
     if (kept_.empty() && !has_whole_log_) return false;
+    // All that stays must be known to be whole.
+    if (are_vital(options_) && (kept_.empty() || !kept_.front().is_verified)) return false;
     const std::size_t count = affordable();
     return count < kCheckpointsKept && (has_whole_log_ || kept_.size() > count);
 }
@@ -195,6 +207,13 @@ Task<void> Checkpoints::make_room() {
 }
 
 Task<void> Checkpoints::give_up() { co_await keep(0); }
+
+Task<void> Checkpoints::forget() {
+    is_making_void_ = making_.has_value();
+    const bool had_some = !kept_.empty();
+    co_await keep(0);
+    if (had_some) (void)co_await world_->disk.sync_dir(dir());
+}
 
 raft::Tail Checkpoints::needed_behind(raft::Tail flushed) {
     is_log_too_long_ = false;

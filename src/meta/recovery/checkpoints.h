@@ -1,6 +1,7 @@
-// The checkpoints that a node keeps while it is the only voter. It keeps two, and the log from the
-// older one on. So either checkpoint and the log hold everything that was acknowledged, and one
-// damaged file loses nothing. Until it has two, a new node keeps its whole log.
+// The checkpoints that a node keeps while it is the only voter, or has several disks. It keeps two,
+// and the log from the older one on. So either checkpoint and the log hold everything that was
+// acknowledged, and one damaged file loses nothing. Until it has two, a new node keeps its whole
+// log.
 //
 // A checkpoint is named <log index, 20 digits>.checkpoint. Any other file in their directory is one
 // that is still being written. Control loop.
@@ -30,10 +31,17 @@ struct Checkpoint {
 runtime::Task<Result<std::vector<Checkpoint>>> list_checkpoints(runtime::Disk* disk,
                                                                 std::string dir);
 
+// Whether what was written after a checkpoint is in the log.
+runtime::Task<bool> goes_on_from(raft::Log* log, raft::Tail at);
+
+inline bool are_vital(const CheckpointOptions& options) {
+    return !options.dir.empty() && options.are_vital && options.are_vital();
+}
+
 class Checkpoints {
   public:
     Checkpoints(runtime::World* world, CheckpointOptions options)
-        : world_(world), options_(options), wanted_bytes_(options.after_bytes) {}
+        : world_(world), options_(std::move(options)), wanted_bytes_(options_.after_bytes) {}
 
     // What is there; removes what `log` does not go on from, but nothing that is ahead of it. Once,
     // before all else.
@@ -59,6 +67,12 @@ class Checkpoints {
     runtime::Task<void> make_room();
     // Others vote now: they have everything, and what is here becomes old.
     runtime::Task<void> give_up();
+    // Rows of another node replace those that they were made of, also the one that is being made.
+    runtime::Task<void> forget();
+    // Whether they and the log have everything.
+    [[nodiscard]] bool are_complete() const {
+        return !is_making_void_ && (has_whole_log_ || !kept_.empty());
+    }
     // The log may lose what is up to this entry, once the store is durable up to `flushed`.
     [[nodiscard]] raft::Tail needed_behind(raft::Tail flushed);
 
@@ -76,6 +90,8 @@ class Checkpoints {
     bool has_whole_log_ = false;         // from entry 1 on, and it stays
     bool is_log_too_long_ = false;       // since make_room()
     std::optional<raft::Tail> making_;
+    bool is_making_void_ = false;
+    runtime::Time next_look_{};   // at the free space
     std::uint64_t wanted_bytes_;  // of the log, for the next one, as far as is known
     std::uint64_t since_ms_ = 0;  // cluster time of the newest, or when there was none; 0: not yet
     runtime::Time not_before_{};  // after a failure

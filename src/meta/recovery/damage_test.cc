@@ -108,6 +108,7 @@ struct Trio {
     Simulator sim;
     std::array<Peer, 3> peers;
     bool opens_damaged = false;
+    bool has_several_disks = false;
     std::uint64_t flush_after_bytes = 3000;
     std::string_view checkpoints = "checkpoints";  // of a node alone: rebuild_store_test.cc
 };
@@ -177,6 +178,7 @@ void Trio::boot(Peer& peer, const proto::ClusterInfo* found) {
     options.wire = &peer;
     options.checkpoints.dir = checkpoints;
     options.checkpoints.reserve_bytes = 0;
+    options.checkpoints.are_vital = [this] { return has_several_disks; };
     ASSERT_TRUE(sim.run_on(*peer.machine, open(&peer, options, found)));
 }
 
@@ -247,6 +249,38 @@ Peer& follower(Trio& trio) {
     Peer* const head = trio.leader();
     return *std::ranges::find_if(trio.peers,
                                  [head](Peer& peer) { return &peer != head && peer.runs(); });
+}
+
+void lose_all_stores(Trio& trio, const std::string& key) {
+    for (Peer& peer : trio.peers) {
+        ASSERT_TRUE(trio.wait([&peer] { return peer.replica->can_rebuild_store(); }));
+    }
+    for (Peer& peer : trio.peers) trio.crash(peer);
+    for (Peer& peer : trio.peers) {
+        peer.machine->remove_file(peer.store_file());
+        trio.boot(peer);
+        ASSERT_FALSE(peer.error) << peer.error->context;
+    }
+    trio.write("after " + key, 1);
+    EXPECT_TRUE(trio.has(key));
+}
+
+TEST(LostStore, AllVotersRebuildTheirOwnAlsoAfterASnapshot) {
+    for (std::uint64_t seed = 1; seed <= 6; ++seed) {
+        Trio trio(seed);
+        trio.has_several_disks = seed % 2 == 0;  // or they grow later
+        ASSERT_NO_FATAL_FAILURE(trio.form(3));
+        trio.write("a", 100);
+        EXPECT_EQ(trio.peers[0].replica->can_rebuild_store(), trio.has_several_disks);
+        trio.has_several_disks = true;
+        ASSERT_NO_FATAL_FAILURE(lose_all_stores(trio, "a99"));
+        meta::Replica& doubter = *follower(trio).replica;
+        doubter.doubt(doubter.driver().applied());
+        ASSERT_TRUE(trio.wait([&doubter] { return !doubter.is_in_doubt(); }));
+        EXPECT_FALSE(doubter.can_rebuild_store());
+        trio.write("b", 100);
+        ASSERT_NO_FATAL_FAILURE(lose_all_stores(trio, "b99"));
+    }
 }
 
 void damage_at_rest(Trio& trio, Peer& victim) {

@@ -9,6 +9,7 @@
 #include "meta/recovery/checkpoints.h"
 #include "meta/recovery/log_check.h"
 #include "meta/recovery/lone_vote.h"
+#include "meta/recovery/lost_store.h"
 #include "meta/recovery/restore_older.h"
 #include "meta/replica/log_anchor.h"
 #include "meta/replica/row_check.h"
@@ -68,6 +69,13 @@ Task<Result<GroupFiles>> open_with_store(runtime::World* control, std::string di
     if (!opened && opened.error().code == Code::kCorrupt) *damage = opened.error();
     CO_TRY(opened);
     const raft::LogIndex at{opened->state.index()};
+    // Only the first store of a node begins empty. This one is lost, or is an image of a half-made
+    // one.
+    const bool may_be_lost = are_vital(options.checkpoints);
+    if (may_be_lost && at.value == 0 && opened->place != StoreDir{}) {
+        *damage = Error{Code::kCorrupt, "the metadata store is lost"};
+        co_return std::unexpected(**damage);
+    }
     const bool was_alone = opened->members.is_lone_voter(options.self);
     opened = co_await open_log(control, dir, options, metrics, std::move(*opened));
     if (!opened && opened.error().code == Code::kCorrupt && was_alone) {
@@ -78,14 +86,20 @@ Task<Result<GroupFiles>> open_with_store(runtime::World* control, std::string di
     CO_TRY(opened);
     // A store that has lost files opens with an older state, or with none.
     const raft::LogIndex first = opened->log->first_index();
-    if (opened->place.is_installed || at.value + 1 >= first.value) co_return opened;
+    if (opened->place.is_installed) co_return opened;
+    // Its disk may have been set back to before a recovery.
+    Result<void> follows;
+    if (may_be_lost && opened->state.chain() != 0 && at <= opened->log->last_index()) {
+        follows = co_await opened->log->check_follows(at, opened->state.chain());
+    }
+    if (follows && at.value + 1 >= first.value) co_return opened;
     co_await opened->log->stop();
     const Error behind{
         Code::kCorrupt,
         fmt::format("the metadata store ends at entry {}, but the log begins with entry {}",
                     at.value, first.value)};
-    *damage = behind;
-    co_return std::unexpected(behind);
+    *damage = follows ? behind : follows.error();
+    co_return std::unexpected(**damage);
 }
 
 // Of files that could be opened; they live in the frame that awaits this. Sets *is_usable when a
@@ -195,6 +209,11 @@ Task<Result<GroupFiles>> open_or_rebuild_files(runtime::World* control, std::str
     }
     std::optional<Error> damage;
     auto opened = co_await open_with_store(control, dir, options, metrics, &damage);
+    if (damage && are_vital(options.checkpoints)) {
+        auto replaced = co_await replace_lost_store(control, dir, options, metrics);
+        CO_TRY(replaced);
+        if (*replaced) co_return co_await open_files(control, dir, options, metrics);
+    }
     if (damage) opened = co_await open_without_store(control, dir, options, metrics, *damage);
     if (!can_mend || (opened && opened->damage)) co_return opened;
     bool is_usable = false;

@@ -182,6 +182,43 @@ TEST(Mend, ADamagedStoreIsMadeAnew) {
     ASSERT_NO_FATAL_FAILURE(expect_everything(scene));
 }
 
+void lose_store(Scene& scene) {
+    scene.reboot();
+    for (const std::string& name : scene.machine.durable_names("meta")) {
+        const std::string path = "meta/" + name + "/content";
+        if (scene.machine.durable_content(path)) scene.machine.remove_file(path);
+    }
+}
+
+TEST(Mend, AVitalCheckpointStaysOnAFullDiskAndTheLogIsShort) {
+    Scene scene(1);
+    scene.options.checkpoints.are_vital = [] { return true; };
+    scene.options.checkpoints.after_bytes = 1U << 30U;
+    scene.options.checkpoints.reserve_bytes = 1U << 20U;
+    scene.machine.set_faults(
+        {.extra_latency = std::chrono::milliseconds(20), .capacity_bytes = 1200U << 10U});
+    for (int i = 0; i < 3; ++i) {
+        ASSERT_NO_FATAL_FAILURE(expect_everything(scene));
+        ASSERT_TRUE(scene.run(put_more(&scene, 130)));
+        EXPECT_TRUE(scene.group->can_rebuild_store());
+        lose_store(scene);
+    }
+    ASSERT_NO_FATAL_FAILURE(expect_everything(scene));
+}
+
+TEST(Mend, ALostStoreIsMadeAnewWhereverThePowerGoes) {
+    for (std::uint64_t at = 1;; at += crash_step()) {
+        Scene scene(at);
+        scene.options.checkpoints.are_vital = [] { return true; };
+        ASSERT_TRUE(scene.run(live(&scene, 80)));
+        lose_store(scene);
+        scene.machine.crash_at_io(at, [&scene] { scene.crash(); });
+        if (scene.run(open(&scene))) break;
+        at % 2 == 0 ? lose_store(scene) : scene.reboot();
+        ASSERT_NO_FATAL_FAILURE(expect_everything(scene, std::to_string(at)));
+    }
+}
+
 TEST(Mend, ADamagedCheckpointPassesToTheOlderOne) {
     Scene scene(1);
     ASSERT_NO_FATAL_FAILURE(prepare(scene));

@@ -20,8 +20,23 @@ Task<void> Checkpointer::open(raft::Log* log) {
 }
 
 bool Checkpointer::may_checkpoint() const {
-    return checkpoints_ && parts_.state->is_sound() && context_->gate.is_open() &&
-           !context_->others_vote();
+    return checkpoints_ && parts_.state->is_sound() && context_->gate.is_open() && are_wanted() &&
+           !parts_.store->is_installing();
+}
+
+bool Checkpointer::are_wanted() const {
+    return !context_->others_vote() || are_vital(context_->options.checkpoints);
+}
+
+bool Checkpointer::can_rebuild_store(std::uint64_t stamp_ms) {
+    if (!checkpoints_) return false;
+    if (checkpoints_->are_complete()) return true;
+    if (are_vital(context_->options.checkpoints)) maybe_checkpoint(stamp_ms);
+    return false;
+}
+
+Task<void> Checkpointer::note_new_rows() {
+    if (checkpoints_) co_await checkpoints_->forget();
 }
 
 bool Checkpointer::needs_flush() const {
@@ -44,7 +59,7 @@ void Checkpointer::maybe_checkpoint(std::uint64_t stamp_ms) {
 Task<void> Checkpointer::checkpoint(OutgoingSnapshot from) {
     const raft::LogIndex index = from.at.index;
     auto made = co_await checkpoints_->make(std::move(from), &context_->is_closing);
-    if (context_->others_vote()) co_await checkpoints_->give_up();
+    if (!are_wanted()) co_await checkpoints_->give_up();
     if (made) {
         LOG_INFO("meta", "wrote a checkpoint of the metadata up to entry {}", index.value);
     } else if (made.error().code == Code::kNoSpace) {
@@ -57,7 +72,7 @@ Task<void> Checkpointer::checkpoint(OutgoingSnapshot from) {
 
 Task<std::optional<raft::Tail>> Checkpointer::log_to_keep(raft::Tail flushed) {
     if (!checkpoints_) co_return std::nullopt;
-    if (context_->others_vote()) {
+    if (!are_wanted()) {
         co_await checkpoints_->give_up();
         co_return std::nullopt;
     }

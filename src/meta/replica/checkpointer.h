@@ -1,4 +1,4 @@
-// Decides when a replica that votes alone writes a checkpoint (recovery/checkpoints.h), and how
+// Decides when a replica writes a checkpoint (recovery/checkpoints.h), and how
 // much of the log must stay for the checkpoints. Only a sound store gets one. Also writes the
 // backups that the operator asks for, which have the same format. Control loop.
 #pragma once
@@ -32,10 +32,14 @@ class Checkpointer {
     runtime::Task<std::optional<raft::Tail>> log_to_keep(raft::Tail flushed);
     // Gives up checkpoints as far as a nearly full disk needs the space.
     runtime::Task<void> make_room();
-    // As Replica's.
+    // A snapshot takes the place of the store.
+    runtime::Task<void> note_new_rows();
+    // These two as Replica's.
+    bool can_rebuild_store(std::uint64_t stamp_ms);
     runtime::Task<Result<CheckpointInfo>> back_up(std::string path);
 
   private:
+    [[nodiscard]] bool are_wanted() const;
     [[nodiscard]] bool may_checkpoint() const;
     runtime::Task<void> checkpoint(OutgoingSnapshot from);
     runtime::Task<Result<CheckpointInfo>> write_backup(std::string path);

@@ -21,8 +21,8 @@ ReplicaImpl::ReplicaImpl(runtime::World* control, std::string dir, GroupOptions 
       checkpointer_(&context_, {&state_, &store_, &damage_, &reader_}),
       flusher_(&context_, {&store_, &sender_, &damage_, &checkpointer_}, metrics),
       applier_(&context_, {&store_, &clock_, &damage_, &sums_, &checkpointer_, &flusher_}, metrics),
-      receiver_(&context_,
-                {&state_, &store_, &clock_, &sender_, &damage_, &sums_, &flusher_, &applier_}),
+      receiver_(&context_, {&state_, &store_, &clock_, &sender_, &damage_, &sums_, &flusher_,
+                            &applier_, &checkpointer_}),
       proposer_(&context_, {&state_, &clock_, &checkpointer_, &applier_}, metrics),
       port_(context_.options.wire, {&clock_, &sender_, &applier_, &receiver_}) {}
 
@@ -56,6 +56,7 @@ Task<Result<void>> ReplicaImpl::start(std::unique_ptr<raft::Log> log, raft::Appl
         if (was_in_doubt) co_await damage_.recall_doubt();
     }
     if (applied.is_installed) {  // the log may be emptied next
+        co_await checkpointer_.note_new_rows();
         auto anchored = co_await store_.anchor_log();
         CO_TRY(anchored);
     }

@@ -42,6 +42,9 @@ class ReplicaImpl final : public Replica {
     runtime::Task<Result<CheckpointInfo>> back_up(std::string path) override {
         return checkpointer_.back_up(std::move(path));
     }
+    bool can_rebuild_store() override {
+        return checkpointer_.can_rebuild_store(clock_.last_stamp());
+    }
 
     void receive(const proto::RaftMessage& message) override;
     runtime::Task<Result<std::string>> serve(base::NodeId from, Ask what,

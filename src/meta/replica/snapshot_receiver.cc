@@ -120,6 +120,7 @@ Task<Result<void>> SnapshotReceiver::install() {
     HAMSTER_ASSERT(incoming_ && incoming_->is_complete());
     auto placed = co_await parts_.store->begin_install(incoming_->name());
     CO_TRY(placed);
+    co_await parts_.checkpointer->note_new_rows();
     parts_.store->set_last_applied(incoming_->at());
     parts_.flusher->reset();
     std::shared_ptr<kv::Store> received = incoming_->release();

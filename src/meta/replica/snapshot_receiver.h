@@ -22,6 +22,7 @@ class SnapshotReceiver {
         SumAudit* sums;
         Flusher* flusher;
         Applier* applier;
+        Checkpointer* checkpointer;
     };
     SnapshotReceiver(ReplicaContext* context, Parts parts) : context_(context), parts_(parts) {}
 
