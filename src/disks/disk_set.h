@@ -28,7 +28,7 @@ struct SetOptions {
     // If no path has a node: makes missing directories, and labels them if there are several.
     bool may_make = false;
     bool allows_same_device = false;  // for a new store
-    // `hamster recover -accept-disks`: goes on with the disks that are there. See may_be_stale().
+    // `hamster recover -lost-disks`: goes on with the disks that are there. See may_be_stale().
     bool accepts_too_few = false;
     runtime::Micros hang_limit = std::chrono::seconds(10);  // for Drive::guard()
     // Whether this copy of a checkpoint is whole. Asked only where mirrors differ.
@@ -103,7 +103,7 @@ class DiskSet {
     // Moves its mirror away, forgets it, and wipes metadata and secrets from it. kUnavailable while
     // the store lies on it: must_reopen() is true then; ask again afterwards.
     virtual runtime::Task<Result<void>> remove(base::DiskId disk) = 0;
-    // Cuts its drive off.
+    // Cuts its drive off, and lets go of it.
     virtual void take_out(base::DiskId disk, std::string why) = 0;
     // Looks for a disk that is out of use. Its old drive and files must have been let go.
     virtual runtime::Task<Result<Member>> retry(base::DiskId disk) = 0;

@@ -1,0 +1,334 @@
+#include "disks/disk_set.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+#include "disks/set/intake.h"
+#include "disks/set/keeper.h"
+#include "disks/set/start.h"
+#include "proto/cluster.pb.h"
+
+namespace hamster::disks {
+
+using proto::SetRecord;
+using runtime::Task;
+
+namespace {
+
+std::unexpected<Error> no_such_disk() {
+    return fail(Code::kNotFound, "this node has no such disk");
+}
+
+class DiskSetImpl final : public DiskSet {
+  public:
+    DiskSetImpl(runtime::World* process, runtime::Drives* drives, SetOptions options)
+        : set_(process, drives, std::move(options)),
+          world_{process->executor, process->clock,   process->random,
+                 set_.disk,         process->network, process->pool} {}
+
+    Task<Result<void>> start();
+
+    runtime::World* world() override { return &world_; }
+    void set_node(base::NodeId node) override { set_.node = node; }
+    [[nodiscard]] bool has_labels() const override { return set_.ledger.has_labels(); }
+    [[nodiscard]] std::vector<Member> members() const override;
+    [[nodiscard]] std::vector<UnusedPath> unused_paths() const override;
+    [[nodiscard]] std::shared_ptr<runtime::Drive> fast_drive() const override {
+        return set_.fast ? set_.fast->drive : nullptr;
+    }
+    [[nodiscard]] proto::MirrorHealth health(bool can_rebuild_store) const override;
+    [[nodiscard]] std::uint64_t room_for_metadata(base::DiskId disk) const override;
+
+    Task<Result<Member>> add(NewDisk disk) override;
+    Task<Result<void>> note_ready(std::vector<base::DiskId> disks) override;
+    Task<Result<void>> remove(base::DiskId disk) override;
+    void take_out(base::DiskId disk, std::string why) override;
+    Task<Result<Member>> retry(base::DiskId disk) override;
+
+    void want_mirrors(std::uint32_t count) override { keeper_.want_mirrors(count); }
+    void avoid(std::vector<base::DiskId> disks) override;
+    Task<void> tend() override;
+    void interrupt() override { set_.resync.set_interrupted(true); }
+    [[nodiscard]] bool must_reopen() const override;
+    Task<Result<void>> reopen() override;
+    [[nodiscard]] bool may_be_stale() const override { return record().may_be_stale(); }
+    Task<Result<void>> forget_staleness() override;
+
+  private:
+    [[nodiscard]] const SetRecord& record() const { return set_.ledger.record(); }
+    [[nodiscard]] Member member_of(const Entry& entry) const;
+    [[nodiscard]] Result<Member> member_with(std::string_view key) const;
+    Task<Result<void>> place_store();
+
+    SetParts set_;
+    Keeper keeper_{&set_};
+    runtime::World world_;
+    runtime::Semaphore keeping_{1};  // before the other one, where both are needed
+    runtime::Semaphore admitting_{1};
+};
+
+Task<Result<void>> DiskSetImpl::start() {
+    auto done = co_await start_set(&set_);
+    CO_TRY(done);
+    if (!set_.options.fast_dir.empty()) {
+        const auto attached = co_await attach_fast_dir(&set_);
+        if (!attached) {
+            set_.fast_trouble = attached.error().context;
+            LOG_WARN("disks", "the fast directory {} is not used: {}", set_.options.fast_dir,
+                     set_.fast_trouble);
+        }
+    }
+    if (has_labels()) {
+        if (!set_.fast && record().store_key() == record().set_id())
+            done = co_await set_.resync.scrub();
+        // A new store has its mirrors before its first file.
+        if (done && set_.node.is_zero()) (void)co_await keeper_.arrange_mirrors(nullptr);
+        if (done) done = co_await place_store();
+    }
+    set_.is_starting = false;
+    co_return done;
+}
+
+// A fast directory that has failed is not tried again: each failure pauses the node.
+Task<Result<void>> DiskSetImpl::place_store() {
+    auto placed = co_await keeper_.place_store();
+    if (set_.fast && !set_.fast->works()) {
+        set_.fast_trouble = set_.fast->drive->why_cut_off() + ". The next start tries it again";
+        set_.fast.reset();
+    }
+    co_return placed;
+}
+
+Member DiskSetImpl::member_of(const Entry& entry) const {
+    Member member;
+    member.id = set_.id_of(entry.number(), entry.key());
+    member.number = entry.number();
+    member.path = entry.path();
+    member.device.name = entry.device();
+    member.device.serial = entry.serial();
+    member.device.model = entry.model();
+    member.device.is_rotational = entry.is_rotational();
+    member.device.is_system = entry.is_system();
+    member.shares_with = entry.shares_with();
+    member.replaces = base::DiskId::from_bytes(entry.replaces()).value_or(base::DiskId{});
+    member.is_new = entry.is_new();
+    member.is_unnamed = !std::ranges::contains(set_.options.paths, entry.path());
+    const SeatPtr seat = set_.ledger.seat_with(entry.key());
+    const auto absence = set_.absences.find(entry.key());
+    if (seat && seat->works()) {
+        member.drive = seat->drive;
+        member.device = seat->drive->device();
+        member.is_mirror =
+            seat->role == Role::kMirror && std::ranges::contains(record().mirrors(), seat->number);
+        member.has_store = seat == set_.disk.store();
+    } else if (seat) {
+        member.why_out = seat->drive->why_cut_off();
+    } else if (absence != set_.absences.end()) {
+        member.why_out = absence->second.why;
+        member.is_missing = absence->second.is_missing;
+    }
+    return member;
+}
+
+Result<Member> DiskSetImpl::member_with(std::string_view key) const {
+    const Entry* const entry = entry_with(record(), key);
+    if (entry == nullptr) return no_such_disk();
+    Member member = member_of(*entry);
+    if (member.drive) return member;
+    return fail(member.is_missing ? Code::kNotFound : Code::kIo, member.why_out);
+}
+
+std::vector<Member> DiskSetImpl::members() const {
+    std::vector<Member> all;
+    for (const Entry& entry : record().disks()) all.push_back(member_of(entry));
+    return all;
+}
+
+std::vector<UnusedPath> DiskSetImpl::unused_paths() const {
+    std::vector<UnusedPath> paths = set_.unused;
+    std::erase_if(paths, [this](const UnusedPath& one) {
+        return std::ranges::contains(record().disks(), one.path, &Entry::path);
+    });
+    return paths;
+}
+
+proto::MirrorHealth DiskSetImpl::health(bool can_rebuild_store) const {
+    const Seats seats = set_.ledger.seats();
+    Seats mirrors = set_.ledger.seats(Role::kMirror);
+    std::erase_if(mirrors, [this](const SeatPtr& seat) {
+        return !std::ranges::contains(record().mirrors(), seat->number);
+    });
+    proto::MirrorHealth out;
+    out.set_wanted(std::min(keeper_.wanted(), static_cast<std::uint32_t>(record().disks_size())));
+    out.set_current(static_cast<std::uint32_t>(mirrors.size()));
+    if (can_rebuild_store && !mirrors.empty())
+        out.set_survives(static_cast<std::uint32_t>(by_device(mirrors).size() - 1));
+    out.set_starts_without(std::min(out.survives(), devices_to_spare(record(), seats)));
+    out.set_fast_dir(set_.options.fast_dir);
+    out.set_fast_dir_trouble(set_.fast ? set_.fast->drive->why_cut_off() : set_.fast_trouble);
+    if (set_.fast && set_.fast->works() && set_.fast != set_.disk.store()) {
+        out.set_fast_dir_trouble(
+            "it was too full for the metadata store. Make room, and start the node again");
+    }
+    if (const auto& failure = set_.ledger.failure()) {
+        out.set_trouble(failure->context);
+    } else if (out.current() < out.wanted()) {
+        if (seats.size() < out.wanted()) out.set_trouble("too few disks work");
+        for (const SeatPtr& seat : seats) {
+            if (seat->role == Role::kMirror || seat->trouble.empty()) continue;
+            out.set_trouble(seat->drive->path() + ": " + seat->trouble);
+        }
+    } else if (!can_rebuild_store && has_labels()) {
+        out.set_trouble(
+            "the metadata has no checkpoint yet, so it depends on the disk with its store");
+    }
+    return out;
+}
+
+// A store is about as large as a checkpoint, and a mirror has two. The log fits the usual reserve.
+std::uint64_t DiskSetImpl::room_for_metadata(base::DiskId disk) const {
+    const Entry* const entry = set_.entry_of(disk);
+    if (entry == nullptr) return 0;
+    const Member member = member_of(*entry);
+    return keeper_.checkpoint_bytes() *
+           ((member.is_mirror ? 1U : 3U) + (member.has_store ? 0U : 1U));
+}
+
+Task<Result<Member>> DiskSetImpl::add(NewDisk disk) {
+    co_await admitting_.acquire(1);
+    const auto key = co_await add_disk(&set_, std::move(disk));
+    admitting_.release(1);
+    CO_TRY(key);
+    co_return member_with(*key);
+}
+
+Task<Result<void>> DiskSetImpl::note_ready(std::vector<base::DiskId> disks) {
+    const auto is_meant = [&](const Entry& entry) {
+        return entry.is_new() &&
+               std::ranges::contains(disks, set_.id_of(entry.number(), entry.key()));
+    };
+    if (std::ranges::none_of(record().disks(), is_meant)) co_return Result<void>{};
+    Ledger::Change how = [&is_meant](SetRecord* next) {
+        for (Entry& entry : *next->mutable_disks()) {
+            if (is_meant(entry)) entry.set_is_new(false);
+        }
+    };
+    co_return co_await set_.ledger.change(std::move(how));
+}
+
+Task<Result<void>> DiskSetImpl::remove(base::DiskId disk) {
+    co_await keeping_.acquire(1);
+    co_await admitting_.acquire(1);
+    Result<void> done;
+    if (const Entry* const entry = set_.entry_of(disk)) done = co_await keeper_.remove(*entry);
+    admitting_.release(1);
+    keeping_.release(1);
+    co_return done;
+}
+
+void DiskSetImpl::take_out(base::DiskId disk, std::string why) {
+    const Entry* const entry = set_.entry_of(disk);
+    if (entry == nullptr || !has_labels()) return;
+    const SeatPtr seat = set_.ledger.seat_with(entry->key());
+    if (!seat) return;
+    if (seat->works()) seat->drive->cut_off(std::move(why));
+    // Its file system can be unmounted only when nothing is open there.
+    set_.absences[seat->key] = {seat->drive->why_cut_off(), false};
+    set_.ledger.unseat(seat->key);
+    set_.fan.close_stale();
+}
+
+Task<Result<Member>> DiskSetImpl::retry(base::DiskId disk) {
+    if (set_.entry_of(disk) == nullptr) co_return no_such_disk();
+    const Entry entry = *set_.entry_of(disk);
+    if (set_.working(entry.key())) co_return member_with(entry.key());
+    take_out(disk, "");
+    std::set<std::string> paths(set_.options.paths.begin(), set_.options.paths.end());
+    for (const Entry& one : record().disks()) {
+        if (!one.is_elsewhere()) paths.insert(one.path());
+    }
+    for (const SeatPtr& seat : set_.ledger.seats()) paths.erase(seat->drive->path());
+    const auto is_it = [&](const Sight& sight) {
+        const Entry* const found = identify(sight, record(), set_.node);
+        return found != nullptr && found->key() == entry.key();
+    };
+    // Its own path first: the others may hang.
+    auto sights =
+        co_await set_.search.look_at_all(std::vector(paths.erase(entry.path()), entry.path()));
+    if (std::ranges::none_of(sights, is_it)) {
+        set_.note_absence(entry, sights);
+        sights = co_await set_.search.look_at_all(std::vector(paths.begin(), paths.end()));
+    }
+    co_await admitting_.acquire(1);
+    const auto found = std::ranges::find_if(sights, is_it);
+    Result<void> done;
+    if (found != sights.end()) done = co_await take_back(&set_, *found, entry);
+    admitting_.release(1);
+    CO_TRY(done);
+    co_return member_with(entry.key());
+}
+
+void DiskSetImpl::avoid(std::vector<base::DiskId> disks) {
+    Numbers numbers;
+    for (const base::DiskId& disk : disks) {
+        if (const Entry* const entry = set_.entry_of(disk)) numbers.insert(entry->number());
+    }
+    keeper_.avoid(std::move(numbers));
+}
+
+Task<void> DiskSetImpl::tend() {
+    if (!has_labels() || !keeping_.try_acquire(1)) co_return;
+    co_await keeper_.tend();
+    keeping_.release(1);
+}
+
+bool DiskSetImpl::must_reopen() const {
+    if (!has_labels()) return false;
+    return set_.ledger.failure() || !set_.disk.store()->works() || keeper_.store_must_move() ||
+           (set_.fast && !set_.fast->works());
+}
+
+Task<Result<void>> DiskSetImpl::reopen() {
+    set_.resync.set_interrupted(false);
+    if (!has_labels()) co_return Result<void>{};
+    set_.is_starting = true;
+    // The record finds the disks that have died unnoticed, and the scrub what the start would read
+    // wrongly.
+    auto done = co_await set_.ledger.change(nullptr);
+    if (done) done = co_await set_.resync.scrub();
+    if (!done) done = co_await start_set(&set_);
+    if (!done) (void)set_.ledger.give_up(done.error().context);
+    if (set_.fast && set_.fast->works()) {
+        const auto tried = co_await write_tally(set_.fast->label.get(), Tally());
+        if (!tried && tried.error().code == Code::kIo)
+            set_.fast->drive->cut_off(tried.error().context);
+    }
+    // The store could not be rebuilt the last time: perhaps its disk is back.
+    const Entry* const owner = entry_with(record(), record().store_key());
+    if (done && owner != nullptr && owner->key() != set_.disk.store()->key) {
+        (void)co_await retry(set_.id_of(owner->number(), owner->key()));
+    }
+    if (done) done = co_await place_store();
+    set_.is_starting = false;
+    co_return done;
+}
+
+Task<Result<void>> DiskSetImpl::forget_staleness() {
+    if (!may_be_stale()) co_return Result<void>{};
+    Ledger::Change how = [](SetRecord* next) { next->set_may_be_stale(false); };
+    co_return co_await set_.ledger.change(std::move(how));
+}
+
+}  // namespace
+
+Task<Result<std::unique_ptr<DiskSet>>> DiskSet::open(runtime::World* process,
+                                                     runtime::Drives* drives, SetOptions options) {
+    HAMSTER_ASSERT(!options.paths.empty());
+    auto set = std::make_unique<DiskSetImpl>(process, drives, std::move(options));
+    auto started = co_await set->start();
+    CO_TRY(started);
+    co_return std::unique_ptr<DiskSet>(std::move(set));
+}
+
+}  // namespace hamster::disks

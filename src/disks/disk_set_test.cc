@@ -1,0 +1,198 @@
+// Which directories a node takes for its disks, and which it leaves alone.
+#include "disks/testing/set_scene.h"
+
+namespace hamster::disks::set_test {
+namespace {
+
+using namespace testing;
+
+TEST(DiskSet, OneDirectoryGetsNoLabelAndANamedPathDoesNotJoinByItself) {
+    UsedScene scene(1, 1);
+    scene.volume(2);
+    scene.options.paths.push_back(path_of(2));
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_FALSE(scene.volume(1).durable_content("disk.label"));
+    EXPECT_FALSE(scene.member(1).drive->is_guarded());
+    EXPECT_FALSE(scene.volume(2).was_written());
+    ASSERT_EQ(scene.set->unused_paths().size(), 1U);
+    ASSERT_EQ(scene.run(scene.add(2)), "");
+    EXPECT_TRUE(scene.set->unused_paths().empty());
+    EXPECT_TRUE(scene.member(2).is_new);
+    ASSERT_EQ(scene.run(scene.set->note_ready({scene.member(2).id})), "");
+    EXPECT_FALSE(scene.member(2).is_new);
+}
+
+TEST(DiskSet, ANewStoreIsNotMadeWithAnUnmountedDisk) {
+    for (std::uint32_t n = 1; n <= 3; ++n) {
+        SetScene scene(1, 3);
+        scene.machine.unmount(path_of(n));
+        EXPECT_TRUE(scene.start().contains("-same-device"));
+        for (std::uint32_t i = 1; i <= 3; ++i) EXPECT_FALSE(scene.volume(i).was_written());
+        scene.options.allows_same_device = true;
+        EXPECT_EQ(scene.start(), "");
+    }
+}
+
+TEST(DiskSet, DisksMayChangePlacesAndAnEmptyMountPointStaysEmpty) {
+    UsedScene scene(1, 3);
+    scene.crash();
+    runtime::sim::Volume& first = scene.volume(1);
+    runtime::sim::Volume& second = scene.volume(2);
+    scene.machine.mount(path_of(2), first);
+    const runtime::sim::Volume& below = scene.machine.unmount(path_of(1));
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_EQ(scene.member(1).path, path_of(2));
+    EXPECT_TRUE(scene.member(2).is_missing);
+    EXPECT_NE(scene.run(scene.set->retry(scene.member(2).id)), "");
+    EXPECT_FALSE(below.was_written());
+    scene.machine.mount(path_of(1), second);
+    EXPECT_EQ(scene.run(scene.set->retry(scene.member(2).id)), "");
+    EXPECT_EQ(scene.member(2).path, path_of(1));
+}
+
+TEST(DiskSet, AddedDisksAreFoundWhateverBecomesOfTheOnlyNamedOne) {
+    for (int fate = 0; fate < 5; ++fate) {
+        UsedScene scene(1, 1);
+        const auto unlabelled = scene.volume(1).take_image();
+        ASSERT_EQ(scene.run(scene.add(2)), "");
+        ASSERT_EQ(scene.run(scene.add(3)), "");
+        ASSERT_EQ(scene.run(scene.work()), "");
+        scene.crash();
+        if (fate == 0) scene.volume(1).die();
+        if (fate == 1) scene.volume(1).hang();
+        if (fate == 2) scene.machine.unmount(path_of(1));
+        if (fate == 3) scene.volume(1).set_back(*unlabelled);
+        if (fate == 4) scene.volume(1).cut_file("disk.label", 100);
+        ASSERT_EQ(scene.start(), "") << fate;
+        EXPECT_TRUE(scene.member(2).is_unnamed);
+        EXPECT_EQ(scene.member(1).drive != nullptr, fate >= 3);
+    }
+}
+
+TEST(DiskSet, OneOfTwoAsksAndTheOtherOnesMetadataIsKept) {
+    UsedScene scene(1, 2);
+    const auto logged = scene.logged;
+    const auto files = scene.files;
+    scene.volume(2).die();
+    ASSERT_EQ(scene.run(scene.work(5)), "");
+    scene.crash();
+    scene.volume(1).die();
+    scene.volume(2).revive();
+    EXPECT_TRUE(scene.start().contains("hamster recover -lost-disks"));
+    scene.logged = logged;
+    scene.files = files;
+    scene.options.accepts_too_few = true;
+    ASSERT_EQ(scene.start(), "");
+    scene.options.accepts_too_few = false;
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_TRUE(scene.set->may_be_stale());
+    ASSERT_EQ(scene.run(scene.set->forget_staleness()), "");
+    scene.volume(1).revive();
+    ASSERT_EQ(scene.start(), "");
+    ASSERT_EQ(scene.run(scene.work()), "");
+    EXPECT_FALSE(scene.set->may_be_stale());
+    EXPECT_EQ(scene.mirrors(), "12");
+    EXPECT_EQ(scene.volume(1).durable_content("set-aside-1/meta/vote"), "6");
+}
+
+TEST(DiskSet, TwinsStrangersAndASecondProcessAreRefused) {
+    UsedScene other(2, 2);
+    UsedScene scene(1, 3);
+    EXPECT_TRUE(
+        scene.run(DiskSet::open(&scene.machine.world(), &scene.machine.drives(), scene.options))
+            .contains("holds the lock"));
+    scene.options.paths.push_back(path_of(4));
+    scene.volume(4).set_back(*scene.volume(2).take_image());
+    EXPECT_TRUE(scene.run(scene.add(4)).contains("in use already"));
+    EXPECT_TRUE(scene.start().contains("both have the label of disk d2"));
+    scene.volume(4).set_back(*other.volume(2).take_image());
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_EQ(scene.set->unused_paths().size(), 1U);
+    EXPECT_TRUE(scene.run(scene.add(4)).contains("another node"));
+    scene.volume(5).device().key = scene.volume(2).device().key;
+    EXPECT_TRUE(scene.run(scene.add(5)).contains("same device as /mnt/d2"));
+    EXPECT_FALSE(scene.volume(5).was_written());
+    scene.options.paths = {path_of(4), path_of(1)};
+    EXPECT_TRUE(scene.start().contains("different nodes"));
+}
+
+TEST(DiskSet, ACopyLeavesTheDisksOfItsOriginalAlone) {
+    UsedScene scene(1, 3);
+    scene.crash();
+    const auto label = scene.volume(3).durable_content("disk.label");
+    for (std::uint32_t n = 1; n <= 2; ++n)
+        scene.volume(10 + n).set_back(*scene.volume(n).take_image());
+    scene.options.paths = {path_of(11)};
+    EXPECT_TRUE(scene.start().contains("1 of its 3 disks"));
+    scene.options.paths.push_back(path_of(12));
+    for (int i = 0; i < 2; ++i) {
+        ASSERT_EQ(scene.start(), "");
+        EXPECT_NE(scene.run(scene.set->retry(scene.member(3).id)), "");
+    }
+    EXPECT_TRUE(scene.volume(3).durable_content("disk.label") == label);
+}
+
+Task<Result<void>> copy_label(SetScene* scene, std::uint32_t number) {
+    const auto drive = scene->member(number).drive;
+    co_return co_await runtime::write_file(&drive->disk(), "disk.label",
+                                           *scene->volume(number).durable_content("disk.label"));
+}
+
+// As the text of an error.
+Task<Result<void>> birth(SetScene* scene) {
+    const auto inode = co_await scene->disk()->inode("disk.birth");
+    co_return fail(Code::kInvalid,
+                   fmt::format("{} {}", inode.value().born_ns, inode.value().number));
+}
+
+TEST(DiskSet, ANodeIsACopyOnlyIfMostOfItsDisksAre) {
+    UsedScene scene(1, 1);
+    ASSERT_EQ(scene.run(runtime::write_file(scene.disk(), "disk.birth", "")), "");
+    const std::string original = scene.run(birth(&scene));
+    ASSERT_EQ(scene.run(scene.add(2)), "");
+    ASSERT_EQ(scene.run(scene.add(3)), "");
+    for (std::uint32_t n = 1; n <= 3; ++n) {
+        ASSERT_EQ(scene.run(copy_label(&scene, n)), "");
+        ASSERT_EQ(scene.start(), "");
+        EXPECT_EQ(scene.run(birth(&scene)), original);
+    }
+    for (std::uint32_t n = 1; n <= 3; ++n) ASSERT_EQ(scene.run(copy_label(&scene, n)), "");
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_NE(scene.run(birth(&scene)), original);
+}
+
+TEST(DiskSet, TheFirstDiskIsRemovedAndAddedAgain) {
+    UsedScene scene(1, 3);
+    scene.options.paths.resize(1);
+    ASSERT_EQ(scene.run(scene.put("meta/store", "rows", "a")), "");
+    EXPECT_NE(scene.run(scene.set->remove(scene.member(1).id)), "");
+    ASSERT_TRUE(scene.set->must_reopen());
+    ASSERT_EQ(scene.run(scene.reopen()), "");
+    ASSERT_EQ(scene.run(scene.set->remove(scene.member(1).id)), "");
+    EXPECT_EQ(scene.volume(1).durable_names(""), (std::vector<std::string>{"disk.label", "lock"}));
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_EQ(scene.mirrors(), "23");
+    EXPECT_EQ(scene.volume(2).durable_content("meta/store/rows"), "a");
+    ASSERT_EQ(scene.run(scene.add(1)), "");
+    EXPECT_EQ(scene.member(4).path, path_of(1));
+}
+
+TEST(DiskSet, SixtyDisksWithLongNamesFitAndIdleOnesRest) {
+    SetScene scene(1, 60);
+    for (std::string& path : scene.options.paths) {
+        path.resize(512, 'x');
+        runtime::Device& device = scene.machine.volume(path).device();
+        device.name = device.serial = device.model = path;
+    }
+    ASSERT_EQ(scene.start(), "");
+    ASSERT_EQ(scene.run(scene.tend()), "");
+    EXPECT_EQ(scene.set->health(true).starts_without(), 3U);
+    EXPECT_TRUE(scene.run(scene.add(61)).contains("at most 60"));
+    scene.sim.run_for(5min);
+    const std::uint64_t before = scene.machine.io_count();
+    ASSERT_EQ(scene.run(scene.tend()), "");
+    EXPECT_EQ(scene.machine.io_count(), before);
+}
+
+}  // namespace
+}  // namespace hamster::disks::set_test

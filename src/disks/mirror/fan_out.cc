@@ -1,0 +1,144 @@
+#include "disks/mirror/fan_out.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "disks/mirror/best_copy.h"
+
+namespace hamster::disks {
+
+using runtime::Task;
+
+Task<Result<void>> FanOut::run_on(SeatPtr seat, const Step* step, bool makes_room) {
+    auto done = co_await (*step)(seat);
+    if (done || done.error().code != Code::kNoSpace || !makes_room) co_return done;
+    const bool has_room = co_await ledger_->make_room(seat);
+    if (has_room) done = co_await (*step)(seat);
+    co_return done;
+}
+
+Task<Result<void>> FanOut::run(Role role, Step step, std::optional<Code> shared) {
+    if (const auto& failure = ledger_->failure()) co_return std::unexpected(*failure);
+    is_active_ = true;
+    const Seats seats = ledger_->seats(role);
+    if (!ledger_->has_labels() && !seats.empty()) co_return co_await step(seats.front());
+    std::vector<Task<Result<void>>> tasks;
+    for (const SeatPtr& seat : seats)
+        tasks.push_back(run_on(seat, &step, shared != Code::kNoSpace));
+    const auto results = co_await runtime::when_all(std::move(tasks));
+
+    // Of the mirrors: a success is better than a refusal, and that is better than a failure.
+    const auto has_failed = [](const Result<void>& r) { return !r && r.error().code == Code::kIo; };
+    Result<void> outcome = fail(Code::kIo, "no disk with a current copy of the metadata works");
+    for (std::size_t i = 0; i < seats.size(); ++i) {
+        if (seats[i]->role != Role::kMirror || !seats[i]->works()) continue;
+        if (results[i] || has_failed(outcome)) outcome = results[i];
+    }
+    if (has_failed(outcome)) co_return ledger_->give_up(outcome.error().context);
+    Result<void> answer = outcome;
+    for (std::size_t i = 0; i < seats.size(); ++i) {
+        const Result<void>& result = results[i];
+        if (!result && result.error().code == shared) {
+            answer = result;
+        } else if (has_failed(result) || result.has_value() != outcome.has_value()) {
+            ledger_->demote(seats[i], result ? outcome.error() : result.error());
+        }
+    }
+    auto settled = co_await ledger_->settle();
+    CO_TRY(settled);
+    co_return answer;
+}
+
+Task<Result<void>> FanOut::count() {
+    if (!ledger_->has_labels()) co_return Result<void>{};
+    co_await one_count_.acquire(1);
+    Tally next = tally_;
+    ++next.count;
+    Step step = [&next](const SeatPtr& seat) { return write_tally(seat->label.get(), next); };
+    auto done = co_await run(Role::kMirror, std::move(step));
+    if (done) tally_.count = next.count;
+    one_count_.release(1);
+    // All are full and copy on write. They are still equal, and deleting must go on.
+    if (!done && done.error().code == Code::kNoSpace) done = {};
+    co_return done;
+}
+
+std::vector<std::shared_ptr<OpenCopies>> FanOut::open_files() {
+    std::vector<std::shared_ptr<OpenCopies>> open;
+    for (const auto& weak : files_) {
+        if (auto file = weak.lock()) open.push_back(std::move(file));
+    }
+    return open;
+}
+
+void FanOut::note_open(const std::shared_ptr<OpenCopies>& file) {
+    files_.remove_if([](const auto& weak) { return weak.expired(); });
+    files_.push_back(file);
+}
+
+void FanOut::note_write(const std::string& path, std::uint64_t offset,
+                        const std::vector<base::Bytes>& pieces) {
+    // As runtime::write_file() does it.
+    if (offset == 0 && pieces.size() == 1 && is_tallied(path)) {
+        tally_.sums[sum_of(path)] = sum_of(base::as_text(pieces.front()));
+    }
+    if (!ledger_->has_labels()) return;
+    std::uint64_t end = offset;
+    for (const base::Bytes piece : pieces) end += piece.size();
+    for (const SeatPtr& seat : ledger_->seats()) {
+        const auto file = seat->copied.find(path);
+        if (file == seat->copied.end()) continue;
+        for (std::uint64_t chunk = offset / kChunkBytes; chunk * kChunkBytes < end; ++chunk) {
+            file->second.insert(chunk);
+        }
+    }
+}
+
+void FanOut::note_reshaped(const std::string& path) {
+    for (const SeatPtr& seat : ledger_->seats()) {
+        std::erase_if(seat->copied,
+                      [&path](const auto& file) { return is_within(file.first, path); });
+    }
+}
+
+void FanOut::note_removed(const std::string& path) {
+    note_reshaped(path);
+    // A power cut can bring the content back, which is no rot.
+    if (auto old = tally_.sums.extract(sum_of(path))) tally_.sums[~old.key()] = old.mapped();
+    for (const auto& file : open_files()) {
+        if (file->path == path) file->path.clear();
+    }
+}
+
+void FanOut::note_renamed(const std::string& from, const std::string& to) {
+    note_removed(to);
+    note_reshaped(from);
+    if (auto moved = tally_.sums.extract(sum_of(from))) tally_.sums[sum_of(to)] = moved.mapped();
+    for (const auto& file : open_files()) {
+        if (is_within(file->path, from)) file->path.replace(0, from.size(), to);
+    }
+}
+
+Task<Result<void>> FanOut::open_on(SeatPtr seat, Role role) {
+    using Mode = runtime::Disk::Mode;
+    close_stale();
+    for (const auto& file : open_files()) {
+        if (file->role != role || file->path.empty()) continue;
+        auto opened = co_await seat->disk()->open(
+            file->path, file->is_writable ? Mode::kReadWrite : Mode::kRead);
+        CO_TRY(opened);
+        file->copies[seat->number] = {seat, std::move(*opened)};
+    }
+    co_return Result<void>{};
+}
+
+void FanOut::close_stale() {
+    for (const auto& file : open_files()) {
+        std::erase_if(file->copies, [&file](const auto& copy) {
+            const Seat& seat = *copy.second.seat;
+            return !seat.works() || (seat.role < file->role && seat.copied.empty());
+        });
+    }
+}
+
+}  // namespace hamster::disks

@@ -1,0 +1,241 @@
+#include "disks/mirror/ledger.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+#include "disks/mirror/label_file.h"
+
+namespace hamster::disks {
+
+using proto::SetRecord;
+using runtime::Task;
+
+namespace {
+
+// Doubled with each failure, to about four minutes.
+constexpr runtime::Micros kFirstRest = std::chrono::seconds(2);
+constexpr std::uint32_t kMostDoublings = 7;
+
+bool has_half(const SetRecord& record, const Numbers& disks, int more) {
+    return std::ranges::all_of(
+        std::array{&record.counted(), &record.counted_before()}, [&](const auto* counted) {
+            const auto there =
+                std::ranges::count_if(*counted, [&](auto n) { return disks.contains(n); });
+            return counted->empty() || 2 * there >= counted->size() + more;
+        });
+}
+
+}  // namespace
+
+Numbers numbers_of(const Seats& seats) {
+    Numbers numbers;
+    for (const SeatPtr& seat : seats) numbers.insert(seat->number);
+    return numbers;
+}
+
+bool suffices_to_write(const SetRecord& record, const Numbers& disks) {
+    return has_half(record, disks, 0);
+}
+
+bool suffices_to_start(const SetRecord& record, const Numbers& disks) {
+    return has_half(record, disks, 1);
+}
+
+const Entry* entry_with(const SetRecord& record, std::string_view key) {
+    const auto found = std::ranges::find(record.disks(), key, &Entry::key);
+    return found == record.disks().end() ? nullptr : &*found;
+}
+
+void describe(const runtime::Drive& drive, Entry* entry) {
+    const runtime::Device& device = drive.device();
+    entry->set_path(drive.path().substr(0, kMostPathBytes));
+    entry->set_device(device.name.substr(0, kMostDeviceTextBytes));
+    entry->set_serial(device.serial.substr(0, kMostDeviceTextBytes));
+    entry->set_model(device.model.substr(0, kMostDeviceTextBytes));
+    entry->set_is_rotational(device.is_rotational);
+    entry->set_is_system(device.is_system);
+    entry->set_is_elsewhere(false);
+}
+
+bool share_device(const runtime::Device& a, const runtime::Device& b) {
+    return !a.key.empty() && a.key == b.key;
+}
+
+Seats Ledger::seats(Role least) const {
+    Seats out;
+    for (const SeatPtr& seat : seats_) {
+        if (seat->role >= least && seat->works()) out.push_back(seat);
+    }
+    return out;
+}
+
+SeatPtr Ledger::seat_with(std::string_view key) const {
+    const auto found = std::ranges::find(seats_, key, &Seat::key);
+    return found == seats_.end() ? nullptr : *found;
+}
+
+void Ledger::seat(SeatPtr seat) {
+    unseat(seat->key);
+    const auto place = std::ranges::upper_bound(seats_, seat->number, {}, &Seat::number);
+    seats_.insert(place, std::move(seat));
+}
+
+void Ledger::unseat(std::string_view key) {
+    const SeatPtr seat = seat_with(key);
+    if (!seat) return;
+    seat->role = Role::kNone;
+    std::erase(seats_, seat);
+}
+
+void Ledger::demote(const SeatPtr& seat, const Error& why, Role to) {
+    if (seat->role > to || seat->trouble != why.context) {
+        LOG_WARN("disks", "{} has no current copy of the metadata: {}", seat->drive->path(),
+                 why.context);
+    }
+    seat->role = std::min(seat->role, to);
+    seat->trouble = why.context;
+    seat->has_leftovers = true;
+    const runtime::Time now = world_->clock.now();
+    if (now < seat->not_before) return;
+    seat->not_before = now + kFirstRest * (1U << std::min(seat->failures++, kMostDoublings));
+}
+
+void Ledger::resume(SetRecord record) {
+    if (run_ == 0 && !record.set_id().empty()) run_ = world_->random.next() | 1U;
+    record_ = std::move(record);
+    believed_ = {record_.mirrors().begin(), record_.mirrors().end()};
+    failure_.reset();
+}
+
+Task<Result<void>> Ledger::repeat() {
+    // With this record, a mirror that was set back would look current.
+    Numbers mirrors = believed_;
+    for (const SeatPtr& seat : seats()) {
+        if (seat->role != Role::kMirror) mirrors.erase(seat->number);
+    }
+    record_.mutable_mirrors()->Assign(mirrors.begin(), mirrors.end());
+    return write_to_all(record_);
+}
+
+Task<Result<void>> Ledger::change(Change how) {
+    co_await one_change_.acquire(1);
+    auto done = co_await commit(std::move(how));
+    one_change_.release(1);
+    co_return done;
+}
+
+bool Ledger::is_settled() const {
+    if (!has_labels()) return true;
+    return !failure_ && std::ranges::includes(seats(Role::kMirror), believed_, {}, &Seat::number);
+}
+
+Task<Result<void>> Ledger::settle() {
+    Result<void> done;
+    if (is_settled()) co_return done;
+    co_await one_change_.acquire(1);
+    if (!is_settled()) done = co_await commit(nullptr);
+    one_change_.release(1);
+    if (!done) co_return give_up(done.error().context);
+    co_return done;
+}
+
+std::unexpected<Error> Ledger::give_up(std::string why) {
+    if (!failure_) {
+        LOG_ERROR("disks", "the metadata cannot be written: {}", why);
+        failure_ = Error{Code::kIo, std::move(why)};
+    }
+    return std::unexpected(*failure_);
+}
+
+void Ledger::describe_seats(SetRecord* record) const {
+    const Seats working = seats();
+    const Numbers before(record->counted().begin(), record->counted().end());
+    record->clear_counted();
+    for (Entry& entry : *record->mutable_disks()) {
+        const SeatPtr seat = seat_with(entry.key());
+        const bool works = seat && seat->works();
+        if (works || before.contains(entry.number())) record->add_counted(entry.number());
+        if (!works) continue;
+        describe(*seat->drive, &entry);
+        const auto other = std::ranges::find_if(working, [&](const SeatPtr& one) {
+            return one != seat && entry_with(*record, one->key) != nullptr &&
+                   share_device(one->drive->device(), seat->drive->device());
+        });
+        entry.set_shares_with(other == working.end() ? 0
+                                                     : std::min((*other)->number, seat->number));
+    }
+}
+
+// A number is written only when the one before it counts. So a half-written record that an earlier
+// run has left on an absent disk is one ahead at most, and two rounds leave it behind. While the
+// disks that count change, both the old and the new ones must agree; a third round ends that.
+Task<Result<void>> Ledger::commit(Change how) {
+    if (failure_) co_return std::unexpected(*failure_);
+    SetRecord next = record_;
+    if (how) how(&next);
+    describe_seats(&next);
+    next.set_run(run_);
+    if (!record_.counted_before().empty()) {  // one such change at a time
+        *next.mutable_counted() = record_.counted();
+    } else if (!std::ranges::equal(next.counted(), record_.counted())) {
+        *next.mutable_counted_before() = record_.counted();
+    }
+    if (!suffices_to_write(next, numbers_of(seats()))) {
+        co_return fail(Code::kIo,
+                       "fewer than half of the node's disks work. Check cables and mounts");
+    }
+    for (int rounds = 0;; ++rounds) {
+        const Numbers mirrors = numbers_of(seats(Role::kMirror));
+        if (mirrors.empty()) co_return give_up("no disk with a current copy of it works");
+        if (!std::ranges::equal(mirrors, next.mirrors())) rounds = 0;
+        if (rounds >= 2 && next.counted_before().empty()) {
+            believed_ = mirrors;
+            co_return Result<void>{};
+        }
+        if (rounds >= 2) next.clear_counted_before();
+        next.mutable_mirrors()->Assign(mirrors.begin(), mirrors.end());
+        next.set_number(next.number() + 1);
+        believed_.insert(mirrors.begin(), mirrors.end());
+        auto written = co_await write_to_all(next);
+        CO_TRY(written);
+    }
+}
+
+Task<Result<void>> Ledger::write_to_all(SetRecord record) {
+    const Seats targets = seats();
+    std::vector<Task<bool>> writes;
+    for (const SeatPtr& seat : targets) writes.push_back(write_to(seat, &record));
+    const std::vector<bool> written = co_await runtime::when_all(std::move(writes));
+    Numbers have;
+    for (std::size_t i = 0; i < targets.size(); ++i) {
+        if (written[i]) have.insert(targets[i]->number);
+    }
+    if (!suffices_to_write(record, have)) {
+        co_return give_up(
+            "fewer than half of the node's disks take a write. Check cables, mounts and free "
+            "space");
+    }
+    record_ = std::move(record);
+    co_return Result<void>{};
+}
+
+Task<bool> Ledger::write_to(SeatPtr seat, const SetRecord* record) {
+    proto::DiskLabel label;
+    label.set_key(seat->key);
+    *label.mutable_birth() = seat->birth;
+    *label.mutable_record() = *record;
+    auto done = co_await write_label(seat->label.get(), label);
+    if (!done && done.error().code == Code::kNoSpace) {  // it copies on write
+        const bool has_room = co_await make_room(seat);
+        if (has_room) done = co_await write_label(seat->label.get(), label);
+    }
+    if (done) co_return true;
+    demote(seat, done.error());
+    if (done.error().code != Code::kNoSpace && seat->works()) {
+        seat->drive->cut_off("its label cannot be written: " + done.error().context);
+    }
+    co_return false;
+}
+
+}  // namespace hamster::disks

@@ -1,0 +1,79 @@
+// The disks that are in use, and the record on them. A record counts when half of the disks have
+// it, and a start reads more than half: so it never believes a mirror that has missed something
+// acknowledged. Control loop. docs/internals/mirrors.md#the-record
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "disks/mirror/seat.h"
+#include "runtime/sync.h"
+
+namespace hamster::disks {
+
+using Entry = proto::SetRecord::Entry;
+using Numbers = std::set<std::uint32_t>;
+
+Numbers numbers_of(const Seats& seats);
+bool suffices_to_write(const proto::SetRecord& record, const Numbers& disks);
+bool suffices_to_start(const proto::SetRecord& record, const Numbers& disks);
+// Null: none has this key.
+const Entry* entry_with(const proto::SetRecord& record, std::string_view key);
+void describe(const runtime::Drive& drive, Entry* entry);
+bool share_device(const runtime::Device& a, const runtime::Device& b);
+
+class Ledger {
+  public:
+    using Change = std::function<void(proto::SetRecord*)>;
+    using MakeRoom = std::function<runtime::Task<bool>(SeatPtr)>;
+
+    Ledger(runtime::World* world, MakeRoom make_room)
+        : world_(world), make_room_(std::move(make_room)) {}
+
+    [[nodiscard]] const proto::SetRecord& record() const { return record_; }
+    [[nodiscard]] bool has_labels() const { return !record_.set_id().empty(); }
+    [[nodiscard]] bool has_written(const proto::SetRecord& record) const {
+        return run_ != 0 && record.run() == run_;
+    }
+    // The disks that work and have at least this role, by number.
+    [[nodiscard]] Seats seats(Role least = Role::kNone) const;
+    // Also one that is cut off. May be null.
+    [[nodiscard]] SeatPtr seat_with(std::string_view key) const;
+    // In the place of one with its key.
+    void seat(SeatPtr seat);
+    void unseat(std::string_view key);
+    // It has missed a change. Nothing may be acknowledged until settle() has returned.
+    void demote(const SeatPtr& seat, const Error& why, Role to = Role::kNone);
+    runtime::Task<bool> make_room(SeatPtr seat) { return make_room_(std::move(seat)); }
+
+    // Goes on from the newest record that was found.
+    void resume(proto::SetRecord record);
+    // Brings that record to all disks, before a change() builds on it.
+    runtime::Task<Result<void>> repeat();
+    // The record also takes paths, devices and mirrors from the seats. `how` may be empty.
+    runtime::Task<Result<void>> change(Change how);
+    // Whether no record that a start could believe names a mirror which is none any more.
+    [[nodiscard]] bool is_settled() const;
+    runtime::Task<Result<void>> settle();
+
+    // Why nothing can be written until resume().
+    [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
+    std::unexpected<Error> give_up(std::string why);
+
+  private:
+    runtime::Task<Result<void>> commit(Change how);
+    void describe_seats(proto::SetRecord* record) const;
+    runtime::Task<Result<void>> write_to_all(proto::SetRecord record);
+    runtime::Task<bool> write_to(SeatPtr seat, const proto::SetRecord* record);
+
+    runtime::World* world_;
+    MakeRoom make_room_;
+    std::uint64_t run_ = 0;
+    proto::SetRecord record_;
+    Seats seats_;
+    Numbers believed_;  // the mirrors of the record, and of those that are being written
+    std::optional<Error> failure_;
+    runtime::Semaphore one_change_{1};
+};
+
+}  // namespace hamster::disks

@@ -1,0 +1,231 @@
+#include "disks/mirror/mirrored_disk.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "disks/disk_set.h"
+#include "disks/mirror/mirrored_file.h"
+
+namespace hamster::disks {
+
+using runtime::Task;
+
+namespace {
+
+// Who has the path. kNone: only one disk.
+Role role_for(std::string_view path) {
+    const Reach reach = reach_of(path);
+    if (reach == Reach::kAll) return Role::kIdentity;
+    return reach == Reach::kMirrors ? Role::kMirror : Role::kNone;
+}
+
+Task<Result<void>> open_copy(SeatPtr seat, OpenCopies* open, runtime::Disk::Mode mode) {
+    auto opened = co_await seat->disk()->open(open->path, mode);
+    CO_TRY(opened);
+    open->copies[seat->number] = {seat, std::move(*opened)};
+    co_return Result<void>{};
+}
+
+Task<Result<void>> remove_copy(SeatPtr seat, std::string path, bool* was_there) {
+    auto removed = co_await seat->disk()->remove(std::move(path));
+    if (removed) *was_there = true;
+    if (!removed && removed.error().code == Code::kNotFound) removed = {};
+    co_return removed;
+}
+
+}  // namespace
+
+SeatPtr MirroredDisk::first() const {
+    const Seats mirrors = ledger_->seats(Role::kMirror);
+    return mirrors.empty() ? store_ : mirrors.front();
+}
+
+SeatPtr MirroredDisk::holder_of(std::string_view path) const {
+    return reach_of(path) == Reach::kStore ? store_ : first();
+}
+
+Task<Result<void>> MirroredDisk::confirm_store() {
+    if (ledger_->record().store_key() == store_->key) co_return Result<void>{};
+    Ledger::Change how = [this](proto::SetRecord* record) { record->set_store_key(store_->key); };
+    co_return co_await ledger_->change(std::move(how));
+}
+
+Task<Result<void>> MirroredDisk::change_names(Role role, FanOut::Step step,
+                                              std::function<void()> note) {
+    co_await fan_->enter();
+    co_await one_name_.acquire(1);
+    auto done = co_await fan_->run(role, std::move(step));
+    if (role == Role::kIdentity) ++identity_changes_;
+    if (done && note) note();
+    one_name_.release(1);
+    fan_->leave();
+    co_return done;
+}
+
+Task<Result<void>> MirroredDisk::open_copies(std::shared_ptr<OpenCopies> open, Mode mode) {
+    if (open->is_writable) {
+        FanOut::Step step = [&](SeatPtr seat) {
+            return open_copy(std::move(seat), open.get(), mode);
+        };
+        // Too many open files are not the fault of a disk.
+        auto done = co_await fan_->run(open->role, std::move(step), Code::kUnavailable);
+        if (open->role == Role::kIdentity) ++identity_changes_;
+        co_return done;
+    }
+    Result<void> done = fail(Code::kIo, "no disk that works has " + open->path);
+    for (const SeatPtr& seat : ledger_->seats(Role::kMirror)) {
+        auto opened = co_await open_copy(seat, open.get(), mode);
+        if (opened || (!done && done.error().code == Code::kIo)) done = opened;
+    }
+    co_return done;
+}
+
+Task<Result<std::unique_ptr<runtime::File>>> MirroredDisk::open(std::string path, Mode mode) {
+    const Role role = role_for(path);
+    if (role == Role::kNone) co_return co_await holder_of(path)->disk()->open(path, mode);
+    auto file = std::make_shared<OpenCopies>(OpenCopies{path, role, mode != Mode::kRead, {}});
+    co_await fan_->enter();
+    co_await one_name_.acquire(1);
+    auto opened = co_await open_copies(file, mode);
+    fan_->note_open(file);
+    one_name_.release(1);
+    fan_->leave();
+    CO_TRY(opened);
+    co_return mirrored_file(fan_, std::move(file));
+}
+
+Task<Result<void>> MirroredDisk::remove(std::string path) {
+    const Role role = role_for(path);
+    if (role == Role::kNone) co_return co_await holder_of(path)->disk()->remove(path);
+    bool was_there = false;
+    FanOut::Step step = [&](SeatPtr seat) {
+        return remove_copy(std::move(seat), path, &was_there);
+    };
+    auto note = [&] { fan_->note_removed(path); };
+    auto done = co_await change_names(role, std::move(step), note);
+    if (done && !was_there) done = fail(Code::kNotFound, "there is no " + path);
+    co_return done;
+}
+
+// The directories above it are mirrored, so the store's disk may lack them.
+Task<Result<void>> MirroredDisk::make_store_dir(std::string path) {
+    auto done = co_await store_->disk()->make_dir(path);
+    while (done && !path.empty() && ledger_->has_labels()) {
+        path = parent_of(path);
+        done = co_await store_->disk()->sync_dir(path);
+    }
+    co_return done;
+}
+
+Task<Result<void>> MirroredDisk::rename(std::string from, std::string to) {
+    const Role role = role_for(from);
+    const bool has_labels = ledger_->has_labels();
+    if (has_labels && reach_of(from) != reach_of(to)) {
+        co_return fail(Code::kInvalid, from + " and " + to + " lie on different disks");
+    }
+    Result<void> done;
+    if (has_labels && reach_of(to) == Reach::kStore && may_hold_stores(parent_of(to))) {
+        done = co_await make_store_dir(parent_of(to));
+        if (done) done = co_await store_->disk()->rename(from, to);
+        if (done) done = co_await store_->disk()->sync_dir(parent_of(to));
+        if (done) done = co_await store_->disk()->sync_dir(parent_of(from));
+        co_return done;
+    }
+    if (role == Role::kNone) co_return co_await holder_of(from)->disk()->rename(from, to);
+    // A store that was made here comes into use, or the one at the old place loses its log.
+    if (to == "meta/current" || from == "meta/log") done = co_await confirm_store();
+    CO_TRY(done);
+    FanOut::Step step = [&](const SeatPtr& seat) { return seat->disk()->rename(from, to); };
+    auto note = [&] { fan_->note_renamed(from, to); };
+    co_return co_await change_names(role, std::move(step), note);
+}
+
+Task<Result<void>> MirroredDisk::make_dir(std::string path) {
+    if (reach_of(path) == Reach::kStore) {
+        auto made = co_await make_store_dir(path);
+        CO_TRY(made);
+        while (reach_of(path) == Reach::kStore) path = parent_of(path);
+    }
+    const Role role = role_for(path);
+    if (role == Role::kNone) co_return co_await first()->disk()->make_dir(path);
+    FanOut::Step step = [&](const SeatPtr& seat) { return seat->disk()->make_dir(path); };
+    co_return co_await change_names(role, std::move(step), nullptr);
+}
+
+Task<Result<void>> MirroredDisk::sync_dir(std::string path) {
+    const std::uint64_t changes = identity_changes_;
+    Role role = role_for(path);
+    if (path.empty()) role = changes > identity_synced_ ? Role::kIdentity : Role::kMirror;
+    if (role == Role::kNone) co_return co_await holder_of(path)->disk()->sync_dir(path);
+    co_await fan_->enter();
+    FanOut::Step step = [&](const SeatPtr& seat) { return seat->disk()->sync_dir(path); };
+    auto done = co_await fan_->run(role, std::move(step), Code::kUnavailable);
+    if (done) done = co_await fan_->count();
+    if (done && path.empty()) identity_synced_ = std::max(identity_synced_, changes);
+    fan_->leave();
+    co_return done;
+}
+
+Task<Result<std::vector<std::string>>> MirroredDisk::list(std::string path) {
+    if (!ledger_->has_labels() || (!path.empty() && role_for(path) == Role::kNone)) {
+        co_return co_await holder_of(path)->disk()->list(path);
+    }
+    Result<std::vector<std::string>> names = fail(Code::kIo, "no disk with the metadata works");
+    for (const SeatPtr& seat : ledger_->seats(Role::kMirror)) {
+        auto listed = co_await seat->disk()->list(path);
+        if (seat->role != Role::kMirror) continue;
+        if (listed || names.error().code == Code::kIo) names = std::move(listed);
+        if (names) break;
+    }
+    CO_TRY(names);
+    const auto is_store = [&path](const std::string& name) {
+        return reach_of(path_in(path, name)) == Reach::kStore;
+    };
+    std::erase_if(*names,
+                  [&](const auto& name) { return is_store(name) || name.starts_with(kLabelFile); });
+    if (!may_hold_stores(path)) co_return names;
+    auto stores = co_await store_->disk()->list(path);
+    if (!stores) co_return stores.error().code == Code::kNotFound ? names : stores;
+    std::ranges::copy_if(*stores, std::back_inserter(*names), is_store);
+    std::ranges::sort(*names);
+    co_return names;
+}
+
+Task<Result<runtime::Inode>> MirroredDisk::inode(std::string path) {
+    auto found = co_await holder_of(path)->disk()->inode(path);
+    if (!ledger_->has_labels() || !path.starts_with(kBirthOfNode)) co_return found;
+    if (!found && found.error().code == Code::kNotFound) co_return found;
+    const proto::FileBirth& birth = ledger_->record().birth();
+    runtime::Inode of_all;
+    of_all.born_ns = birth.born_ns();
+    of_all.number = birth.number();
+    of_all.is_number_lasting = birth.is_number_lasting();
+    co_return of_all;
+}
+
+// Who finds no tag, because another mirror is the first one now, sets it again.
+Task<Result<void>> MirroredDisk::set_tag(std::string path, std::string tag) {
+    co_return co_await holder_of(path)->disk()->set_tag(path, std::move(tag));
+}
+
+Result<runtime::DiskSpace> MirroredDisk::space() {
+    auto least = store_->disk()->space();
+    for (const SeatPtr& seat : ledger_->seats(Role::kMirror)) {
+        if (seat == store_) continue;
+        const auto its = seat->disk()->space();
+        if (!its) continue;
+        if (!least) least = its;
+        least->free_bytes = std::min(least->free_bytes, its->free_bytes);
+        least->total_bytes = std::min(least->total_bytes, its->total_bytes);
+    }
+    return least;
+}
+
+Task<Result<void>> MirroredDisk::settle_space() {
+    for (const SeatPtr& seat : ledger_->seats(Role::kMirror)) {
+        if (seat != store_) (void)co_await seat->disk()->settle_space();
+    }
+    co_return co_await store_->disk()->settle_space();
+}
+
+}  // namespace hamster::disks

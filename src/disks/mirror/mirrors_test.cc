@@ -1,0 +1,229 @@
+// Mirrors that die, hang, fill up, rot and are set back; and the place of the store.
+#include "disks/testing/set_scene.h"
+
+namespace hamster::disks::mirrors_test {
+namespace {
+
+using namespace testing;
+
+constexpr const char* kRows = "meta/store/rows";
+
+std::string log_file(SetScene& scene) {
+    return "meta/log/" + fmt::format("{:016x}.wal", (scene.logged + 3) / 4);
+}
+
+void fill(runtime::sim::Volume& volume) {
+    volume.set_faults({.capacity_bytes = volume.allocated_bytes()});
+}
+
+TEST(Mirrors, LieOnSsdsOfDifferentDevicesAndSecretsOnAll) {
+    SetScene scene(1, 4);
+    scene.options.allows_same_device = true;
+    for (std::uint32_t n = 1; n <= 4; ++n) scene.volume(n).device().is_rotational = n == 1;
+    scene.volume(3).device().key = scene.volume(2).device().key;
+    ASSERT_EQ(scene.start(), "");
+    ASSERT_EQ(scene.run(scene.work()), "");
+    EXPECT_EQ(scene.mirrors(), "24");
+    EXPECT_TRUE(scene.member(2).has_store);
+    EXPECT_EQ(scene.member(3).shares_with, 2U);
+    for (std::uint32_t n = 1; n <= 4; ++n) {
+        EXPECT_EQ(scene.volume(n).durable_content("cluster.secret"), "1");
+        EXPECT_EQ(scene.volume(n).durable_content("meta/vote").has_value(), n % 2 == 0);
+    }
+    EXPECT_EQ(scene.set->health(true).survives(), 1U);
+    EXPECT_EQ(scene.set->health(true).starts_without(), 0U);
+    EXPECT_EQ(scene.set->health(false).survives(), 0U);
+}
+
+TEST(Mirrors, OneThatIsMadeUnderLoadHasEverything) {
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+        UsedScene scene(seed, 3);
+        scene.set->want_mirrors(3);
+        ASSERT_EQ(scene.run(scene.work(1 + static_cast<int>(seed))), "");
+        ASSERT_EQ(scene.mirrors(), "123") << seed;
+        for (const std::string& path : {log_file(scene), std::string("meta/vote")}) {
+            ASSERT_TRUE(scene.volume(3).durable_content(path));
+            ASSERT_TRUE(scene.volume(3).durable_content(path) ==
+                        scene.volume(1).durable_content(path))
+                << seed;
+        }
+    }
+}
+
+TEST(Mirrors, OneThatHangsComesBackOnlyAfterItsLateWrites) {
+    UsedScene scene(1, 3);
+    scene.volume(2).hang();
+    ASSERT_EQ(scene.run(scene.work()), "");
+    EXPECT_EQ(scene.mirrors(), "13");
+    EXPECT_NE(scene.run(scene.set->retry(scene.member(2).id)), "");
+    EXPECT_NE(scene.member(2).why_out, "");
+    scene.volume(2).unhang();
+    scene.sim.run_for(1s);
+    ASSERT_EQ(scene.run(scene.set->retry(scene.member(2).id)), "");
+    ASSERT_EQ(scene.run(scene.tend()), "");
+    EXPECT_EQ(scene.volume(2).durable_content("cluster.secret"), "2");
+    EXPECT_FALSE(scene.volume(2).durable_content("meta/vote"));
+    EXPECT_EQ(scene.start(), "");
+}
+
+TEST(Mirrors, AFullOneIsLeftAndTakenAgain) {
+    UsedScene scene(1, 2);
+    fill(scene.volume(2));
+    ASSERT_EQ(scene.run(scene.work()), "");
+    EXPECT_EQ(scene.mirrors(), "1");
+    EXPECT_TRUE(scene.member(2).drive);
+    EXPECT_TRUE(scene.set->health(true).trouble().contains("full"));
+    scene.volume(2).set_faults({});
+    scene.sim.run_for(10s);
+    ASSERT_EQ(scene.run(scene.work()), "");
+    EXPECT_EQ(scene.mirrors(), "12");
+}
+
+TEST(Mirrors, AllStayIfAllAreFull) {
+    UsedScene scene(1, 2);
+    fill(scene.volume(1));
+    fill(scene.volume(2));
+    EXPECT_TRUE(scene.run(scene.rewrite(1)).contains("full"));
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_EQ(scene.mirrors(), "12");
+}
+
+TEST(Mirrors, AnOldImageNeverWins) {
+    for (std::uint32_t n = 1; n <= 2; ++n) {
+        for (int kind = 0; kind < 3; ++kind) {
+            UsedScene scene(1, 2);
+            const auto image = scene.volume(n).take_image();
+            if (kind == 2) scene.start();
+            ASSERT_EQ(scene.run(kind == 0 ? scene.append(1) : scene.rewrite(1)), "");
+            scene.crash();
+            scene.volume(n).set_back(*image);
+            EXPECT_EQ(scene.start(), "") << n << kind;
+        }
+    }
+}
+
+TEST(Mirrors, AnOldImageIsKnownWithoutAnotherMirror) {
+    UsedScene scene(1, 3);
+    const auto image = scene.volume(1).take_image();
+    scene.sim.run_for(2min);
+    ASSERT_EQ(scene.run(scene.work()), "");
+    scene.crash();
+    scene.volume(1).set_back(*image);
+    scene.volume(2).die();
+    EXPECT_TRUE(scene.start().contains("is out of date"));
+}
+
+enum class Harm : std::uint8_t { kFlip, kSector, kCut, kGone };
+enum class Cure : std::uint8_t { kStart, kScrub, kNewMirror };
+
+void harm_and_cure(std::uint32_t number, std::string path, Harm harm, Cure cure) {
+    UsedScene scene(1, 3);
+    ASSERT_EQ(scene.run(scene.put("checkpoints", "1.checkpoint", base::with_sum("rows"))), "");
+    if (cure != Cure::kStart) scene.sim.run_for(cure == Cure::kScrub ? 25h : 1h);
+    const std::uint64_t offset = path.empty() ? base::kBlock + 40 : 0;  // in the last group
+    if (path.empty()) path = log_file(scene);
+    runtime::sim::Volume& volume = scene.volume(number);
+    const auto right = volume.durable_content(path);
+    ASSERT_TRUE(right);
+    if (cure == Cure::kStart) scene.crash();
+    if (harm == Harm::kFlip) volume.flip_bit(path, 8 * offset + 2);
+    if (harm == Harm::kSector) volume.make_unreadable(path, offset);
+    if (harm == Harm::kCut) volume.cut_file(path, offset);
+    if (harm == Harm::kGone) volume.remove_file(path);
+    if (cure == Cure::kNewMirror) scene.set->avoid({scene.member(3 - number).id});
+    ASSERT_EQ(cure == Cure::kStart ? scene.start() : scene.run(scene.tend()), "");
+    for (const Member& one : scene.set->members()) {
+        if (!one.is_mirror) continue;
+        EXPECT_TRUE(scene.volume(one.number).durable_content(path) == right) << one.number;
+        EXPECT_EQ(scene.run(runtime::read_file(&one.drive->disk(), path, 1 << 20)), "");
+    }
+}
+
+TEST(Mirrors, DamageIsMendedAndNeverSpreads) {
+    for (const char* path : {"", "meta/vote", "cluster.secret", "checkpoints/1.checkpoint"}) {
+        for (std::uint32_t i = 0; i < 24; ++i) {
+            SCOPED_TRACE(
+                fmt::format("{} on {}, harm {}, cure {}", path, 1 + i % 2, i / 2 % 4, i / 8));
+            harm_and_cure(1 + i % 2, path, static_cast<Harm>(i / 2 % 4), static_cast<Cure>(i / 8));
+        }
+    }
+}
+
+TEST(Mirrors, WithoutAnyNothingIsWrittenUntilOneIsBack) {
+    UsedScene scene(1, 2);
+    scene.volume(1).die();
+    ASSERT_EQ(scene.run(scene.work()), "");
+    ASSERT_EQ(scene.run(scene.reopen()), "");
+    scene.volume(2).die();
+    EXPECT_NE(scene.run(scene.work()), "");
+    scene.volume(1).revive();
+    EXPECT_TRUE(scene.run(scene.reopen()).contains("is out of date"));
+    EXPECT_TRUE(scene.set->must_reopen());
+    scene.volume(2).revive();
+    ASSERT_EQ(scene.run(scene.reopen()), "");
+    ASSERT_EQ(scene.run(scene.work()), "");
+    EXPECT_EQ(scene.mirrors(), "12");
+}
+
+TEST(StorePlace, AStoreThatCannotBeRebuiltWaitsForItsDisk) {
+    UsedScene scene(1, 3);
+    ASSERT_EQ(scene.run(scene.put("meta/store", "rows", "a")), "");
+    EXPECT_FALSE(scene.volume(2).durable_content(kRows));
+    scene.volume(1).die();
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_TRUE(scene.member(2).has_store);
+    scene.volume(1).revive();
+    ASSERT_EQ(scene.run(scene.reopen()), "");
+    EXPECT_EQ(scene.run(runtime::read_file(scene.disk(), kRows, 1)), "");
+}
+
+TEST(StorePlace, ItLeavesAFullDisk) {
+    UsedScene scene(1, 3);
+    ASSERT_EQ(scene.run(scene.put("meta/store", "rows", "a")), "");
+    scene.volume(1).set_faults({.capacity_bytes = base::kBlock});
+    scene.sim.run_for(1min);
+    ASSERT_EQ(scene.run(scene.work()), "");
+    ASSERT_TRUE(scene.set->must_reopen());
+    ASSERT_EQ(scene.run(scene.reopen()), "");
+    EXPECT_EQ(scene.volume(2).durable_content(kRows), "a");
+}
+
+TEST(StorePlace, ItMovesToTheFastDirectoryAndOutlivesIt) {
+    UsedScene scene(1, 1);
+    ASSERT_EQ(scene.run(scene.put("meta/store", "rows", "a")), "");
+    runtime::sim::Volume& fast = scene.machine.volume("/fast");
+    scene.options.fast_dir = "/fast";
+    ASSERT_EQ(scene.start(), "");
+    ASSERT_EQ(scene.run(scene.work()), "");
+    EXPECT_EQ(fast.durable_content(kRows), "a");
+    EXPECT_FALSE(fast.durable_content("cluster.secret"));
+    EXPECT_FALSE(scene.volume(1).durable_content(kRows));
+    ASSERT_EQ(scene.run(scene.disk()->make_dir("meta/set-aside-1")), "");
+    ASSERT_EQ(scene.run(scene.disk()->rename("meta/store", "meta/set-aside-1/store")), "");
+    EXPECT_EQ(fast.durable_content("meta/set-aside-1/store/rows"), "a");
+    fast.die();
+    ASSERT_EQ(scene.run(scene.reopen()), "");
+    EXPECT_TRUE(scene.member(1).has_store);
+    EXPECT_FALSE(scene.set->must_reopen());
+    const runtime::sim::Volume& below = scene.machine.unmount("/fast");
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_TRUE(scene.set->health(true).fast_dir_trouble().contains("mounted"));
+    EXPECT_FALSE(below.was_written());
+    scene.machine.mount_new("/fast");
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_TRUE(scene.set->fast_drive());
+}
+
+TEST(StorePlace, AFastDirectoryWaitsForTheLevel) {
+    SetScene scene(1, 1);
+    scene.level = 14;
+    ASSERT_EQ(scene.start(), "");
+    const runtime::sim::Volume& fast = scene.machine.volume("/fast");
+    scene.options.fast_dir = "/fast";
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_FALSE(scene.set->has_labels() || fast.was_written());
+    EXPECT_TRUE(scene.set->health(true).fast_dir_trouble().contains("level 15"));
+}
+
+}  // namespace
+}  // namespace hamster::disks::mirrors_test

@@ -1,0 +1,75 @@
+#include "disks/mirror/reach.h"
+
+#include <algorithm>
+
+namespace hamster::disks {
+namespace {
+
+// docs/formats/data-directory.md
+constexpr std::string_view kOnAll[] = {"ca.crt",
+                                       "ca.other.crt",
+                                       "cluster.acquaintances",
+                                       "cluster.epoch",
+                                       "cluster.forming",
+                                       "cluster.secret",
+                                       "disk.birth",
+                                       "hamster.format",
+                                       "hamster.founding",
+                                       "level.held",
+                                       "node.copy",
+                                       "node.crt",
+                                       "node.isolated",
+                                       "node.key",
+                                       "node.renewal",
+                                       "node.told",
+                                       "spare"};
+constexpr std::string_view kOnMirrors[] = {"audit.unsent", "checkpoints", "cluster.witness",
+                                           "meta"};
+constexpr std::string_view kEndings[] = {".damaged", ".restored", ".spare", ".other", ".past"};
+
+std::string_view take_name(std::string_view* path) {
+    const std::string_view name = path->substr(0, path->find('/'));
+    path->remove_prefix(std::min(name.size() + 1, path->size()));
+    return name;
+}
+
+}  // namespace
+
+Reach reach_of(std::string_view path) {
+    if (path.contains("lost+found")) return Reach::kOwn;
+    if (path.ends_with(kPartSuffix)) path.remove_suffix(kPartSuffix.size());
+    if (path.ends_with(".tmp")) path.remove_suffix(4);
+    std::string_view top = take_name(&path);
+    if (top == "meta") {
+        std::string_view name = take_name(&path);
+        if (name.starts_with("set-aside-")) name = take_name(&path);
+        if (name.starts_with("store") || name == "damaged-store") return Reach::kStore;
+    }
+    if (top.starts_with("bookmark.") || top.starts_with("checkpoints.set-aside-")) {
+        return Reach::kMirrors;
+    }
+    if (std::ranges::contains(kOnMirrors, top)) return Reach::kMirrors;
+    for (const std::string_view ending : kEndings) {
+        if (top.ends_with(ending)) top.remove_suffix(ending.size());
+    }
+    return std::ranges::contains(kOnAll, top) ? Reach::kAll : Reach::kOwn;
+}
+
+bool may_hold_stores(std::string_view dir) {
+    return reach_of(dir) == Reach::kMirrors && reach_of(path_in(dir, "store")) == Reach::kStore;
+}
+
+std::string parent_of(std::string_view path) {
+    const std::size_t slash = path.rfind('/');
+    return std::string(path.substr(0, slash == std::string_view::npos ? 0 : slash));
+}
+
+std::string path_in(std::string_view dir, std::string_view name) {
+    return std::string(dir).append(dir.empty() ? "" : "/").append(name);
+}
+
+bool is_within(std::string_view path, std::string_view dir) {
+    return path.starts_with(dir) && (path.size() == dir.size() || path[dir.size()] == '/');
+}
+
+}  // namespace hamster::disks

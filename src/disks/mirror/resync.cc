@@ -1,0 +1,342 @@
+#include "disks/mirror/resync.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+
+namespace hamster::disks {
+
+using runtime::Task;
+
+namespace {
+
+// One count may have been under way at a power cut, and one at the start after it.
+constexpr std::uint64_t kMostTallyLag = 2;
+constexpr std::uint64_t kAlwaysComparedBytes = 256 << 20;  // of a file: seconds
+// Changes are paused when a pass had no more to do than this, or after so many passes.
+constexpr std::uint64_t kShortPassBytes = 4 << 20;
+constexpr int kMostPasses = 8;
+
+Reach reach_for(Role role) { return role == Role::kMirror ? Reach::kMirrors : Reach::kAll; }
+
+bool is_part(const std::string& path) { return path.ends_with(kPartSuffix); }
+
+Task<Blamed<>> make_dirs_on(SeatPtr seat, std::set<std::string> dirs) {
+    for (const std::string& dir : dirs) {
+        auto made = co_await seat->disk()->make_dir(dir);
+        CO_TRY(blame(seat, made));
+    }
+    co_return Blamed<>{};
+}
+
+Task<Blamed<Standing>> standing_of(SeatPtr seat) {
+    Standing standing;
+    standing.seat = seat;
+    standing.tally = co_await read_tally(seat->label.get());
+    for (const Reach reach : {Reach::kAll, Reach::kMirrors}) {
+        const auto tree = co_await list_tree(seat, reach);
+        CO_TRY(tree);
+        for (const std::string& path : tree->files) {
+            if (is_within(path, "meta/log") && is_log_file(path)) standing.has_log = true;
+            if (!is_part(path) && !path.ends_with(".tmp")) ++standing.files;
+        }
+    }
+    co_return standing;
+}
+
+Seats two_of(SeatPtr a, SeatPtr b) { return {std::move(a), std::move(b)}; }
+
+}  // namespace
+
+// Mirrors with the same tally differ only in what was not acknowledged, or in what one has lost.
+Task<std::vector<Standing>> rank_mirrors(Seats seats) {
+    std::vector<Task<Blamed<Standing>>> tasks;
+    for (const SeatPtr& seat : seats) tasks.push_back(standing_of(seat));
+    auto looked = co_await runtime::when_all(std::move(tasks));
+    std::vector<Standing> ranked;
+    for (auto& standing : looked) {
+        if (standing) ranked.push_back(std::move(*standing));
+    }
+    std::ranges::stable_sort(ranked, std::ranges::greater(), [](const Standing& one) {
+        return std::tuple(one.tally.count + (one.has_log ? 1 : 0), one.has_log, one.files);
+    });
+    co_return ranked;
+}
+
+bool Resync::drop_culprit(const Fault& fault) {
+    if (!fault.seat || fault.error.code == Code::kUnavailable) return false;
+    Seats others = ledger_->seats(Role::kMirror);
+    std::erase(others, fault.seat);
+    if (!others.empty()) ledger_->demote(fault.seat, fault.error);
+    return !others.empty();
+}
+
+Task<Result<void>> Resync::level_mirrors(bool is_thorough) {
+    for (;;) {
+        const auto done = co_await level_once(is_thorough);
+        if (done) break;
+        if (!drop_culprit(done.error())) co_return std::unexpected(done.error().error);
+    }
+    co_return co_await renew_tally();
+}
+
+Task<Blamed<>> Resync::level_once(bool is_thorough) {
+    const std::vector<Standing> ranked = co_await rank_mirrors(ledger_->seats(Role::kMirror));
+    // What this process has seen before counts too.
+    std::uint64_t highest = fan_->tally().count;
+    for (const Standing& one : ranked) highest = std::max(highest, one.tally.count);
+    Seats mirrors;
+    for (const Standing& one : ranked) {
+        if (one.tally.count + kMostTallyLag >= highest) mirrors.push_back(one.seat);
+    }
+    if (mirrors.empty()) {
+        co_return blame<void>(
+            nullptr,
+            fail(Code::kIo, "no current copy of the metadata can be read. Check the disks"));
+    }
+    for (const SeatPtr& seat : ledger_->seats(Role::kMirror)) {
+        if (std::ranges::contains(mirrors, seat)) continue;
+        ledger_->demote(seat, {Code::kCorrupt, "it was set back, or cannot be read"});
+    }
+    auto done = co_await ledger_->settle();
+    CO_TRY(blame(nullptr, done));
+    // The first one stays the first, also if a power cut leaves the others half changed.
+    Tally& tally = fan_->tally();
+    tally = ranked.front().tally;
+    const auto is_rival = [&tally](const Standing& one) { return one.tally.count >= tally.count; };
+    if (std::ranges::count_if(ranked, is_rival) > 1) {
+        tally.count = highest + 1;
+        done = co_await write_tally(mirrors.front()->label.get(), tally);
+        CO_TRY(blame(mirrors.front(), done));
+    }
+    auto levelled = co_await level_tree(mirrors, Reach::kAll, is_thorough);
+    if (levelled) levelled = co_await level_tree(mirrors, Reach::kMirrors, is_thorough);
+    CO_TRY(levelled);
+    for (std::size_t i = 1; i < mirrors.size(); ++i) {
+        done = co_await write_tally(mirrors[i]->label.get(), tally);
+        CO_TRY(blame(mirrors[i], done));
+    }
+    co_return Blamed<>{};
+}
+
+// It adds, then changes, then removes: so a mirror never lacks what was only being renamed.
+Task<Blamed<>> Resync::level_tree(Seats mirrors, Reach reach, bool is_thorough) {
+    std::vector<Tree> trees;
+    for (const SeatPtr& seat : mirrors) {
+        auto tree = co_await list_tree(seat, reach);
+        CO_TRY(tree);
+        trees.push_back(std::move(*tree));
+        auto made = co_await make_dirs_on(seat, trees.front().dirs);
+        CO_TRY(made);
+    }
+    Tree wanted = trees.front();
+    std::erase_if(wanted.files, is_part);
+    std::vector<std::string> paths(wanted.files.begin(), wanted.files.end());
+    std::ranges::stable_partition(paths, [&trees](const std::string& path) {
+        return std::ranges::any_of(trees,
+                                   [&](const Tree& tree) { return !tree.files.contains(path); });
+    });
+    const std::uint64_t most = is_thorough ? UINT64_MAX : kAlwaysComparedBytes;
+    for (const std::string& path : paths) {
+        const bool agree = co_await copies_agree(mirrors, path, most, &is_over_);
+        if (agree) continue;
+        auto mended = co_await mend(mirrors, path, false);
+        CO_TRY(mended);
+    }
+    for (std::size_t i = 0; i < mirrors.size(); ++i) {
+        auto pruned = co_await prune_tree(mirrors[i], trees[i], wanted);
+        CO_TRY(pruned);
+    }
+    co_return Blamed<>{};
+}
+
+// `is_open`: the node runs, and may hold the file or remove it.
+Task<Blamed<>> Resync::mend(Seats mirrors, std::string path, bool is_open) {
+    const SeatPtr best = co_await best_copy(mirrors, path, fan_->tally(), is_whole_);
+    for (const SeatPtr& seat : mirrors) {
+        if (seat == best) continue;
+        const bool agree = co_await copies_agree(two_of(best, seat), path, UINT64_MAX, &is_over_);
+        if (agree) continue;
+        const std::uint64_t size = co_await size_on(seat, path);
+        const Copying what{best, seat, path, &is_over_};
+        const bool is_large =
+            is_log_file(path) || is_checkpoint(path) || size > kMostSmallFileBytes;
+        auto copying = is_open || (is_large && size > 0) ? patch_copy(what) : replace_copy(what);
+        auto copied = co_await std::move(copying);
+        CO_TRY(copied);
+        LOG_WARN(
+            "disks",
+            "{}/{} is made equal to its copy on {}. Unless the node has crashed, check the disk",
+            seat->drive->path(), path, best->drive->path());
+    }
+    co_return Blamed<>{};
+}
+
+Task<Result<void>> Resync::renew_tally() {
+    co_await fan_->pause();
+    auto& sums = fan_->tally().sums;
+    sums.clear();
+    for (const Reach reach : {Reach::kAll, Reach::kMirrors}) {
+        const Seats mirrors = ledger_->seats(Role::kMirror);
+        if (mirrors.empty()) break;
+        const auto tree = co_await list_tree(mirrors.front(), reach);
+        if (!tree) continue;
+        for (const std::string& path : tree->files) {
+            if (!is_tallied(path)) continue;
+            const auto content =
+                co_await runtime::read_file(mirrors.front()->disk(), path, kMostSmallFileBytes);
+            if (content) sums[sum_of(path)] = sum_of(*content);
+        }
+    }
+    auto counted = co_await fan_->count();
+    fan_->go_on();
+    co_return counted;
+}
+
+Task<Blamed<>> Resync::wipe_mirror(SeatPtr seat) {
+    const Tally tally = co_await read_tally(seat->label.get());
+    Result<void> done;
+    if (tally.count != 0) done = co_await write_tally(seat->label.get(), Tally());
+    CO_TRY(blame(seat, done));
+    co_return co_await wipe_tree(seat, Reach::kMirrors);
+}
+
+Task<Blamed<std::uint64_t>> Resync::catch_up_file(Seats mirrors, SeatPtr seat, std::string path) {
+    Copying what{mirrors.front(), seat, path, &is_over_};
+    // The entry is there before the first read, so that each later change is noted in it.
+    const auto [entry, is_new] = seat->copied.try_emplace(path);
+    if (!is_new) {
+        const std::set<std::uint64_t> chunks = std::exchange(entry->second, {});
+        if (chunks.empty()) co_return 0;
+        auto patched = co_await patch_copy(what, chunks);
+        CO_TRY(patched);
+        co_return chunks.size() * kChunkBytes;
+    }
+    const bool agree = co_await copies_agree(mirrors, path, UINT64_MAX, &is_over_);
+    if (!agree && !is_over_)
+        what.from = co_await best_copy(mirrors, path, fan_->tally(), is_whole_);
+    const bool has_it = co_await copies_agree(two_of(what.from, seat), path, UINT64_MAX, &is_over_);
+    if (!has_it) {
+        auto copied = co_await replace_copy(what);
+        CO_TRY(copied);
+    }
+    co_return co_await size_on(seat, path);
+}
+
+Task<Blamed<std::uint64_t>> Resync::catch_up(SeatPtr seat, Reach reach, bool is_paused) {
+    const std::unexpected changed(
+        Fault{nullptr, {Code::kUnavailable, "the mirrors have changed meanwhile"}});
+    const Seats mirrors = ledger_->seats(Role::kMirror);
+    if (mirrors.empty() || ledger_->failure()) co_return changed;
+    // Of all of them, because one may have lost a file.
+    Tree wanted;
+    for (const SeatPtr& mirror : mirrors) {
+        auto tree = co_await list_tree(mirror, reach);
+        CO_TRY(tree);
+        wanted.dirs.merge(tree->dirs);
+        wanted.files.merge(tree->files);
+    }
+    auto has = co_await list_tree(seat, reach);
+    CO_TRY(has);
+    auto done = co_await make_dirs_on(seat, wanted.dirs);
+    CO_TRY(done);
+    std::erase_if(seat->copied, [&](const auto& file) { return !has->files.contains(file.first); });
+    std::uint64_t bytes = 0;
+    for (const std::string& path : wanted.files) {
+        auto copied = co_await catch_up_file(mirrors, seat, path);
+        if (!copied && (is_paused || copied.error().error.code != Code::kNotFound))
+            co_return copied;
+        if (!copied) seat->copied.erase(path);
+        bytes += copied.value_or(0);
+    }
+    done = co_await prune_tree(seat, std::move(*has), std::move(wanted));
+    CO_TRY(done);
+    const auto is_current = [](const SeatPtr& one) {
+        return one->role == Role::kMirror && one->works();
+    };
+    if (!std::ranges::all_of(mirrors, is_current)) co_return changed;
+    co_return bytes;
+}
+
+Task<Blamed<>> Resync::take_role(SeatPtr seat, Role role) {
+    const auto caught = co_await catch_up(seat, reach_for(role), true);
+    CO_TRY(caught);
+    auto done = co_await fan_->open_on(seat, role);
+    if (done && role == Role::kMirror) {
+        done = co_await write_tally(seat->label.get(), fan_->tally());
+        if (seat->role != Role::kIdentity) done = fail(Code::kIo, seat->trouble);
+    }
+    if (done) seat->role = role;
+    if (done && role == Role::kMirror) seat->trouble.clear();
+    co_return blame(seat, done);
+}
+
+Task<Result<void>> Resync::promote(SeatPtr seat) {
+    const Role before = seat->role;
+    const Role role = before == Role::kNone ? Role::kIdentity : Role::kMirror;
+    auto settled = co_await ledger_->settle();  // no start may believe it while it is half made
+    CO_TRY(settled);
+    Blamed<> done;
+    for (int pass = 0; pass < kMostPasses; ++pass) {
+        const auto bytes = co_await catch_up(seat, reach_for(role), false);
+        if (!bytes) done = std::unexpected(bytes.error());
+        if (bytes.value_or(0) <= kShortPassBytes) break;
+    }
+    if (done) {
+        co_await fan_->pause();
+        done = co_await take_role(seat, role);
+        fan_->go_on();
+    }
+    seat->copied.clear();
+    if (done) co_return Result<void>{};
+    const Fault& fault = done.error();
+    if (fault.seat && (fault.seat == seat || !drop_culprit(fault)))
+        ledger_->demote(seat, fault.error, before);
+    co_return std::unexpected(fault.error);
+}
+
+Task<Result<void>> Resync::scrub() {
+    std::set<std::string> paths;
+    for (const SeatPtr& seat : ledger_->seats(Role::kMirror)) {
+        for (const Reach reach : {Reach::kAll, Reach::kMirrors}) {
+            auto tree = co_await list_tree(seat, reach);
+            if (tree) paths.merge(tree->files);
+        }
+    }
+    for (const std::string& path : paths) {
+        // The first look is beside the changes, and may be wrong. A checkpoint never changes.
+        const bool pauses = !is_checkpoint(path);
+        if (pauses && is_within(path, "checkpoints")) continue;
+        const bool agree =
+            co_await copies_agree(ledger_->seats(Role::kMirror), path, UINT64_MAX, &is_over_);
+        if (agree || is_over_) continue;
+        if (pauses) co_await fan_->pause();
+        const Seats mirrors = ledger_->seats(Role::kMirror);
+        Blamed<> done;
+        if (!mirrors.empty()) done = co_await mend(mirrors, path, true);
+        if (!pauses) co_await fan_->pause();
+        for (const SeatPtr& seat : mirrors) {  // unless the file was removed meanwhile
+            if (done || seat == done.error().seat) continue;
+            const std::uint64_t size = co_await size_on(seat, path);
+            if (size > 0 && drop_culprit(done.error())) break;
+        }
+        fan_->go_on();
+    }
+    co_return co_await ledger_->settle();
+}
+
+Task<Blamed<>> Resync::copy_store(SeatPtr from, SeatPtr to) {
+    auto tree = co_await list_tree(from, Reach::kStore);
+    CO_TRY(tree);
+    if (!tree->dirs.empty()) tree->dirs.insert("meta");
+    auto done = co_await make_dirs_on(to, tree->dirs);
+    for (const std::string& path : tree->files) {
+        const Copying what{from, to, path, &is_over_};
+        if (done) done = co_await replace_copy(what);
+    }
+    if (done) done = co_await prune_tree(to, Tree(), std::move(*tree));
+    co_return done;
+}
+
+}  // namespace hamster::disks

@@ -1,0 +1,189 @@
+#include "disks/mirror/tree.h"
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+#include "runtime/sync.h"
+#include "wal/patient_read.h"
+
+namespace hamster::disks {
+
+using runtime::Disk;
+using runtime::File;
+using runtime::Task;
+
+namespace {
+
+// So that a long copy never leaves much for one sync, which would look like a hang.
+constexpr std::uint64_t kChunksBetweenSyncs = 64;
+constexpr std::size_t kMostNamesInTree = 100'000;  // against a loop of symbolic links
+
+Task<Result<std::string>> read_chunk(File* file, std::uint64_t chunk, std::uint64_t size) {
+    const std::uint64_t offset = chunk * kChunkBytes;
+    std::string bytes(std::min(kChunkBytes, size - std::min(size, offset)), '\0');
+    auto read =
+        co_await wal::read_patiently(file, offset, std::as_writable_bytes(std::span(bytes)));
+    CO_TRY(read);
+    bytes.resize(*read);
+    co_return bytes;
+}
+
+Task<Result<void>> write_differences(File* file, std::uint64_t offset, std::string wanted,
+                                     std::string old) {
+    const auto is_right = [&](std::size_t at) {
+        return at < old.size() && wanted.compare(at, base::kBlock, old, at, base::kBlock) == 0;
+    };
+    for (std::size_t at = 0; at < wanted.size(); at += base::kBlock) {
+        const std::size_t begin = at;
+        while (at < wanted.size() && !is_right(at)) at += base::kBlock;
+        if (at == begin) continue;
+        std::vector<base::Bytes> pieces{
+            base::as_bytes(std::string_view(wanted).substr(begin, at - begin))};
+        auto written = co_await file->write(offset + begin, std::move(pieces));
+        CO_TRY(written);
+    }
+    co_return Result<void>{};
+}
+
+Task<Blamed<>> copy_chunks(Copying what, std::string target, Disk::Mode mode,
+                           std::set<std::uint64_t> chunks) {
+    auto opened = co_await what.from->disk()->open(what.path, Disk::Mode::kRead);
+    CO_TRY_ASSIGN(const auto from, blame(what.from, std::move(opened)));
+    CO_TRY_ASSIGN(const std::uint64_t size, blame(what.from, from->size()));
+    opened = co_await what.to->disk()->open(std::move(target), mode);
+    CO_TRY_ASSIGN(const auto to, blame(what.to, std::move(opened)));
+    const bool is_new = mode == Disk::Mode::kCreate;
+    Result<void> done;
+    std::uint64_t count = 0;
+    for (std::uint64_t chunk = 0; done && chunk * kChunkBytes < size; ++chunk) {
+        if (!chunks.empty() && !chunks.contains(chunk)) continue;
+        if (*what.is_over)
+            co_return blame<void>(nullptr, fail(Code::kUnavailable, "the node stops"));
+        auto read = co_await read_chunk(from.get(), chunk, size);
+        CO_TRY_ASSIGN(std::string wanted, blame(what.from, std::move(read)));
+        Result<std::string> old;
+        if (!is_new) old = co_await read_chunk(to.get(), chunk, size);
+        done = co_await write_differences(to.get(), chunk * kChunkBytes, std::move(wanted),
+                                          std::move(old).value_or(""));
+        if (done && ++count % kChunksBetweenSyncs == 0) done = co_await to->sync();
+    }
+    if (done && to->size() != size) done = co_await to->truncate(size);
+    if (done) done = co_await to->sync();
+    co_return blame(what.to, done);
+}
+
+// `successor` takes the name; empty: none does. An old cluster secret is overwritten.
+Task<Result<void>> drop_file(Disk* disk, std::string path, std::string successor) {
+    Result<std::unique_ptr<File>> secret;
+    if (path.starts_with("cluster.secret"))
+        secret = co_await disk->open(path, Disk::Mode::kReadWrite);
+    auto dropping = successor.empty() ? disk->remove(path) : disk->rename(successor, path);
+    auto done = co_await std::move(dropping);
+    if (done || done.error().code == Code::kNotFound)
+        done = co_await disk->sync_dir(parent_of(path));
+    if (!done || !secret || !*secret) co_return done;
+    const auto wiped =
+        co_await write_differences(secret->get(), 0, std::string(base::kBlock, '\0'), "");
+    if (wiped) (void)co_await (*secret)->sync();
+    co_return done;
+}
+
+}  // namespace
+
+Task<Blamed<Tree>> list_tree(SeatPtr seat, Reach reach) {
+    Tree tree;
+    std::vector<std::string> paths{""};
+    for (std::size_t i = 0; i < paths.size(); ++i) {
+        const std::string path = paths[i];
+        auto listed = co_await seat->disk()->list(path);
+        if (!listed && listed.error().code == Code::kNotFound && i > 0) {
+            tree.files.insert(path);
+            continue;
+        }
+        if (i == kMostNamesInTree)
+            listed = fail(Code::kTooLarge, "too many files, such as " + path);
+        CO_TRY_ASSIGN(const auto names, blame(seat, std::move(listed)));
+        if (reach_of(path) == reach) tree.dirs.insert(path);
+        for (const std::string& name : names) {
+            std::string inner = path_in(path, name);
+            const bool leads_there = reach == Reach::kStore && may_hold_stores(inner);
+            if (leads_there || reach_of(inner) == reach) paths.push_back(std::move(inner));
+        }
+    }
+    co_return tree;
+}
+
+Task<Blamed<>> prune_tree(SeatPtr seat, Tree has, Tree keeps) {
+    for (const std::string& path : has.files) {
+        if (keeps.files.contains(path)) continue;
+        auto dropped = co_await drop_file(seat->disk(), path, "");
+        CO_TRY(blame(seat, dropped));
+    }
+    std::set<std::string> changed = keeps.dirs;
+    for (const std::string& dir : std::views::reverse(has.dirs)) {
+        if (keeps.dirs.contains(dir)) continue;
+        (void)co_await seat->disk()->remove(dir);  // it may hold the store, or be a mount point
+        changed.insert(parent_of(dir));
+    }
+    for (const std::string& dir : keeps.dirs) changed.insert(parent_of(dir));
+    if (!keeps.files.empty()) changed.insert("");
+    for (const std::string& dir : changed) {
+        auto synced = co_await seat->disk()->sync_dir(dir);
+        if (!synced && synced.error().code != Code::kNotFound) co_return blame(seat, synced);
+    }
+    co_return Blamed<>{};
+}
+
+Task<Blamed<>> wipe_tree(SeatPtr seat, Reach reach) {
+    auto tree = co_await list_tree(seat, reach);
+    CO_TRY(tree);
+    co_return co_await prune_tree(seat, std::move(*tree), Tree());
+}
+
+Task<std::uint64_t> size_on(SeatPtr seat, std::string path) {
+    const auto file = co_await seat->disk()->open(std::move(path), Disk::Mode::kRead);
+    co_return file ? (*file)->size().value_or(0) : 0;
+}
+
+Task<bool> copies_agree(Seats seats, std::string path, std::uint64_t most_bytes,
+                        const bool* is_over) {
+    if (seats.size() < 2) co_return true;
+    std::vector<Task<Result<std::unique_ptr<File>>>> openings;
+    for (const SeatPtr& seat : seats)
+        openings.push_back(seat->disk()->open(path, Disk::Mode::kRead));
+    const auto files = co_await runtime::when_all(std::move(openings));
+    const std::uint64_t size = files.front() ? (*files.front())->size().value_or(0) : 0;
+    for (const auto& file : files) {
+        if (!file || (*file)->size() != size) co_return false;
+    }
+    for (std::uint64_t chunk = 0; chunk * kChunkBytes < std::min(size, most_bytes); ++chunk) {
+        std::vector<Task<Result<std::string>>> reads;
+        reads.reserve(files.size());
+        for (const auto& file : files) reads.push_back(read_chunk(file->get(), chunk, size));
+        const auto copies = co_await runtime::when_all(std::move(reads));
+        for (const auto& copy : copies) {
+            if (*is_over || !copy || *copy != *copies.front()) co_return false;
+        }
+    }
+    co_return true;
+}
+
+Task<Blamed<>> replace_copy(Copying what) {
+    const std::string part = what.path + std::string(kPartSuffix);
+    auto copied = co_await copy_chunks(what, part, Disk::Mode::kCreate, std::set<std::uint64_t>());
+    if (!copied) {
+        (void)co_await what.to->disk()->remove(part);
+        co_return copied;
+    }
+    auto placed = co_await drop_file(what.to->disk(), what.path, part);
+    co_return blame(what.to, placed);
+}
+
+Task<Blamed<>> patch_copy(Copying what, std::set<std::uint64_t> chunks) {
+    std::string target = what.path;
+    return copy_chunks(std::move(what), std::move(target), Disk::Mode::kReadWrite,
+                       std::move(chunks));
+}
+
+}  // namespace hamster::disks

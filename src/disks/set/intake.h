@@ -1,0 +1,20 @@
+// How directories become part of a node, and which are refused. One call at a time. Control loop.
+#pragma once
+
+#include "disks/set/parts.h"
+
+namespace hamster::disks {
+
+// One that no file has.
+proto::FileBirth new_birth(runtime::Random* random);
+
+// Labels the directories of a new store. It writes nothing unless all are fit.
+runtime::Task<Result<void>> found_set(SetParts* set, std::vector<Sight> sights);
+// Answers its key.
+runtime::Task<Result<std::string>> add_disk(SetParts* set, NewDisk disk);
+// A disk of the record that is out of use.
+runtime::Task<Result<void>> take_back(SetParts* set, Sight sight, Entry entry);
+// An error: why the node does without it.
+runtime::Task<Result<void>> attach_fast_dir(SetParts* set);
+
+}  // namespace hamster::disks

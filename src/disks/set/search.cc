@@ -1,0 +1,280 @@
+#include "disks/set/search.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+#include "disks/mirror/label_file.h"
+#include "disks/mirror/reach.h"
+
+namespace hamster::disks {
+
+using proto::SetRecord;
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kMostPlaces = 256;  // mount points, and directories in each
+
+std::string_view format_line(std::string_view text, std::string_view start) {
+    const std::size_t at = text.find(start);
+    if (at == std::string_view::npos) return {};
+    text.remove_prefix(at + start.size());
+    return text.substr(0, text.find('\n'));
+}
+
+std::string folder_above(const std::string& path) {
+    const std::string parent = parent_of(path);
+    return parent.empty() ? "/" : parent;
+}
+
+bool has_record(const Sight& sight) { return sight.label && sight.label->record().number() > 0; }
+
+bool are_of_one_node(const Sight& a, const Sight& b) {
+    if (a.label && b.label) return a.is_of(b.label->record());
+    return !a.node.is_zero() && a.node == b.node;
+}
+
+// A labelled disk of the node that most paths have. Null: none has a label.
+Result<const Sight*> most_named(const std::vector<Sight>& sights) {
+    const auto votes = [&sights](const Sight& one) {
+        return std::ranges::count_if(
+            sights, [&](const Sight& other) { return are_of_one_node(one, other); });
+    };
+    const Sight* best = nullptr;
+    for (const Sight& sight : sights) {
+        if (has_record(sight) && (best == nullptr || votes(sight) > votes(*best))) best = &sight;
+    }
+    for (const Sight& sight : sights) {
+        if (best == nullptr || are_of_one_node(sight, *best) || votes(sight) < votes(*best))
+            continue;
+        return fail(Code::kInvalid, fmt::format("{} and {} belong to different nodes: name only "
+                                                "the disks of one. Nothing has been changed",
+                                                best->path, sight.path));
+    }
+    return best;
+}
+
+}  // namespace
+
+std::string Sight::content() const {
+    for (const std::string& name : names) {
+        const bool is_begun = name == kLabelFile && label && label->record().number() == 0;
+        const bool is_nothing = name == "lock" || name == "lost+found" || name == "admin.sock" ||
+                                name == "disk.label.tmp" || name == "hamster.founding.tmp";
+        if (!is_begun && !is_nothing) return name;
+    }
+    return {};
+}
+
+const Entry* identify(const Sight& sight, const SetRecord& record, base::NodeId node) {
+    if (sight.label) return sight.is_of(record) ? entry_with(record, sight.label->key()) : nullptr;
+    if (node.is_zero() || sight.node != node ||
+        (sight.error && sight.error->code != Code::kCorrupt))
+        return nullptr;
+    for (const Entry& entry : std::views::reverse(record.disks())) {
+        if (entry.path() == sight.path && !entry.is_elsewhere()) return &entry;
+    }
+    return nullptr;
+}
+
+std::string why_no_disk(const Sight& sight, const SetRecord& record) {
+    if (sight.error) return sight.error->context;
+    if (sight.content().empty()) {
+        return "it is empty. Is its disk mounted? A new disk needs `hamster disk add` or `hamster "
+               "disk replace`";
+    }
+    if (sight.label && sight.is_of(record)) {
+        if (sight.label->key() == record.set_id()) return "it is a fast directory";
+        if (const Entry* entry = entry_with(record, sight.label->key())) {
+            return fmt::format("it has disk d{}", entry->number());
+        }
+        return "its disk was removed from this node. `hamster disk add` takes it again";
+    }
+    if (sight.label || !sight.node.is_zero())
+        return "it belongs to another node, or is an old copy";
+    if (std::ranges::contains(sight.names, ".minio.sys")) {
+        return "it belongs to MinIO (it holds .minio.sys), and Hamster cannot read MinIO's files: "
+               "see docs/guides/coming-from-minio.md";
+    }
+    return fmt::format("it is not empty (it holds {})", sight.content());
+}
+
+Task<Sight> Search::look_at(std::string path, bool create, Seats held) {
+    Sight sight;
+    sight.path = path;
+    Result<std::shared_ptr<runtime::Drive>> drive;
+    for (const SeatPtr& seat : held) {
+        if (seat->drive->path() == path) drive = seat->drive;
+    }
+    if (!*drive) drive = co_await drives_->open(path, create);
+    if (!drive) {
+        sight.error = drive.error();
+        co_return sight;
+    }
+    (*drive)->guard(options_->hang_limit);
+    runtime::Disk* const disk = &(*drive)->disk();
+    auto names = co_await disk->list("");
+    if (!names) {
+        sight.error = names.error();
+        (*drive)->cut_off(names.error().context);
+        co_return sight;
+    }
+    sight.drive = *drive;
+    sight.names = std::move(*names);
+    if (std::ranges::contains(sight.names, kLabelFile)) {
+        auto label = co_await read_label(disk, std::string(kLabelFile));
+        if (label) sight.label = *label;
+        if (!label) sight.error = label.error();
+    }
+    const auto text = co_await runtime::read_file(disk, "hamster.format", base::kBlock);
+    if (text && format_line(*text, "\nchecksum: ") ==
+                    fmt::format("{:016x}", sum_of(text->substr(0, text->rfind("checksum: "))))) {
+        sight.node =
+            base::NodeId::from_hex(format_line(*text, "\nnode: ")).value_or(base::NodeId{});
+        sight.format = base::parse_u64(format_line(*text, "\nformat: ")).value_or(0);
+    }
+    co_return sight;
+}
+
+Task<std::vector<Sight>> Search::look_at_all(std::vector<std::string> paths, Seats held) {
+    std::vector<Task<Sight>> looks;
+    looks.reserve(paths.size());
+    for (std::string& path : paths) looks.push_back(look_at(std::move(path), false, held));
+    co_return co_await runtime::when_all(std::move(looks));
+}
+
+Task<Result<runtime::Device>> Search::device_of(std::string path) {
+    for (;; path = folder_above(path)) {
+        const auto drive = co_await drives_->open(path, false);
+        if (drive) co_return (*drive)->device();
+        if (drive.error().code != Code::kNotFound) co_return std::unexpected(drive.error());
+        if (path == "/") co_return runtime::Device{};
+    }
+}
+
+bool Search::knows_a_named_path(const SetRecord& record) const {
+    const auto is_named = [this](const Entry& entry) {
+        return !entry.is_elsewhere() && std::ranges::contains(options_->paths, entry.path());
+    };
+    return std::ranges::any_of(record.disks(), is_named) ||
+           std::ranges::contains(record.named(), sum_of(options_->paths.front()));
+}
+
+// Each newer record may name further paths. Only what is found there counts, not the hint.
+Task<Survey> Search::follow(std::vector<Sight> named, SetRecord hint, Seats held) {
+    Survey found;
+    found.sights = std::move(named);
+    for (;;) {
+        std::set<std::string> keys;
+        for (const Sight& sight : found.sights) {
+            if (!sight.label || !sight.is_of(hint) || sight.label->key() == hint.set_id()) continue;
+            keys.insert(sight.label->key());
+            const SetRecord& its = sight.label->record();
+            if (!found.record || is_later(its, *found.record)) found.record = its;
+            if (found.node.is_zero()) found.node = sight.node;
+        }
+        if (found.record && is_later(*found.record, hint)) hint = *found.record;
+        found.has_moved = !knows_a_named_path(hint);
+        const auto is_found = [&keys](const Entry& entry) { return keys.contains(entry.key()); };
+        if (found.has_moved || std::ranges::all_of(hint.disks(), is_found)) co_return found;
+        std::vector<std::string> paths;
+        for (const Entry& entry : hint.disks()) {
+            const bool is_seen = std::ranges::contains(found.sights, entry.path(), &Sight::path) ||
+                                 std::ranges::contains(paths, entry.path());
+            if (!is_seen && !entry.is_elsewhere()) paths.push_back(entry.path());
+        }
+        if (paths.empty()) co_return found;
+        auto more = co_await look_at_all(std::move(paths), held);
+        std::ranges::move(more, std::back_inserter(found.sights));
+    }
+}
+
+Task<std::vector<SetRecord>> Search::hints_in(std::string place) {
+    std::vector<SetRecord> hints;
+    const auto drive = co_await drives_->open(std::move(place), false);
+    if (!drive) co_return hints;
+    (*drive)->guard(options_->hang_limit);
+    runtime::Disk* const disk = &(*drive)->disk();
+    auto dirs = co_await disk->list("");
+    if (!dirs) co_return hints;
+    dirs->resize(std::min(dirs->size(), kMostPlaces));
+    dirs->insert(dirs->begin(), "");
+    // Deeper, if it is laid out like the first disk.
+    const std::string& first = options_->paths.front();
+    for (std::size_t at = first.find('/', 1); at != std::string::npos;
+         at = first.find('/', at + 1)) {
+        dirs->push_back(first.substr(at + 1));
+    }
+    for (const std::string& dir : *dirs) {
+        // Another user of the machine must not lead the node to a store of theirs.
+        const auto inode = co_await disk->inode(path_in(dir, kLabelFile));
+        if (!inode || inode->is_foreign) continue;
+        const auto label = co_await read_label(disk, path_in(dir, kLabelFile));
+        if (label && knows_a_named_path(label->record())) hints.push_back(label->record());
+    }
+    co_return hints;
+}
+
+// The named disk may be dead, unmounted, or an image from before the node had others.
+Task<Result<Survey>> Search::search_machine(std::vector<Sight> named) {
+    std::vector<std::string> places = drives_->mount_points();
+    places.resize(std::min(places.size(), kMostPlaces));
+    places.push_back(folder_above(options_->paths.front()));
+    std::vector<Task<std::vector<SetRecord>>> tasks;
+    for (const std::string& place : places) {
+        if (!std::ranges::contains(options_->paths, place)) tasks.push_back(hints_in(place));
+    }
+    const auto lists = co_await runtime::when_all(std::move(tasks));
+    std::map<std::string, SetRecord> hints;
+    for (const SetRecord& hint : std::views::join(lists)) {
+        if (hint.number() > 0 && is_later(hint, hints[hint.set_id()])) hints[hint.set_id()] = hint;
+    }
+    Survey chosen;
+    chosen.sights = named;
+    const Sight& first = named.front();
+    const bool has_node = std::ranges::contains(first.names, "hamster.format");
+    for (const auto& [id, hint] : hints) {
+        Survey found = co_await follow(named, hint, Seats());
+        if (!found.record || found.has_moved || (has_node && first.node != found.node)) continue;
+        if (chosen.record) {
+            co_return fail(
+                Code::kInvalid,
+                fmt::format(
+                    "the disks of two nodes remember {}: name those of this one with -disks",
+                    first.path));
+        }
+        chosen = std::move(found);
+    }
+    co_return chosen;
+}
+
+Task<Result<Survey>> Search::survey(std::optional<SetRecord> known, Seats held) {
+    std::vector<Sight> named = co_await look_at_all(options_->paths, held);
+    for (const Sight& sight : named) {
+        if (sight.drive && sight.error && sight.error->code == Code::kUnsupported)
+            co_return fail(*sight.error, sight.path);
+    }
+    if (!known) {
+        CO_TRY_ASSIGN(const Sight* const best, most_named(named));
+        if (best == nullptr || !best->label) co_return co_await search_machine(std::move(named));
+        known = best->label->record();
+    }
+    co_return co_await follow(std::move(named), std::move(*known), std::move(held));
+}
+
+Task<std::vector<std::string>> locate_disks(runtime::Drives* drives, SetOptions options) {
+    Search search(drives, &options);
+    const auto surveyed = co_await search.survey(std::nullopt);
+    const Survey found = surveyed.value_or(Survey());
+    std::vector<std::string> paths;
+    for (const Sight& sight : found.sights) {
+        if (found.record && identify(sight, *found.record, {}) != nullptr)
+            paths.push_back(sight.path);
+    }
+    co_return paths;
+}
+
+}  // namespace hamster::disks

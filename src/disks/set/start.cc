@@ -1,0 +1,252 @@
+#include "disks/set/start.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+#include "base/planted.h"
+#include "disks/set/intake.h"
+
+namespace hamster::disks {
+
+using proto::SetRecord;
+using runtime::Task;
+
+namespace {
+
+constexpr int kMostNamedPaths = 16;
+
+// A disk that has its label.
+struct Present {
+    SeatPtr seat;
+    proto::DiskLabel label;
+};
+
+// As cluster::is_other_file().
+bool was_copied(const Present& disk) {
+    const proto::FileBirth& then = disk.label.birth();
+    const proto::FileBirth& now = disk.seat->birth;
+    if (then.born_ns() != 0 && now.born_ns() != 0) return then.born_ns() != now.born_ns();
+    return (then.is_number_lasting() || now.is_number_lasting()) && then.number() != now.number();
+}
+
+Task<Result<void>> start_unlabelled(SetParts* set, std::vector<Sight> sights) {
+    const Sight& first = sights.front();
+    for (const Sight& sight : std::span(sights).subspan(1)) {
+        // Such a one may have the label that says that the first is out of date.
+        const bool is_unread = sight.error && sight.error->code != Code::kNotFound;
+        if (is_unread || (first.node.is_zero() && !sight.node.is_zero())) {
+            co_return fail(Code::kInvalid,
+                           fmt::format("{}: {}. Mend it, or start without it. The directory with "
+                                       "which a node began comes first",
+                                       sight.path, why_no_disk(sight, {})));
+        }
+        set->unused.push_back({sight.path, why_no_disk(sight, {})});
+    }
+    auto drive = co_await set->drives->open(first.path, set->options.may_make);  // not guarded
+    CO_TRY(drive);
+    const auto label = co_await read_label(&(*drive)->disk(), std::string(kLabelFile));
+    if (label && label->record().number() == 0 && set->options.may_make) {
+        auto done = co_await lock_drive(*drive);
+        if (done) done = co_await (*drive)->disk().remove(std::string(kLabelFile));
+        if (done) done = co_await (*drive)->disk().sync_dir("");
+        CO_TRY(done);
+    } else if (label || label.error().code != Code::kNotFound) {
+        if (!label && label.error().code != Code::kCorrupt)
+            co_return std::unexpected(first.error.value_or(label.error()));
+        co_return fail(Code::kCorrupt,
+                       fmt::format("{} is one of several directories of a node, and its label does "
+                                   "not lead to the others: name them with -disks",
+                                   first.path));
+    }
+    auto seat = std::make_shared<Seat>();
+    seat->drive = std::move(*drive);
+    seat->number = 1;
+    seat->role = Role::kMirror;
+    SetRecord record;
+    record.add_disks()->set_number(1);
+    describe(*seat->drive, record.mutable_disks(0));
+    record.set_last_number(1);
+    record.add_counted(1);
+    record.add_mirrors(1);
+    set->node = first.node;
+    set->ledger.resume(std::move(record));
+    set->ledger.seat(seat);
+    set->disk.place_store(seat);
+    co_return Result<void>{};
+}
+
+// Of two copies of a disk, a named one counts.
+Result<std::map<std::string, const Sight*>> sights_by_key(SetParts* set,
+                                                          const std::vector<Sight>& sights) {
+    const SetRecord& record = set->ledger.record();
+    std::map<std::string, const Sight*> found;
+    set->unused.clear();
+    for (const Sight& sight : sights) {
+        const bool is_named = std::ranges::contains(set->options.paths, sight.path);
+        const Entry* const entry = identify(sight, record, {});
+        if (entry == nullptr) {
+            if (is_named) set->unused.push_back({sight.path, why_no_disk(sight, record)});
+            continue;
+        }
+        const Sight*& first = found[entry->key()];
+        if (first == nullptr) first = &sight;
+        if (first != &sight && is_named == std::ranges::contains(set->options.paths, first->path)) {
+            return fail(
+                Code::kInvalid,
+                fmt::format("{} and {} both have the label of disk d{}: one is a copy, or both are "
+                            "the same directory. Take one away. Nothing has been changed",
+                            first->path, sight.path, entry->number()));
+        }
+    }
+    return found;
+}
+
+Task<Result<std::vector<Present>>> seat_labelled(SetParts* set, std::vector<Sight> sights,
+                                                 bool has_run) {
+    const SetRecord record = set->ledger.record();
+    CO_TRY_ASSIGN(const auto found, sights_by_key(set, sights));
+    std::vector<Present> present;
+    for (const Entry& entry : record.disks()) {
+        set->ledger.unseat(entry.key());
+        if (!found.contains(entry.key())) {
+            set->note_absence(entry, sights);
+            continue;
+        }
+        const Sight& sight = *found.at(entry.key());
+        auto seat = co_await seat_again(sight, entry, record);
+        if (!seat && seat.error().code == Code::kConflict && !has_run)
+            co_return std::unexpected(seat.error());
+        if (!seat) {
+            set->absences[entry.key()] = {seat.error().context, false};
+            continue;
+        }
+        present.push_back({*seat, sight.label.value_or(proto::DiskLabel())});
+        // A mirror gets each record before the next one is written. Else it was set back.
+        const bool is_current = std::ranges::contains(record.mirrors(), entry.number()) &&
+                                present.back().label.record().number() + 1 >= record.number();
+        if (is_current) (*seat)->role = Role::kMirror;
+        set->ledger.seat(*seat);
+    }
+    co_return present;
+}
+
+std::unexpected<Error> too_few_disks(SetParts* set) {
+    const SetRecord& record = set->ledger.record();
+    std::string missing;
+    for (const Entry& entry : record.disks()) {
+        if (set->working(entry.key())) continue;
+        missing += fmt::format("d{} ({}{}): {}. ", entry.number(), entry.path(),
+                               entry.serial().empty() ? "" : ", serial " + entry.serial(),
+                               set->absences[entry.key()].why);
+    }
+    return fail(
+        Code::kPrecondition,
+        fmt::format("this node finds {} of its {} disks, and the metadata there {} out of date. "
+                    "{}All data is kept. Bring the other disks back. If they are lost for good, "
+                    "run `hamster recover -lost-disks` with the same -data-dir and -disks",
+                    set->ledger.seats().size(), record.disks_size(),
+                    set->ledger.seats(Role::kMirror).empty() ? "is" : "may be", missing));
+}
+
+// The new era outranks whatever the absent disks have. They count again when they are back.
+Task<Result<void>> accept_what_is_left(SetParts* set) {
+    const auto ranked = co_await rank_mirrors(set->ledger.seats());
+    if (ranked.empty()) co_return fail(Code::kIo, "no disk of this node can be read");
+    if (set->ledger.seats(Role::kMirror).empty()) ranked.front().seat->role = Role::kMirror;
+    SetRecord record = set->ledger.record();
+    record.set_era(std::max(record.era() + 1, set->process->clock.unix_ms()));
+    record.set_may_be_stale(true);
+    const Numbers there = numbers_of(set->ledger.seats());
+    const Numbers mirrors = numbers_of(set->ledger.seats(Role::kMirror));
+    record.mutable_counted()->Assign(there.begin(), there.end());
+    record.clear_counted_before();
+    record.mutable_mirrors()->Assign(mirrors.begin(), mirrors.end());
+    set->ledger.resume(std::move(record));
+    co_return Result<void>{};
+}
+
+Task<void> believe_first_log(Ledger* ledger) {
+    auto ranked = co_await rank_mirrors(ledger->seats());
+    std::ranges::sort(
+        ranked, {}, [](const Standing& one) { return std::pair(!one.has_log, one.seat->number); });
+    for (const Standing& one : ranked)
+        one.seat->role = &one == ranked.data() ? Role::kMirror : Role::kNone;
+}
+
+// One disk that was copied to a new drive does not make the node a copy.
+Task<Result<void>> write_first_records(SetParts* set, std::vector<Present> present,
+                                       bool has_moved) {
+    const bool is_copy = 2 * std::ranges::count_if(present, was_copied) > std::ssize(present);
+    // A label forgets that it is a copy only together with a record that knows it.
+    const auto swap_births = [&present] {
+        for (Present& disk : present) disk.seat->birth.Swap(disk.label.mutable_birth());
+    };
+    swap_births();
+    auto repeated = co_await set->ledger.repeat();
+    swap_births();
+    CO_TRY(repeated);
+    Ledger::Change how = [&](SetRecord* record) {
+        if (is_copy) *record->mutable_birth() = new_birth(&set->process->random);
+        if (has_moved) {
+            for (Entry& entry : *record->mutable_disks()) entry.set_is_elsewhere(true);
+            if (is_copy && record->has_fast()) record->mutable_fast()->set_is_elsewhere(true);
+            record->clear_named();
+        }
+        const std::uint64_t first = sum_of(set->options.paths.front());
+        if (std::ranges::contains(record->named(), first)) return;
+        if (record->named_size() >= kMostNamedPaths) record->mutable_named()->RemoveLast();
+        record->add_named(first);
+    };
+    co_return co_await set->ledger.change(std::move(how));
+}
+
+Task<Result<void>> start_labelled(SetParts* set, Survey found, SetRecord newest) {
+    Ledger& ledger = set->ledger;
+    const bool has_run = ledger.has_labels();
+    ledger.resume(newest);
+    if (!found.node.is_zero()) set->node = found.node;
+    auto present = co_await seat_labelled(set, found.sights, has_run);
+    CO_TRY(present);
+    // The start of another process would have left its record on one of any half of the disks.
+    const Numbers there = numbers_of(ledger.seats());
+    const bool are_enough = ledger.has_written(newest) ? suffices_to_write(newest, there)
+                                                       : suffices_to_start(newest, there);
+    Result<void> done;
+    if (!are_enough || ledger.seats(Role::kMirror).empty()) {
+        if (!set->options.accepts_too_few || has_run) co_return too_few_disks(set);
+        done = co_await accept_what_is_left(set);
+    }
+    if (base::planted(base::Bug::kStaleMirror)) co_await believe_first_log(&ledger);
+    if (done) done = co_await write_first_records(set, std::move(*present), found.has_moved);
+    const bool lacks_store =
+        !set->working(newest.store_key()) && newest.store_key() != newest.set_id();
+    if (done) done = co_await set->resync.level_mirrors(lacks_store);
+    CO_TRY(done);
+    for (const Sight& sight : found.sights) {
+        const Entry* const entry = identify(sight, ledger.record(), set->node);
+        if (sight.label || entry == nullptr || set->working(entry->key())) continue;
+        (void)co_await take_back(set, sight, *entry);  // or it stays out
+    }
+    co_return done;
+}
+
+}  // namespace
+
+Task<Result<void>> start_set(SetParts* set) {
+    std::optional<SetRecord> newest;
+    if (set->ledger.has_labels()) newest = set->ledger.record();
+    auto surveyed = co_await set->search.survey(newest, set->ledger.seats());
+    CO_TRY_ASSIGN(Survey found, surveyed);
+    if (found.record && (!newest || is_later(*found.record, *newest))) newest = found.record;
+    if (newest) co_return co_await start_labelled(set, std::move(found), std::move(*newest));
+    found.sights.resize(set->options.paths.size());
+    const bool has_node = std::ranges::contains(found.sights.front().names, "hamster.format");
+    const bool has_several = found.sights.size() > 1 || !set->options.fast_dir.empty();
+    const bool is_new = set->options.may_make && !has_node && has_several;
+    auto starting = is_new ? found_set(set, std::move(found.sights))
+                           : start_unlabelled(set, std::move(found.sights));
+    co_return co_await std::move(starting);
+}
+
+}  // namespace hamster::disks
