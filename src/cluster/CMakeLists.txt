@@ -2,6 +2,7 @@ hamster_room(cluster
     SOURCES
         cluster.cc
         forming/forming_policy.cc forming/lobby.cc forming/peer_desk.cc forming/peer_list.cc forming/peer_talk.cc
+        layout/disk_facts.cc layout/disk_roles.cc layout/disk_verbs.cc layout/drain_plan.cc
         layout/durability.cc layout/durability_keeper.cc
         layout/encryption_verbs.cc layout/layout_facts.cc layout/layout_keeper.cc layout/layout_policy.cc
         layout/crowding.cc layout/join_cost.cc layout/kept_shards.cc layout/layout_verbs.cc layout/outlook.cc
@@ -17,7 +18,7 @@ hamster_room(cluster
         transport/links.cc transport/port.cc transport/roster.cc transport/sightings.cc
         trust/root_keys.cc trust/rotation_keeper.cc trust/rotation_part.cc trust/rotation_policy.cc
         trust/secret_spare.cc trust/secrets.cc trust/trust.cc
-    COLD . BUT transport/|membership/witness.cc|layout/durability.cc|layout/layout_facts|layout/layout_policy|layout/outlook
+    COLD . BUT transport/|membership/witness.cc|layout/durability.cc|layout/disk_(facts|roles)|layout/layout_facts|layout/layout_policy|layout/outlook
     DEPS hamster_meta hamster_placement hamster_rpc hamster_objects)
 hamster_test(cluster
     SOURCES

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/assert.h"
+#include "placement/domains.h"
 #include "placement/tree.h"
 #include "placement/usable.h"
 
@@ -82,24 +83,20 @@ void prefer_survivors(Candidates* all, std::span<const Node> disks, std::string 
                       std::uint32_t Survival::* count) {
     std::set<std::string_view> names;
     for (const Node& disk : disks) names.insert(disk.*domain);
-    const bool has_it = std::ranges::any_of(
-        *all, [count](const Candidate& one) { return one.is_current && one.survives.*count > 0; });
-    const std::uint64_t least = names.size() == 2 && !has_it ? most_bytes(*all) / 5 * 2 : 0;
-    prefer(all,
-           [=](const Candidate& one) { return one.survives.*count > 0 && one.bytes >= least; });
+    const auto current = std::ranges::find_if(*all, &Candidate::is_current);
+    const std::uint32_t has = current == all->end() ? 0 : current->survives.*count;
+    const std::uint64_t least = names.size() == 2 && has == 0 ? most_bytes(*all) / 5 * 2 : 0;
+    prefer(all, [=](const Candidate& one) {
+        return one.survives.*count >= std::max(has, 1U) && one.bytes >= least;
+    });
 }
 
 std::uint32_t groups_to_spare(const Tree& tree, const std::set<GroupIndex>& groups,
                               std::uint32_t spare) {
-    std::multiset<std::uint32_t, std::greater<>> largest_first;
-    for (const GroupIndex group : groups) largest_first.insert(tree[group].most);
-    std::uint32_t lost = 0;
-    for (const std::uint32_t slots : largest_first) {
-        if (slots > spare) break;
-        spare -= slots;
-        ++lost;
-    }
-    return lost;
+    std::vector<std::uint32_t> slots;
+    slots.reserve(groups.size());
+    for (const GroupIndex group : groups) slots.push_back(tree[group].most);
+    return may_go(std::move(slots), spare);
 }
 
 }  // namespace

@@ -1,32 +1,19 @@
 #include "placement/tolerance.h"
 
 #include <algorithm>
-#include <functional>
 #include <limits>
 #include <map>
 #include <string_view>
 
 #include "base/assert.h"
 #include "base/partitions.h"
+#include "placement/domains.h"
 
 namespace hamster::placement {
 
 namespace {
 
 using Counts = std::vector<std::uint32_t>;
-
-// So many of the groups with these numbers of slots may go, the largest first, without losing more
-// than `spare` slots.
-std::uint32_t may_go(Counts counts, std::uint32_t spare) {
-    std::ranges::sort(counts, std::greater());
-    std::uint32_t groups = 0;
-    for (const std::uint32_t count : counts) {
-        if (count > spare) break;
-        spare -= count;
-        ++groups;
-    }
-    return groups;
-}
 
 using Known = std::map<DiskId, const Node*>;
 

@@ -56,13 +56,13 @@ std::map<std::string, std::uint32_t> most_shards(const placement::Table& table,
                                                  DomainField field, placement::Profile profile) {
     HAMSTER_ASSERT(profile.width() <= table.width, profile.width(), table.width);
     std::map<std::string, std::uint32_t> most;
-    std::map<base::NodeId, std::uint32_t*> most_of;
+    std::map<base::DiskId, std::uint32_t*> most_of;
     for (const placement::Node& node : nodes) most_of[node.id] = &most[node.*field];
     std::vector<std::uint32_t*> seen;
     seen.reserve(profile.width());
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         seen.clear();
-        for (const base::NodeId& id : table.of(partition).first(profile.width())) {
+        for (const base::DiskId& id : table.of(partition).first(profile.width())) {
             const auto found = most_of.find(id);
             if (found == most_of.end()) continue;
             seen.push_back(found->second);

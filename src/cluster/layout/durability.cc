@@ -5,6 +5,7 @@
 #include <bit>
 #include <bitset>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <utility>
 
@@ -18,27 +19,33 @@ namespace {
 
 using SlotBits = std::uint64_t;  // bit i: slot i
 
-// Nodes, hosts, zones.
-constexpr std::size_t kDomainKinds = 3;
+// Nodes, hosts, zones, devices.
+constexpr std::size_t kDomainKinds = 4;
+constexpr std::size_t kDevices = 3;
 
-// A member, and the numbers of its node, its host and its zone.
+// A disk, and the numbers of its domains.
 struct Domains {
     std::array<std::size_t, kDomainKinds> numbers{};
     bool is_up = false;
     std::bitset<base::kPartitions> lacks;  // partitions in which it may lack any shard
 };
-using DomainsByNode = std::map<base::NodeId, Domains>;
+using DomainsByDisk = std::map<base::DiskId, Domains>;
 
-// A host or zone has the number of its first member.
-DomainsByNode domains_of(const std::vector<ShardHolder>& members) {
-    DomainsByNode all;
+// A domain has the number of its first disk.
+DomainsByDisk domains_of(const std::vector<ShardHolder>& members) {
+    DomainsByDisk all;
+    std::map<base::NodeId, std::size_t> nodes;
+    std::map<base::DiskId, std::size_t> devices;
     std::map<std::string_view, std::size_t> hosts;
     std::map<std::string_view, std::size_t> zones;
     for (std::size_t i = 0; i < members.size(); ++i) {
         const ShardHolder& member = members[i];
         Domains& domains = all[member.id];
-        domains.numbers = {i, member.host.empty() ? i : hosts.emplace(member.host, i).first->second,
-                           zones.emplace(member.zone, i).first->second};
+        const std::size_t node = nodes.emplace(member.node, i).first->second;
+        domains.numbers = {node,
+                           member.host.empty() ? node : hosts.emplace(member.host, i).first->second,
+                           zones.emplace(member.zone, i).first->second,
+                           devices.emplace(member.device, i).first->second};
         domains.is_up = member.is_up;
         for (const std::uint32_t partition : member.gaps.partitions()) {
             if (partition < base::kPartitions) domains.lacks.set(partition);
@@ -54,19 +61,19 @@ SlotBits first_slots(std::uint64_t count) {
 // Which slots of one partition are there, and which of them go with each node, host and zone.
 class Exposure {
   public:
-    explicit Exposure(const DomainsByNode* members) : members_(members) {}
+    explicit Exposure(const DomainsByDisk* members) : members_(members) {}
 
     void begin(std::uint16_t partition) {
         partition_ = partition;
         known_ = away_ = unsure_ = 0;
         for (auto& shares : shares_) shares.clear();
     }
-    // The shards of the slot are on this node, or on another one that is added for the same slot.
-    void add(std::size_t slot, const base::NodeId& node) {
+    // The shards of the slot are on this disk, or on another one that is added for the same slot.
+    void add(std::size_t slot, const base::DiskId& disk) {
         const SlotBits bit = SlotBits{1} << slot;
         unsure_ |= known_ & bit;
         known_ |= bit;
-        const auto found = members_->find(node);
+        const auto found = members_->find(disk);
         if (found == members_->end()) {
             away_ |= bit;
             return;
@@ -85,18 +92,10 @@ class Exposure {
     [[nodiscard]] SlotBits unsure() const { return unsure_; }
 
     // So many domains of this kind may fail, whichever they are, and `k` of `slots` are left.
-    [[nodiscard]] std::uint32_t survives(std::size_t kind, SlotBits slots, std::uint32_t k) const {
-        static_assert(kMostFailures == 2);
-        const std::vector<Share>& shares = shares_[kind];
-        std::uint32_t failures = kMostFailures;
-        for (std::size_t first = 0; first < shares.size(); ++first) {
-            const SlotBits left = slots & ~shares[first].slots;
-            if (std::cmp_less(std::popcount(left), k)) return 0;
-            for (std::size_t second = 0; second < first && failures > 1; ++second) {
-                if (std::cmp_less(std::popcount(left & ~shares[second].slots), k)) failures = 1;
-            }
-        }
-        return failures;
+    [[nodiscard]] std::uint32_t survives(std::size_t kind, SlotBits slots, std::uint32_t k,
+                                         std::uint32_t most) const {
+        while (most > 0 && !bears(shares_[kind], slots, k, most)) --most;
+        return most;
     }
 
   private:
@@ -104,6 +103,16 @@ class Exposure {
         std::size_t domain = 0;
         SlotBits slots = 0;
     };
+    // Whether `k` of `slots` are left after any `failures` of these domains, or fewer.
+    static bool bears(std::span<const Share> shares, SlotBits slots, std::uint32_t k,
+                      std::uint32_t failures) {
+        if (std::cmp_less(std::popcount(slots), k)) return false;
+        for (std::size_t i = 0; failures > 0 && i < shares.size(); ++i) {
+            if ((slots & shares[i].slots) == 0) continue;
+            if (!bears(shares.first(i), slots & ~shares[i].slots, k, failures - 1)) return false;
+        }
+        return true;
+    }
     Share& share_of(std::size_t kind, std::size_t domain) {
         for (Share& share : shares_[kind]) {
             if (share.domain == domain) return share;
@@ -111,7 +120,7 @@ class Exposure {
         return shares_[kind].emplace_back(domain, 0);
     }
 
-    const DomainsByNode* members_;
+    const DomainsByDisk* members_;
     std::uint16_t partition_ = 0;
     SlotBits known_ = 0;
     SlotBits away_ = 0;
@@ -133,6 +142,11 @@ class DurabilitySum {
             for (std::uint32_t i = 0; i <= kMostFailures; ++i) domain->add_survives();
             domain->set_planned(kMostFailures);
         }
+        if (!facts->metadata) return;
+        domains_.push_back(sum_.mutable_disks());
+        for (std::uint32_t i = 0; i <= kMostDiskFailures; ++i) domains_[kDevices]->add_survives();
+        domains_[kDevices]->set_planned(std::min(kMostDiskFailures, facts->metadata->planned));
+        most_devices_ = std::min(kMostDiskFailures, facts->metadata->now);
     }
 
     void begin(std::uint16_t partition) {
@@ -141,9 +155,9 @@ class DurabilitySum {
         placed_.begin(partition);
         for (std::size_t i = 0; i < places.nodes.size(); ++i) placed_.add(i, places.nodes[i]);
         const SlotBits slots = first_slots(facts_->profile.width());
-        for (std::size_t kind = 0; kind < kDomainKinds; ++kind) {
-            const std::uint32_t planned = placed_.survives(kind, slots, facts_->profile.k);
-            domains_[kind]->set_planned(std::min(domains_[kind]->planned(), planned));
+        for (std::size_t kind = 0; kind < domains_.size(); ++kind) {
+            const std::uint32_t most = domains_[kind]->planned();
+            domains_[kind]->set_planned(placed_.survives(kind, slots, facts_->profile.k, most));
         }
         for (const auto& source : places.sources) placed_.add(source.slot.value, source.node);
     }
@@ -153,7 +167,8 @@ class DurabilitySum {
         const meta::BlobKind& blob = count.kind;
         if (blob.holder) {
             held_.begin(partition_);
-            held_.add(0, blob.holder->is_zero() ? facts_->founder : *blob.holder);
+            held_.add(0,
+                      base::first_disk_of(blob.holder->is_zero() ? facts_->founder : *blob.holder));
         }
         const Exposure& exposure = blob.holder ? held_ : placed_;
         const SlotBits written = first_slots(std::uint64_t{blob.k} + blob.m) & ~blob.missing;
@@ -163,8 +178,9 @@ class DurabilitySum {
             add_to(sum_.mutable_unreadable(), count);
             return;
         }
-        for (std::size_t kind = 0; kind < kDomainKinds; ++kind) {
-            const std::uint32_t failures = exposure.survives(kind, slots, blob.k);
+        for (std::size_t kind = 0; kind < domains_.size(); ++kind) {
+            const std::uint32_t most = kind == kDevices ? most_devices_ : kMostFailures;
+            const std::uint32_t failures = exposure.survives(kind, slots, blob.k, most);
             add_to(domains_[kind]->mutable_survives(static_cast<int>(failures)), count);
         }
     }
@@ -178,17 +194,18 @@ class DurabilitySum {
     }
 
     const DurabilityFacts* facts_;
-    const DomainsByNode members_;
+    const DomainsByDisk members_;
     std::uint16_t partition_ = 0;
     Exposure placed_;
     Exposure held_;  // of blobs that are not placed
     proto::Durability sum_;
-    const std::array<proto::Durability::Domain*, kDomainKinds> domains_;
+    std::vector<proto::Durability::Domain*> domains_;  // by kind
+    std::uint32_t most_devices_ = 0;                   // that the metadata survives
 };
 
 // A node also names shards that it was asked for and need not have, such as those that have not
 // moved to it yet. These do not count.
-Result<void> add_gap(const meta::View& view, const base::NodeId& node,
+Result<void> add_gap(const meta::View& view, const base::DiskId& disk,
                      const proto::ShardGaps::Shard& gap, DurabilityFacts* facts) {
     const auto id = base::BlobId::from_bytes(gap.blob_id());
     if (!id || gap.slot() >= meta::kMaxSlots) return {};
@@ -198,11 +215,11 @@ Result<void> add_gap(const meta::View& view, const base::NodeId& node,
     if (!row) return {};
     const std::optional<meta::BlobCount> count = meta::count_of(*row);
     if (!count) return {};
-    const std::vector<base::NodeId> places =
+    const std::vector<base::DiskId> places =
         meta::places_of(*row, (*facts->places)[base::partition_of(*id)],
                         base::Slot{static_cast<std::uint8_t>(gap.slot())}, facts->founder);
     const bool is_beyond_repair = gap.kind() == proto::ShardGaps::Shard::BEYOND_REPAIR;
-    const bool is_its = std::ranges::find(places, node) != places.end();
+    const bool is_its = std::ranges::find(places, disk) != places.end();
     const bool is_on_its_way = gap.kind() == proto::ShardGaps::Shard::ABSENT && places.size() > 1;
     if (!is_beyond_repair && (!is_its || is_on_its_way)) return {};
     DamagedBlob& damaged = facts->damaged[*id];
@@ -259,10 +276,10 @@ proto::Durability::Amount newly_unreadable(DurabilityFacts facts,
                                            const std::set<base::NodeId>& gone) {
     // A node that may lack any shard of a partition may also have the one that a read needs.
     for (ShardHolder& member : facts.members) {
-        if (gone.contains(member.id)) member.gaps.clear_partitions();
+        if (gone.contains(member.node)) member.gaps.clear_partitions();
     }
     const proto::Durability::Amount before = durability_of(facts).unreadable();
-    for (ShardHolder& member : facts.members) member.is_up &= !gone.contains(member.id);
+    for (ShardHolder& member : facts.members) member.is_up &= !gone.contains(member.node);
     proto::Durability::Amount more = durability_of(facts).unreadable();
     more.set_blobs(more.blobs() - before.blobs());
     more.set_bytes(more.bytes() - before.bytes());

@@ -1,4 +1,4 @@
-// How many more failures of nodes, hosts and zones the stored blobs survive (docs/adr/0036).
+// How many more failures of disks, nodes, hosts and zones the stored blobs survive (docs/adr/0036).
 //
 // Invariant: no blob is counted as safer than the facts prove. A shard of a slot that moves may be
 // on the slot's node or on any of its sources, so it counts only while all of these are up, and
@@ -8,12 +8,14 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/result.h"
+#include "cluster/layout/disk_facts.h"
 #include "erasure/codec.h"
 #include "meta/replica/blob_census.h"
 #include "meta/view/view.h"
@@ -21,19 +23,22 @@
 
 namespace hamster::cluster {
 
-// Failures beyond this are not told apart. No profile has more parity shards.
+// Failures beyond these are not told apart. No profile has more parity shards than the second.
 inline constexpr std::uint32_t kMostFailures = 2;
+inline constexpr std::uint32_t kMostDiskFailures = 3;
 
 // So begins `Durability.unknown` if the rows could not be read. Other nodes know it by these words.
 inline constexpr std::string_view kCountHasFailed = "the leader cannot count the objects: ";
 
-// A member, as the leader sees it.
+// A disk of a member, as the leader sees it.
 struct ShardHolder {
-    base::NodeId id;
+    base::DiskId id;
     std::string host;  // empty: a host of its own
     std::string zone;  // empty: one zone with all others that name none
     bool is_up = false;
     proto::ShardGaps gaps{};
+    base::NodeId node = base::node_of_first(id);
+    base::DiskId device = id;  // equal for disks that fail together
 };
 
 // A blob of which nodes have lost shards.
@@ -51,6 +56,8 @@ struct DurabilityFacts {
     base::NodeId founder{};
     erasure::Profile profile{};  // of new blobs
     std::map<base::BlobId, DamagedBlob> damaged{};
+    // A blob is of no use without its row. Nullopt: each node has one disk, so none are counted.
+    std::optional<MetadataMargin> metadata{};
 };
 
 // Adds what comes from the rows; `places` only if it is null. `view` must be of the same moment as

@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/partitions.h"
 #include "base/planted.h"
+#include "meta/schema/disks.h"
 
 namespace hamster::cluster {
 
@@ -90,17 +92,40 @@ void DurabilityKeeper::answer(const NodeId& from, const proto::HealthRequest& re
         return std::cmp_greater(domain.survives_size(), kMostFailures);
     };
     if (from == replica_->driver().core().leader() && is_whole(told.nodes()) &&
-        is_whole(told.hosts()) && is_whole(told.zones())) {
+        is_whole(told.hosts()) && is_whole(told.zones()) &&
+        (!told.has_disks() || std::cmp_greater(told.disks().survives_size(), kMostDiskFailures))) {
         publish(told);
     }
 }
 
 void DurabilityKeeper::hear(const NodeId& node, proto::Health* health) {
+    heard_[node] = gaps_in(health);
+}
+
+DurabilityKeeper::Heard DurabilityKeeper::gaps_in(proto::Health* health) {
     const proto::Repair& repair = health->repair();
     const bool has_gaps =
         repair.missing().blobs() > 0 || repair.damaged().blobs() > 0 || repair.beyond_repair() > 0;
-    heard_[node] = {health->gaps(), has_gaps && !health->has_gaps()};
+    Heard heard{health->gaps(), has_gaps && !health->has_gaps()};
     health->clear_gaps();
+    for (proto::DiskHealth& disk : *health->mutable_disks()) {
+        heard.by_disk[meta::disk_id_of(disk.disk())] = disk.gaps();
+        disk.clear_gaps();
+    }
+    return heard;
+}
+
+DurabilityKeeper::Heard DurabilityKeeper::own_gaps() const {
+    proto::Health health = host_->health();
+    *health.mutable_gaps() = host_->gaps();
+    return gaps_in(&health);
+}
+
+std::optional<MetadataMargin> DurabilityKeeper::margin() const {
+    const Facts seen = seen_();
+    const auto has_one = [](const NodeFacts& node) { return node.disks.empty(); };
+    if (std::ranges::all_of(seen.nodes, has_one)) return std::nullopt;
+    return metadata_margin(seen);
 }
 
 void DurabilityKeeper::publish(proto::Durability result) {
@@ -131,30 +156,44 @@ Result<std::vector<ShardHolder>> DurabilityKeeper::members() const {
         // A node that returns after a recovery has no rows, so it cannot say what it lacks.
         const bool is_up =
             (node.reachable && !node.is_returning) || base::planted(base::Bug::kDownCounted);
-        ShardHolder& member = all.emplace_back(node.id, node.host, node.zone, is_up);
-        if (node.id == seen.leader) member.gaps = host_->gaps();
-        if (node.id == seen.leader || !is_up) continue;
-        const auto heard = heard_.find(node.id);
-        if (heard == heard_.end()) {
-            return fail(Code::kUnavailable,
-                        "the leader has not heard from " + label(node) + " yet");
+        Heard heard;
+        if (node.id == seen.leader) {
+            heard = own_gaps();
+        } else if (is_up) {
+            const auto found = heard_.find(node.id);
+            if (found == heard_.end()) {
+                return fail(Code::kUnavailable,
+                            "the leader has not heard from " + label(node) + " yet");
+            }
+            heard = found->second;
         }
-        if (heard->second.has_unnamed_gaps) {
+        if (heard.has_unnamed_gaps) {
             return fail(Code::kUnavailable,
                         label(node) + " lacks shards, and its release does not say which");
         }
-        member.gaps = heard->second.gaps;
-    }
-    for (std::size_t i = 0; i < all.size(); ++i) {
-        if (has_failed_disk(seen.nodes[i])) doubt_every_shard(&all[i].gaps);
+        if (node.disks.empty()) {
+            if (has_failed_disk(node)) doubt_every_shard(&heard.gaps);
+            all.push_back({base::first_disk_of(node.id), node.host, node.zone, is_up, heard.gaps});
+        }
+        for (const DiskFacts& disk : node.disks) {
+            const auto its = heard.by_disk.find(disk.id);
+            all.push_back({disk.id, node.host, node.zone, is_up && disk.is_in_use,
+                           its == heard.by_disk.end() ? heard.gaps : its->second, node.id,
+                           disk.device});
+        }
     }
     return all;
 }
 
 std::map<NodeId, proto::ShardGaps> DurabilityKeeper::gaps() const {
+    const auto merged = [](const Heard& heard) {
+        proto::ShardGaps sum = heard.by_disk.empty() ? heard.gaps : proto::ShardGaps();
+        for (const auto& [disk, its] : heard.by_disk) sum.MergeFrom(its);
+        return sum;
+    };
     std::map<NodeId, proto::ShardGaps> all;
-    for (const auto& [node, heard] : heard_) all[node] = heard.gaps;
-    all[seen_().leader] = host_->gaps();
+    for (const auto& [node, heard] : heard_) all[node] = merged(heard);
+    all[seen_().leader] = merged(own_gaps());
     return all;
 }
 
@@ -165,6 +204,8 @@ DurabilityKeeper::Inputs DurabilityKeeper::inputs_of(
         inputs.members.append(member.id.view()).push_back(member.is_up ? '+' : '-');
         member.gaps.AppendToString(&inputs.members);
     }
+    if (const auto metadata = margin())
+        inputs.members += fmt::format("{}/{}", metadata->now, metadata->planned);
     return inputs;
 }
 
@@ -173,6 +214,7 @@ Task<Result<DurabilityFacts>> DurabilityKeeper::read_facts(std::vector<ShardHold
     const meta::View view = replica_->here();
     CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
     DurabilityFacts facts{std::move(members), replica_->census().counts()};
+    facts.metadata = margin();
     if (layout.version() == places_version_) facts.places = places_;
     auto work = [view, &facts] { return add_rows(view, &facts); };
     const Result<void> added = co_await runtime::run_blocking(&control_->pool, std::move(work),

@@ -51,6 +51,8 @@ class DurabilityKeeper {
     struct Heard {
         proto::ShardGaps gaps;
         bool has_unnamed_gaps = false;  // of an older release, which only says how many
+        std::map<base::DiskId, proto::ShardGaps>
+            by_disk{};  // in place of `gaps`, if it tells of disks
     };
     // What a result follows from.
     struct Inputs {
@@ -64,6 +66,10 @@ class DurabilityKeeper {
         runtime::Time at;
     };
 
+    // Takes the gaps out of `health`.
+    static Heard gaps_in(proto::Health* health);
+    [[nodiscard]] Heard own_gaps() const;
+    [[nodiscard]] std::optional<MetadataMargin> margin() const;
     jobs::Step count(jobs::Job* job);
     jobs::Step renew();
     [[nodiscard]] Result<std::vector<ShardHolder>> members() const;

@@ -114,10 +114,21 @@ class Comparison {
                (has_zones ? ", " + some(tolerance.zones, "zone") : "");
     }
 
+    [[nodiscard]] std::string fewer_disks(Profile was, Profile is) const {
+        if (is.m >= was.m || !(now_->layout.lists_disks() || then_->layout.lists_disks()))
+            return {};
+        return fmt::format(
+            "  new objects survive the loss of\n    now   {} (profile {})\n    then  {} (profile "
+            "{})\n"
+            "    why   no profile with more parity fits these hosts and disks\n",
+            base::count_text(was.m, "disk"), placement::to_string(was),
+            base::count_text(is.m, "disk"), placement::to_string(is));
+    }
+
     [[nodiscard]] std::string objects(std::string_view which, Profile was, Profile is) const {
         const Tolerance now = now_->of_objects(was);
         const Tolerance then = then_->of_objects(is);
-        if (!is_less(then, now)) return {};
+        if (!is_less(then, now)) return fewer_disks(was, is);
         const DomainField field = field_of(now, then);
         const auto [name, most] =
             largest(most_shards(then_->layout.table, then_->nodes, field, is));
@@ -144,6 +155,8 @@ std::string profile_advice(const Outlook& now, const LayoutNode& newcomer) {
         const Profile profile = profiles[i];
         const bool fits = profile.width() <= now.nodes.size() && profile.m >= now.layout.profile.m;
         if (!fits || profile == now.layout.pinned) continue;
+        // The cluster may not have the level for the others.
+        if (!now.layout.lists_disks() && !placement::is_on_node_ladder(profile)) continue;
         LayoutFacts layout = now.layout;
         layout.pinned = profile;
         const Outlook then = joined_by(settle(std::move(layout), now.stored), newcomer);
@@ -164,7 +177,7 @@ std::optional<LayoutNode> counterweight(const Outlook& outlook, const LayoutNode
     for (const placement::Node& node : outlook.nodes) {
         ++zones[node.zone];
         ++hosts[node.host];
-        taken.insert(node.id);
+        taken.insert(node.owner());
     }
     const auto rank = [&](const placement::Node& node) {
         return std::tuple(zones[node.zone], hosts[node.host], std::string_view(node.host));
@@ -209,7 +222,7 @@ std::string advice_for(const Outlook& now, const Outlook& then, const LayoutNode
                        const HasTime& has_time) {
     if (now.nodes.size() > kMostNodesForAdvice) return {};
     std::string advice = profile_advice(now, newcomer);
-    const auto replaced = std::ranges::find(now.nodes, newcomer.replaces, &placement::Node::id);
+    const auto replaced = std::ranges::find(now.nodes, newcomer.replaces, &placement::Node::owner);
     if (Comparison(&now, &then).keeps_what_is_new()) {
         advice +=
             "  - Go on, and run `hamster optimize` when all new nodes have joined. The stored "
@@ -218,7 +231,7 @@ std::string advice_for(const Outlook& now, const Outlook& then, const LayoutNode
         advice += fmt::format("  - Put this node where the one is that it replaces: on {}{}.\n",
                               domain_text(&placement::Node::host, replaced->host),
                               replaced->zone.empty() ? "" : " in zone " + replaced->zone);
-    } else {
+    } else if (!then.layout.lists_disks()) {
         advice += evenness_advice(now, newcomer, has_time);
     }
     return advice;
@@ -227,6 +240,8 @@ std::string advice_for(const Outlook& now, const Outlook& then, const LayoutNode
 }  // namespace
 
 bool may_cost(std::span<const proto::Node> members, const proto::Node& newcomer) {
+    const auto lists_disks = [](const proto::Node& node) { return !node.disks().empty(); };
+    if (lists_disks(newcomer) || std::ranges::any_of(members, lists_disks)) return true;
     std::set<std::string_view> hosts{newcomer.host()};
     std::set<std::string_view> zones{newcomer.zone()};
     for (const proto::Node& member : members) {
@@ -246,7 +261,7 @@ JoinCost join_cost(LayoutFacts layout, std::vector<Profile> stored, const Layout
     const Comparison both(&now, &then);
     JoinCost cost;
     cost.losses = both.new_objects() + both.stored_objects() + both.voters();
-    cost.must_ask = !cost.losses.empty() && now.nodes.size() >= kAsksFromNodes;
+    cost.must_ask = !cost.losses.empty() && now.layout.nodes.size() >= kAsksFromNodes;
     if (cost.must_ask && has_time) cost.advice = advice_for(now, then, newcomer, has_time);
     return cost;
 }

@@ -25,7 +25,8 @@ struct JoinCost {
 // Whether there is time for the advice that takes longest. Empty: no advice at all is wanted.
 using HasTime = std::function<bool()>;
 
-// False: the join costs nothing, because the nodes share one host or none, and so for zones. Quick.
+// False: the join costs nothing, because the nodes have one disk each and share one host or none,
+// and so for zones. Quick.
 bool may_cost(std::span<const proto::Node> members, const proto::Node& newcomer);
 
 // `newcomer`: its id is not zero and no member's. `stored`: the profiles of the objects that are

@@ -2,10 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <string_view>
 
 #include "base/partitions.h"
+#include "cluster/layout/disk_facts.h"
+#include "meta/schema/disks.h"
 
 namespace hamster::cluster {
 
@@ -13,9 +16,10 @@ namespace {
 
 constexpr std::string_view kRestoresShards = "is restoring shards";
 
-// Follows the name of the node. Empty: it has all its shards.
-std::string_view lack_of_shards(const proto::Health& health) {
-    const proto::Repair& repair = health.repair();
+// Follows the name of the disk. Empty: it has all its shards.
+std::string_view lack_of_shards(const proto::Health& health, const proto::DiskHealth& disk) {
+    if (!is_in_use(disk) && !health.disks().empty()) return "is out of use";
+    const proto::Repair& repair = disk.repair();
     if (repair.beyond_repair() > 0) return "has shards beyond repair";
     if (repair.missing().blobs() + repair.damaged().blobs() > 0) return kRestoresShards;
     // In these cases the counts are those of a walk before the mishap.
@@ -23,48 +27,94 @@ std::string_view lack_of_shards(const proto::Health& health) {
     if (past == proto::SetBack::LACKS_ENTRIES || past == proto::SetBack::LACKS_SHARDS) {
         return "was set back in time";
     }
-    if (!health.refusal().empty() && !health.refusal().ends_with("full")) {
-        return "has a disk that fails or hangs";
-    }
+    if (!is_in_use(disk)) return "has a disk that fails or hangs";
     if (health.wants_state() || !health.concerns().metadata_damage().empty()) {
         return "has damaged metadata";
     }
-    const bool is_known = health.has_repair() && repair.unchecked_percent() == 0;
+    const bool is_known = disk.has_repair() && repair.unchecked_percent() == 0;
     return is_known ? "" : "has not looked for all its shards yet";
 }
 
-}  // namespace
+using StatusMember = proto::ClusterStatus::Member;
 
-bool may_lack_shards(const proto::Health& health) { return !lack_of_shards(health).empty(); }
-
-bool may_hold_shards(const proto::Health& health) {
-    return !health.repair().has_held() || health.repair().held().blobs() > 0;
+bool has_slots(const StatusMember& member, const proto::Disk& disk) {
+    const auto found =
+        std::ranges::find(member.disks(), disk.disk_id(), &proto::DiskPlaces::disk_id);
+    return (found == member.disks().end() ? member.slots() : found->slots()) > 0;
 }
 
-std::string why_needed(const proto::ClusterStatus& status,
-                       const proto::ClusterStatus::Member& member) {
-    const bool is_drained = member.slots() == 0 && member.slots_owed() == 0 && member.blobs() == 0;
-    if (!is_drained || !may_hold_shards(member.health())) return {};
+// Empty: every slot is complete. `hint` follows if a disk is restoring shards.
+std::string why_incomplete(const proto::ClusterStatus& status, const std::string& hint) {
     if (status.layout().layout().version() == 0) return {};  // no shard has ever moved
     std::uint64_t slots = 0;
-    for (const proto::ClusterStatus::Member& other : status.members()) {
+    for (const StatusMember& other : status.members()) {
         if (other.slots() == 0) continue;
         slots += other.slots();
-        const std::string_view lack =
-            other.is_reachable() ? lack_of_shards(other.health()) : "is down";
-        // Each may wait for the other: repair gives nothing up while a member is silent.
-        if (lack == kRestoresShards && !member.is_reachable()) {
-            return fmt::format(
-                "{0} {1}. If that does not end, start {2}. Only if it is gone for good: `hamster "
-                "remove {2} -lost`",
-                other.node().name(), lack, member.node().name());
+        if (!other.is_reachable()) return other.node().name() + " is down";
+        for (const proto::Disk& disk : meta::disks_of(other.node())) {
+            if (!has_slots(other, disk)) continue;
+            const auto its = health_of_disk(other.node(), other.health(), meta::disk_id_of(disk));
+            const std::string_view lack = lack_of_shards(other.health(), its);
+            if (lack.empty()) continue;
+            return fmt::format("{} {}{}", meta::disk_name(other.node(), disk), lack,
+                               lack == kRestoresShards ? hint : "");
         }
-        if (!lack.empty()) return other.node().name() + " " + std::string(lack);
     }
     if (slots < std::uint64_t{status.layout().layout().width()} * base::partitions()) {
         return "the slots of a lost node have no new node yet";
     }
     return status.layout().slots_moving() > 0 ? "shards are being moved" : "";
+}
+
+bool holds_some(const proto::Repair& repair) {
+    return !repair.has_held() || repair.held().blobs() > 0;
+}
+
+}  // namespace
+
+bool may_lack_shards(const proto::Health& health) {
+    const auto lacks = [&health](const proto::DiskHealth& disk) {
+        return may_lack_shards(health, disk);
+    };
+    if (health.disks().empty()) return lacks(health_of_disk({}, health, {}));
+    return std::ranges::any_of(health.disks(), lacks);
+}
+
+bool may_hold_shards(const proto::Health& health) {
+    return holds_some(health.repair()) || !std::ranges::all_of(health.disks(), is_in_use);
+}
+
+bool may_lack_shards(const proto::Health& health, const proto::DiskHealth& disk) {
+    return !lack_of_shards(health, disk).empty();
+}
+
+bool may_hold_shards(const proto::DiskHealth& disk) {
+    return !is_in_use(disk) || holds_some(disk.repair());
+}
+
+std::string why_needed(const proto::ClusterStatus& status, const StatusMember& member) {
+    const bool is_drained = member.slots() == 0 && member.slots_owed() == 0 && member.blobs() == 0;
+    if (!is_drained || !may_hold_shards(member.health())) return {};
+    if (member.is_reachable()) return why_incomplete(status, "");
+    // Each may wait for the other: repair gives nothing up while a member is silent.
+    return why_incomplete(status, fmt::format(". If that does not end, start {0}. Only if it is "
+                                              "gone for good: `hamster remove {0} -lost`",
+                                              member.node().name()));
+}
+
+std::string why_disk_is_needed(const proto::ClusterStatus& status, const base::DiskId& disk) {
+    for (const StatusMember& member : status.members()) {
+        const auto row = meta::find_disk(member.node(), disk);
+        if (!row) continue;
+        const proto::DiskHealth its = health_of_disk(member.node(), member.health(), disk);
+        if (member.is_reachable() && !may_hold_shards(its)) return {};
+        if (is_in_use(its)) return why_incomplete(status, "");
+        return why_incomplete(status,
+                              fmt::format(". If that does not end, bring {0} back. Only if it is "
+                                          "gone for good: `hamster disk remove {0} -lost`",
+                                          meta::disk_name(member.node(), *row)));
+    }
+    return {};
 }
 
 }  // namespace hamster::cluster

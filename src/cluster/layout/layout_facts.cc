@@ -5,8 +5,11 @@
 
 #include "base/partitions.h"
 #include "cluster/layout/crowding.h"
+#include "cluster/layout/disk_facts.h"
 #include "objects/shape.h"
+#include "placement/ladder.h"
 #include "placement/profile.h"
+#include "placement/usable.h"
 
 namespace hamster::cluster {
 
@@ -46,6 +49,20 @@ Result<std::shared_ptr<const LayoutPlaces>> read_places(const meta::View& view,
     return read;
 }
 
+// In steps of a 256th of all capacity, so that the facts do not change with each write.
+StoredBytes rough_bytes(const LayoutRows& rows) {
+    std::uint64_t step = 1;
+    for (const auto& [id, entry] : rows.disks.all()) step += entry.disk.capacity_bytes() / 256;
+    const StoredBytes exact = stored_bytes(rows.geometries);
+    return {exact.bodies / step * step, exact.shards / step * step};
+}
+
+std::vector<placement::Node> disks_that_are(const LayoutRows& rows, const std::set<DiskId>& up) {
+    std::vector<placement::Node> disks = placement_disks(rows.nodes);
+    std::erase_if(disks, [&up](const placement::Node& disk) { return !up.contains(disk.id); });
+    return disks;
+}
+
 }  // namespace
 
 const proto::Node* LayoutRows::find(const NodeId& node) const {
@@ -55,19 +72,62 @@ const proto::Node* LayoutRows::find(const NodeId& node) const {
 
 // Before the first layout the founder has blobs that count as placed.
 bool LayoutRows::is_empty(const NodeId& node) const {
-    return !places->held.contains(node) && !places->owed.contains(node) && !blobs.contains(node);
+    return slots_on(node) == 0 && !blobs.contains(node);
 }
 
 std::uint32_t LayoutRows::slots_on(const NodeId& node) const {
-    const auto held = places->held.find(node);
-    const auto owed = places->owed.find(node);
+    const proto::Node* row = find(node);
+    if (row == nullptr) return slots_on_disk(base::first_disk_of(node));
+    std::uint32_t slots = 0;
+    for (const proto::Disk& one : meta::disks_of(*row))
+        slots += slots_on_disk(meta::disk_id_of(one));
+    return slots;
+}
+
+Result<meta::DiskMap::Entry> LayoutRows::disk(const DiskId& id) const {
+    if (const meta::DiskMap::Entry* entry = disks.find(id)) return *entry;
+    return fail(Code::kNotFound, "no member has disk " + id.hex() + ": see `hamster disk list`");
+}
+
+std::uint32_t LayoutRows::slots_on_disk(const DiskId& id) const {
+    const auto held = places->held.find(id);
+    const auto owed = places->owed.find(id);
     return (held == places->held.end() ? 0 : held->second) +
            (owed == places->owed.end() ? 0 : owed->second);
 }
 
+// Blobs that are not placed lie on the first disk of their node.
+std::uint64_t LayoutRows::blobs_on_disk(const DiskId& id) const {
+    const auto found = blobs.find(base::node_of_first(id));
+    return found == blobs.end() ? 0 : found->second;
+}
+
+bool LayoutRows::lists_disks() const {
+    return std::ranges::any_of(nodes,
+                               [](const proto::Node& node) { return !node.disks().empty(); });
+}
+
 std::size_t LayoutRows::staying() const {
-    return static_cast<std::size_t>(
-        std::ranges::count_if(nodes, [](const proto::Node& node) { return !node.leaving(); }));
+    return static_cast<std::size_t>(std::ranges::count_if(disks.all(), [this](const auto& one) {
+        return !one.second.is_leaving &&
+               (!one.second.is_dead() || places->held.contains(one.first));
+    }));
+}
+
+std::vector<placement::Node> LayoutRows::lasting_disks() const {
+    std::vector<placement::Node> all;
+    for (const proto::Node& node : nodes) {
+        if (!is_lasting(node)) continue;
+        for (placement::Node& one : placement_disks({&node, 1})) {
+            one.may_hold |= !disks.find(one.id)->is_leaving && places->held.contains(one.id);
+            if (one.may_hold) all.push_back(std::move(one));
+        }
+    }
+    return all;
+}
+
+Profile LayoutRows::automatic_profile(std::span<const placement::Node> some) const {
+    return placement::automatic_profile(some, profile(), rough_bytes(*this).bodies);
 }
 
 bool LayoutRows::is_lasting(const proto::Node& node) const {
@@ -94,6 +154,7 @@ Result<LayoutRows> read_layout(const meta::View& view,
     LayoutRows rows;
     TRY_ASSIGN(rows.layout, view.layout());
     TRY_ASSIGN(rows.nodes, view.nodes());
+    rows.disks = meta::DiskMap(rows.nodes);
     TRY_ASSIGN(const auto trust, view.trust());
     if (!trust) return std::unexpected(corrupt("there is no founder"));
     rows.founder = NodeId::from_bytes(trust->founder()).value_or(NodeId{});
@@ -106,7 +167,9 @@ Result<LayoutRows> read_layout(const meta::View& view,
     }
     for (const proto::Node& node : rows.nodes) {
         TRY_ASSIGN(const std::uint64_t blobs, view.blobs_held(id_of(node)));
-        if (blobs > 0) rows.blobs[id_of(node)] = blobs;
+        // Else they were given up with that disk.
+        const bool has_first = rows.disks.find(base::first_disk_of(id_of(node))) != nullptr;
+        if (blobs > 0 && has_first) rows.blobs[id_of(node)] = blobs;
     }
     TRY_ASSIGN(rows.geometries, view.geometries());
     TRY_ASSIGN(const auto degraded, view.degraded(std::nullopt, 1));
@@ -118,8 +181,7 @@ Result<std::vector<meta::GeometryEntry>> live_geometries(const meta::View& view,
                                                          std::vector<meta::GeometryEntry> all,
                                                          Profile now) {
     const bool is_uniform = std::ranges::all_of(all, [now](const meta::GeometryEntry& entry) {
-        const Profile profile{entry.k, entry.m};
-        return profile == now || profile == placement::small_copies(now);
+        return objects::is_of_profile({entry.k, entry.m}, now);
     });
     std::optional<base::BlobId> after;
     while (!is_uniform) {
@@ -160,10 +222,30 @@ std::vector<meta::GeometryEntry> counted_geometries(const meta::BlobCounts& coun
     return all;
 }
 
-bool lacks_parity(const std::vector<meta::GeometryEntry>& geometries, Profile now) {
-    return now.m > 0 && std::ranges::any_of(geometries, [](const meta::GeometryEntry& entry) {
-               return entry.m == 0 && entry.count.blobs() > 0;
-           });
+bool lacks_parity(const std::vector<meta::GeometryEntry>& geometries, std::uint32_t least) {
+    return std::ranges::any_of(geometries, [least](const meta::GeometryEntry& entry) {
+        return entry.m < least && entry.count.blobs() > 0;
+    });
+}
+
+std::uint32_t least_parity(const LayoutRows& rows) {
+    const Profile now = rows.profile();
+    if (now.m <= 1) return now.m;
+    if (!rows.lists_disks() || !rows.layout.pinned().empty()) return 1;
+    for (const proto::Node& node : rows.nodes) {
+        if (node.host() != rows.nodes.front().host()) return 1;
+    }
+    const auto usable = placement::usable_of(placement_disks(rows.nodes), now, rows.layout.width());
+    return usable && stored_bytes(rows.geometries).bodies <= usable->bytes / 10 * 9 ? now.m : 1;
+}
+
+StoredBytes stored_bytes(const std::vector<meta::GeometryEntry>& geometries) {
+    StoredBytes sum;
+    for (const auto& [k, m, count] : geometries) {
+        sum.bodies += count.bytes();
+        sum.shards += count.bytes() / std::max(k, 1U) * (k + m);
+    }
+    return sum;
 }
 
 namespace {
@@ -217,7 +299,29 @@ LayoutNode layout_node(const proto::Node& node) {
     fact.leaving = node.leaving();
     fact.is_awaited = node.is_awaited();
     fact.replaces = NodeId::from_bytes(node.replaces()).value_or(NodeId{});
+    for (const proto::Disk& disk : node.disks()) {
+        fact.disks.push_back({.id = meta::disk_id_of(disk),
+                              .name = meta::disk_name(node, disk),
+                              .capacity_bytes = disk.capacity_bytes(),
+                              .leaving = disk.state() == proto::Disk::DRAINING,
+                              .is_dead = disk.state() == proto::Disk::DEAD,
+                              .replaces = DiskId::from_bytes(disk.replaces()).value_or(DiskId{})});
+    }
     return fact;
+}
+
+std::vector<placement::Node> placement_disks(std::span<const proto::Node> members) {
+    std::vector<placement::Node> all;
+    for (const proto::Node& member : members) {
+        const LayoutNode node = layout_node(member);
+        const std::vector<LayoutDisk> disks = node.all_disks();
+        const std::vector<proto::Disk> rows = meta::disks_of(member);
+        for (std::size_t i = 0; i < disks.size(); ++i) {
+            all.push_back(node.placement_of(disks[i]));
+            all.back().may_hold = !disks[i].is_dead && !meta::is_leaving(member, rows[i]);
+        }
+    }
+    return all;
 }
 
 namespace {
@@ -227,11 +331,31 @@ bool are_all_slots_complete(const LayoutRows& rows, const Facts& seen) {
     if (rows.layout.version() == 0) return true;
     std::uint64_t slots = 0;
     for (const NodeFacts& node : seen.nodes) {
-        if (node.reachable && node.has_told && !node.may_lack_shards)
-            slots += rows.slots_on(node.id);
+        if (!node.reachable || !node.has_told) continue;
+        if (node.disks.empty() && !node.may_lack_shards)
+            slots += rows.slots_on_disk(base::first_disk_of(node.id));
+        for (const DiskFacts& disk : node.disks) {
+            if (!disk.may_lack_shards) slots += rows.slots_on_disk(disk.id);
+        }
     }
     return rows.layout.unsettled() == 0 &&
            slots == std::uint64_t{rows.layout.width()} * base::partitions();
+}
+
+// A node is not ready while new disks of it are opened or announced: they get one layout together.
+void add_seen_disks(const LayoutRows& rows, const Facts& seen, const NodeFacts& its,
+                    LayoutNode* node) {
+    if (its.has_new_disks) node->ready = false;
+    for (LayoutDisk& disk : node->disks) {
+        const DiskFacts now = facts_of_disk(its, disk.id);
+        const bool is_leaving = rows.disks.find(disk.id)->is_leaving;
+        const bool has_places = rows.places->held.contains(disk.id);
+        disk.ready = now.is_in_use;
+        disk.is_full = now.is_full;
+        disk.is_needed =
+            is_leaving && !has_places && now.may_hold_shards && !are_all_slots_complete(rows, seen);
+        if (now.is_opening && !has_places && !is_leaving && !disk.is_dead) node->ready = false;
+    }
 }
 
 }  // namespace
@@ -247,7 +371,16 @@ Result<LayoutFacts> layout_facts(const LayoutRows& rows, const Facts& seen, bool
         const bool may_hold = found == seen.nodes.end() || found->may_hold_shards;
         fact.is_needed = node.leaving() && rows.is_empty(fact.id) && may_hold &&
                          !are_all_slots_complete(rows, seen);
-        if (node.leaving() && rows.places->owed.contains(fact.id)) facts.sources.insert(fact.id);
+        if (found != seen.nodes.end()) add_seen_disks(rows, seen, *found, &fact);
+    }
+    for (const auto& [id, disk] : rows.disks.all()) {
+        if (disk.is_leaving && rows.places->owed.contains(id)) facts.sources.insert(id);
+    }
+    if (rows.lists_disks()) {
+        facts.stored = profiles_of(rows.geometries);
+        const StoredBytes bytes = rough_bytes(rows);
+        facts.body_bytes = bytes.bodies;
+        facts.shard_bytes = bytes.shards;
     }
     facts.version = rows.layout.version();
     facts.table = rows.places->table;
@@ -268,22 +401,23 @@ Result<LayoutFacts> layout_facts(const LayoutRows& rows, const Facts& seen, bool
     return facts;
 }
 
-placement::Tolerance tolerance_of(const LayoutRows& rows, const std::set<NodeId>& up) {
-    std::vector<placement::Node> nodes;
-    for (const proto::Node& node : rows.nodes) {
-        if (!up.contains(id_of(node))) continue;
-        nodes.push_back({id_of(node), node.zone(), node.host(), node.capacity_bytes(), true});
+placement::Tolerance tolerance_of(const LayoutRows& rows, const std::set<DiskId>& up) {
+    return placement::tolerance(rows.places->table, disks_that_are(rows, up), rows.layout.k(),
+                                rows.layout.m());
+}
+
+// As if each device were a host.
+std::uint32_t tolerated_devices(const LayoutRows& rows, const std::set<DiskId>& up) {
+    std::vector<placement::Node> disks = disks_that_are(rows, up);
+    for (placement::Node& disk : disks) {
+        disk.host = device_of(*rows.find(disk.owner()), rows.disks.find(disk.id)->disk).hex();
     }
-    return placement::tolerance(rows.places->table, nodes, rows.layout.k(), rows.layout.m());
+    return placement::tolerance(rows.places->table, disks, rows.layout.k(), rows.layout.m()).hosts;
 }
 
 std::vector<std::string> crowding_notes(const LayoutRows& rows) {
-    std::vector<placement::Node> nodes;
-    nodes.reserve(rows.nodes.size());
-    for (const proto::Node& node : rows.nodes) {
-        nodes.push_back({id_of(node), node.zone(), node.host(), node.capacity_bytes(), true});
-    }
-    return crowding_notes(rows.places->table, nodes, rows.profile(), profiles_of(rows.live));
+    return crowding_notes(rows.places->table, placement_disks(rows.nodes), rows.profile(),
+                          profiles_of(rows.live));
 }
 
 }  // namespace hamster::cluster

@@ -63,15 +63,6 @@ bool LayoutKeeper::is_drained(const NodeId& node) const {
     return leads() && drained_.contains(node);
 }
 
-std::set<NodeId> LayoutKeeper::up_now() const {
-    const Facts seen = seen_();
-    std::set<NodeId> up;
-    for (const NodeFacts& node : seen.nodes) {
-        if (node.reachable || node.id == seen.leader) up.insert(node.id);
-    }
-    return up;
-}
-
 // ---- reading --------------------------------------------------------------------------------
 
 Task<Result<LayoutRows>> LayoutKeeper::read_rows(meta::View view) {
@@ -133,7 +124,9 @@ Task<Result<void>> LayoutKeeper::walk_if_due(jobs::Job* job, meta::View view,
 Task<Result<bool>> LayoutKeeper::look_for_parity(jobs::Job* job, meta::View view,
                                                  const LayoutRows* rows) {
     const Profile now = rows->profile();
-    const bool may_lack = !rows->layout.has_reencode() && lacks_parity(rows->geometries, now) &&
+    if (!lacks_parity(rows->geometries, now.m)) co_return false;
+    const std::uint32_t least = least_parity(*rows);
+    const bool may_lack = !rows->layout.has_reencode() && lacks_parity(rows->geometries, least) &&
                           replica_->level() >= meta::kAddsParityFrom;
     const runtime::Time begun = control_->clock.now();
     const Micros rest = parity_look_took_ * kWalkPart;
@@ -147,7 +140,7 @@ Task<Result<bool>> LayoutKeeper::look_for_parity(jobs::Job* job, meta::View view
     parity_looked_at_ = control_->clock.now();
     parity_look_took_ = parity_looked_at_ - begun;
     CO_TRY(live);
-    co_return lacks_parity(*live, now);
+    co_return lacks_parity(*live, least);
 }
 
 bool LayoutKeeper::is_walked(const proto::Layout& layout) const {
@@ -234,7 +227,7 @@ jobs::Step LayoutKeeper::keep_once(jobs::Job* job) {
     if (!leads() || !job->goes_on()) co_return jobs::Next::busy();
     const std::string why = why_of(step);
     job->wait_for(std::holds_alternative<StartReencode>(step) ? kWalkOfBlobs : "");
-    auto made = co_await command_of(std::move(step), view, facts.version);
+    auto made = co_await command_of(std::move(step), view, &rows);
     CO_TRY_ASSIGN(Command command, made);
     if (command.has_set_reencode()) guard(&command, rows.layout);
     auto proposed = co_await propose(std::move(command));
@@ -252,13 +245,13 @@ Task<Result<LayoutStep>> LayoutKeeper::decide(LayoutFacts facts) {
     co_return decided;
 }
 
-// `version` of the layout that the step was decided under.
+// `rows` that the step was decided under.
 Task<Result<Command>> LayoutKeeper::command_of(LayoutStep step, meta::View view,
-                                               std::uint64_t version) {
+                                               const LayoutRows* rows) {
     Command command;
     if (const auto* put = std::get_if<PutTable>(&step)) {
         auto& set = *command.mutable_set_layout();
-        set.set_expected_version(version);
+        set.set_expected_version(rows->layout.version());
         set.set_k(put->profile.k);
         set.set_m(put->profile.m);
         set.set_table(placement::encode(put->table));
@@ -270,11 +263,14 @@ Task<Result<Command>> LayoutKeeper::command_of(LayoutStep step, meta::View view,
         reencode.set_k(start->profile.k);
         reencode.set_m(start->profile.m);
         reencode.set_only_without_parity(!start->all);
+        reencode.set_raises_parity(!start->all && least_parity(*rows) > 1);
         auto counted = co_await count_left(std::move(view), reencode);
         CO_TRY_ASSIGN(const ReencodeLeft left, counted);
         reencode.set_bytes_at_start(left.bytes);
     } else if (std::holds_alternative<StopReencode>(step)) {
         command.mutable_set_reencode();
+    } else if (const auto* dismiss = std::get_if<DismissDisk>(&step)) {
+        command.mutable_remove_disk()->set_disk_id(std::string(dismiss->disk.view()));
     } else {
         const NodeId node = std::get<Dismiss>(step).node;
         command.mutable_remove_node()->set_node_id(std::string(node.view()));

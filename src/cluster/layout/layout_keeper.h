@@ -52,6 +52,9 @@ enum class LiveFrom : std::uint8_t {
 
 // kPrecondition: it cannot be; the context says what to do.
 Result<DrainPlan> plan_drain(const LayoutRows& rows, const NodeId& node);
+Result<DrainPlan> plan_disk_drain(const LayoutRows& rows, const DiskId& disk);
+// A disk with slots that takes no shards, on a node that remains. Empty: there is none.
+std::string which_disk_is_out(const LayoutRows& rows, const Facts& seen, const Outage& outage);
 // Why `node` would be missed if it stopped for a while; empty: the rows know of no reason.
 std::string why_missed(const LayoutRows& rows, const NodeId& node);
 // The same by the shards that other nodes have lost, for an outage of one node. `unreadable`: what
@@ -129,7 +132,7 @@ class LayoutKeeper {
     runtime::Task<Result<void>> walk_if_due(jobs::Job* job, meta::View view, proto::Layout layout);
     runtime::Task<Result<LayoutStep>> decide(LayoutFacts facts);
     runtime::Task<Result<proto::Command>> command_of(LayoutStep step, meta::View view,
-                                                     std::uint64_t version);
+                                                     const LayoutRows* rows);
     runtime::Task<Result<void>> propose(proto::Command command, meta::Group* through = nullptr);
     // Makes the command fail with kConflict if the re-encoding is no longer that of `layout`.
     void guard(proto::Command* command, const proto::Layout& layout) const;
@@ -140,7 +143,6 @@ class LayoutKeeper {
     void note_drained(const LayoutRows& rows);
     [[nodiscard]] bool is_walked(const proto::Layout& layout) const;
     [[nodiscard]] bool leads() const;
-    [[nodiscard]] std::set<NodeId> up_now() const;
 
     runtime::World* control_;
     meta::Replica* replica_;

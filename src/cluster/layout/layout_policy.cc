@@ -3,12 +3,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <string_view>
 #include <utility>
 
 #include "base/assert.h"
+#include "cluster/layout/disk_roles.h"
+#include "placement/first_slots.h"
+#include "placement/ladder.h"
 #include "placement/layout.h"
+#include "placement/usable.h"
 
 namespace hamster::cluster {
 
@@ -22,19 +27,23 @@ std::string label(const LayoutNode& node) { return node.name.empty() ? node.id.h
 
 bool is_none(const LayoutStep& step) { return std::holds_alternative<std::monostate>(step); }
 
-std::set<NodeId> nodes_with_places(const placement::Table& table) {
+std::set<DiskId> disks_with_places(const placement::Table& table) {
     return {table.nodes.begin(), table.nodes.end()};
 }
 
-using Nodes = std::vector<const LayoutNode*>;
-
-std::vector<placement::Node> as_holders(const Nodes& nodes) {
-    std::vector<placement::Node> out;
-    for (const LayoutNode* node : nodes) {
-        out.push_back({node->id, node->zone, node->host, node->capacity_bytes, true});
-    }
-    return out;
+// Else the heir is like any new node, once the old one is leaving.
+bool takes_same_places(const LayoutNode& heir, const LayoutNode& old) {
+    return heir.disks.empty() && old.disks.empty();
 }
+
+template <class Predicate>
+Roles only(Roles disks, const Predicate& is_wanted) {
+    std::erase_if(disks, [&is_wanted](const DiskRole* disk) { return !is_wanted(*disk); });
+    return disks;
+}
+
+constexpr const char* kTooSmall =
+    "the stored objects would not fit if it were used: add more or larger disks";
 
 // One question. Each method that answers a step answers the one that its rule wants, or none.
 class LayoutPolicy {
@@ -42,19 +51,22 @@ class LayoutPolicy {
     explicit LayoutPolicy(const LayoutFacts& facts);
     [[nodiscard]] LayoutStep next() const;
     [[nodiscard]] std::string hindrance() const;
+    [[nodiscard]] std::map<DiskId, std::string> disk_hindrances() const;
     [[nodiscard]] std::string awaited() const;
 
   private:
+    void leave_out_too_small();
     [[nodiscard]] LayoutStep dismiss_replaced() const;
     [[nodiscard]] LayoutStep begin_replacing() const;
     [[nodiscard]] LayoutStep hand_places_over() const;
     [[nodiscard]] LayoutStep change_table() const;
     [[nodiscard]] LayoutStep change_while_too_few() const;
     [[nodiscard]] LayoutStep change_while_awaiting() const;
+    [[nodiscard]] LayoutStep change_while_dead() const;
     [[nodiscard]] LayoutStep change_reencode() const;
 
     [[nodiscard]] const LayoutNode* find(const NodeId& id) const;
-    [[nodiscard]] bool has_places(const NodeId& id) const { return placed_.contains(id); }
+    [[nodiscard]] bool has_places(const NodeId& id) const { return disks_.has_places(id); }
     // Who takes over from `node`, as soon as it can.
     [[nodiscard]] const LayoutNode* successor_of(const LayoutNode& node) const;
     // Who replaces `node`, even when it is itself on its way out.
@@ -62,25 +74,30 @@ class LayoutPolicy {
     // `node`, unless its heir is replaced in turn: then the last of that chain to be replaced.
     [[nodiscard]] const LayoutNode& last_replaced(const LayoutNode& node) const;
     [[nodiscard]] bool waits_for_places(const LayoutNode& node) const;
-    [[nodiscard]] Profile wanted_profile() const { return profile_on(holders_.size()); }
-    [[nodiscard]] Profile profile_on(std::size_t nodes) const;
+    [[nodiscard]] Profile wanted_profile() const { return profile_on(holders_); }
+    [[nodiscard]] Profile profile_on(const Roles& disks,
+                                     std::size_t slots = placement::kMaxWidth) const;
+    [[nodiscard]] std::uint64_t room_on(const Roles& disks) const;
+    // What messages call a holder.
+    [[nodiscard]] std::string unit() const { return facts_.lists_disks() ? "disk" : "node"; }
     [[nodiscard]] LayoutStep change_profile(const Profile& profile, std::string_view why) const;
-    // Blobs are wider than the nodes are many.
+    // Blobs are wider than the disks are many.
     [[nodiscard]] bool is_too_few() const { return facts_.widest > holders_.size(); }
-    [[nodiscard]] bool is_alone() const;
+    [[nodiscard]] bool needs_no_layout() const;
     // Bodies that are only on nodes which are leaving, and which no layout moves yet.
     [[nodiscard]] bool has_leaving_blobs() const;
-    [[nodiscard]] bool has_strangers() const;
+    [[nodiscard]] bool has_strangers() const { return disks_.has_strangers(); }
     // A holder has not come back since a recovery.
     [[nodiscard]] bool is_awaiting() const {
-        return std::ranges::any_of(holders_, &LayoutNode::is_awaited);
+        return std::ranges::any_of(holders_,
+                                   [](const DiskRole* disk) { return disk->node->is_awaited; });
     }
     // A node that is leaving is to be replaced by one that is not there now: its places are not
     // given up as long as that one is a member.
     [[nodiscard]] const LayoutNode* awaited_successor() const;
     [[nodiscard]] bool awaits_successor() const { return awaited_successor() != nullptr; }
     // The holders, and those that are leaving and hold something.
-    [[nodiscard]] Nodes all_with_places() const;
+    [[nodiscard]] Roles all_with_places() const;
     [[nodiscard]] bool is_due(const placement::Table& next,
                               const std::vector<placement::Node>& nodes) const;
     [[nodiscard]] bool has_uneven_loads(const std::vector<placement::Node>& nodes) const;
@@ -88,12 +105,12 @@ class LayoutPolicy {
 
     const LayoutFacts& facts_;
     std::map<NodeId, const LayoutNode*> nodes_;
-    std::set<NodeId> placed_;
-    Nodes holders_;  // that are to have places, now or soon; by id
+    const DiskRoles disks_;
+    Roles holders_;    // that are to have places, now or soon
+    Roles too_small_;  // new disks that are left out
 };
 
-LayoutPolicy::LayoutPolicy(const LayoutFacts& facts)
-    : facts_(facts), placed_(nodes_with_places(facts.table)) {
+LayoutPolicy::LayoutPolicy(const LayoutFacts& facts) : facts_(facts), disks_(&facts) {
     HAMSTER_ASSERT(!placement::flaw_of(facts.table) && facts.table.width >= 1);
     HAMSTER_ASSERT(facts.widest >= 1 && facts.widest <= facts.table.width, facts.widest,
                    facts.table.width);
@@ -102,10 +119,37 @@ LayoutPolicy::LayoutPolicy(const LayoutFacts& facts)
     }
     HAMSTER_ASSERT(nodes_.size() == facts.nodes.size(), nodes_.size());
     // Who is down stays: only people take a node out.
-    for (const auto& [id, node] : nodes_) {
-        const bool may_hold = !node->leaving && (has_places(id) || node->ready);
-        if (may_hold && !waits_for_places(*node)) holders_.push_back(node);
+    holders_ = only(disks_.all(), [this](const DiskRole& disk) {
+        if (disk.awaits_rebuild()) return true;
+        const bool may_hold = !disk.leaving && !disk.makes_way() && (disk.has_places || disk.ready);
+        return may_hold && !waits_for_places(*disk.node);
+    });
+    if (facts.body_bytes > 0 && !has_strangers() && disks_.dead() == nullptr) leave_out_too_small();
+}
+
+// A small disk may be needed in every partition: as the second one, on a new host, or in place of a
+// large one. It would be full at once, and stop all writes.
+void LayoutPolicy::leave_out_too_small() {
+    const auto is_new = [this](const DiskRole& disk) {
+        return !disk.has_places && find(disk.node->replaces) == nullptr;
+    };
+    Roles added = only(holders_, is_new);
+    if (added.empty()) return;
+    Roles before = only(holders_, std::not_fn(is_new));
+    for (const DiskRole* disk : disks_.all()) {
+        const bool has_new_heir = disk->makes_way() && is_new(*disk->heir);
+        if (has_new_heir && disk->has_places && !disk->leaving) before.push_back(disk);
     }
+    if (before.size() < facts_.widest) return;
+    if (room_on(holders_) >= std::min(facts_.body_bytes, room_on(before) / 50 * 49)) return;
+    holders_ = std::move(before);
+    too_small_ = std::move(added);
+}
+
+// For the bodies of objects.
+std::uint64_t LayoutPolicy::room_on(const Roles& disks) const {
+    const auto usable = placement::usable_of(as_holders(disks), profile_on(disks), facts_.widest);
+    return usable ? usable->bytes : UINT64_MAX;
 }
 
 const LayoutNode* LayoutPolicy::find(const NodeId& id) const {
@@ -141,22 +185,23 @@ const LayoutNode& LayoutPolicy::last_replaced(const LayoutNode& node) const {
 // It gets the places of the node that it replaces, and no others before. While there are places of
 // nobody all are dealt out anew.
 bool LayoutPolicy::waits_for_places(const LayoutNode& node) const {
-    return !has_places(node.id) && find(node.replaces) != nullptr && has_places(node.replaces) &&
-           !has_strangers();
+    const LayoutNode* old = find(node.replaces);
+    return !has_places(node.id) && old != nullptr && has_places(old->id) && !has_strangers() &&
+           (!old->leaving || takes_same_places(node, *old));
 }
 
-bool LayoutPolicy::is_alone() const {
-    return holders_.size() == 1 && placed_ == std::set<NodeId>{holders_.front()->id};
+// A founder with several disks waits for its first layout, also if only one of them works.
+bool LayoutPolicy::needs_no_layout() const {
+    if (holders_.size() != 1 || disks_.placed() != std::set{holders_.front()->id}) return false;
+    const LayoutNode& founder = *holders_.front()->node;
+    if (founder.disks.size() > 1) return !founder.ready;
+    return !facts_.pinned && !has_leaving_blobs();
 }
 
 bool LayoutPolicy::has_leaving_blobs() const {
     return std::ranges::any_of(nodes_, [](const auto& entry) {
         return entry.second->leaving && entry.second->holds_blobs;
     });
-}
-
-bool LayoutPolicy::has_strangers() const {
-    return std::ranges::any_of(placed_, [this](const NodeId& id) { return find(id) == nullptr; });
 }
 
 const LayoutNode* LayoutPolicy::awaited_successor() const {
@@ -170,17 +215,22 @@ const LayoutNode* LayoutPolicy::awaited_successor() const {
     return nullptr;
 }
 
-Nodes LayoutPolicy::all_with_places() const {
-    Nodes all = holders_;
-    for (const auto& [id, node] : nodes_) {
-        if (node->leaving && has_places(id)) all.push_back(node);
-    }
-    return all;
+Roles LayoutPolicy::all_with_places() const {
+    return only(disks_.all(), [this](const DiskRole& disk) {
+        return disk.has_places || std::ranges::count(holders_, &disk) > 0;
+    });
 }
 
-Profile LayoutPolicy::profile_on(std::size_t nodes) const {
-    const bool fits = facts_.pinned && facts_.pinned->width() <= nodes;
-    return fits ? *facts_.pinned : placement::profile_for(nodes);
+Profile LayoutPolicy::profile_on(const Roles& disks, std::size_t slots) const {
+    slots = std::min(slots, disks.size());
+    if (facts_.pinned && facts_.pinned->width() <= slots) return *facts_.pinned;
+    const Profile now = facts_.profile;
+    const Profile next = placement::automatic_profile(as_holders(disks), now, facts_.body_bytes);
+    // A dead disk is about to be replaced: it never lowers parity.
+    const bool has_dead = std::ranges::any_of(
+        disks_.all(), [](const DiskRole* disk) { return disk->is_dead && !disk->leaving; });
+    if (has_dead && now.width() <= slots && next.m < now.m) return now;
+    return next.width() <= slots ? next : placement::profile_for(slots);
 }
 
 LayoutStep LayoutPolicy::next() const {
@@ -199,13 +249,15 @@ LayoutStep LayoutPolicy::next() const {
 // that it is to go.
 LayoutStep LayoutPolicy::dismiss_replaced() const {
     for (const auto& [id, node] : nodes_) {
-        const bool is_empty = !has_places(id) && !facts_.sources.contains(id) && !node->holds_blobs;
-        if (!node->leaving || node->votes || !is_empty || node->is_needed) continue;
-        if (find(node->replaces) != nullptr) continue;
+        if (!node->leaving || node->votes || node->is_needed) continue;
+        const bool is_empty = std::ranges::all_of(disks_.all(), [&](const DiskRole* disk) {
+            return disk->node != node || disks_.is_empty(*disk);
+        });
+        if (!is_empty || find(node->replaces) != nullptr) continue;
         const LayoutNode* by = heir_of(*node);
         if (by != nullptr) return Dismiss{id, label(*by) + " has replaced " + label(*node)};
     }
-    return {};
+    return disks_.dismiss_replaced();
 }
 
 LayoutStep LayoutPolicy::begin_replacing() const {
@@ -222,19 +274,22 @@ LayoutStep LayoutPolicy::hand_places_over() const {
         if (!node->leaving || !has_places(id)) continue;
         const LayoutNode* by = successor_of(*node);
         if (by == nullptr || has_places(by->id) || has_strangers()) continue;
-        auto table = placement::replace(facts_.table, id, by->id);
+        if (!takes_same_places(*by, *node)) continue;
+        auto table =
+            placement::replace(facts_.table, base::first_disk_of(id), base::first_disk_of(by->id));
         HAMSTER_ASSERT(table.has_value());
         return PutTable{std::move(*table), facts_.profile,
                         label(*by) + " takes the places of " + label(*node)};
     }
-    return {};
+    return disks_.hand_places_over();
 }
 
 LayoutStep LayoutPolicy::change_table() const {
     if (holders_.empty()) return {};
     if (is_awaiting()) return change_while_awaiting();
     const bool is_first = facts_.version == 0;
-    if (is_first && is_alone() && !facts_.pinned && !has_leaving_blobs()) return {};
+    if (is_first && needs_no_layout()) return {};
+    if (disks_.dead() != nullptr) return change_while_dead();
     if (is_too_few()) return awaits_successor() ? LayoutStep{} : change_while_too_few();
     const Profile profile = wanted_profile();
     const std::uint32_t width = std::max(profile.width(), facts_.widest);
@@ -245,12 +300,27 @@ LayoutStep LayoutPolicy::change_table() const {
                     ? placement::compute_with_even_slots(&facts_.table, nodes, width)
                     : placement::compute(&facts_.table, nodes, width);
     HAMSTER_ASSERT(next.has_value());
-    const bool moves = is_due(*next, nodes);
-    if (!moves && profile == facts_.profile && !is_first) return {};
-    if (!moves) *next = facts_.table;
+    if (!is_due(*next, nodes)) *next = facts_.table;
+    if (facts_.lists_disks()) {
+        std::vector<Profile> used = facts_.stored;
+        used.insert(used.end(), {profile, placement::small_copies(profile)});
+        *next =
+            placement::spread_first_slots(std::move(*next), facts_.table, nodes, std::move(used));
+    }
+    if (*next == facts_.table && profile == facts_.profile && !is_first) return {};
     return PutTable{std::move(*next), profile,
-                    fmt::format("{} on {} node{}", placement::to_string(profile), nodes.size(),
-                                nodes.size() == 1 ? "" : "s")};
+                    fmt::format("{} on {} {}{}", placement::to_string(profile), nodes.size(),
+                                unit(), nodes.size() == 1 ? "" : "s")};
+}
+
+// A new table would give places to the dead disk, and the profile changes only if people ask.
+LayoutStep LayoutPolicy::change_while_dead() const {
+    if (LayoutStep step = disks_.rebuild(holders_); !is_none(step)) return step;
+    const bool is_asked = facts_.pinned && facts_.pinned->width() <= facts_.table.width;
+    if (!is_asked && facts_.profile.width() <= holders_.size()) return {};
+    if (awaits_successor()) return {};
+    return change_profile(profile_on(holders_, facts_.table.width),
+                          is_asked ? "it was chosen" : "there are too few disks for wider ones");
 }
 
 // Nobody's places go before the wide blobs have become narrower: those that are leaving hold them
@@ -258,30 +328,28 @@ LayoutStep LayoutPolicy::change_table() const {
 // the places it has, and with what its number can bear; what is missing returns with new nodes.
 LayoutStep LayoutPolicy::change_while_too_few() const {
     if (!has_strangers()) {
-        return change_profile(wanted_profile(), "there are too few nodes for wider ones");
+        return change_profile(wanted_profile(), "there are too few " + unit() + "s for wider ones");
     }
-    const Nodes all = all_with_places();
+    const Roles all = all_with_places();
     if (all.size() < facts_.widest) {
-        const auto left = static_cast<std::size_t>(std::ranges::count_if(
-            holders_,
-            [this](const LayoutNode* node) { return node->ready && has_places(node->id); }));
-        if (left == 0) return {};
-        return change_profile(profile_on(left), "the other nodes are gone for good");
+        const Roles left =
+            only(holders_, [](const DiskRole& disk) { return disk.ready && disk.has_places; });
+        if (left.empty()) return {};
+        return change_profile(profile_on(left), "the other " + unit() + "s are gone for good");
     }
     auto table = placement::compute(&facts_.table, as_holders(all), facts_.widest);
     HAMSTER_ASSERT(table.has_value());
-    return PutTable{std::move(*table), wanted_profile(), "places of nodes that are gone for good"};
+    return PutTable{std::move(*table), wanted_profile(),
+                    "places of " + unit() + "s that are gone for good"};
 }
 
 // Every node keeps its places, because its shards come back with it. New objects do without those
 // that are not back.
 LayoutStep LayoutPolicy::change_while_awaiting() const {
-    const auto back =
-        static_cast<std::size_t>(std::ranges::count_if(holders_, [this](const LayoutNode* node) {
-            return !node->is_awaited && has_places(node->id);
-        }));
-    if (back == 0 || facts_.version == 0) return {};
-    const Profile profile = profile_on(std::min<std::size_t>(back, facts_.table.width));
+    const Roles back = only(
+        holders_, [](const DiskRole& disk) { return !disk.node->is_awaited && disk.has_places; });
+    if (back.empty() || facts_.version == 0) return {};
+    const Profile profile = profile_on(back, facts_.table.width);
     return change_profile(profile, "not all nodes are back since the recovery");
 }
 
@@ -302,12 +370,14 @@ LayoutStep LayoutPolicy::change_reencode() const {
     const bool all = is_needed || (facts_.reencode && facts_.reencodes_all);
     if (!facts_.reencode && !is_needed) {
         if (!may_begin || !facts_.lacks_parity) return {};
-        return StartReencode{facts_.profile, false, "objects without redundancy get some"};
+        return StartReencode{facts_.profile, false,
+                             facts_.lists_disks() ? "older objects get more redundancy"
+                                                  : "objects without redundancy get some"};
     }
     if (facts_.reencode != facts_.profile || facts_.reencodes_all != all) {
-        return StartReencode{
-            facts_.profile, all,
-            is_needed ? "there are too few nodes for wider objects" : "the profile has changed"};
+        return StartReencode{facts_.profile, all,
+                             is_needed ? "there are too few " + unit() + "s for wider objects"
+                                       : "the profile has changed"};
     }
     if (facts_.is_reencoded && !is_needed) return StopReencode{"all objects are re-encoded"};
     return {};
@@ -316,13 +386,13 @@ LayoutStep LayoutPolicy::change_reencode() const {
 bool LayoutPolicy::is_due(const placement::Table& next,
                           const std::vector<placement::Node>& nodes) const {
     if (next == facts_.table) return false;
-    if (next.width != facts_.table.width || nodes_with_places(next) != placed_) return true;
+    if (next.width != facts_.table.width || disks_with_places(next) != disks_.placed()) return true;
     // Only better than what is there: that can wait.
     return facts_.is_settled && (has_uneven_loads(nodes) || is_badly_spread(nodes));
 }
 
 bool LayoutPolicy::has_uneven_loads(const std::vector<placement::Node>& nodes) const {
-    std::map<NodeId, std::uint32_t> has;
+    std::map<DiskId, std::uint32_t> has;
     for (const placement::Share& share : placement::shares_of(facts_.table)) {
         has[share.node] = share.places;
     }
@@ -337,7 +407,7 @@ bool LayoutPolicy::has_uneven_loads(const std::vector<placement::Node>& nodes) c
 // Zones or hosts have too much of a partition. With weights that are just what each has, nothing
 // else could move a place.
 bool LayoutPolicy::is_badly_spread(std::vector<placement::Node> nodes) const {
-    std::map<NodeId, std::uint32_t> has;
+    std::map<DiskId, std::uint32_t> has;
     for (const placement::Share& share : placement::shares_of(facts_.table)) {
         has[share.node] = share.places;
     }
@@ -352,32 +422,57 @@ bool LayoutPolicy::is_badly_spread(std::vector<placement::Node> nodes) const {
 std::string LayoutPolicy::hindrance() const {
     if (holders_.empty()) return "no node is there to hold objects";
     if (is_awaiting()) return "no shards move until all nodes are back since the recovery";
+    for (const DiskRole* disk : only(holders_, std::mem_fn(&DiskRole::awaits_rebuild))) {
+        const std::string why = disks_.why_not_rebuilt(*disk, holders_);
+        if (!why.empty()) return disk->name + " is dead, and " + why;
+    }
+    if (!too_small_.empty()) return too_small_.front()->name + " is too small; " + kTooSmall;
     if (!is_too_few()) return {};
     if (has_strangers() && all_with_places().size() < facts_.widest) {
         return fmt::format(
-            "objects need {} nodes and there are {}: add nodes, or let `hamster "
+            "objects need {0} {2}s and there are {1}: add {2}s, or let `hamster "
             "optimize` store anew those that can be read",
-            facts_.widest, all_with_places().size());
+            facts_.widest, all_with_places().size(), unit());
     }
     if (const LayoutNode* heir = awaited_successor()) {
         return fmt::format("{0} is to replace {1} and is not there: start it, or remove it",
                            label(*heir), label(*find(heir->replaces)));
     }
-    return fmt::format("objects of {} shards are to be re-encoded for {} nodes before any can go",
-                       facts_.widest, holders_.size());
+    return fmt::format("objects of {} shards are to be re-encoded for {} {}s before any can go",
+                       facts_.widest, holders_.size(), unit());
+}
+
+std::map<DiskId, std::string> LayoutPolicy::disk_hindrances() const {
+    std::map<DiskId, std::string> all;
+    for (const DiskRole* disk : too_small_) all[disk->id] = kTooSmall;
+    for (const DiskRole* disk : only(holders_, std::mem_fn(&DiskRole::awaits_rebuild))) {
+        std::string why = is_awaiting() ? hindrance() : disks_.why_not_rebuilt(*disk, holders_);
+        if (!why.empty()) all[disk->id] = std::move(why);
+    }
+    return all;
 }
 
 std::string LayoutPolicy::awaited() const {
     if (is_awaiting()) return "all nodes to be back since the recovery";
     if (const LayoutNode* heir = awaited_successor()) return label(*heir) + " to catch up";
+    if (const DiskRole* dead = disks_.dead()) return "a disk in place of " + dead->name;
+    if (!too_small_.empty()) return "more or larger disks";
     if (facts_.reencode) return "objects to be stored anew";
-    if (is_too_few()) return "more nodes";
+    if (is_too_few()) return "more " + unit() + "s";
     if (!facts_.is_settled) {
         for (const auto& [id, node] : nodes_) {
             if (!node->ready && !node->leaving && has_places(id))
                 return "shards to move, but " + label(*node) + " is down or behind";
         }
+        for (const DiskRole* disk : holders_) {
+            if (!disk->ready) return "shards to move, but " + disk->name + " is out of use";
+        }
         return "shards to move";
+    }
+    for (const DiskRole* disk : disks_.all()) {
+        if (disk->heir == nullptr) continue;
+        return disk->heir->ready ? "the others to need nothing from " + disk->name
+                                 : disk->heir->name + " to be in use";
     }
     for (const auto& [id, node] : nodes_) {
         if (!node->leaving && !node->ready && !has_places(id)) return label(*node) + " to catch up";
@@ -393,6 +488,10 @@ std::string LayoutPolicy::awaited() const {
 LayoutStep next_layout_step(const LayoutFacts& facts) { return LayoutPolicy(facts).next(); }
 
 std::string layout_hindrance(const LayoutFacts& facts) { return LayoutPolicy(facts).hindrance(); }
+
+std::map<DiskId, std::string> disk_hindrances(const LayoutFacts& facts) {
+    return LayoutPolicy(facts).disk_hindrances();
+}
 
 std::string layout_waits_for(const LayoutFacts& facts) { return LayoutPolicy(facts).awaited(); }
 

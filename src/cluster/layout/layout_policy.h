@@ -7,20 +7,37 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <variant>
 #include <vector>
 
-#include "base/ids.h"
+#include "base/disk_id.h"
+#include "placement/layout.h"
 #include "placement/profile.h"
 #include "placement/table.h"
 
 namespace hamster::cluster {
 
+using base::DiskId;
 using base::NodeId;
 using placement::Profile;
+
+// A disk by itself, whatever the state of its node.
+struct LayoutDisk {
+    DiskId id;
+    std::string name;  // for people
+    std::uint64_t capacity_bytes = 0;
+    bool ready = true;     // its node has it in use
+    bool leaving = false;  // the operator drains it
+    bool is_dead = false;  // its node has given it up
+    bool is_full = false;
+    DiskId replaces{};       // the disk whose places it is to take; zero: none
+    bool is_needed = false;  // it is replaced, and others may need the shards that it keeps
+    bool operator==(const LayoutDisk&) const = default;
+};
 
 // A member by the metadata, and what the leader sees of it.
 struct LayoutNode {
@@ -36,24 +53,34 @@ struct LayoutNode {
     NodeId replaces{};         // the node whose places it is to take; zero: none
     bool is_awaited = false;   // it has not come back since a recovery
     bool is_needed = false;    // it is leaving, and others may need the shards that it keeps
+    std::vector<LayoutDisk> disks{};  // none: it has one, with its id and its capacity
     bool operator==(const LayoutNode&) const = default;
+
+    [[nodiscard]] std::vector<LayoutDisk> all_disks() const;
+    [[nodiscard]] placement::Node placement_of(const LayoutDisk& disk) const;
 };
 
 // What changes all the time is left out, so that equal facts are frequent.
 struct LayoutFacts {
     std::vector<LayoutNode> nodes;  // ids unique; at most meta::kMaxNodes
     std::uint64_t version = 0;      // of the layout
-    placement::Table table;         // a node in every slot; it may be a member no more
+    placement::Table table;         // a disk in every slot; it may be gone for good
     Profile profile;                // of new blobs
     std::optional<Profile> pinned;  // that the operator chose
     bool is_settled = true;         // no partition has a source
-    std::set<NodeId> sources;       // leaving nodes that some partition has as a source
+    std::set<DiskId> sources;       // leaving disks that some partition has as a source
     std::uint32_t widest = 1;       // slots of the widest blob, live or garbage
     std::optional<Profile> reencode;
     bool reencodes_all = true;  // else only blobs without parity
     bool is_reencoded = false;  // no live blob is left that `reencode` is for
-    bool lacks_parity = false;  // there are live blobs without parity, while new ones get some
+    bool lacks_parity = false;  // there are live blobs that are to get parity, or more of it
+    // These three only if lists_disks(). Of live blobs and garbage; the sizes are rough.
+    std::vector<Profile> stored{};
+    std::uint64_t body_bytes = 0;
+    std::uint64_t shard_bytes = 0;
     bool operator==(const LayoutFacts&) const = default;
+
+    [[nodiscard]] bool lists_disks() const;
 };
 
 // The next table and profile of new blobs.
@@ -81,14 +108,22 @@ struct Dismiss {
     NodeId node;
     std::string why;
 };
-using LayoutStep =
-    std::variant<std::monostate, PutTable, BeginLeaving, StartReencode, StopReencode, Dismiss>;
+// Its node has the disk no more.
+struct DismissDisk {
+    DiskId disk;
+    std::string why;
+};
+using LayoutStep = std::variant<std::monostate, PutTable, BeginLeaving, StartReencode, StopReencode,
+                                Dismiss, DismissDisk>;
 
 // May take as long as placement::compute(): not for a control loop.
 LayoutStep next_layout_step(const LayoutFacts& facts);
 
 // For people: what keeps the layout from following the members; empty: nothing does.
 std::string layout_hindrance(const LayoutFacts& facts);
+// The same by disk: why a dead one is not rebuilt, or a new one is not used. Neither is for a
+// control loop.
+std::map<DiskId, std::string> disk_hindrances(const LayoutFacts& facts);
 // While there is no step: what completes "the layout waits for ...". Empty: it is as it should be.
 std::string layout_waits_for(const LayoutFacts& facts);
 

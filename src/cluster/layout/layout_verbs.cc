@@ -6,6 +6,8 @@
 
 #include "base/partitions.h"
 #include "base/units.h"
+#include "cluster/layout/disk_facts.h"
+#include "cluster/layout/kept_shards.h"
 #include "cluster/layout/layout_keeper.h"
 #include "objects/shape.h"
 #include "placement/profile.h"
@@ -28,17 +30,6 @@ Error no_member(const NodeId& node) {
     return {Code::kNotFound, "node " + node.hex() + " is no member any more"};
 }
 
-// Bytes of blobs that are of none of the geometries that the profile makes: what re-encoding reads
-// at least.
-std::uint64_t bytes_of_others(const LayoutRows& rows, Profile profile) {
-    std::uint64_t bytes = 0;
-    for (const auto& [k, m, count] : rows.live) {
-        const Profile is{k, m};
-        if (is != profile && is != placement::small_copies(profile)) bytes += count.bytes();
-    }
-    return bytes;
-}
-
 std::uint64_t blobs_without_parity(const LayoutRows& rows) {
     std::uint64_t blobs = 0;
     for (const auto& geometry : rows.live) {
@@ -54,8 +45,8 @@ Command set_leaving(const NodeId& node, bool leaving) {
     return command;
 }
 
-std::uint32_t count_of(const std::map<NodeId, std::uint32_t>& counts, const NodeId& node) {
-    const auto found = counts.find(node);
+std::uint32_t count_of(const std::map<DiskId, std::uint32_t>& counts, const DiskId& disk) {
+    const auto found = counts.find(disk);
     return found == counts.end() ? 0 : found->second;
 }
 
@@ -72,6 +63,51 @@ LayoutStatus status_of(const LayoutRows& rows) {
         geometry.set_bytes(count.bytes());
     }
     return status;
+}
+
+void add_tolerance(const LayoutRows& rows, const Facts& seen, ClusterStatus* status) {
+    std::set<DiskId> up;
+    for (const NodeFacts& node : seen.nodes) {
+        if (!node.reachable && node.id != seen.leader) continue;
+        if (node.disks.empty()) up.insert(base::first_disk_of(node.id));
+        for (const DiskFacts& disk : node.disks) {
+            if (disk.is_in_use) up.insert(disk.id);
+        }
+    }
+    const placement::Tolerance tolerance = tolerance_of(rows, up);
+    LayoutStatus& layout = *status->mutable_layout();
+    layout.set_tolerated_zones(tolerance.zones);
+    layout.set_tolerated_hosts(tolerance.hosts);
+    layout.set_tolerated_nodes(tolerance.nodes);
+    if (rows.lists_disks()) {
+        layout.set_tolerated_disks(
+            std::min(tolerated_devices(rows, up), metadata_margin(seen).now));
+    }
+    for (const std::string& note : crowding_notes(rows)) status->add_notes(note);
+}
+
+void add_places(const LayoutRows& rows, const LayoutFacts& facts, ClusterStatus* status) {
+    std::map<DiskId, std::string> hindrances;
+    if (!status->layout().hindrance().empty()) hindrances = disk_hindrances(facts);
+    std::map<DiskId, proto::DiskPlaces*> empty;
+    for (ClusterStatus::Member& member : *status->mutable_members()) {
+        if (!member.node().disks().empty()) member.clear_blobs();
+        for (const proto::Disk& disk : meta::disks_of(member.node())) {
+            const DiskId id = meta::disk_id_of(disk);
+            member.set_slots(member.slots() + count_of(rows.places->held, id));
+            member.set_slots_owed(member.slots_owed() + count_of(rows.places->owed, id));
+            if (member.node().disks().empty()) continue;
+            proto::DiskPlaces& places = *member.add_disks();
+            places.set_disk_id(disk.disk_id());
+            places.set_slots(count_of(rows.places->held, id));
+            places.set_slots_owed(count_of(rows.places->owed, id));
+            places.set_blobs(rows.blobs_on_disk(id));
+            places.set_hindrance(hindrances[id]);
+            member.set_blobs(member.blobs() + places.blobs());
+            if (rows.slots_on_disk(id) == 0 && places.blobs() == 0) empty[id] = &places;
+        }
+    }
+    for (const auto& [id, places] : empty) places->set_needed(why_disk_is_needed(*status, id));
 }
 
 std::string unreadable_text(const Outage& outage, const proto::Durability::Amount& unreadable) {
@@ -98,13 +134,20 @@ Result<void> end_optimizing(const LayoutRows& rows, Command* command) {
         return fail(Code::kPrecondition,
                     "objects are being encrypted, not optimized: `hamster encrypt -stop`");
     }
-    if (rows.layout.reencode().only_without_parity()) {
+    if (rows.layout.reencode().raises_parity() && rows.layout.pinned().empty()) {
+        return fail(Code::kPrecondition,
+                    "older objects are getting the redundancy of new ones. To stop that, choose a "
+                    "profile first: `hamster set-profile`");
+    }
+    if (rows.layout.reencode().only_without_parity() && !rows.layout.reencode().raises_parity()) {
         return fail(Code::kPrecondition,
                     "only objects without redundancy are being stored again: they need it");
     }
     if (rows.widest() > rows.staying()) {
         return fail(Code::kPrecondition,
-                    "a node that is leaving needs it: `hamster undrain` it first");
+                    rows.lists_disks()
+                        ? "a disk or node that is leaving needs it: undrain it first"
+                        : "a node that is leaving needs it: `hamster undrain` it first");
     }
     command->mutable_set_reencode();
     if (rows.layout.reencode().encrypts()) {  // that goes on
@@ -121,31 +164,37 @@ Result<void> end_optimizing(const LayoutRows& rows, Command* command) {
 Task<Result<ClusterStatus>> LayoutKeeper::complete(ClusterStatus status, LiveFrom live_from) {
     auto read_now = co_await read(live_from);
     CO_TRY_ASSIGN(const LayoutRows rows, read_now);
-    CO_TRY_ASSIGN(const LayoutFacts facts, layout_facts(rows, seen_(), false));
+    const Facts seen = seen_();
+    CO_TRY_ASSIGN(const LayoutFacts facts, layout_facts(rows, seen, false));
     LayoutStatus& layout = *status.mutable_layout();
     layout = status_of(rows);
-    auto work = [rows, up = up_now()] {
-        return std::pair(tolerance_of(rows, up), crowding_notes(rows));
-    };
-    const auto judged = co_await runtime::run_blocking(&control_->pool, std::move(work),
-                                                       runtime::WorkKind::kBackground);
-    const auto& [tolerance, notes] = judged;
-    for (const std::string& note : notes) status.add_notes(note);
-    layout.set_tolerated_zones(tolerance.zones);
-    layout.set_tolerated_hosts(tolerance.hosts);
-    layout.set_tolerated_nodes(tolerance.nodes);
     if (is_walked(rows.layout)) {
         layout.set_is_reencoding_known(true);
         layout.set_reencode_blobs(walk_->left.blobs);
         layout.set_reencode_bytes(walk_->left.bytes);
     }
-    layout.set_hindrance(layout_hindrance(facts));
-    for (ClusterStatus::Member& member : *status.mutable_members()) {
-        const NodeId id = NodeId::from_bytes(member.node().node_id()).value_or(NodeId{});
-        member.set_slots(count_of(rows.places->held, id));
-        member.set_slots_owed(count_of(rows.places->owed, id));
+    auto work = [rows, seen, facts, status] {
+        ClusterStatus judged = status;
+        add_tolerance(rows, seen, &judged);
+        judged.mutable_layout()->set_hindrance(layout_hindrance(facts));
+        add_places(rows, facts, &judged);
+        return judged;
+    };
+    auto judged = co_await runtime::run_blocking(&control_->pool, std::move(work),
+                                                 runtime::WorkKind::kBackground);
+    co_return judged;
+}
+
+std::string which_disk_is_out(const LayoutRows& rows, const Facts& seen, const Outage& outage) {
+    for (const NodeFacts& node : seen.nodes) {
+        if (outage.nodes.contains(node.id)) continue;
+        for (const DiskFacts& disk : node.disks) {
+            if (!rows.places->held.contains(disk.id)) continue;
+            if (!disk.is_in_use) return rows.disks.name_of(disk.id) + " is out of use";
+            if (disk.is_full) return rows.disks.name_of(disk.id) + " takes no new data: it is full";
+        }
     }
-    co_return status;
+    return {};
 }
 
 std::string why_missed(const LayoutRows& rows, const NodeId& node) {
@@ -156,8 +205,7 @@ std::string why_missed(const LayoutRows& rows, const NodeId& node) {
     if (rows.layout.version() == 0 && rows.nodes.size() > 1) {
         return "the first layout is about to be made";
     }
-    if (rows.layout.version() > 0 && !rows.places->held.contains(node) &&
-        !rows.places->owed.contains(node)) {
+    if (rows.layout.version() > 0 && rows.slots_on(node) == 0) {
         return {};  // nothing lies on it
     }
     if (rows.places->moving > 0) {
@@ -194,9 +242,10 @@ std::string why_missed_together(const LayoutRows& rows, const Outage& outage,
     if (unreadable.blobs() > 0) return unreadable_text(outage, unreadable);
     const Profile profile = rows.profile();
     const Profile copies = placement::small_copies(profile);
-    std::set<NodeId> gone = outage.nodes;
-    for (const auto& [node, slots] : rows.places->held) {
-        if (rows.find(node) == nullptr) gone.insert(node);  // it was given up as lost
+    std::set<DiskId> gone;
+    for (const auto& [disk, slots] : rows.places->held) {
+        const meta::DiskMap::Entry* entry = rows.disks.find(disk);  // null: it was given up as lost
+        if (entry == nullptr || outage.nodes.contains(entry->node)) gone.insert(disk);
     }
     std::uint32_t most_gone = 0;
     bool takes_copies = false;  // what a write falls back to, in any partition
@@ -204,7 +253,7 @@ std::string why_missed_together(const LayoutRows& rows, const Outage& outage,
         const auto gone_of = [&](Profile some) {
             return static_cast<std::uint32_t>(
                 std::ranges::count_if(rows.places->table.of(partition).first(some.width()),
-                                      [&gone](const NodeId& node) { return gone.contains(node); }));
+                                      [&gone](const DiskId& disk) { return gone.contains(disk); }));
         };
         most_gone = std::max(most_gone, gone_of(profile));
         takes_copies |= copies.width() - gone_of(copies) >= objects::floor_of(copies);
@@ -250,34 +299,6 @@ std::string why_not_given_up(const LayoutRows& rows, const NodeId& node) {
 }
 
 // ---- drain, undrain -------------------------------------------------------------------------
-
-Result<DrainPlan> plan_drain(const LayoutRows& rows, const NodeId& node) {
-    const proto::Node* row = rows.find(node);
-    if (row == nullptr) return std::unexpected(no_member(node));
-    DrainPlan plan;
-    plan.is_leaving = row->leaving();
-    plan.nodes = rows.lasting() - (rows.is_lasting(*row) ? 1 : 0);
-    if (plan.nodes == 0) {
-        return fail(Code::kPrecondition, "no node would be left to take what lies on " +
-                                             row->name() + ": add one first");
-    }
-    plan.from = rows.profile();
-    plan.to = placement::profile_for(plan.nodes);
-    if (!rows.layout.pinned().empty()) {
-        TRY_ASSIGN(plan.to, placement::parse_profile(rows.layout.pinned()));
-        if (plan.to.width() > plan.nodes) {
-            return fail(Code::kPrecondition,
-                        fmt::format("without {} only {} nodes are left, too few for the chosen "
-                                    "profile {}: add a node, or choose another one with `hamster "
-                                    "set-profile`",
-                                    row->name(), plan.nodes, rows.layout.pinned()));
-        }
-    }
-    // The layout has not followed newcomers yet: nothing becomes less.
-    if (plan.to.width() > plan.from.width()) plan.to = plan.from;
-    if (rows.widest() > plan.nodes) plan.bytes = bytes_of_others(rows, plan.to);
-    return plan;
-}
 
 Task<Result<DrainPlan>> LayoutKeeper::drain(NodeId node, bool agreed, meta::Group* through) {
     auto read_now = co_await read();
@@ -352,16 +373,23 @@ Task<Result<Profile>> LayoutKeeper::set_profile(std::string profile, meta::Group
     auto read_now = co_await read();
     CO_TRY_ASSIGN(const LayoutRows rows, read_now);
     const bool is_auto = profile == "auto";
-    Profile next = placement::profile_for(std::max<std::size_t>(rows.lasting(), 1));
+    const std::vector<placement::Node> disks = rows.lasting_disks();
+    Profile next = disks.empty() ? Profile{} : rows.automatic_profile(disks);
     if (!is_auto) {
         auto parsed = placement::parse_profile(profile);
         if (!parsed) co_return fail(Code::kInvalid, parsed.error().context + ", or auto");
         next = *parsed;
     }
-    if (next.width() > rows.lasting()) {
+    if (next.width() > disks.size()) {
+        co_return fail(
+            Code::kPrecondition,
+            fmt::format("{0} needs {1} {3} and there are {2} that stay: add {3} first", profile,
+                        next.width(), disks.size(), rows.lists_disks() ? "disks" : "nodes"));
+    }
+    if (!placement::is_on_node_ladder(next) && replica_->level() < meta::kHasDisksFrom) {
         co_return fail(Code::kPrecondition,
-                       fmt::format("{} needs {} nodes and there are {} that stay: add nodes first",
-                                   profile, next.width(), rows.lasting()));
+                       fmt::format("{} needs level {}: all members must run {} or later", profile,
+                                   meta::kHasDisksFrom, meta::release_of(meta::kHasDisksFrom)));
     }
     Command command;
     command.mutable_set_profile()->set_pinned(is_auto ? std::string() : profile);

@@ -16,6 +16,8 @@ void put_at_rest(LayoutFacts* layout) {
     for (LayoutNode& node : layout->nodes) {
         node.ready = true;
         node.votes = node.holds_blobs = node.is_awaited = false;
+        for (LayoutDisk& disk : node.disks)
+            disk.ready = disk.is_needed = true;  // none is dismissed
     }
     layout->is_settled = true;
     layout->sources.clear();
@@ -37,6 +39,7 @@ bool take_layout_step(Outlook* outlook) {
         layout.nodes.erase(std::ranges::find(layout.nodes, dismiss->node, &LayoutNode::id));
     } else if (const auto* reencode = std::get_if<StartReencode>(&step)) {
         layout.widest = reencode->profile.width();
+        layout.stored.clear();
         outlook->stored.clear();
     } else {
         return false;
@@ -44,12 +47,12 @@ bool take_layout_step(Outlook* outlook) {
     return true;
 }
 
-std::vector<placement::Node> voters_among(const std::vector<placement::Node>& nodes) {
+std::vector<placement::Node> voters_among(const std::vector<LayoutNode>& nodes) {
     if (nodes.empty()) return {};
     Facts facts;
     facts.leader = nodes.front().id;
     facts.nodes.reserve(nodes.size());
-    for (const placement::Node& node : nodes) {
+    for (const LayoutNode& node : nodes) {
         facts.nodes.push_back({node.id, "", node.zone, node.host, true, true});
         (node.id == facts.leader ? facts.members.voters : facts.members.learners).insert(node.id);
     }
@@ -59,8 +62,11 @@ std::vector<placement::Node> voters_among(const std::vector<placement::Node>& no
         if (change == nullptr) break;
         facts.members = std::move(change->next);
     }
-    std::vector<placement::Node> voters = nodes;
-    std::erase_if(voters, [&facts](const auto& node) { return !facts.members.is_voter(node.id); });
+    std::vector<placement::Node> voters;
+    for (const LayoutNode& node : nodes) {
+        if (facts.members.is_voter(node.id))
+            voters.push_back({base::first_disk_of(node.id), node.zone, node.host});
+    }
     return voters;
 }
 
@@ -78,15 +84,18 @@ placement::Tolerance Outlook::of_voters() const {
 Outlook settle(LayoutFacts layout, std::vector<Profile> stored) {
     Outlook outlook{std::move(layout), std::move(stored)};
     std::erase_if(outlook.stored, [](Profile profile) { return profile.m == 0; });
+    if (outlook.layout.lists_disks()) outlook.layout.stored = outlook.stored;
     put_at_rest(&outlook.layout);
     std::size_t steps = most_steps(outlook.layout.nodes.size());
+    for (const LayoutNode& node : outlook.layout.nodes) steps += node.disks.size();
     while (steps > 0 && take_layout_step(&outlook)) --steps;
     std::erase_if(outlook.layout.nodes, [](const LayoutNode& node) { return node.leaving; });
     outlook.nodes.reserve(outlook.layout.nodes.size());
     for (const LayoutNode& node : outlook.layout.nodes) {
-        outlook.nodes.push_back({node.id, node.zone, node.host, node.capacity_bytes, true});
+        for (const LayoutDisk& disk : node.all_disks())
+            outlook.nodes.push_back(node.placement_of(disk));
     }
-    outlook.voters = voters_among(outlook.nodes);
+    outlook.voters = voters_among(outlook.layout.nodes);
     return outlook;
 }
 

@@ -13,9 +13,9 @@
 namespace hamster::cluster {
 
 struct Outlook {
-    LayoutFacts layout;                // nothing is left to do; no node is leaving
-    std::vector<Profile> stored = {};  // of the objects with parity that are there
-    std::vector<placement::Node> nodes = {};
+    LayoutFacts layout;                       // nothing is left to do; no node is leaving
+    std::vector<Profile> stored = {};         // of the objects with parity that are there
+    std::vector<placement::Node> nodes = {};  // all disks
     std::vector<placement::Node> voters = {};
 
     [[nodiscard]] placement::Tolerance of_objects(Profile profile) const;

@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "cluster/membership/copy_guard.h"
 #include "cluster/trust/trust.h"
+#include "meta/schema/disks.h"
 #include "meta/schema/node_rules.h"
 #include "rpc/hello.h"
 
@@ -86,6 +87,14 @@ Result<bool> has_good_token(const meta::View& view, const proto::JoinRequest& re
            row->used_by().empty() && row->expires_ms() > now_ms;
 }
 
+bool has_fitting_disks(const std::vector<proto::Node>& members, const proto::Node& newcomer) {
+    if (meta::flaw_of_disks(newcomer)) return false;
+    meta::DiskMap disks(members);
+    const std::size_t sum = disks.all().size() + meta::disks_of(newcomer).size();
+    disks.add(newcomer);
+    return disks.all().size() == sum && sum <= placement::kMaxNodes;
+}
+
 // The row that the newcomer would get. Nullopt: it is a member already, or apply refuses it.
 Result<std::optional<proto::Node>> row_of_newcomer(const meta::View& view,
                                                    const proto::JoinRequest& request) {
@@ -93,7 +102,8 @@ Result<std::optional<proto::Node>> row_of_newcomer(const meta::View& view,
     if (!id || id->is_zero() || meta::flaw_of(request.node())) return std::nullopt;
     TRY_ASSIGN(const auto member, view.node(*id));
     TRY_ASSIGN(const bool is_removed, view.is_removed(*id));
-    if (member || is_removed) return std::nullopt;
+    TRY_ASSIGN(const auto members, view.nodes());
+    if (member || is_removed || !has_fitting_disks(members, request.node())) return std::nullopt;
     proto::Node row = request.node();
     row.clear_leaving();
     if (!request.replaces().empty()) {

@@ -7,6 +7,7 @@
 #include "base/address.h"
 #include "base/assert.h"
 #include "base/log.h"
+#include "cluster/layout/disk_facts.h"
 #include "cluster/layout/kept_shards.h"
 #include "cluster/membership/topology.h"
 
@@ -37,7 +38,8 @@ std::string new_process_id(runtime::World* control) {
 }
 
 // Releases before `refusal` say only that they are full.
-void note_disk(const proto::Health& health, NodeFacts* fact) {
+void note_health(const proto::Node& node, const proto::Health& health, NodeFacts* fact) {
+    note_disks(node, health, fact);
     fact->refusal =
         health.refusal().empty() && health.full() ? "its disk is full" : health.refusal();
     fact->is_degraded = !health.disk_degraded().empty();
@@ -368,9 +370,11 @@ Facts Keeper::facts() const {
                                            progress->second.ticks_since_heard <= kHeardTicks);
         const auto seen = seen_.find(id);
         if (id == self_id_) {
-            note_disk(host_.health(), &fact);
+            note_health(node, host_.health(), &fact);
         } else if (seen != seen_.end()) {
-            note_disk(seen->second.health, &fact);
+            note_health(node, seen->second.health, &fact);
+        } else {
+            note_disks(node, {}, &fact);
         }
         fact.has_told = id == self_id_ || (seen != seen_.end() && seen->second.answered);
         const bool has_rows =

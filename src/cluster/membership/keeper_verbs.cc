@@ -235,7 +235,10 @@ ClusterStatus Keeper::members_here() const {
         member.set_lag(id == self_id_ ? 0 : last - std::min(last, has));
         const auto seen = seen_.find(id);
         member.set_is_reachable(is_reachable(id));
-        if (id == self_id_) *member.mutable_health() = health();
+        if (id == self_id_) {
+            *member.mutable_health() = health();
+            for (auto& disk : *member.mutable_health()->mutable_disks()) disk.clear_gaps();
+        }
         if (id != self_id_ && seen != seen_.end()) {
             *member.mutable_health() = seen->second.health;
             const auto silent =
@@ -292,6 +295,7 @@ Task<Result<void>> Keeper::judge_stop(Outage outage) {
     CO_TRY_ASSIGN(const LayoutRows rows, read);
     const ClusterStatus members = members_here();
     std::string why = who_lacks_keys(members, outage.nodes);
+    if (why.empty()) why = which_disk_is_out(rows, facts(), outage);
     if (why.empty()) why = who_is_unfit(members, outage.nodes);
     if (why.empty()) why = who_is_cut_off(members, link_watch_.missing(), outage.nodes);
     for (const NodeId& node : outage.nodes) {

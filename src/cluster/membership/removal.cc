@@ -19,9 +19,6 @@ namespace {
 
 constexpr runtime::Micros kRemoveWithin = std::chrono::seconds(12);
 constexpr runtime::Micros kLookAtVoters = std::chrono::milliseconds(100);
-// The leader asks each node every second: what it knows after this time is newer than the request.
-constexpr runtime::Micros kHeardAnew = std::chrono::milliseconds(1300);
-constexpr int kLooksAtShards = 6;  // more than a round of repair, which ends what is passing
 
 }  // namespace
 

@@ -16,6 +16,10 @@
 
 namespace hamster::cluster {
 
+// The leader asks each node every second: what it knows after this time is newer than the request.
+inline constexpr runtime::Micros kHeardAnew = std::chrono::milliseconds(1300);
+inline constexpr int kLooksAtShards = 6;  // more than a round of repair, which ends what is passing
+
 // What goes with a node that is lost for good.
 struct NodeLoss {
     bool is_removed = false;

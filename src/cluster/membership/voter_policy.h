@@ -11,12 +11,23 @@
 #include <variant>
 #include <vector>
 
-#include "base/ids.h"
+#include "base/disk_id.h"
 #include "raft/core.h"
 
 namespace hamster::cluster {
 
 using base::NodeId;
+
+// A disk of a member, as that has described it last.
+struct DiskFacts {
+    base::DiskId id;
+    base::DiskId device;  // equal for disks that fail together
+    bool is_in_use = true;
+    bool is_opening = false;  // or not described yet
+    bool is_full = false;
+    bool may_lack_shards = false;  // these two as in NodeFacts
+    bool may_hold_shards = true;
+};
 
 // A member by the metadata, and what the leader sees of it.
 struct NodeFacts {
@@ -38,6 +49,10 @@ struct NodeFacts {
     // These two: as in cluster/layout/kept_shards.h.
     bool may_lack_shards = false;
     bool may_hold_shards = true;
+    std::vector<DiskFacts> disks{};  // none: it has one, which the above describes
+    bool has_new_disks = false;      // that its row does not list yet
+    std::uint32_t copies = 1;        // of its metadata, on different devices
+    std::uint32_t copies_wanted = 1;
 };
 
 // What messages call it.

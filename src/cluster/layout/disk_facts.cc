@@ -1,0 +1,105 @@
+#include "cluster/layout/disk_facts.h"
+
+#include <algorithm>
+#include <numeric>
+#include <vector>
+
+#include "cluster/layout/kept_shards.h"
+#include "meta/schema/disks.h"
+
+namespace hamster::cluster {
+
+namespace {
+
+// A change is committed when a majority has it, which may be those with the fewest copies.
+std::uint32_t spare_copies(std::vector<std::uint32_t> by_voter, std::size_t majority) {
+    std::ranges::sort(by_voter);
+    by_voter.resize(std::min(by_voter.size(), majority));
+    return std::max(std::accumulate(by_voter.begin(), by_voter.end(), 0U), 1U) - 1;
+}
+
+}  // namespace
+
+proto::DiskHealth health_of_disk(const proto::Node& node, const proto::Health& health,
+                                 const base::DiskId& disk) {
+    proto::DiskHealth found;
+    for (const proto::DiskHealth& one : health.disks()) {
+        if (one.disk().disk_id() != disk.view()) continue;
+        found = one;
+        found.clear_gaps();
+        return found;
+    }
+    const bool is_its_one = node.disks_size() <= 1 || node.node_id() == disk.view();
+    if (!health.disks().empty() || !is_its_one) {
+        found.set_state(proto::DiskHealth::OPENING);
+        return found;
+    }
+    if (health.has_repair()) *found.mutable_repair() = health.repair();
+    found.set_is_full(health.full());
+    if (!health.refusal().empty() && !health.refusal().ends_with("full")) {
+        found.set_state(proto::DiskHealth::FAILED);
+    }
+    return found;
+}
+
+bool is_in_use(const proto::DiskHealth& disk) {
+    return disk.state() == proto::DiskHealth::WORKS || disk.state() == proto::DiskHealth::DEGRADED;
+}
+
+base::DiskId device_of(const proto::Node& node, const proto::Disk& disk) {
+    for (const proto::Disk& other : node.disks()) {
+        const std::uint32_t first = other.shares_with() == 0 ? other.number() : other.shares_with();
+        if (first == disk.shares_with()) return meta::disk_id_of(other);
+    }
+    return meta::disk_id_of(disk);
+}
+
+void note_disks(const proto::Node& node, const proto::Health& health, NodeFacts* facts) {
+    if (node.disks().empty() && health.disks().empty()) return;
+    for (const proto::Disk& disk : meta::disks_of(node)) {
+        const proto::DiskHealth its = health_of_disk(node, health, meta::disk_id_of(disk));
+        facts->disks.push_back({.id = meta::disk_id_of(disk),
+                                .device = device_of(node, disk),
+                                .is_in_use = is_in_use(its),
+                                .is_opening = its.state() == proto::DiskHealth::OPENING,
+                                .is_full = its.is_full(),
+                                .may_lack_shards = may_lack_shards(health, its),
+                                .may_hold_shards = may_hold_shards(its)});
+    }
+    facts->has_new_disks = std::ranges::any_of(health.disks(), [&node](const auto& one) {
+        return one.disk().number() > std::max(node.last_disk_number(), 1U);
+    });
+    facts->copies = health.mirrors().survives() + 1;
+    facts->copies_wanted = std::max(health.mirrors().wanted(), facts->copies);
+}
+
+DiskFacts facts_of_disk(const NodeFacts& node, const base::DiskId& disk) {
+    const auto found = std::ranges::find(node.disks, disk, &DiskFacts::id);
+    if (found != node.disks.end()) return *found;
+    if (!node.disks.empty() || disk != base::first_disk_of(node.id)) {
+        return {.id = disk,
+                .device = disk,
+                .is_in_use = false,
+                .is_opening = true,
+                .may_lack_shards = true};
+    }
+    return {.id = disk,
+            .device = disk,
+            .is_full = !node.refusal.empty(),
+            .may_lack_shards = node.may_lack_shards,
+            .may_hold_shards = node.may_hold_shards};
+}
+
+MetadataMargin metadata_margin(const Facts& facts) {
+    std::vector<std::uint32_t> now;
+    std::vector<std::uint32_t> planned;
+    for (const NodeFacts& node : facts.nodes) {
+        if (!facts.members.is_voter(node.id)) continue;
+        planned.push_back(node.copies_wanted);
+        if (node.reachable && !node.is_returning) now.push_back(node.copies);
+    }
+    const std::size_t majority = facts.members.voters.size() / 2 + 1;
+    return {spare_copies(std::move(now), majority), spare_copies(std::move(planned), majority)};
+}
+
+}  // namespace hamster::cluster

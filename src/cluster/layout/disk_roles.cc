@@ -1,0 +1,135 @@
+#include "cluster/layout/disk_roles.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/assert.h"
+
+namespace hamster::cluster {
+
+std::vector<LayoutDisk> LayoutNode::all_disks() const {
+    if (!disks.empty()) return disks;
+    return {{base::first_disk_of(id), name.empty() ? id.hex() : name, capacity_bytes}};
+}
+
+placement::Node LayoutNode::placement_of(const LayoutDisk& disk) const {
+    const bool needs_host = host.empty() && !disks.empty();  // its disks share one
+    return {disk.id, zone, needs_host ? "of " + name : host, disk.capacity_bytes, true, id};
+}
+
+bool LayoutFacts::lists_disks() const {
+    return std::ranges::any_of(nodes, [](const LayoutNode& node) { return !node.disks.empty(); });
+}
+
+std::vector<placement::Node> as_holders(const Roles& disks) {
+    std::vector<placement::Node> all;
+    all.reserve(disks.size());
+    for (const DiskRole* disk : disks) all.push_back(disk->node->placement_of(*disk));
+    return all;
+}
+
+DiskRoles::DiskRoles(const LayoutFacts* facts)
+    : facts_(facts),
+      placed_(facts->table.nodes.begin(), facts->table.nodes.end()),
+      strangers_(placed_) {
+    for (const LayoutNode& node : facts->nodes) {
+        for (const LayoutDisk& disk : node.all_disks()) {
+            DiskRole role{disk, &node, placed_.contains(disk.id)};
+            role.ready = disk.ready && node.ready && !disk.is_dead;
+            // The first layout is made from the disks that there are.
+            role.leaving = disk.leaving || node.leaving || (disk.is_dead && facts->version == 0);
+            if (role.has_places) placed_nodes_.insert(node.id);
+            strangers_.erase(disk.id);
+            const bool is_new = roles_.emplace(disk.id, std::move(role)).second;
+            HAMSTER_ASSERT(is_new, disk.name);
+        }
+    }
+    for (const auto& [id, role] : roles_) {
+        all_.push_back(&role);
+        const auto old = roles_.find(role.replaces);
+        if (old != roles_.end() && !role.leaving && !role.is_dead) old->second.heir = &role;
+    }
+}
+
+bool DiskRoles::is_empty(const DiskRole& disk) const {
+    const bool holds_blobs =
+        disk.node->holds_blobs && disk.id == base::first_disk_of(disk.node->id);
+    return !disk.has_places && !holds_blobs && !facts_->sources.contains(disk.id);
+}
+
+const DiskRole* DiskRoles::dead() const {
+    const auto found = std::ranges::find_if(all_, &DiskRole::awaits_rebuild);
+    return found == all_.end() ? nullptr : *found;
+}
+
+LayoutStep DiskRoles::dismiss_replaced() const {
+    for (const DiskRole* disk : all_) {
+        if (disk->heir == nullptr || !disk->heir->ready || !is_empty(*disk) || disk->is_needed)
+            continue;
+        return DismissDisk{disk->id, disk->heir->name + " has replaced " + disk->name};
+    }
+    return {};
+}
+
+// Place by place the same. A smaller heir gets its share instead, like any new disk.
+LayoutStep DiskRoles::hand_places_over() const {
+    for (const DiskRole* disk : all_) {
+        const DiskRole* by = disk->heir;
+        if (!disk->has_places || by == nullptr || !by->ready || by->has_places) continue;
+        if (by->heir != nullptr || by->capacity_bytes < disk->capacity_bytes / 50 * 49) continue;
+        auto table = placement::replace(facts_->table, disk->id, by->id);
+        HAMSTER_ASSERT(table.has_value());
+        return PutTable{std::move(*table), facts_->profile,
+                        by->name + " takes the places of " + disk->name};
+    }
+    return {};
+}
+
+placement::Vacated DiskRoles::vacate(const DiskId& disk, const Roles& holders) const {
+    std::vector<placement::Node> disks = as_holders(all_);
+    for (std::size_t i = 0; i < all_.size(); ++i) {
+        const DiskRole* one = all_[i];
+        disks[i].may_hold = one->ready && !one->is_full && std::ranges::count(holders, one) > 0;
+    }
+    std::vector<Profile> profiles = facts_->stored;
+    profiles.push_back(facts_->profile);
+    return placement::vacate(facts_->table, disks, disk, profiles, facts_->shard_bytes);
+}
+
+LayoutStep DiskRoles::rebuild(const Roles& holders) const {
+    std::vector<std::pair<DiskId, std::string>> givers;  // the most urgent first
+    for (const DiskRole* disk : all_) {
+        if (!disk->awaits_rebuild()) continue;
+        givers.emplace(disk->heir != nullptr ? givers.begin() : givers.end(), disk->id, disk->name);
+    }
+    for (const DiskId& disk : strangers_) givers.emplace_back(disk, "a disk that is gone for good");
+    for (const DiskRole* disk : all_) {
+        if (disk->has_places && std::ranges::count(holders, disk) == 0) {
+            givers.emplace_back(disk->id, disk->name);
+        }
+    }
+    for (const auto& [disk, name] : givers) {
+        placement::Vacated next = vacate(disk, holders);
+        if (next.table == facts_->table) continue;
+        return PutTable{std::move(next.table), facts_->profile,
+                        "other disks take places of " + name};
+    }
+    return {};
+}
+
+std::string DiskRoles::why_not_rebuilt(const DiskRole& disk, const Roles& holders) const {
+    using Obstacle = placement::Vacated::Obstacle;
+    switch (vacate(disk.id, holders).obstacle) {
+        case Obstacle::kTooFewDisks:
+            return "too few other disks can take shards: replace it";
+        case Obstacle::kSpread:
+            return "on the other disks, objects would survive fewer hosts or zones: replace it";
+        case Obstacle::kNoRoom:
+            return "the other disks have too little room: replace it, or add a disk";
+        case Obstacle::kNone:
+            break;
+    }
+    return {};
+}
+
+}  // namespace hamster::cluster

@@ -1,0 +1,140 @@
+// What the cluster becomes when a node or a disk gives its places away.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "base/units.h"
+#include "cluster/layout/layout_keeper.h"
+#include "objects/shape.h"
+#include "placement/ladder.h"
+#include "placement/usable.h"
+
+namespace hamster::cluster {
+
+namespace {
+
+// Bytes of blobs that are of none of the geometries that the profile makes: what re-encoding reads
+// at least.
+std::uint64_t bytes_of_others(const LayoutRows& rows, Profile profile) {
+    std::uint64_t bytes = 0;
+    for (const auto& [k, m, count] : rows.live) {
+        if (!objects::is_of_profile({k, m}, profile)) bytes += count.bytes();
+    }
+    return bytes;
+}
+
+// Empty: they have room, or nobody knows.
+std::string lack_of_room(const LayoutRows& rows, const std::vector<placement::Node>& left,
+                         Profile to) {
+    const bool is_stored_anew = rows.widest() > left.size();
+    const auto usable = placement::usable_of(left, to, is_stored_anew ? 0 : rows.widest());
+    if (!usable) return {};
+    const StoredBytes stored = stored_bytes(rows.live);
+    const std::uint64_t room = usable->bytes / to.k * to.width();
+    const std::uint64_t needed = is_stored_anew ? stored.bodies / to.k * to.width() : stored.shards;
+    if (needed <= room) return {};
+    return fmt::format("the shards need {}, and the other disks have room for {}",
+                       base::bytes_text(needed), base::bytes_text(room));
+}
+
+std::string what_survives_less(const LayoutRows& rows, const std::vector<placement::Node>& left,
+                               Profile to) {
+    const auto now = placement::survival_of(rows.lasting_disks(), rows.profile());
+    const auto then = placement::survival_of(left, to);
+    const auto text = [](std::uint32_t is, std::uint32_t was, std::string_view what) {
+        return fmt::format("objects then survive the loss of {}, instead of {}",
+                           placement::losses_text({1, is}, what),
+                           placement::losses_text({1, was}, what));
+    };
+    if (then.hosts < now.hosts) return text(then.hosts, now.hosts, "host");
+    return then.zones < now.zones ? text(then.zones, now.zones, "zone") : "";
+}
+
+// Completes the plan for what is called `name`.
+Result<DrainPlan> plan_for(const LayoutRows& rows, DrainPlan plan, const std::string& name,
+                           const std::vector<placement::Node>& left) {
+    const char* const what = rows.lists_disks() ? "disk" : "node";
+    if (left.empty()) {
+        return fail(
+            Code::kPrecondition,
+            fmt::format("no {} would be left to take what lies on {}: add one first", what, name));
+    }
+    plan.from = rows.profile();
+    plan.to = rows.automatic_profile(left);
+    if (!rows.layout.pinned().empty()) {
+        TRY_ASSIGN(plan.to, placement::parse_profile(rows.layout.pinned()));
+        if (plan.to.width() > left.size()) {
+            return fail(Code::kPrecondition,
+                        fmt::format("without {0} only {1} {2}s are left, too few for the chosen "
+                                    "profile {3}: add a {2}, or choose another one with `hamster "
+                                    "set-profile`",
+                                    name, left.size(), what, rows.layout.pinned()));
+        }
+    }
+    // The layout has not followed newcomers yet: nothing becomes less.
+    if (plan.to.width() > plan.from.width()) plan.to = plan.from;
+    if (rows.widest() > left.size()) plan.bytes = bytes_of_others(rows, plan.to);
+    if (rows.lists_disks()) {
+        plan.disks = left.size();
+        plan.warning = what_survives_less(rows, left, plan.to);
+    }
+    return plan;
+}
+
+// Only a disk that is dead itself may go before a dead one is rebuilt.
+Result<void> judge_dead_disks(const LayoutRows& rows) {
+    for (const auto& [id, other] : rows.disks.all()) {
+        if (!other.is_dead() || other.is_leaving || !rows.places->held.contains(id)) continue;
+        return fail(Code::kPrecondition,
+                    other.name + " is dead, and not rebuilt yet: replace it first");
+    }
+    return {};
+}
+
+}  // namespace
+
+// A node is not refused for lack of room: a lost one must be drained before it can be given up.
+Result<DrainPlan> plan_drain(const LayoutRows& rows, const NodeId& node) {
+    const proto::Node* row = rows.find(node);
+    if (row == nullptr) {
+        return fail(Code::kNotFound, "node " + node.hex() + " is no member any more");
+    }
+    DrainPlan plan;
+    plan.is_leaving = row->leaving();
+    plan.nodes = rows.lasting() - (rows.is_lasting(*row) ? 1 : 0);
+    std::vector<placement::Node> left = rows.lasting_disks();
+    std::erase_if(left, [&node](const placement::Node& disk) { return disk.owner() == node; });
+    TRY_ASSIGN(plan, plan_for(rows, plan, row->name(), left));
+    const std::string lack = rows.lists_disks() ? lack_of_room(rows, left, plan.to) : "";
+    if (!lack.empty()) plan.warning += (plan.warning.empty() ? "" : "; ") + lack;
+    return plan;
+}
+
+Result<DrainPlan> plan_disk_drain(const LayoutRows& rows, const DiskId& disk) {
+    TRY_ASSIGN(const meta::DiskMap::Entry entry, rows.disk(disk));
+    DrainPlan plan;
+    plan.is_leaving = entry.is_leaving;
+    plan.nodes = rows.lasting();
+    std::vector<placement::Node> left = rows.lasting_disks();
+    std::erase_if(left, [&disk](const placement::Node& other) { return other.id == disk; });
+    if (!plan.is_leaving && std::ranges::count(left, entry.node, &placement::Node::owner) == 0) {
+        return fail(
+            Code::kPrecondition,
+            fmt::format(
+                "{0} has no other disk that stays: add one first, or use `hamster drain {0}`",
+                rows.find(entry.node)->name()));
+    }
+    TRY_ASSIGN(plan, plan_for(rows, plan, entry.name, left));
+    if (plan.is_leaving || !rows.places->held.contains(disk)) return plan;
+    if (!entry.is_dead()) {
+        TRY(judge_dead_disks(rows));
+    }
+    const std::string lack = lack_of_room(rows, left, plan.to);
+    if (lack.empty()) return plan;
+    return fail(
+        Code::kPrecondition,
+        fmt::format("{} cannot be drained: {}. Add a disk, or delete objects", entry.name, lack));
+}
+
+}  // namespace hamster::cluster

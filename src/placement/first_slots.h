@@ -1,0 +1,19 @@
+// compute() spreads all slots of a partition. A blob that is narrower than the table uses only the
+// first ones, of which one host may have too many. Pure; any thread.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "placement/layout.h"
+#include "placement/profile.h"
+
+namespace hamster::placement {
+
+// Swaps slots within partitions, so that blobs of each of the profiles survive a zone, or else a
+// host. Nothing is swapped for a profile that cannot in every partition. Places that differ from
+// `previous` are swapped first: they move anyway.
+Table spread_first_slots(Table table, const Table& previous, std::span<const Node> disks,
+                         std::vector<Profile> profiles);
+
+}  // namespace hamster::placement

@@ -1,0 +1,137 @@
+#include "placement/vacate.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "base/partitions.h"
+#include "placement/domains.h"
+
+namespace hamster::placement {
+
+namespace {
+
+constexpr std::uint64_t kFillsUpTo = 900;  // thousandths of a disk
+
+// How many hosts, or zones, the blobs survive, and whether another disk in a place keeps that.
+class SpreadLimit {
+  public:
+    SpreadLimit(const Table& table, std::span<const Node> disks, std::string Node::* field,
+                std::span<const Profile> profiles)
+        : domains_(disks, field) {
+        for (const Profile profile : profiles) limits_.push_back({profile, profile.m});
+        for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+            slots_ = domains_.of(table.of(partition));
+            for (Limit& limit : limits_)
+                limit.survives = std::min(limit.survives, survived_by(limit.profile));
+            std::erase_if(limits_, [](const Limit& limit) { return limit.survives == 0; });
+            if (limits_.empty()) break;
+        }
+    }
+    void look_at(const Table& table, Place place) {
+        slots_ = domains_.of(table.of(place.partition));
+        slot_ = place.slot;
+    }
+    bool allows(const DiskId& taker) {
+        slots_[slot_] = domains_.of(taker);
+        return std::ranges::all_of(limits_, [this](const Limit& limit) {
+            return survived_by(limit.profile) >= limit.survives;
+        });
+    }
+
+  private:
+    struct Limit {
+        Profile profile;
+        std::uint32_t survives = 0;
+    };
+
+    [[nodiscard]] std::uint32_t survived_by(Profile profile) const {
+        const auto used = std::span(slots_).first(profile.width());
+        std::vector<std::uint32_t> counts;
+        counts.reserve(used.size());
+        for (std::size_t i = 0; i < used.size(); ++i) {
+            const bool is_first = Domains::count(used.first(i), used[i]) == 0;
+            if (is_first) counts.push_back(std::max(Domains::count(used, used[i]), 1U));
+        }
+        return may_go(std::move(counts), profile.m);
+    }
+
+    Domains domains_;
+    std::vector<Limit> limits_;
+    std::vector<std::size_t> slots_;  // of the partition at hand
+    std::size_t slot_ = 0;
+};
+
+class Vacater {
+  public:
+    Vacater(const Table& table, std::span<const Node> disks, std::span<const Profile> profiles,
+            std::uint64_t shard_bytes)
+        : table_(table),
+          disks_(disks),
+          place_bytes_(shard_bytes / table.nodes.size()),
+          hosts_(table, disks, &Node::host, profiles),
+          zones_(table, disks, &Node::zone, profiles) {
+        for (const Share& share : shares_of(table)) loads_[share.node] = share.places;
+        for (const Node& disk : disks)
+            fullest_ = std::max(fullest_, fill_of(disk, loads_[disk.id]));
+    }
+
+    Vacated::Obstacle pass_on(Place place) {
+        hosts_.look_at(table_, place);
+        zones_.look_at(table_, place);
+        auto obstacle = Vacated::Obstacle::kTooFewDisks;
+        const Node* best = nullptr;
+        std::uint64_t most_room = 0;  // for each of its places
+        for (const Node& disk : disks_) {
+            if (!disk.may_hold || table_.slot_of(place.partition, disk.id)) continue;
+            const std::uint32_t load = loads_[disk.id] + 1;
+            if (best != nullptr && disk.weight / load <= most_room) continue;
+            if (!hosts_.allows(disk.id) || !zones_.allows(disk.id)) {
+                obstacle = std::max(obstacle, Vacated::Obstacle::kSpread);
+            } else if (fill_of(disk, load) > fullest_) {
+                obstacle = Vacated::Obstacle::kNoRoom;
+            } else {
+                best = &disk;
+                most_room = disk.weight / load;
+            }
+        }
+        if (best == nullptr) return obstacle;
+        table_.set(place, best->id);
+        ++loads_[best->id];
+        return Vacated::Obstacle::kNone;
+    }
+
+    [[nodiscard]] const Table& table() const { return table_; }
+
+  private:
+    // In thousandths.
+    [[nodiscard]] std::uint64_t fill_of(const Node& disk, std::uint32_t places) const {
+        return disk.weight == 0 ? 0 : place_bytes_ * places / (disk.weight / 1000 + 1);
+    }
+
+    Table table_;
+    std::span<const Node> disks_;
+    std::uint64_t place_bytes_;
+    SpreadLimit hosts_;
+    SpreadLimit zones_;
+    std::map<DiskId, std::uint32_t> loads_;
+    std::uint64_t fullest_ = kFillsUpTo;
+};
+
+}  // namespace
+
+Vacated vacate(const Table& table, std::span<const Node> disks, const DiskId& gone,
+               std::span<const Profile> profiles, std::uint64_t shard_bytes) {
+    Vacater vacater(table, disks, profiles, shard_bytes);
+    auto obstacle = Vacated::Obstacle::kNone;
+    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+        const auto slot = table.slot_of(partition, gone);
+        if (slot) obstacle = std::max(obstacle, vacater.pass_on({partition, *slot}));
+        if (obstacle == Vacated::Obstacle::kNoRoom) return {table, obstacle};
+    }
+    return {vacater.table(), obstacle};
+}
+
+}  // namespace hamster::placement
