@@ -22,7 +22,7 @@ hamster_room(cluster
     DEPS hamster_meta hamster_placement hamster_rpc hamster_objects)
 hamster_test(cluster
     SOURCES
-        layout/durability_test.cc
+        layout/disks_test.cc layout/durability_test.cc
         layout/layout_facts_test.cc layout/layout_keeper_test.cc layout/layout_policy_test.cc
         layout/join_cost_test.cc layout/kept_shards_test.cc
         membership/epoch_test.cc membership/labels_test.cc membership/level_policy_test.cc

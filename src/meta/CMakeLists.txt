@@ -45,7 +45,7 @@ hamster_test(meta
         apply/apply_cluster_test.cc apply/apply_cost_test.cc apply/apply_layout_test.cc
         apply/apply_loss_test.cc apply/apply_reencode_test.cc apply/apply_test.cc apply/expire_test.cc
         apply/layout_model_test.cc apply/master_keys_test.cc apply/model_test.cc apply/policies_test.cc
-        apply/quota_test.cc apply/restore_test.cc apply/usage_test.cc
+        apply/disk_rows_test.cc apply/quota_test.cc apply/restore_test.cc apply/usage_test.cc
         apply/rotation_test.cc apply/total_test.cc apply/upload_test.cc apply/versions_test.cc
         feed/feed_test.cc feed/targets_test.cc
         recovery/backup_state_test.cc recovery/checkpoint_test.cc recovery/damage_test.cc

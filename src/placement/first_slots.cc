@@ -1,7 +1,6 @@
 #include "placement/first_slots.h"
 
 #include <algorithm>
-#include <array>
 #include <functional>
 #include <optional>
 #include <utility>
@@ -15,9 +14,10 @@ namespace {
 
 class SlotSpreader {
   public:
-    // Slots from `end` on stay as they are.
-    SlotSpreader(const Table* previous, const Domains* domains, Profile profile, std::uint32_t end)
-        : previous_(previous), domains_(domains), profile_(profile), end_(end) {}
+    // The first `fixed` slots stay as they are.
+    SlotSpreader(const Table* previous, const Domains* domains, Profile profile,
+                 std::uint32_t fixed)
+        : previous_(previous), domains_(domains), profile_(profile), fixed_(fixed) {}
 
     [[nodiscard]] std::optional<Table> spread(Table table) const {
         for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
@@ -31,60 +31,73 @@ class SlotSpreader {
     bool spread(Table* table, std::uint16_t partition) const {
         for (;;) {
             const auto all = domains_->of(table->of(partition));
-            const auto used_by = [&](std::uint32_t slot) {
-                return Domains::count(std::span(all).first(profile_.width()), all[slot]);
-            };
-            const auto crowded = cheapest(*table, partition, 0, profile_.width(),
-                                          [&](std::uint32_t i) { return used_by(i) > profile_.m; });
-            if (!crowded) return true;
-            const auto spare = cheapest(*table, partition, profile_.width(), end_,
-                                        [&](std::uint32_t i) { return used_by(i) < profile_.m; });
-            if (!spare) return false;
-            const DiskId disk = table->at(*crowded);
-            table->set(*crowded, table->at(*spare));
-            table->set(*spare, disk);
+            std::vector<Place> crowded;
+            std::vector<Place> spare;
+            for (std::uint32_t i = 0; i < table->width; ++i) {
+                // Each partition begins at another slot, so that the slots of a disk stay even.
+                const auto slot = static_cast<std::uint8_t>((partition + i) % table->width);
+                const auto used = Domains::count(std::span(all).first(profile_.width()), all[slot]);
+                if (slot < profile_.width() && used > profile_.m)
+                    crowded.push_back({partition, slot});
+                if (slot >= profile_.width() && used < profile_.m)
+                    spare.push_back({partition, slot});
+            }
+            if (crowded.empty()) return true;
+            std::erase_if(crowded, [this](Place place) { return place.slot < fixed_; });
+            if (crowded.empty() || spare.empty()) return false;
+            swap_cheapest(table, crowded, spare);
         }
     }
 
-    // Each partition begins to look at another slot, so that the slots of a disk stay even.
-    [[nodiscard]] std::optional<Place> cheapest(
-        const Table& table, std::uint16_t partition, std::uint32_t begin, std::uint32_t end,
-        const std::function<bool(std::uint32_t)>& fits) const {
-        std::optional<Place> found;
-        for (std::uint32_t i = begin; i < end; ++i) {
-            const std::uint32_t slot = begin + (partition + i) % (end - begin);
-            if (!fits(slot)) continue;
-            found = Place{partition, static_cast<std::uint8_t>(slot)};
-            if (slot >= previous_->width || previous_->at(*found) != table.at(*found)) break;
+    void swap_cheapest(Table* table, std::span<const Place> ones,
+                       std::span<const Place> others) const {
+        const auto stays = [&](Place place, Place from) {
+            return place.slot < previous_->width && previous_->at(place) == table->at(from) ? 1 : 0;
+        };
+        const auto copies = [&](Place one, Place other) {
+            return stays(one, one) + stays(other, other) - stays(one, other) - stays(other, one);
+        };
+        std::pair best(ones.front(), others.front());
+        for (const Place one : ones) {
+            for (const Place other : others) {
+                if (copies(one, other) < copies(best.first, best.second)) best = {one, other};
+            }
         }
-        return found;
+        const DiskId disk = table->at(best.first);
+        table->set(best.first, table->at(best.second));
+        table->set(best.second, disk);
     }
 
     const Table* previous_;
     const Domains* domains_;
     Profile profile_;
-    std::uint32_t end_;
+    std::uint32_t fixed_;
 };
 
 }  // namespace
 
-// The widest first: swaps among its slots change nothing for it.
 Table spread_first_slots(Table table, const Table& previous, std::span<const Node> disks,
                          std::vector<Profile> profiles) {
-    std::erase_if(profiles,
-                  [&table](Profile one) { return one.m == 0 || one.width() >= table.width; });
+    const Domains zones(disks, &Node::zone);
+    const Domains hosts(disks, &Node::host);
+    const auto spread = [&](Profile profile, std::uint32_t fixed) {
+        auto next = SlotSpreader(&previous, &zones, profile, fixed).spread(table);
+        return next ? next : SlotSpreader(&previous, &hosts, profile, fixed).spread(table);
+    };
+    // What a blob survives, a narrower one with as much parity does too.
     std::ranges::sort(profiles, std::greater(),
                       [](Profile one) { return std::pair(one.width(), one.k); });
-    const std::array kinds{Domains(disks, &Node::zone), Domains(disks, &Node::host)};
-    std::uint32_t end = table.width;
+    std::vector<Profile> needed;
     for (const Profile profile : profiles) {
-        for (const Domains& domains : kinds) {
-            auto next = SlotSpreader(&previous, &domains, profile, end).spread(table);
-            if (!next) continue;
-            table = std::move(*next);
-            end = profile.width();
-            break;
-        }
+        const bool is_covered = !needed.empty() && needed.back().m <= profile.m;
+        if (!is_covered && spread(profile, 0)) needed.push_back(profile);
+    }
+    // The narrowest first. It has the least parity, so its slots are never in the way of the next.
+    std::ranges::reverse(needed);
+    std::uint32_t fixed = 0;
+    for (const Profile profile : needed) {
+        if (auto next = spread(profile, fixed)) table = std::move(*next);
+        fixed = profile.width();
     }
     return table;
 }

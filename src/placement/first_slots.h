@@ -11,8 +11,8 @@
 namespace hamster::placement {
 
 // Swaps slots within partitions, so that blobs of each of the profiles survive a zone, or else a
-// host. Nothing is swapped for a profile that cannot in every partition. Places that differ from
-// `previous` are swapped first: they move anyway.
+// host. Nothing is swapped for a profile that cannot in every partition. As many places as possible
+// stay as in `previous`. No profile is wider than the table.
 Table spread_first_slots(Table table, const Table& previous, std::span<const Node> disks,
                          std::vector<Profile> profiles);
 

@@ -28,14 +28,16 @@ TEST(Profile, Words) {
         EXPECT_EQ(*parse_profile(to_string(profile)), profile);
     }
     EXPECT_FALSE(is_supported({1, 2}));  // small objects have it, but nobody may ask for it
-    for (const auto* text : {"", "4", "4+", "+2", "4+2 ", "04+2", "4 + 2", "8+3", "auto", "4-2"}) {
+    for (const auto* text : {"", "4", "4+", "+2", "4+2 ", "04+2", "4 + 2", "8+4", "auto", "4-2"}) {
         const auto parsed = parse_profile(text);
         ASSERT_FALSE(parsed.has_value()) << text;
         EXPECT_EQ(parsed.error().code, Code::kInvalid);
     }
-    EXPECT_EQ(parse_profile("8+3").error().context,
-              "'8+3' is no storage profile: it must be one of 1+0, 1+1, 2+1, 3+2, 4+2");
-    EXPECT_LT(parse_profile(std::string(1000, 'x')).error().context.size(), 100U);
+    EXPECT_EQ(parse_profile("8+4").error().context,
+              "'8+4' is no storage profile: it must be one of 1+0, 1+1, 2+1, 2+2, 3+2, 4+2, 6+2, "
+              "6+3, 8+3");
+    EXPECT_LT(parse_profile(std::string(1000, 'x')).error().context.size(),
+              parse_profile("").error().context.size() + 21);
 }
 
 TEST(Profile, ForPeople) {

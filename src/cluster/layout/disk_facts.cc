@@ -46,6 +46,10 @@ bool is_in_use(const proto::DiskHealth& disk) {
     return disk.state() == proto::DiskHealth::WORKS || disk.state() == proto::DiskHealth::DEGRADED;
 }
 
+bool is_last_mirror(const proto::Health& health, const proto::DiskHealth& disk) {
+    return disk.is_mirror() && health.mirrors().current() <= 1;
+}
+
 base::DiskId device_of(const proto::Node& node, const proto::Disk& disk) {
     for (const proto::Disk& other : node.disks()) {
         const std::uint32_t first = other.shares_with() == 0 ? other.number() : other.shares_with();
@@ -64,7 +68,8 @@ void note_disks(const proto::Node& node, const proto::Health& health, NodeFacts*
                                 .is_opening = its.state() == proto::DiskHealth::OPENING,
                                 .is_full = its.is_full(),
                                 .may_lack_shards = may_lack_shards(health, its),
-                                .may_hold_shards = may_hold_shards(its)});
+                                .may_hold_shards = may_hold_shards(its),
+                                .is_last_mirror = is_last_mirror(health, its)});
     }
     facts->has_new_disks = std::ranges::any_of(health.disks(), [&node](const auto& one) {
         return one.disk().number() > std::max(node.last_disk_number(), 1U);

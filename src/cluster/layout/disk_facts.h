@@ -15,6 +15,8 @@ namespace hamster::cluster {
 proto::DiskHealth health_of_disk(const proto::Node& node, const proto::Health& health,
                                  const base::DiskId& disk);
 bool is_in_use(const proto::DiskHealth& disk);
+// No other disk of its node has a current copy of the log.
+bool is_last_mirror(const proto::Health& health, const proto::DiskHealth& disk);
 // The first of the node's disks that fail together with this one.
 base::DiskId device_of(const proto::Node& node, const proto::Disk& disk);
 

@@ -158,10 +158,9 @@ Task<Result<void>> DiskVerbs::remove(DiskId disk, meta::Group* through) {
     const auto needed = co_await why_still_needed(disk);
     CO_TRY(needed);
     if (!needed->empty()) {
-        co_return fail(
-            Code::kPrecondition,
-            fmt::format("the shards that {} keeps may be needed: {}. Keep it, and try again later",
-                        entry.name, *needed));
+        co_return fail(Code::kPrecondition,
+                       fmt::format("what {} keeps may be needed: {}. Keep it, and try again later",
+                                   entry.name, *needed));
     }
     auto done = co_await propose(remove_disk(disk, false), through);
     // The leader removes a replaced disk by itself.

@@ -38,17 +38,29 @@ std::string lack_of_room(const LayoutRows& rows, const std::vector<placement::No
                        base::bytes_text(needed), base::bytes_text(room));
 }
 
+// Of objects that are `was` now, and `is` then.
 std::string what_survives_less(const LayoutRows& rows, const std::vector<placement::Node>& left,
-                               Profile to) {
-    const auto now = placement::survival_of(rows.lasting_disks(), rows.profile());
-    const auto then = placement::survival_of(left, to);
-    const auto text = [](std::uint32_t is, std::uint32_t was, std::string_view what) {
+                               Profile was, Profile is) {
+    const auto now = placement::survival_of(rows.lasting_disks(), was);
+    const auto then = placement::survival_of(left, is);
+    const auto text = [](std::uint32_t after, std::uint32_t before, std::string_view what) {
         return fmt::format("objects then survive the loss of {}, instead of {}",
-                           placement::losses_text({1, is}, what),
-                           placement::losses_text({1, was}, what));
+                           placement::losses_text({1, after}, what),
+                           placement::losses_text({1, before}, what));
     };
     if (then.hosts < now.hosts) return text(then.hosts, now.hosts, "host");
     return then.zones < now.zones ? text(then.zones, now.zones, "zone") : "";
+}
+
+std::string drain_warning(const LayoutRows& rows, const std::vector<placement::Node>& left,
+                          Profile to) {
+    std::string less = what_survives_less(rows, left, rows.profile(), to);
+    if (!less.empty() || rows.widest() > left.size()) return less;
+    for (const Profile stored : profiles_of(rows.live)) {
+        less = what_survives_less(rows, left, stored, stored);
+        if (!less.empty()) return "until you run `hamster optimize`, stored " + less;
+    }
+    return {};
 }
 
 // Completes the plan for what is called `name`.
@@ -77,7 +89,7 @@ Result<DrainPlan> plan_for(const LayoutRows& rows, DrainPlan plan, const std::st
     if (rows.widest() > left.size()) plan.bytes = bytes_of_others(rows, plan.to);
     if (rows.lists_disks()) {
         plan.disks = left.size();
-        plan.warning = what_survives_less(rows, left, plan.to);
+        plan.warning = drain_warning(rows, left, plan.to);
     }
     return plan;
 }

@@ -25,21 +25,22 @@ struct OneBlob {
 };
 
 // The node of each shard that there is. One list for each way in which moving slots can be.
-using Ways = std::vector<std::vector<NodeId>>;
+using Ways = std::vector<std::vector<DiskId>>;
 Ways ways_of(const DurabilityFacts& facts, const OneBlob& blob) {
     const meta::BlobKind& kind = blob.is.count.kind;
     const meta::PartitionPlaces& places = (*facts.places)[blob.partition];
     Ways ways{{}};
     for (std::uint32_t slot = 0; slot < kind.k + kind.m; ++slot) {
         if (((kind.missing | blob.is.slots) >> slot & 1U) != 0) continue;
-        std::vector<NodeId> nodes{places.nodes[slot]};
+        std::vector<DiskId> nodes{places.nodes[slot]};
         for (const auto& source : places.sources) {
             if (source.slot.value == slot) nodes.push_back(source.node);
         }
-        if (kind.holder) nodes = {kind.holder->is_zero() ? facts.founder : *kind.holder};
+        if (kind.holder)
+            nodes = {base::first_disk_of(kind.holder->is_zero() ? facts.founder : *kind.holder)};
         Ways longer;
         for (const auto& way : ways) {
-            for (const NodeId& node : nodes) longer.emplace_back(way).push_back(node);
+            for (const DiskId& node : nodes) longer.emplace_back(way).push_back(node);
         }
         ways = std::move(longer);
     }
@@ -87,7 +88,7 @@ DurabilityFacts random_cluster(Dice& dice) {
     const auto label = [&dice](std::uint64_t most) { return std::string(dice.below(most), 'x'); };
     for (std::uint64_t i = 1; i < kNodes; ++i) {
         ShardHolder& member =
-            facts.members.emplace_back(n(i), label(7), label(4), !dice.one_in(10));
+            facts.members.emplace_back(disk_of(i), label(7), label(4), !dice.one_in(10));
         if (dice.one_in(10)) {
             member.gaps.add_partitions(static_cast<std::uint32_t>(dice.below(kFewPartitions)));
         }
@@ -95,12 +96,12 @@ DurabilityFacts random_cluster(Dice& dice) {
     std::vector<meta::PartitionPlaces> all(kFewPartitions);
     for (meta::PartitionPlaces& places : all) {
         while (places.nodes.size() < 6) {
-            const NodeId node = n(1 + dice.below(kNodes - 1));
+            const DiskId node = disk_of(1 + dice.below(kNodes - 1));
             if (std::ranges::count(places.nodes, node) == 0) places.nodes.push_back(node);
         }
         while (dice.one_in(2) && places.sources.size() < 3) {
             const auto moved = static_cast<std::uint8_t>(dice.below(6));
-            const NodeId from = n(1 + dice.below(kNodes));
+            const DiskId from = disk_of(1 + dice.below(kNodes));
             if (from != places.nodes[moved]) places.sources.push_back({slot(moved), from});
         }
     }
@@ -112,7 +113,7 @@ DurabilityFacts random_cluster(Dice& dice) {
 }
 
 OneBlob random_blob(Dice& dice) {
-    const auto profiles = placement::supported_profiles();
+    const auto profiles = placement::supported_profiles().first(6);  // up to 4+2
     Profile profile = profiles[dice.below(profiles.size())];
     if (dice.one_in(3)) profile = placement::small_copies(profile);
     const auto some_slot = [&](std::uint64_t one_in) -> std::uint64_t {
@@ -169,7 +170,7 @@ class DurabilityOfRows : public LayoutTest {
 
     void begin(std::uint64_t nodes) {
         found(nodes);
-        for (std::uint64_t i = 1; i <= nodes; ++i) members_.push_back({n(i), "", "", true});
+        for (std::uint64_t i = 1; i <= nodes; ++i) members_.push_back({disk_of(i), "", "", true});
     }
     void put(const std::string& id, std::uint32_t k, std::uint32_t m) {
         const auto command = put_object(kBucket, id, id, kSize);
@@ -201,7 +202,7 @@ class DurabilityOfRows : public LayoutTest {
         Result<proto::Durability::Amount> lost = newly_unreadable(facts_now(), outage.nodes);
         if (!is_counted) lost = fail(Code::kUnavailable, "nothing is counted");
         std::map<NodeId, proto::ShardGaps> gaps;
-        for (const ShardHolder& member : members_) gaps[member.id] = member.gaps;
+        for (const ShardHolder& member : members_) gaps[member.node] = member.gaps;
         return why_missed_alone(*read_layout(replica_.view(), nullptr), outage, lost, gaps);
     }
     // Blobs: unreadable, then those that survive 0, 1 and 2 nodes.

@@ -28,7 +28,7 @@ Outlook cluster_at(std::string_view places, std::optional<Profile> pinned = {}) 
     LayoutFacts facts;
     for (const char place : places) facts.nodes.push_back(at(facts.nodes.size() + 1, place));
     facts.table = placement::Table::of_width(1);
-    std::ranges::fill(facts.table.nodes, facts.nodes.front().id);
+    std::ranges::fill(facts.table.nodes, base::first_disk_of(facts.nodes.front().id));
     facts.profile = {1, 0};
     facts.pinned = pinned;
     return settle(std::move(facts), {});

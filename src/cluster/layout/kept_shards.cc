@@ -107,7 +107,9 @@ std::string why_disk_is_needed(const proto::ClusterStatus& status, const base::D
         const auto row = meta::find_disk(member.node(), disk);
         if (!row) continue;
         const proto::DiskHealth its = health_of_disk(member.node(), member.health(), disk);
-        if (member.is_reachable() && !may_hold_shards(its)) return {};
+        if (!member.is_reachable()) return member.node().name() + " is down";
+        if (is_last_mirror(member.health(), its)) return "no other disk has the metadata yet";
+        if (!may_hold_shards(its)) return {};
         if (is_in_use(its)) return why_incomplete(status, "");
         return why_incomplete(status,
                               fmt::format(". If that does not end, bring {0} back. Only if it is "

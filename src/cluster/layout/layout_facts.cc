@@ -354,6 +354,7 @@ void add_seen_disks(const LayoutRows& rows, const Facts& seen, const NodeFacts& 
         disk.is_full = now.is_full;
         disk.is_needed =
             is_leaving && !has_places && now.may_hold_shards && !are_all_slots_complete(rows, seen);
+        disk.is_needed |= is_leaving && now.is_last_mirror;
         if (now.is_opening && !has_places && !is_leaving && !disk.is_dead) node->ready = false;
     }
 }

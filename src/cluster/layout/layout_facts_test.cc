@@ -52,7 +52,7 @@ TEST_F(LayoutFactsTest, BeforeTheFirstLayoutTheFounderHasEverything) {
     found(2);
     const LayoutRows read = rows();
     EXPECT_EQ(read.founder, n(1));
-    EXPECT_EQ(read.places->held, (std::map<NodeId, std::uint32_t>{{n(1), kAll}}));
+    EXPECT_EQ(read.places->held, (std::map<DiskId, std::uint32_t>{{disk_of(1), kAll}}));
     EXPECT_EQ(read.profile(), (Profile{1, 0}));
     EXPECT_FALSE(read.is_empty(n(1)));
     EXPECT_TRUE(read.is_empty(n(2)));
@@ -65,14 +65,16 @@ TEST_F(LayoutFactsTest, SlotsAndWhatIsOwedAreCounted) {
     found(3);
     lay(1, 1, {1, 2});
     LayoutRows read = rows();
-    EXPECT_EQ(read.places->held, (std::map<NodeId, std::uint32_t>{{n(1), kAll}, {n(2), kAll}}));
+    EXPECT_EQ(read.places->held,
+              (std::map<DiskId, std::uint32_t>{{disk_of(1), kAll}, {disk_of(2), kAll}}));
     EXPECT_EQ(read.places->moving, 0U);
     const auto places = read.places;
     EXPECT_EQ(rows(places).places, places);  // not read again
     lay(1, 1, {3, 2});
     read = rows(places);
-    EXPECT_EQ(read.places->held, (std::map<NodeId, std::uint32_t>{{n(3), kAll}, {n(2), kAll}}));
-    EXPECT_EQ(read.places->owed, (std::map<NodeId, std::uint32_t>{{n(1), kAll}}));
+    EXPECT_EQ(read.places->held,
+              (std::map<DiskId, std::uint32_t>{{disk_of(3), kAll}, {disk_of(2), kAll}}));
+    EXPECT_EQ(read.places->owed, (std::map<DiskId, std::uint32_t>{{disk_of(1), kAll}}));
     EXPECT_EQ(read.places->moving, kAll);
     EXPECT_FALSE(read.is_empty(n(1)));
     replica_.apply(settle_slot(7, 0, 3, 2));
@@ -115,7 +117,7 @@ TEST_F(LayoutFactsTest, ALeavingNodeThatIsASourceIsOne) {
     EXPECT_TRUE(layout_facts(rows(), well(3), false)->sources.empty());
     lay(1, 1, {1, 3});
     const auto facts = layout_facts(rows(), well(3), false);
-    EXPECT_EQ(facts->sources, (std::set<NodeId>{n(2)}));
+    EXPECT_EQ(facts->sources, (std::set<DiskId>{disk_of(2)}));
     EXPECT_FALSE(facts->is_settled);
 }
 
@@ -263,8 +265,8 @@ TEST_F(LayoutFactsTest, WhoMayBeGivenUp) {
 TEST_F(LayoutFactsTest, ToleranceIsOfWhoIsUp) {
     found(3);
     lay(2, 1, {1, 2, 3});
-    EXPECT_EQ(tolerance_of(rows(), {n(1), n(2), n(3)}).nodes, 1U);
-    EXPECT_EQ(tolerance_of(rows(), {n(1), n(3)}).nodes, 0U);
+    EXPECT_EQ(tolerance_of(rows(), {disk_of(1), disk_of(2), disk_of(3)}).nodes, 1U);
+    EXPECT_EQ(tolerance_of(rows(), {disk_of(1), disk_of(3)}).nodes, 0U);
 }
 
 }  // namespace

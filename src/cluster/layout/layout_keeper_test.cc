@@ -6,6 +6,9 @@
 #include <functional>
 #include <utility>
 
+#include "cluster/layout/disk_facts.h"
+#include "cluster/layout/disk_verbs.h"
+#include "meta/testing/disk_commands.h"
 #include "meta/testing/scene.h"
 #include "objects/shard_write.h"
 #include "placement/profile.h"
@@ -45,13 +48,14 @@ struct Scene {
         for (std::uint64_t i = 1; i <= ready; ++i) {
             facts.nodes.push_back({n(i), "n" + std::to_string(i), "z", "host", true, true});
         }
+        if (!health.disks().empty()) note_disks(**here().node(n(1)), health, facts.nodes.data());
         return facts;
     }
     [[nodiscard]] jobs::Status job() const { return runner->list().at(0); }
     [[nodiscard]] meta::View here() const { return group->here(); }
     [[nodiscard]] proto::Layout layout() const { return *here().layout(); }
     [[nodiscard]] bool has_places(std::uint64_t number) const {
-        return read_layout(here(), nullptr)->places->held.contains(n(number));
+        return read_layout(here(), nullptr)->places->held.contains(disk_of(number));
     }
     [[nodiscard]] bool is_leaving(std::uint64_t number) const {
         return (*here().node(n(number)))->leaving();
@@ -67,6 +71,7 @@ struct Scene {
     std::unique_ptr<jobs::Group> keeping;
     std::uint64_t ready = 0;  // nodes 1 to this one are there and have caught up
     std::uint64_t tokens = 0;
+    proto::Health health;  // of node 1
 };
 
 // What one leader has found out is no more.
@@ -333,6 +338,107 @@ Task<void> refused_once(Scene* scene) {
 TEST(LayoutKeeper, DecidesAgainSoonAfterOneRefusal) {
     Scene scene(8);
     EXPECT_TRUE(scene.run(refused_once(&scene)));
+}
+
+// Node 1 has so many from now on.
+Task<void> grow_to(Scene* scene, std::uint32_t disks) {
+    Command command;
+    command.mutable_put_disks()->set_node_id(node_id(1));
+    *command.mutable_put_disks()->mutable_disks() = node_with_disks(1, disks).disks();
+    scene->health.clear_disks();
+    for (const proto::Disk& disk : command.put_disks().disks()) {
+        proto::DiskHealth& its = *scene->health.add_disks();
+        *its.mutable_disk() = disk;
+        its.mutable_repair();
+    }
+    const std::uint64_t before = scene->layout().version();
+    co_await propose(scene, std::move(command));
+    co_await until(scene, "a layout", [=] { return scene->layout().version() > before; });
+    co_await settle(scene);
+}
+
+Task<Result<proto::ClusterStatus>> status_of(Scene* scene) {
+    proto::ClusterStatus status;
+    proto::ClusterStatus::Member& member = *status.add_members();
+    *member.mutable_node() = **scene->here().node(n(1));
+    *member.mutable_health() = scene->health;
+    member.set_is_reachable(true);
+    return scene->keeper->complete(std::move(status), LiveFrom::kRows);
+}
+
+bool is_refused(const auto& result, std::string_view words) {
+    return !result && result.error().context.contains(words);
+}
+
+Task<void> removes_disks(Scene* scene) {
+    co_await open(scene, 1, meta::kHasDisksFrom);
+    co_await grow_to(scene, 4);
+    DiskVerbs verbs(scene->world, scene->group.get(), scene->keeper.get(),
+                    [scene] { return status_of(scene); });
+    const DiskId first = disk_of(1);
+    auto removed = co_await verbs.remove(first);
+    EXPECT_TRUE(is_refused(removed, "`hamster disk drain n1/d1` first"));
+    auto lost = co_await verbs.remove_lost(first, true);
+    EXPECT_TRUE(is_refused(lost, "n1/d1 works"));
+    auto drained = co_await verbs.drain(first, false);
+    co_await until(scene, "drained", [scene] { return !scene->has_places(1); });
+    removed = co_await verbs.remove(first);
+    EXPECT_TRUE(is_refused(removed, "not empty yet"));
+    co_await settle(scene);
+    scene->health.mutable_disks(0)->set_is_mirror(true);
+    removed = co_await verbs.remove(first);
+    EXPECT_TRUE(is_refused(removed, "no other disk has the metadata"));
+    scene->health.mutable_mirrors()->set_current(2);
+    scene->health.mutable_disks(1)->set_state(proto::DiskHealth::FAILED);
+    removed = co_await verbs.remove(first);
+    EXPECT_TRUE(is_refused(removed, "n1/d2 is out of use"));
+    const auto status = co_await status_of(scene);
+    EXPECT_EQ(status->members(0).disks(0).needed(), "n1/d2 is out of use");
+    EXPECT_EQ(status->members(0).slots(), 3U * base::kPartitions);
+
+    const DiskId second = disk_of(1, 2);
+    lost = co_await verbs.remove_lost(second, true);
+    EXPECT_TRUE(is_refused(lost, "replace n1/d2"));
+    drained = co_await verbs.drain(second, false);
+    EXPECT_TRUE(drained && drained->must_ask());
+    const auto stays = co_await verbs.undrain(first);
+    EXPECT_TRUE(stays);
+    drained = co_await verbs.drain(second, false);
+    lost = co_await verbs.remove_lost(second, false);
+    EXPECT_TRUE(lost && !lost->is_removed && lost->slots > 0);
+    co_await scene->world->clock.sleep(std::chrono::seconds(5));
+    co_await settle(scene);
+    removed = co_await verbs.remove(second);
+    EXPECT_TRUE(removed);
+    EXPECT_EQ((*scene->here().node(n(1)))->disks_size(), 3);
+    co_await close(scene);
+}
+TEST(LayoutKeeper, ADiskIsRemovedOnlyWhenNothingNeedsIt) {
+    Scene scene(9);
+    EXPECT_TRUE(scene.run(removes_disks(&scene)));
+}
+
+Task<void> raises_parity(Scene* scene) {
+    co_await open(scene, 1, meta::kHasDisksFrom);
+    co_await grow_to(scene, 4);
+    Command put =
+        placed(put_object(kBucket, "k", kBlob1, kLargeBody), 2, 1, scene->layout().version());
+    put.mutable_put_object()->mutable_new_blobs(0)->set_sealed_ms(scene->group->stamp_now());
+    co_await propose(scene, std::move(put));
+    co_await grow_to(scene, 5);
+    co_await until(scene, "it begins", [scene] { return scene->layout().has_reencode(); });
+    EXPECT_EQ(scene->layout().reencode().bytes_at_start(), kLargeBody);
+    auto stopped = co_await scene->keeper->stop_optimizing();
+    EXPECT_TRUE(is_refused(stopped, "set-profile"));
+    (void)co_await scene->keeper->set_profile("3+2");
+    stopped = co_await scene->keeper->stop_optimizing();
+    co_await scene->world->clock.sleep(std::chrono::seconds(5));
+    EXPECT_FALSE(scene->layout().has_reencode());
+    co_await close(scene);
+}
+TEST(LayoutKeeper, OldObjectsOfAGrownMachineGetTheNewParity) {
+    Scene scene(10);
+    EXPECT_TRUE(scene.run(raises_parity(&scene)));
 }
 
 TEST(LayoutKeeper, AReplacedNodeGoes) {

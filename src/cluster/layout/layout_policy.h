@@ -35,7 +35,7 @@ struct LayoutDisk {
     bool is_dead = false;  // its node has given it up
     bool is_full = false;
     DiskId replaces{};       // the disk whose places it is to take; zero: none
-    bool is_needed = false;  // it is replaced, and others may need the shards that it keeps
+    bool is_needed = false;  // it is replaced, and what it keeps may be needed
     bool operator==(const LayoutDisk&) const = default;
 };
 

@@ -26,7 +26,9 @@ NodeId id(std::uint64_t number) {
     base::put_be64(bytes, number);
     return *NodeId::from_bytes(bytes);
 }
-std::uint64_t number_of(const NodeId& node) { return base::get_be64(node.raw.data() + 8); }
+std::uint64_t number_of(const auto& node_or_disk) {
+    return base::get_be64(node_or_disk.raw.data() + 8);
+}
 
 LayoutNode node(std::uint64_t number) {
     LayoutNode made;
@@ -41,7 +43,7 @@ LayoutNode node(std::uint64_t number) {
 // What the metadata and the nodes do with the steps: blobs of geometries, sources of moved places.
 struct Scene {
     LayoutFacts facts;
-    std::map<std::uint64_t, std::set<NodeId>> sources_at;  // by place: partition, slot
+    std::map<std::uint64_t, std::set<DiskId>> sources_at;  // by place: partition, slot
     std::vector<Profile> blobs;                            // one of each geometry that exists, live
 
     explicit Scene(std::uint64_t count) {
@@ -49,7 +51,7 @@ struct Scene {
             facts.nodes.push_back(node(number));
         }
         facts.table = Table::of_width(1);
-        std::ranges::fill(facts.table.nodes, id(1));
+        std::ranges::fill(facts.table.nodes, base::first_disk_of(id(1)));
         facts.nodes.front().votes = true;
     }
 
@@ -75,7 +77,8 @@ struct Scene {
         facts.sources.clear();
         for (const auto& [place, nodes] : sources_at) {
             for (const LayoutNode& it : facts.nodes) {
-                if (it.leaving && nodes.contains(it.id)) facts.sources.insert(it.id);
+                const DiskId disk = base::first_disk_of(it.id);
+                if (it.leaving && nodes.contains(disk)) facts.sources.insert(disk);
             }
         }
     }
@@ -97,7 +100,7 @@ struct Scene {
 
     [[nodiscard]] std::set<std::uint64_t> placed() const {
         std::set<std::uint64_t> out;
-        for (const NodeId& it : facts.table.nodes) out.insert(number_of(it));
+        for (const DiskId& it : facts.table.nodes) out.insert(number_of(it));
         return out;
     }
 
@@ -114,7 +117,7 @@ void Scene::put_table(const PutTable& step) {
     const std::uint32_t kept = std::min(step.table.width, facts.table.width);
     for (std::uint16_t partition = 0; partition < placement::kPartitions; ++partition) {
         for (std::uint8_t slot = 0; slot < step.table.width; ++slot) {
-            const NodeId& holder = step.table.at({partition, slot});
+            const DiskId& holder = step.table.at({partition, slot});
             const bool stays = slot < kept && facts.table.at({partition, slot}) == holder;
             ASSERT_TRUE(stays || has(number_of(holder))) << "no member: " << holder.hex();
         }
@@ -123,7 +126,7 @@ void Scene::put_table(const PutTable& step) {
     ASSERT_TRUE(changes || facts.version == 0) << step.why;
     for (std::uint16_t partition = 0; partition < placement::kPartitions; ++partition) {
         for (std::uint8_t slot = 0; slot < kept; ++slot) {
-            const NodeId& was = facts.table.at({partition, slot});
+            const DiskId& was = facts.table.at({partition, slot});
             if (was != step.table.at({partition, slot})) {
                 sources_at[std::uint64_t{partition} * placement::kMaxWidth + slot].insert(was);
             }
@@ -162,7 +165,8 @@ void Scene::perform(const LayoutStep& step) {
         const std::uint64_t number = number_of(dismiss->node);
         ASSERT_TRUE(at(number).leaving && !at(number).votes && !at(number).holds_blobs);
         ASSERT_FALSE(placed().contains(number));
-        for (const auto& [place, nodes] : sources_at) ASSERT_FALSE(nodes.contains(dismiss->node));
+        for (const auto& [place, nodes] : sources_at)
+            ASSERT_FALSE(nodes.contains(base::first_disk_of(dismiss->node)));
         lose(number);
     }
 }
@@ -255,7 +259,7 @@ TEST(LayoutPolicy, NarrowBlobsKeepTheirSlotsWhenTheClusterGrows) {
     for (const std::uint64_t number : {4U, 5U, 6U}) scene.facts.nodes.push_back(node(number));
     EXPECT_EQ(scene.course(), "4+2/6");
     // The new nodes share in what is there: slots 0 to 2 are theirs as often as anybody's.
-    std::map<NodeId, int> in_low_slots;
+    std::map<DiskId, int> in_low_slots;
     for (std::uint16_t partition = 0; partition < placement::kPartitions; ++partition) {
         for (std::uint8_t slot = 0; slot < 3; ++slot) {
             ++in_low_slots[scene.facts.table.at({partition, slot})];
@@ -399,7 +403,9 @@ TEST(LayoutPolicy, AReplacedNodeLeavesByItself) {
         EXPECT_EQ(scene.course(), "");
         scene.at(4).ready = true;
         EXPECT_EQ(scene.course(), "v2 2+1/3 -2");
-        EXPECT_EQ(*placement::replace(before, id(2), id(4)), scene.facts.table);
+        EXPECT_EQ(
+            *placement::replace(before, base::first_disk_of(id(2)), base::first_disk_of(id(4))),
+            scene.facts.table);
         EXPECT_EQ(scene.course(), "");
     }
 }
@@ -418,7 +424,8 @@ TEST(LayoutPolicy, ASuccessorThatIsAwayIsWaitedFor) {
     EXPECT_THAT(layout_hindrance(scene.facts), testing::HasSubstr("start it, or remove it"));
     scene.at(4).ready = true;
     EXPECT_EQ(scene.course(), "2+1/3 -2");
-    EXPECT_EQ(*placement::replace(before, id(2), id(4)), scene.facts.table);
+    EXPECT_EQ(*placement::replace(before, base::first_disk_of(id(2)), base::first_disk_of(id(4))),
+              scene.facts.table);
 }
 
 TEST(LayoutPolicy, AReplacedNodeStaysWhileSomethingLiesOnIt) {
@@ -427,7 +434,7 @@ TEST(LayoutPolicy, AReplacedNodeStaysWhileSomethingLiesOnIt) {
     scene.at(4).replaces = id(2);
     scene.at(2).votes = true;
     for (int i = 0; i < 2; ++i) scene.perform(next_layout_step(scene.facts));
-    ASSERT_TRUE(scene.facts.sources.contains(id(2)));
+    ASSERT_TRUE(scene.facts.sources.contains(base::first_disk_of(id(2))));
     EXPECT_TRUE(std::holds_alternative<std::monostate>(next_layout_step(scene.facts)));
     scene.settle();
     scene.at(2).holds_blobs = true;
@@ -448,7 +455,7 @@ TEST(LayoutPolicy, AReplacedSuccessorOutlivesItsPredecessor) {
     scene.facts.nodes.push_back(node(4));
     scene.at(4).replaces = id(2);
     for (int i = 0; i < 2; ++i) scene.perform(next_layout_step(scene.facts));
-    ASSERT_TRUE(scene.facts.sources.contains(id(2)));
+    ASSERT_TRUE(scene.facts.sources.contains(base::first_disk_of(id(2))));
     scene.facts.nodes.push_back(node(5));
     scene.at(5).replaces = id(4);
     for (int i = 0; i < 2; ++i) scene.perform(next_layout_step(scene.facts));

@@ -27,6 +27,7 @@ struct DiskFacts {
     bool is_full = false;
     bool may_lack_shards = false;  // these two as in NodeFacts
     bool may_hold_shards = true;
+    bool is_last_mirror = false;
 };
 
 // A member by the metadata, and what the leader sees of it.

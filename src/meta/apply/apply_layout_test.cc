@@ -16,7 +16,7 @@ TEST_F(LayoutTest, ATableGivesEveryPartitionItsNodes) {
     EXPECT_EQ(lay(2, 1, {1, 2, 3}), Answer::OK);
     EXPECT_EQ(layout().ShortDebugString(), "version: 1 k: 2 m: 1 width: 3");
     // The founder keeps slot 0; the others are new and nothing was written to them: no sources.
-    EXPECT_EQ(places(0), (PartitionPlaces{1, {n(1), n(2), n(3)}, {}}));
+    EXPECT_EQ(places(0), (PartitionPlaces{1, {disk_of(1), disk_of(2), disk_of(3)}, {}}));
     EXPECT_EQ(places(4095), places(0));
 }
 
@@ -27,7 +27,7 @@ TEST_F(LayoutTest, OnlyPartitionsThatChangeGetTheVersion) {
     testing::lay(table, 5, {1, 3});
     EXPECT_EQ(replica_.status(set_layout(1, 1, 1, table)), Answer::OK);
     EXPECT_EQ(places(4).version, 1U);
-    EXPECT_EQ(places(5), (PartitionPlaces{2, {n(1), n(3)}, {{slot(1), n(2)}}}));
+    EXPECT_EQ(places(5), (PartitionPlaces{2, {disk_of(1), disk_of(3)}, {{slot(1), disk_of(2)}}}));
     EXPECT_EQ(layout().unsettled(), 1U);
     EXPECT_EQ(replica_.status(set_layout(2, 1, 0, table)), Answer::OK);  // only the profile
     EXPECT_EQ(layout().version(), 3U);
@@ -94,7 +94,7 @@ TEST_F(LayoutTest, MalformedTablesAreRefused) {
     refused(set_layout(0, UINT32_MAX, 2, table_of({1, 2, 3})), Answer::INVALID_REQUEST);
     refused(set_layout(0, 2, 1, table_of({1, 2, 9})), Answer::NO_SUCH_NODE);
     placement::Table table = table_of({1, 2, 3});
-    table.set({4095, 2}, NodeId{});
+    table.set({4095, 2}, base::DiskId{});
     refused(set_layout(0, 2, 1, table), Answer::INVALID_REQUEST);  // nobody
     odd = set_layout(0, 2, 1, table_of({1, 2, 3}));
     std::string& bytes = *odd.mutable_set_layout()->mutable_table();
@@ -106,27 +106,32 @@ TEST_F(LayoutTest, ASlotThatMovesKeepsItsOldNodesAsSources) {
     found(5);
     lay(1, 1, {1, 2});
     EXPECT_EQ(lay(1, 1, {1, 3}), Answer::OK);
-    EXPECT_EQ(places().sources, (std::vector<Source>{{slot(1), n(2)}}));
+    EXPECT_EQ(places().sources, (std::vector<Source>{{slot(1), disk_of(2)}}));
     EXPECT_EQ(layout().unsettled(), 4096U);
     EXPECT_EQ(lay(1, 1, {1, 4}), Answer::OK);  // before it has settled
-    EXPECT_EQ(places().sources, (std::vector<Source>{{slot(1), n(2)}, {slot(1), n(3)}}));
+    EXPECT_EQ(places().sources,
+              (std::vector<Source>{{slot(1), disk_of(2)}, {slot(1), disk_of(3)}}));
     EXPECT_EQ(lay(1, 1, {1, 2}), Answer::OK);  // back: 2 lacks what was written since
-    EXPECT_EQ(places().sources, (std::vector<Source>{{slot(1), n(3)}, {slot(1), n(4)}}));
+    EXPECT_EQ(places().sources,
+              (std::vector<Source>{{slot(1), disk_of(3)}, {slot(1), disk_of(4)}}));
     EXPECT_EQ(lay(1, 1, {2, 1}), Answer::OK);  // swapped
-    EXPECT_EQ(
-        places().sources,
-        (std::vector<Source>{{slot(1), n(3)}, {slot(1), n(4)}, {slot(0), n(1)}, {slot(1), n(2)}}));
+    EXPECT_EQ(places().sources, (std::vector<Source>{{slot(1), disk_of(3)},
+                                                     {slot(1), disk_of(4)},
+                                                     {slot(0), disk_of(1)},
+                                                     {slot(1), disk_of(2)}}));
     EXPECT_EQ(lay(1, 0, {2}), Answer::OK);  // slot 1 falls off, and its sources
-    EXPECT_EQ(places().sources, (std::vector<Source>{{slot(0), n(1)}}));
+    EXPECT_EQ(places().sources, (std::vector<Source>{{slot(0), disk_of(1)}}));
 }
 
 TEST_F(LayoutTest, ThereIsABoundOnMovesThatHaveNotSettled) {
-    found(kMaxSources + 2);
-    for (std::uint64_t i = 2; i <= kMaxSources + 1; ++i) ASSERT_EQ(lay(1, 0, {i}), Answer::OK);
-    EXPECT_EQ(places().sources.size(), kMaxSources);
-    refused(set_layout(kMaxSources, 1, 0, table_of({kMaxSources + 2})), Answer::INVALID_REQUEST);
+    found(kMaxSourcesOfNodes + 2);
+    for (std::uint64_t i = 2; i <= kMaxSourcesOfNodes + 1; ++i)
+        ASSERT_EQ(lay(1, 0, {i}), Answer::OK);
+    EXPECT_EQ(places().sources.size(), kMaxSourcesOfNodes);
+    refused(set_layout(kMaxSourcesOfNodes, 1, 0, table_of({kMaxSourcesOfNodes + 2})),
+            Answer::INVALID_REQUEST);
     EXPECT_EQ(lay(1, 0, {1}), Answer::OK);  // 1 is a source already
-    EXPECT_EQ(places().sources.size(), kMaxSources);
+    EXPECT_EQ(places().sources.size(), kMaxSourcesOfNodes);
 }
 
 TEST_F(LayoutTest, SettledSlotsForgetTheirSources) {
@@ -139,7 +144,7 @@ TEST_F(LayoutTest, SettledSlotsForgetTheirSources) {
     ignored(settle_slot(7, 0, 4, version));  // of another node
     ignored(settle_slot(7, 2, 3, version));
     EXPECT_EQ(replica_.status(settle_slot(7, 0, 3, version)), Answer::OK);
-    EXPECT_EQ(places(7).sources, (std::vector<Source>{{slot(1), n(2)}}));
+    EXPECT_EQ(places(7).sources, (std::vector<Source>{{slot(1), disk_of(2)}}));
     EXPECT_EQ(places(7).version, version);
     EXPECT_EQ(layout().unsettled(), 4096U);
     ignored(settle_slot(7, 0, 3, version));  // again: nothing happens
@@ -156,7 +161,7 @@ TEST_F(LayoutTest, SettledSlotsForgetTheirSources) {
     refused(odd, Answer::INVALID_REQUEST);
     // A node that was settled once is asked again for what it lacks when it comes back.
     lay(1, 1, {1, 4});
-    EXPECT_EQ(places(8).sources, (std::vector<Source>{{slot(0), n(3)}}));
+    EXPECT_EQ(places(8).sources, (std::vector<Source>{{slot(0), disk_of(3)}}));
 }
 
 TEST_F(LayoutTest, ALayoutIsAsWideAsTheWidestBlob) {
@@ -425,11 +430,11 @@ TEST_F(LayoutTest, ANodeWithSlotsIsNotRemoved) {
     replica_.apply(settle_slot(4095, 1, 3, 2));
     EXPECT_EQ(replica_.status(remove_node(2)), Answer::OK);
     EXPECT_EQ(replica_.status(remove_node(3, true)), Answer::OK);  // with what it held
-    EXPECT_EQ(places().nodes, (std::vector{n(1), n(3)}));
+    EXPECT_EQ(places().nodes, (std::vector{disk_of(1), disk_of(3)}));
     refused(set_layout(2, 1, 1, table_of({3, 1})), Answer::NO_SUCH_NODE);
     EXPECT_EQ(replica_.status(set_layout(2, 1, 0, table)), Answer::OK);  // it gets no new place
     EXPECT_EQ(lay(1, 1, {1, 4}), Answer::OK);  // from a source that is out of reach
-    EXPECT_EQ(places().sources, (std::vector<Source>{{slot(1), n(3)}}));
+    EXPECT_EQ(places().sources, (std::vector<Source>{{slot(1), disk_of(3)}}));
 }
 
 TEST_F(LayoutTest, ANewNodeMayReplaceAMember) {

@@ -23,7 +23,7 @@ std::uint16_t partition_of(char letter) {
 }
 
 // Which nodes have a shard, by blob and slot.
-using Disks = std::map<BlobId, std::map<std::uint8_t, std::set<NodeId>>>;
+using Disks = std::map<BlobId, std::map<std::uint8_t, std::set<base::DiskId>>>;
 
 class Cluster : public LayoutTest {
   protected:
@@ -88,7 +88,7 @@ class Cluster : public LayoutTest {
         const auto asked = places_of(entry.blob, of(entry.id), slot(i), n(1));
         const auto& having = disks_[entry.id][i];
         return std::ranges::any_of(asked,
-                                   [&](const NodeId& node) { return having.contains(node); });
+                                   [&](const base::DiskId& node) { return having.contains(node); });
     }
     // What a coordinator knows that has not heard of the latest changes.
     void remember_layout() {
@@ -133,10 +133,10 @@ class Cluster : public LayoutTest {
     }
     // The nodes that the partition has keep their slots; others follow when it grows.
     void stay(placement::Table& table, std::uint16_t partition, const Numbers& others) {
-        std::vector<NodeId> nodes = places(partition).nodes;
+        std::vector<base::DiskId> nodes = places(partition).nodes;
         for (std::size_t i = 0; nodes.size() < table.width; ++i) {
-            if (std::ranges::find(nodes, n(others[i])) == nodes.end())
-                nodes.push_back(n(others[i]));
+            if (std::ranges::find(nodes, disk_of(others[i])) == nodes.end())
+                nodes.push_back(disk_of(others[i]));
         }
         for (std::uint8_t i = 0; i < table.width; ++i) table.set({partition, i}, nodes[i]);
     }
@@ -172,7 +172,7 @@ class Cluster : public LayoutTest {
         const Command command =
             put_object(kBucket, "k" + std::to_string(dice.below(12)), id, kBytes, replica_.now);
         if (answered("put with holder", on_node(command, holder))) {
-            disks_[as_id<BlobId>(id)][0].insert(n(holder));
+            disks_[as_id<BlobId>(id)][0].insert(disk_of(holder));
         }
     }
     std::optional<BlobEntry> some_blob(Dice& dice) {
@@ -250,12 +250,13 @@ class Cluster : public LayoutTest {
         for (const BlobEntry& entry : live()) {
             for (auto& shard : disks_[entry.id]) {
                 const base::Slot of_slot = slot(shard.first);
-                std::erase_if(shard.second,
-                              [&](const NodeId& node) { return !belongs(entry, of_slot, node); });
+                std::erase_if(shard.second, [&](const base::DiskId& node) {
+                    return !belongs(entry, of_slot, node);
+                });
             }
         }
     }
-    bool belongs(const BlobEntry& entry, base::Slot of_slot, const NodeId& node) {
+    bool belongs(const BlobEntry& entry, base::Slot of_slot, const base::DiskId& node) {
         const PartitionPlaces now = of(entry.id);
         const auto asked = places_of(entry.blob, now, of_slot, n(1));
         return std::ranges::find(asked, node) != asked.end() ||

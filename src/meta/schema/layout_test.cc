@@ -2,6 +2,7 @@
 
 #include <functional>
 
+#include "meta/testing/disk_commands.h"
 #include "meta/testing/scene.h"
 
 namespace hamster::meta {
@@ -14,7 +15,9 @@ NodeId n(std::uint64_t number) { return as_id<NodeId>(node_id(number)); }
 base::Slot slot(std::uint8_t value) { return base::Slot{value}; }
 
 PartitionPlaces three() {
-    return {7, {n(1), n(2), n(3)}, {{slot(1), n(4)}, {slot(1), n(1)}, {slot(2), n(2)}}};
+    return {7,
+            {disk_of(1), disk_of(2), disk_of(3)},
+            {{slot(1), disk_of(4)}, {slot(1), disk_of(1)}, {slot(2), disk_of(2)}}};
 }
 proto::Blob two_and_one() {
     proto::Blob blob;
@@ -27,9 +30,10 @@ proto::Blob two_and_one() {
 TEST(Layout, TheSlotsNodeIsAskedFirstThenItsSources) {
     const proto::Blob blob = two_and_one();
     EXPECT_EQ(width_of(blob), 3U);
-    EXPECT_EQ(places_of(blob, three(), slot(0), n(9)), (std::vector{n(1)}));
-    EXPECT_EQ(places_of(blob, three(), slot(1), n(9)), (std::vector{n(2), n(4), n(1)}));
-    EXPECT_EQ(places_of(blob, three(), slot(2), n(9)), (std::vector{n(3), n(2)}));
+    EXPECT_EQ(places_of(blob, three(), slot(0), n(9)), (std::vector{disk_of(1)}));
+    EXPECT_EQ(places_of(blob, three(), slot(1), n(9)),
+              (std::vector{disk_of(2), disk_of(4), disk_of(1)}));
+    EXPECT_EQ(places_of(blob, three(), slot(2), n(9)), (std::vector{disk_of(3), disk_of(2)}));
     EXPECT_TRUE(places_of(blob, three(), slot(3), n(9)).empty());
     EXPECT_TRUE(places_of(blob, three(), slot(200), n(9)).empty());
 }
@@ -47,10 +51,10 @@ TEST(Layout, NobodyIsAskedForAMissingShard) {
 TEST(Layout, ABlobThatIsNotPlacedLiesWithItsHolderOrTheFounder) {
     proto::Blob blob;
     blob.set_k(1);
-    EXPECT_EQ(places_of(blob, three(), slot(0), n(9)), (std::vector{n(9)}));
+    EXPECT_EQ(places_of(blob, three(), slot(0), n(9)), (std::vector{disk_of(9)}));
     EXPECT_TRUE(places_of(blob, three(), slot(1), n(9)).empty());
     blob.set_holder(node_id(5));
-    EXPECT_EQ(places_of(blob, three(), slot(0), n(9)), (std::vector{n(5)}));
+    EXPECT_EQ(places_of(blob, three(), slot(0), n(9)), (std::vector{disk_of(5)}));
     blob.set_holder("odd");
     EXPECT_TRUE(places_of(blob, three(), slot(0), n(9)).empty());
 }
@@ -64,7 +68,7 @@ TEST(Layout, APartitionsRowComesBack) {
 
 // Replicas read different rows in between, and must write the same bytes.
 TEST(Layout, APartitionsRowKeepsNothingOfEarlierOnes) {
-    const PartitionPlaces small{0, {n(1), n(2)}, {{slot(0), n(3)}}};
+    const PartitionPlaces small{0, {disk_of(1), disk_of(2)}, {{slot(0), disk_of(3)}}};
     proto::PartitionLayout fresh;
     fresh.add_nodes(node_id(1));
     fresh.add_nodes(node_id(2));

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "meta/testing/disk_commands.h"
 #include "meta/testing/row_rules.h"
 #include "meta/testing/scene.h"
 

@@ -15,6 +15,7 @@
 
 #include "meta/replica/stamp_clock.h"
 #include "meta/schema/quota.h"
+#include "meta/testing/disk_commands.h"
 #include "meta/testing/feed_commands.h"
 #include "meta/testing/restore_commands.h"
 #include "meta/testing/transfer_commands.h"
@@ -364,7 +365,7 @@ class OddCommands {
                 return dice_.one_in(2) ? update_node(node(member()))
                                        : set_leaving(member(), dice_.one_in(2));
             case 13:
-                return remove_node(member(), dice_.one_in(2));
+                return dice_.one_in(3) ? remove_node(member(), dice_.one_in(2)) : about_disk();
             case 14:
                 return dice_.one_in(15) ? next_layout() : set_profile(dice_.one_in(2) ? "" : "2+1");
             case 15:
@@ -427,6 +428,15 @@ class OddCommands {
         Numbers nodes{1, 2, 3};
         std::rotate(nodes.begin(), nodes.begin() + static_cast<long>(dice_.below(3)), nodes.end());
         return set_layout(version(), 2, 1, table_of(nodes));
+    }
+
+    Command about_disk() {
+        const std::uint64_t owner = member();
+        const auto number = static_cast<std::uint32_t>(1 + dice_.below(4));
+        const auto state = static_cast<proto::Disk::State>(dice_.below(3));
+        if (dice_.one_in(4)) return drop_disk(disk_of(owner, number), dice_.one_in(2));
+        if (dice_.one_in(3)) return change_disk(disk_of(owner, number), state);
+        return put_disk(owner, disk_row(owner, number), static_cast<std::uint32_t>(dice_.below(3)));
     }
 
     // As the group does; some come again.

@@ -13,6 +13,7 @@
 #include "base/partitions.h"
 #include "kv/store.h"
 #include "meta/apply/apply_parts.h"
+#include "meta/schema/disks.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/layout.h"
 #include "meta/schema/limits.h"
@@ -201,6 +202,10 @@ class RowRules {
     void take_node(const std::string& row, const proto::Node& node) {
         require(node.node_id() == row, "a node's row", row);
         names_[node.name()] = row;
+        require(!flaw_of_disks(node), "the disks of", row);
+        for (const proto::Disk& disk : disks_of(node)) {
+            require(disk_ids_.insert(disk.disk_id()).second, "a disk of two nodes", disk.disk_id());
+        }
         if (node.replaces().empty()) return;
         require(replaced_.insert(node.replaces()).second, "replaced twice", node.replaces());
     }
@@ -368,6 +373,7 @@ class RowRules {
     std::set<std::string> know_reads_;
     std::set<std::string> record_reads_;
     std::set<std::string> know_policies_;  // the same, by their own rows
+    std::set<std::string> disk_ids_;
     std::set<std::string> replaced_;
 };
 

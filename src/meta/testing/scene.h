@@ -421,7 +421,7 @@ inline Command on_node(Command command, std::uint64_t number) {
 using Numbers = std::vector<std::uint64_t>;
 inline void lay(placement::Table& table, std::uint16_t partition, const Numbers& numbers) {
     for (std::uint8_t slot = 0; slot < table.width; ++slot) {
-        table.set({partition, slot}, as_id<NodeId>(node_id(numbers[slot])));
+        table.set({partition, slot}, as_id<base::DiskId>(node_id(numbers[slot])));
     }
 }
 // The same in every partition.
