@@ -23,6 +23,7 @@ hamster_room(cli
         verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/accept_disk.cc
         verbs/confirm_move.cc
         verbs/import.cc
+        verbs/plan.cc plan/disk_plan.cc plan/plan_text.cc
         verbs/serve.cc
         verbs/remotes.cc verbs/replication.cc text/link_text.cc
         verbs/restore.cc text/restore_text.cc text/sentence_text.cc

@@ -160,6 +160,7 @@ constexpr Example kSetupExamples[] = {
     {"serve -data-dir ./data"},
     {"serve -s3 :9000 -tls-cert cert.pem -tls-key key.pem", "Serve other machines, with TLS"},
     {"config check"},
+    {"plan 4TB,4TB,8TB,16TB"},
     {"settings show"},
     {"settings set block-public-access on"},
     {"health"},

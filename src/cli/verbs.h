@@ -55,6 +55,7 @@ std::span<const Verb> metrics_verbs();
 std::span<const Verb> minio_verbs();
 std::span<const Verb> node_verbs();
 std::span<const Verb> objects_verbs();
+std::span<const Verb> plan_verbs();
 std::span<const Verb> recover_verbs();
 std::span<const Verb> restore_verbs();
 std::span<const Verb> retention_verbs();

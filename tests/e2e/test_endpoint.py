@@ -139,7 +139,7 @@ ON_THE_NODE = [
     *["init", "join", "serve", "hold-level", "backup-metadata", "recover", "retention release"],
     *["accept-time", "put-back", "accept-loss", "config check", "health"],
 ]
-WITHOUT_A_NODE = ["server", "bench", "completion", "manual", "version", "openapi", "help"]
+WITHOUT_A_NODE = ["server", "plan", "bench", "completion", "manual", "version", "openapi", "help"]
 WITHOUT_A_NODE += ["audit verify"]
 
 

@@ -1,0 +1,65 @@
+// What a new store on some disks would hold and survive. It asks the functions that a running store
+// asks for its layout. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "placement/profile.h"
+
+namespace hamster::cli::planning {
+
+using HostDisks = std::vector<std::uint64_t>;  // the sizes of their file systems
+
+// "4T,4T,8T" or "2x4T,8T". kInvalid.
+Result<HostDisks> parse_host(std::string_view text);
+
+struct Question {
+    std::vector<HostDisks> hosts;  // one node on each; none is empty
+    std::optional<placement::Profile> profile{};
+    HostDisks to_add{};  // the sizes to try; none: those of `hosts`
+};
+
+struct Outcome {
+    placement::Profile profile;
+    std::uint64_t bytes = 0;  // of large objects
+    std::uint32_t hosts_survived = 0;
+};
+
+struct PlannedDisk {
+    std::size_t host = 0;
+    std::uint64_t bytes = 0;
+    std::uint64_t shard_bytes = 0;
+    std::uint64_t unused_bytes = 0;  // of these; 0: next to none
+};
+
+struct Addition {
+    std::uint64_t disk_bytes = 0;
+    std::size_t host = 0;  // the number of hosts: a new one
+    Outcome outcome;
+};
+
+struct DiskPlan {
+    std::size_t hosts = 0;
+    std::vector<PlannedDisk> disks;
+    std::uint64_t raw_bytes = 0;
+    Outcome outcome;
+    // Up to so many bytes of objects, any one dead disk is rebuilt onto the others.
+    std::uint64_t rebuilds_up_to = 0;
+    std::vector<Outcome> others;      // profiles that fit too
+    std::vector<Addition> additions;  // each size at its best place; the smallest first
+    std::optional<Addition> best;     // nullopt: none of them helps
+
+    // Reads and writes, which also need most of the nodes.
+    [[nodiscard]] bool serves_without_a_host() const {
+        return hosts >= 3 && outcome.hosts_survived > 0;
+    }
+};
+
+// kInvalid: too many disks, or too few for the profile.
+Result<DiskPlan> make_plan(const Question& question);
+
+}  // namespace hamster::cli::planning
