@@ -158,7 +158,7 @@ class Project:
         self.name_server.send_signal(signal.SIGHUP)
 
     def volume(self, name):
-        path = self.home / f"volume-{name}"
+        path = self.home / f"volume-{Path(name).name}"
         return path if path.exists() else self.image.volume(path)
 
     def up(self, *names):

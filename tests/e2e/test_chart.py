@@ -19,7 +19,7 @@ MACHINES = {"a1": "a", "a2": "a", "a3": "a", "b1": "b", "c1": "c"}  # and their 
 EVERYTHING = {
     "image": IMAGE["image"] | {"tag": "1", "pullSecrets": ["pull"]},
     "replicas": 4,
-    "volume": {"size": "2Ti", "storageClass": "local"},
+    "volume": {"count": 3, "size": "2Ti", "storageClass": "local"},
     "existingSecret": "keys",
     "masterKey": {"existingSecret": "master"},
     "tls": {"existingSecret": "certificate"},
@@ -82,6 +82,8 @@ def test_helm_lint(tmp_path):
         ({"release": "3rd"}, "must begin with a letter"),
         ({"replicas": 0}, "replicas"),
         ({"replicas": 2}, "two nodes serve only while both are up"),
+        ({"volume": {"count": 61}}, "count"),
+        ({"settings": {"disks": "/a"}}, "the chart decides this"),
         ({"replica": 5}, "replica"),
         ({"zones": ["a", "b"]}, "2 entries for 3 replicas"),
         ({"buckets": ["a,b"]}, "buckets"),
@@ -104,6 +106,19 @@ def test_helm_lint(tmp_path):
 def test_wrong_values_are_refused(tmp_path, values, message):
     run = template(tmp_path, **values)
     assert run.returncode != 0 and message in run.stderr, run.stderr
+
+
+@with_helm
+@pytest.mark.parametrize(("count", "more"), [(None, []), (1, []), (3, ["data2", "data3"])])
+def test_each_volume_is_claimed_mounted_and_named(tmp_path, count, more):
+    spec = rendered(tmp_path, volume={"count": count})["StatefulSet", NAME]["spec"]
+    (container,) = spec["template"]["spec"]["containers"]
+    claims = [claim["metadata"]["name"] for claim in spec["volumeClaimTemplates"]]
+    mounts = {mount["name"]: mount["mountPath"] for mount in container["volumeMounts"]}
+    env = {variable["name"]: variable.get("value") for variable in container["env"]}
+    assert claims == ["data", *more]
+    assert env["HAMSTER_DATA_DIR"] == mounts["data"] == "/data"
+    assert env.get("HAMSTER_DISKS") == (",".join(mounts[name] for name in more) or None)
 
 
 @with_helm

@@ -15,7 +15,7 @@ from s3_client import Client
 from cluster import LIMIT_S, wait_for
 
 pytestmark = pytest.mark.full
-FOLDERS = ["one-node", "three-nodes"]
+FOLDERS = ["one-node", "several-disks", "three-nodes"]
 BODY = random.Random(1).randbytes(2_000_000)
 
 
@@ -23,7 +23,7 @@ BODY = random.Random(1).randbytes(2_000_000)
 def test_no_secret_has_a_default(folder):
     for name in SECRETS:
         run = config(folder, SECRETS | {name: ""})
-        if (folder, name) != ("one-node", "HAMSTER_JOIN_SECRET"):
+        if folder == "three-nodes" or name != "HAMSTER_JOIN_SECRET":
             assert run.returncode != 0 and name in run.stderr and ".env" in run.stderr
 
 
@@ -101,6 +101,31 @@ def test_one_node(project):
     project.up()
     assert project.containers["hamster"].process.wait(LIMIT_S) != 0
     assert project.containers["hamster"].execute("hamster", "health").returncode == 1
+
+
+@pytest.mark.parametrize("project", ["several-disks"], indirect=True)
+def test_several_disks(project):
+    disks = [project.image.volume(project.volume("hamster") / f"disk{n}") for n in range(1, 5)]
+    project.up()  # as if none were mounted
+    refused = project.containers.pop("hamster")
+    assert refused.process.wait(LIMIT_S) != 0 and "-same-device" in refused.log()
+    refused.network.close()
+    assert not any(any(disk.iterdir()) for disk in disks)
+
+    service = project.services["hamster"]
+    service["environment"]["HAMSTER_SAME_DEVICE"] = "true"
+    service["volumes"].append({"source": "shm", "target": "/dev/shm"})  # engines bring one
+    project.up()
+    first_steps(project, "hamster")
+    project.down()
+    shutil.rmtree(disks[0])
+    project.image.volume(disks[0])
+    project.up()
+    wait_served(project)
+    assert s3("GET", "/photos/cat") == (200, BODY)
+    listed = project.containers["hamster"].execute("hamster", "disk", "list")
+    assert "/disks/disk1" in listed.stdout, listed.stderr
+    assert not any(disks[0].iterdir())
 
 
 def wait_can_stop(project, node):

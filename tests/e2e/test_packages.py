@@ -140,6 +140,21 @@ def test_a_disk_that_is_not_mounted_becomes_no_new_store(machine):
     machine.run(f"{AS_USER} hamster init; systemctl start hamster")  # on purpose
 
 
+def test_the_service_starts_without_the_first_of_several_disks(machine):
+    mount = "mkdir /mnt/disk$n; mount -t tmpfs -o size=1g,mode=755 disk$n /mnt/disk$n"
+    machine.run(f"{INSTALL}; for n in 1 2 3 4; do {mount}; done; chown hamster: /mnt/disk*")
+    machine.run(
+        "sed -i 's|^#disks|disks|; s|^data-dir.*|data-dir = /mnt/disk1|' /etc/hamster/hamster.conf"
+    )
+    machine.run("systemctl start hamster")
+    store(machine)
+    machine.run("systemctl stop hamster; umount /mnt/disk1; systemctl start hamster")
+    assert is_stored(machine)
+    for who in ("", AS_USER):
+        machine.run(f"{who} hamster disk list | grep /mnt/disk1")
+    machine.run("rmdir /mnt/disk1")  # nothing was written there
+
+
 def test_the_hardened_unit_can_do_all_that_a_node_may_need(machine, tmp_path):
     pair = f"-keyout {tmp_path}/key.pem -out {tmp_path}/cert.pem"
     subject = "-subj /CN=test -addext subjectAltName=IP:127.0.0.1"

@@ -9,14 +9,17 @@ image:
   # Names of Secrets.
   pullSecrets: []
 
-# The number of nodes: 1, or 3 and more. Each has one volume. It may grow at any time.
+# The number of nodes: 1, or 3 and more. It may grow at any time.
 replicas: 3
 # Fewer replicas than now are refused unless this is the same number. First drain and remove the
 # nodes that go: else their data is cut off.
 shrinkTo: null
 
-# Kubernetes lets neither change after the installation. The manual says how to enlarge volumes.
+# Kubernetes lets none of these change after the installation. The manual says how to enlarge volumes,
+# and how to add some.
 volume:
+  # Volumes of each node, up to 60. Each must be a disk of its own.
+  count: 1
   size: 100Gi
   # Empty: the default class. Take block storage or local disks, not NFS.
   storageClass: ""

@@ -13,6 +13,11 @@
 {{ include "hamster.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
+{{/* The volumes of a node, with commas: data, data2 and so on. Each is mounted under its name. */}}
+{{- define "hamster.volumes" -}}
+data{{ range untilStep 2 (int (add1 (.Values.volume.count | default 1))) 1 }},data{{ . }}{{ end }}
+{{- end }}
+
 {{- define "hamster.secret" -}}
 {{ .Values.existingSecret | default (include "hamster.name" .) }}
 {{- end }}

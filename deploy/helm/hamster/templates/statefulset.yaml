@@ -1,4 +1,5 @@
 {{- $name := include "hamster.name" . -}}
+{{- $volumes := include "hamster.volumes" . | splitList "," -}}
 {{- $waits := gt (int .Values.replicas) 1 -}}
 {{- /* For requests under way, which get 30 s, and for handing leadership over. */ -}}
 {{- $stopSeconds := 60 -}}
@@ -91,6 +92,10 @@ spec:
               value: $(POD_NAME).{{ include "hamster.domain" . }}:7946
             - name: HAMSTER_DATA_DIR
               value: /data
+            {{- with rest $volumes }}
+            - name: HAMSTER_DISKS
+              value: /{{ join ",/" . }}
+            {{- end }}
             - name: HAMSTER_S3
               value: ":9000"
             - name: HAMSTER_ADMIN
@@ -157,7 +162,9 @@ spec:
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
-            - {name: data, mountPath: /data}
+            {{- range $volumes }}
+            - {name: {{ . }}, mountPath: /{{ . }}}
+            {{- end }}
             - {name: settings, mountPath: /etc/hamster/pods, readOnly: true}
             - {name: secrets, mountPath: /etc/hamster/secrets, readOnly: true}
             {{- if .Values.masterKey.existingSecret }}
@@ -181,15 +188,17 @@ spec:
         {{- end }}
         {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:
+    {{- range $volumes }}
     - apiVersion: v1
       kind: PersistentVolumeClaim
       metadata:
-        name: data
+        name: {{ . }}
       spec:
         accessModes: [ReadWriteOnce]
-        {{- with .Values.volume.storageClass }}
+        {{- with $.Values.volume.storageClass }}
         storageClassName: {{ quote . }}
         {{- end }}
         resources:
           requests:
-            storage: {{ .Values.volume.size }}
+            storage: {{ $.Values.volume.size }}
+    {{- end }}

@@ -1,0 +1,53 @@
+# One node of Hamster on four disks. The manual: docs/guides/containers.md.
+#
+# Mount the disks at /mnt/hamster/disk1 to disk4, and give them to the user 10001.
+# Put root's key pair into the file .env beside this one, then run `docker compose up -d --wait`.
+# S3 is at http://127.0.0.1:9000, and for other services of this file at http://hamster:9000.
+# The console is at http://127.0.0.1:9001.
+
+name: hamster
+
+services:
+  hamster:
+    image: ${HAMSTER_IMAGE:-hamster:0.16.0}
+    # No public registry has Hamster's image: what has this name there is not ours.
+    pull_policy: never
+    # Else the name of the host changes with each new container.
+    hostname: hamster
+    environment:
+      HAMSTER_ACCESS_KEY_ID: ${HAMSTER_ACCESS_KEY_ID:?choose the access key of root, and put it into .env}
+      HAMSTER_SECRET_ACCESS_KEY: ${HAMSTER_SECRET_ACCESS_KEY:?put the output of `openssl rand -hex 20` into .env}
+      HAMSTER_DATA_DIR: /disks/disk1
+      HAMSTER_DISKS: /disks/disk{2...4}
+      HAMSTER_BUCKETS: ${HAMSTER_BUCKETS:-}
+      HAMSTER_PUBLIC_URL: ${HAMSTER_PUBLIC_URL:-http://127.0.0.1:9000}
+      HAMSTER_CONSOLE: ":9001"
+      # Safe only as long as port 9001 is published on 127.0.0.1: keys cross it in clear.
+      HAMSTER_CONSOLE_ALLOW_HTTP: "true"
+    ports:
+      - 127.0.0.1:9000:9000
+      - 127.0.0.1:9001:9001
+    volumes:
+      # The folder above the disks: so a dead one does not keep the container from starting,
+      # and one that is mounted later appears in it.
+      - type: bind
+        source: /mnt/hamster
+        target: /disks
+        bind: {propagation: rslave}
+    healthcheck:
+      test: [CMD, /usr/bin/hamster, health]
+      interval: 5s
+      timeout: 10s
+      retries: 3
+      start_period: 5m
+    restart: unless-stopped
+    # Requests under way may finish for up to 30 s.
+    stop_grace_period: 60s
+    read_only: true
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+    ulimits:
+      nofile: {soft: 65536, hard: 65536}
+    logging:
+      driver: json-file
+      options: {max-size: 20m, max-file: "5"}
