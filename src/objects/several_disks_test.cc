@@ -84,6 +84,12 @@ Task<void> lose_a_host(SimCluster* cluster) {
     const proto::Blob before = co_await put(cluster, kLong);
     EXPECT_EQ(before.missing(), 0U);
     EXPECT_TRUE(writer.has_whole_place(kLong));
+    for (const bool is_degraded : {true, false}) {
+        for (std::size_t disk = 1; disk <= 2; ++disk)
+            cluster->node(1)->objects->health().note_own_disk(disk_id(1, disk),
+                                                              {.is_degraded = is_degraded});
+        EXPECT_EQ(writer.has_whole_place(kLong), !is_degraded);
+    }
     cluster->network.take_down(3);
     const proto::Blob during = co_await put(cluster, kLong + 1);
     EXPECT_EQ(geometry_of(during), (Profile{5, 3}));

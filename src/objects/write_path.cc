@@ -332,8 +332,9 @@ bool WritePath::has_whole_place(std::uint64_t size) const {
     const auto table = layout_->cached();
     const auto layout = node_->metadata->here().layout();
     if (table == nullptr || (layout && layout->version() > table->version())) return true;
-    return objects::has_whole_place(
-        *table, size, [this](base::DiskId disk) { return context_.health->takes_shards(disk); });
+    return objects::has_whole_place(*table, size, [this](base::DiskId disk) {
+        return context_.health->takes_shards(disk) && !context_.health->is_degraded(disk);
+    });
 }
 
 // The client is not kept waiting for other nodes.

@@ -29,7 +29,7 @@ class WritePath {
                                             const keys::Sealer* sealer,
                                             Width width = Width::kMayNarrow);
     runtime::Task<void> discard(StoredBody body);
-    // Whether a body of this size is likely to get its whole width now, with no shard missing.
+    // Whether a body of this size is likely to get its whole width now, all on healthy disks.
     [[nodiscard]] bool has_whole_place(std::uint64_t size) const;
 
   private:
