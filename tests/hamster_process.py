@@ -7,6 +7,7 @@ import subprocess
 import tempfile
 import time
 import urllib.request
+from typing import Any, Self
 
 from ports import free_port
 from s3_client import ACCESS_KEY, SECRET_KEY, Client
@@ -196,6 +197,31 @@ class Node:
             if line.startswith(name) and line[len(name):len(name) + 1] in ("{", " "):
                 total += float(line.rsplit(" ", 1)[1])
         return total
+
+
+class DiskNode(Node):
+    """A node on several directories, which may lie on one device. A context manager."""
+
+    def __init__(self, home: str | os.PathLike[str], name: str, paths: list[str]) -> None:
+        super().__init__(home, name, data_dir=paths[0])
+        self.paths = paths
+        self.disk_flags = ["-disks", ",".join(paths[1:])] if paths[1:] else []
+        self.flags = [*self.disk_flags, "-same-device"]
+
+    def found(self, *extra: str) -> Self:
+        return self.start("-init", "-node", self.name, "-listen", self.listen, *extra)
+
+    def disks(self) -> dict[str, dict[str, Any]]:
+        """{"d1": its row of `disk list`}; empty while the node cannot answer."""
+        run = self.verb("disk", "list", "-node", self.name, "-json")
+        rows = json.loads(run.stdout)["nodes"][0]["disks"] if run.returncode == 0 else []
+        return {row["disk"].split("/")[1]: row for row in rows}
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
 
 
 class Hamster(Node):

@@ -3,6 +3,8 @@
 #include <string>
 #include <utility>
 
+#include "runtime/drives.h"
+
 namespace hamster::admin {
 
 using runtime::Task;
@@ -29,11 +31,20 @@ Task<Result<meta::CheckpointInfo>> MetadataBackup::write_to(std::string path) {
     co_return written;
 }
 
+Task<void> MetadataBackup::forget_file() {
+    const auto written = look();
+    if (!written || !written->file.starts_with('/')) co_return;
+    (void)co_await control_->disk.remove(dir_ + "/backup");  // or the next one replaces it
+}
+
 Task<void> MetadataBackup::write() {
     const std::string path = dir_ + "/backup";
     auto written = co_await write_to(path);
     if (written) {
-        outcome_.emplace(BackupReport{path, written->at.index.value, written->stamp_ms});
+        // Of several disks only the mirrors have it.
+        const auto drive = control_->disk.drive_of(path);
+        const std::string file = drive && drive->is_guarded() ? drive->path() + "/" + path : path;
+        outcome_.emplace(BackupReport{file, written->at.index.value, written->stamp_ms});
     } else {
         outcome_.emplace(std::unexpected(written.error()));
         auto removed = co_await control_->disk.remove(path);

@@ -4,7 +4,7 @@ hamster_room(cli
         args.cc bench_options.cc chosen_secret.cc control_client.cc document_file.cc file_watch.cc
         completion.cc help.cc key_wrappers.cc subjects.cc
         offline.cc ownership.cc provider_fetch.cc question.cc run.cc serve_options.cc
-        test_settings.cc
+        test_settings.cc disks/owners.cc disks/paths.cc disks/spare_socket.cc
         terminal.cc verbs.cc
         config/configure.cc config/in_force.cc config/names.cc config/root_keys.cc config/sources.cc config/warnings.cc
         verbs/config.cc verbs/health.cc text/man_page.cc
@@ -35,7 +35,7 @@ hamster_room(cli
 hamster_test(cli
     SOURCES
         aliases_test.cc args_test.cc help_test.cc run_test.cc
-        config/configure_test.cc config/root_keys_test.cc
+        config/configure_test.cc config/root_keys_test.cc disks/paths_test.cc
         metrics/chart_test.cc metrics/overview_test.cc
         remote/diagnosis_test.cc remote/endpoint_test.cc remote/guarded_output_test.cc
         text/alarm_text_test.cc text/durability_text_test.cc

@@ -13,6 +13,7 @@
 
 #include "admin/control.h"
 #include "admin/ops/transfer/import_iam.h"
+#include "cli/disks/spare_socket.h"
 #include "cli/ownership.h"
 #include "cli/remote/diagnosis.h"
 #include "cli/remote/endpoint.h"
@@ -68,7 +69,7 @@ Error error_of_node(const admin::Failure& failure) {
 Result<json::value> call_socket(const std::string& data_dir, const admin::Operation& operation,
                                 std::string body) {
     http::ClientOptions client;
-    client.address = control_address(data_dir);
+    client.address = address_of_node(data_dir);
     http::Request request;
     request.method = operation.method;
     request.url = {{false, "node", 80}, std::string(operation.path)};
@@ -150,6 +151,11 @@ std::string control_address(const std::string& data_dir) {
     std::filesystem::path path = std::filesystem::absolute(data_dir, error);
     if (error) path = data_dir;
     return fmt::format("unix:{}", (path.lexically_normal() / node::kControlSocket).string());
+}
+
+std::string address_of_node(const std::string& data_dir) {
+    const std::string spare = find_spare_address(data_dir);
+    return spare.empty() ? control_address(data_dir) : spare;
 }
 
 std::string flags_of_node(const Args& args) {

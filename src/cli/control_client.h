@@ -23,6 +23,8 @@ namespace hamster::cli {
 
 // unix:/absolute/path of the socket in a data directory.
 std::string control_address(const std::string& data_dir);
+// Where to ask its node: there, unless it also listens where no disk can fail.
+std::string address_of_node(const std::string& data_dir);
 
 // Nobody listens on the control socket of this directory, as far as this user can tell.
 Error why_not_running(const std::string& data_dir);

@@ -8,23 +8,52 @@
 
 #include "admin/change_log.h"
 #include "base/letters.h"
-#include "cli/ownership.h"
+#include "cli/disks/owners.h"
+#include "cli/disks/paths.h"
+#include "node/disks/open_set.h"
 #include "runtime/real/local_process.h"
 #include "runtime/real/loops.h"
 
 namespace hamster::cli {
 
-int work_on(const std::string& data_dir, Absent absent, Terminal& terminal,
-            const std::function<runtime::Task<int>(runtime::World*)>& work) {
-    const auto ours = check_ownership(data_dir);
-    if (!ours) return report_error(terminal, ours.error());
+namespace {
+
+runtime::Task<int> check_and_work(Offline offline, Terminal* terminal, const OfflineWork* work) {
+    auto found = co_await check_owners(offline.loops, offline.disks);
+    if (!found) co_return report_error(*terminal, found.error());
+    offline.labelled = std::move(*found);
+    co_return co_await (*work)(&offline);
+}
+
+runtime::Task<int> open_and_work(Offline offline, Absent absent, Terminal* terminal,
+                                 const OfflineWork* work) {
+    runtime::World* const process = &offline.loops->control();
+    disks::SetOptions wanted = node::set_options(process, offline.disks);
+    wanted.may_make = absent == Absent::kCreate;
+    auto set = co_await disks::DiskSet::open(process, &offline.loops->drives(), std::move(wanted));
+    if (!set) co_return report_error(*terminal, set.error());
+    offline.disks.set = set->get();
+    offline.world = (*set)->world();
+    co_return co_await (*work)(&offline);
+}
+
+}  // namespace
+
+int work_beside(const Args& args, Terminal& terminal, const OfflineWork& work) {
+    auto disks = disk_options(args);
+    if (!disks) return report_error(terminal, disks.error(), kExitUsage);
     runtime::real::Options options;
-    options.data_dir = data_dir;
-    options.create_data_dir = absent == Absent::kCreate;
     options.io_loops = 1;
     const auto loops = runtime::real::Loops::create(options);
     if (!loops) return report_error(terminal, loops.error());
-    return (*loops)->run(work(&(*loops)->control()), [](int) { ::_exit(kExitFailed); });
+    return (*loops)->run(check_and_work({loops->get(), std::move(*disks), {}}, &terminal, &work),
+                         [](int) { ::_exit(kExitFailed); });
+}
+
+int work_on(const Args& args, Absent absent, Terminal& terminal, const OfflineWork& work) {
+    return work_beside(args, terminal, [&](const Offline* offline) {
+        return open_and_work(*offline, absent, &terminal, &work);
+    });
 }
 
 void log_offline_change(const Terminal& terminal, std::string_view operation,
@@ -43,11 +72,11 @@ void log_offline_change(const Terminal& terminal, std::string_view operation,
     record.write();
 }
 
-std::string next_step(const std::string& data_dir) {
+std::string next_step(const std::string& flags) {
     return fmt::format(
-        "Next: hamster serve -data-dir {}\n"
+        "Next: hamster serve {}\n"
         "If Hamster is installed as a service: systemctl enable --now hamster\n",
-        data_dir);
+        flags);
 }
 
 }  // namespace hamster::cli

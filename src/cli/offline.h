@@ -7,23 +7,35 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "cli/args.h"
 #include "cli/terminal.h"
-#include "runtime/world.h"
+#include "node/disks/options.h"
+#include "runtime/real/loops.h"
 
 namespace hamster::cli {
 
 enum class Absent { kRefuse, kCreate };
 
-// Runs `work`, which answers the exit code. Before it, whether this user may use the directory.
-int work_on(const std::string& data_dir, Absent absent, Terminal& terminal,
-            const std::function<runtime::Task<int>(runtime::World*)>& work);
+struct Offline {
+    runtime::real::Loops* loops = nullptr;
+    node::DiskOptions disks;
+    std::vector<std::string> labelled;  // where disks with a label were found
+    runtime::World* world = nullptr;    // of the node; with `disks.set`, only in work_on()
+};
+// Answers the exit code.
+using OfflineWork = std::function<runtime::Task<int>(const Offline*)>;
+
+// Runs `work`, if this user may use the disks. It opens and locks none of them.
+int work_beside(const Args& args, Terminal& terminal, const OfflineWork& work);
+// The same, with the disks open.
+int work_on(const Args& args, Absent absent, Terminal& terminal, const OfflineWork& work);
 
 // Writes the line of the log of changes for such a verb. No node runs, so it goes to the stderr of
 // this process. `error`: null after a success.
 void log_offline_change(const Terminal& terminal, std::string_view operation,
                         const boost::json::object& arguments, const Error* error);
 
-// Lines that say how to start the node of this directory.
-std::string next_step(const std::string& data_dir);
+// Lines that say how to start the node with these flags_of_disks().
+std::string next_step(const std::string& flags);
 
 }  // namespace hamster::cli

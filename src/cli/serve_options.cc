@@ -13,6 +13,7 @@
 #include "bench/options.h"
 #include "cli/config/root_keys.h"
 #include "cli/control_client.h"
+#include "cli/disks/paths.h"
 #include "cli/key_wrappers.h"
 #include "cli/provider_fetch.h"
 #include "cli/test_settings.h"
@@ -231,6 +232,12 @@ Result<node::Options> node_options(const Args& args) {
     }
     if (const auto capacity = args.value("capacity")) {
         TRY_ASSIGN(options.capacity_bytes, cluster::parse_capacity(*capacity));
+    }
+    TRY_ASSIGN(options.disks, disk_options(args));
+    if (options.capacity_bytes != 0 && options.disks.paths.size() > 1) {
+        return fail(
+            Code::kInvalid,
+            "-capacity is for a node with one disk. With -disks, each counts with its own size");
     }
     return options;
 }

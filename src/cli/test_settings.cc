@@ -27,6 +27,13 @@ Result<void> shorten_timer(std::string_view text, std::uint64_t* ms) {
     return {};
 }
 
+Result<void> shorten_time(std::string_view text, runtime::Micros* time) {
+    auto ms = static_cast<std::uint64_t>(time->count()) / 1000;
+    TRY(shorten_timer(text, &ms));
+    *time = std::chrono::milliseconds(ms);
+    return {};
+}
+
 Result<void> shrink_files(std::string_view text, std::uint64_t* bytes) {
     TRY_ASSIGN(const std::uint64_t wanted, bench::parse_size(text));
     if (wanted < kSmallestFile || wanted > *bytes || wanted % (1ULL << 20) != 0) {
@@ -43,13 +50,16 @@ Result<void> apply_test_setting(std::string_view setting, node::Options* options
     const std::string_view value = setting.substr(std::min(sign + 1, setting.size()));
     if (name == "round") return shorten_timer(value, &options->reconcile.reconcile_interval_ms);
     if (name == "probe") return shorten_timer(value, &options->disk_probe_ms);
+    if (name == "hang") return shorten_time(value, &options->disks.hangs_after);
+    if (name == "retry") return shorten_time(value, &options->disks.retry_after);
     if (name == "files") return shrink_files(value, &options->largest_zeroed_bytes);
     if (name == "export") {
         TRY(shorten_timer(value, &options->feed.export_every_ms));
         return shorten_timer(value, &options->feed.node_stream_every_ms);
     }
     if (name != "garbage") {
-        return fail(Code::kInvalid, "the settings are garbage, round, probe, export and files");
+        return fail(Code::kInvalid,
+                    "the settings are garbage, round, probe, hang, retry, export and files");
     }
     TRY(shorten_timer(value, &options->reconcile.gc_grace_ms));
     options->objects.reader_lease_ms = options->reconcile.gc_grace_ms;

@@ -2,7 +2,9 @@ hamster_room(node
     SOURCES
         addresses.cc aside.cc console_site.cc data_dir.cc first_buckets.cc form.cc front.cc hold.cc init.cc
         level_promise.cc node.cc recover.cc reserve.cc root_marks.cc saved_flags.cc sizes.cc stop_check.cc
-        failed_disk.cc lost_vote.cc spares.cc upkeep.cc version.cc waiting.cc
+        failed_disk.cc lost_vote.cc spares.cc upkeep.cc version.cc waiting.cc service.cc
+        disks/bays.cc disks/control_sockets.cc disks/node_disks.cc disks/node_disks_status.cc disks/open_disk.cc
+        disks/open_set.cc disks/rules.cc disks/stale.cc
     COLD .
     DEPS hamster_console)
 set_source_files_properties(version.cc PROPERTIES
@@ -11,5 +13,5 @@ hamster_test(node
     SOURCES
         addresses_test.cc admin_cost_test.cc admin_race_test.cc admin_rights_test.cc data_dir_test.cc
         callers_test.cc damaged_index_test.cc doubted_leader_test.cc jobs_test.cc known_damage_test.cc
-        node_test.cc saved_flags_test.cc
+        node_test.cc saved_flags_test.cc service_test.cc disks/rules_test.cc
         spares_test.cc sessions_test.cc webhooks_test.cc)

@@ -15,6 +15,7 @@
 #include "cluster/membership/epoch.h"
 #include "cluster/membership/witness_file.h"
 #include "cluster/trust/trust.h"
+#include "disks/disk_set.h"
 #include "node/saved_flags.h"
 #include "node/spares.h"
 
@@ -182,6 +183,9 @@ Task<Result<Identity>> claim_data_dir(runtime::Disk* disk, std::uint32_t known) 
     CO_TRY_ASSIGN(const Identity identity, parse_identity(content, known));
     for (const std::string_view needed : {kSecretFile, kShardsDir}) {
         if (!holds(names, needed)) {
+            // Of several disks, each answers for its own shards.
+            const auto label = co_await disk->inode(std::string(disks::kLabelFile));
+            if (label && needed == kShardsDir) continue;
             co_return fail(Code::kCorrupt,
                            fmt::format("{} is missing from the data directory: restore it from a "
                                        "backup; nothing has been changed",
@@ -241,6 +245,8 @@ Task<Result<Identity>> begin(runtime::Disk* disk, Identity fresh, std::uint32_t 
     co_return fresh;
 }
 
+}  // namespace
+
 Task<Result<void>> remove_tree(runtime::Disk* disk, std::string top) {
     std::vector<std::string> paths{std::move(top)};
     for (std::size_t i = 0; i < paths.size(); ++i) {
@@ -255,8 +261,6 @@ Task<Result<void>> remove_tree(runtime::Disk* disk, std::string top) {
     }
     co_return Result<void>{};
 }
-
-}  // namespace
 
 Task<Result<bool>> claim_if_unmade(runtime::Disk* disk) {
     auto listed = co_await names_in(disk);

@@ -85,6 +85,9 @@ runtime::Task<Result<bool>> claim_if_unmade(runtime::Disk* disk);
 // holds nothing.
 runtime::Task<Result<void>> discard_unfinished(runtime::Disk* disk);
 
+// A file, or a directory with all in it.
+runtime::Task<Result<void>> remove_tree(runtime::Disk* disk, std::string top);
+
 // Takes the lock and answers the identity to found the node with: a new one, or that of an init
 // that was interrupted. Refuses a directory that holds anything but hamster's own half-made files.
 runtime::Task<Result<Identity>> begin_init(runtime::World* world,

@@ -13,6 +13,7 @@
 #include "cluster/forming/lobby.h"
 #include "jobs/backoff.h"
 #include "node/addresses.h"
+#include "node/disks/control_sockets.h"
 #include "node/self.h"
 #include "node/waiting.h"
 #include "objects/data_path.h"
@@ -100,11 +101,8 @@ Task<Result<void>> Newcomer::run() {
         CO_TRY(listener);
         server.start(std::move(*listener));
     }
-    admin::HttpServer socket(control_, &waiting_);
-    if (!options_.control_address.empty()) {  // it can do without
-        auto listener = control_->network.listen(options_.control_address, nullptr);
-        if (listener) socket.start(std::move(*listener));
-    }
+    ControlSockets socket(control_, &options_, &waiting_);
+    socket.open();
     auto done = co_await get_in();
     co_await socket.stop();
     co_await server.stop();

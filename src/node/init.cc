@@ -10,6 +10,8 @@
 #include "crypto/cluster_secret.h"
 #include "keys/key_ring.h"
 #include "node/addresses.h"
+#include "node/disks/open_disk.h"
+#include "node/disks/rules.h"
 #include "node/node.h"
 #include "node/saved_flags.h"
 #include "node/self.h"
@@ -89,12 +91,28 @@ Task<Result<void>> found_meta(runtime::World* control, crypto::KeySource* keys, 
     co_return founded;
 }
 
-Task<Result<void>> found_shards(runtime::World* control, shards::Options options) {
+Task<Result<void>> found_shards(runtime::World* control, const Options* options) {
+    if (has_labels(*options))
+        co_return Result<void>{};  // each disk gets its store when it is opened
     base::Metrics metrics;
-    auto opened = co_await shards::Store::open(control, std::string(kShardsDir), options, &metrics);
+    auto opened =
+        co_await shards::Store::open(control, std::string(kShardsDir), options->shards, &metrics);
     CO_TRY_ASSIGN(const std::unique_ptr<shards::Store> store, opened);
     co_await store->stop();
     co_return Result<void>{};
+}
+
+// A new member brings all its disks, so that it gets one layout for them.
+void bring_disks(const Options& options, const base::NodeId& node, proto::Node* self) {
+    if (!has_labels(options)) return;
+    const std::vector<disks::Member> members = members_of(options, node);
+    if (members.size() == 1) return;
+    self->clear_capacity_bytes();
+    for (proto::Disk& disk : news_among(rows_of(members, options), *self)) {
+        self->set_capacity_bytes(self->capacity_bytes() + disk.capacity_bytes());
+        self->set_last_disk_number(disk.number());
+        *self->add_disks() = std::move(disk);
+    }
 }
 
 }  // namespace
@@ -111,6 +129,7 @@ Result<proto::Node> describe_self(runtime::World* control, const Options& option
     TRY_ASSIGN(*self.mutable_address(), announced_address(options, self.address()));
     if (options.zone) self.set_zone(*options.zone);
     if (options.capacity_bytes != 0) self.set_capacity_bytes(options.capacity_bytes);
+    if (before == nullptr) bring_disks(options, node, &self);
     if (self.capacity_bytes() == 0) {
         TRY_ASSIGN(const runtime::DiskSpace space, control->disk.space());
         self.set_capacity_bytes(space.total_bytes);
@@ -144,7 +163,7 @@ Task<Result<Identity>> init_data_dir(runtime::World* control, crypto::KeySource*
     auto meta_founded =
         co_await found_meta(control, keys, options, identity, &secrets, std::move(self));
     CO_TRY(meta_founded);
-    auto shards_founded = co_await found_shards(control, options.shards);
+    auto shards_founded = co_await found_shards(control, &options);
     CO_TRY(shards_founded);
     auto finished =
         co_await finish_init(&control->disk, identity, !options.peers.addresses.empty());
@@ -200,7 +219,7 @@ Task<Result<Identity>> join_data_dir(runtime::World* control, crypto::KeySource*
     auto key = co_await cluster::load_or_create_key(&control->disk, keys);
     CO_TRY(key);
     // All that can fail here comes before the token is shown.
-    auto shards_founded = co_await found_shards(control, options.shards);
+    auto shards_founded = co_await found_shards(control, &options);
     CO_TRY(shards_founded);
     auto made = co_await control->disk.make_dir(std::string(kMetaDir));
     CO_TRY(made);
@@ -222,6 +241,7 @@ Task<Result<Identity>> join_data_dir(runtime::World* control, crypto::KeySource*
                  "answers 503. Add a third node");
     }
     identity.format = std::max(identity.format, joined->acquaintances.level());
+    if (has_labels(options)) identity.format = std::max(identity.format, meta::kHasDisksFrom);
     if (identity.format > options.meta.level) {
         co_return fail(Code::kUnsupported, "the cluster needs a later release than this one");
     }

@@ -25,14 +25,15 @@
 #include "node/addresses.h"
 #include "node/aside.h"
 #include "node/console_site.h"
+#include "node/disks/control_sockets.h"
+#include "node/disks/node_disks.h"
+#include "node/disks/stale.h"
 #include "node/failed_disk.h"
 #include "node/first_buckets.h"
 #include "node/form.h"
 #include "node/front.h"
 #include "node/level_promise.h"
 #include "node/lost_vote.h"
-#include "node/one_disk.h"
-#include "node/reserve.h"
 #include "node/root_marks.h"
 #include "node/saved_flags.h"
 #include "node/self.h"
@@ -96,7 +97,7 @@ class NodeImpl final : public Node {
     [[nodiscard]] const Identity& identity() const override { return identity_; }
     reconcile::Reconciler& reconciler() override { return *reconciler_; }
     keys::KeyRing& key_ring() override { return *ring_; }
-    shards::Store& shards() override { return *shards_; }
+    shards::Store& shards() override { return bays_.in_use().at(0)->disk->store(); }
     cluster::Cluster& cluster() override { return *cluster_; }
     meta::Replica& metadata() override { return *group_; }
     admin::Identities& identities() override { return *identities_; }
@@ -112,7 +113,6 @@ class NodeImpl final : public Node {
     Task<Result<void>> begin_epoch();
     Task<void> attach_metadata();
     Task<Result<void>> open_stores();
-    Task<void> open_disk_watch();
     Task<Result<void>> open_cluster();
     void complete_backend(std::string name);
     void open_feed();
@@ -148,7 +148,7 @@ class NodeImpl final : public Node {
     admin::Backend backend_;
     StopCheck stop_check_{&backend_};
     cluster::CopyGuard copy_guard_{control_};
-    std::unique_ptr<Reserve> reserve_;
+    Bays bays_{control_, &runner_, &options_, &metrics_};
     std::unique_ptr<cluster::Secrets> secrets_;
     std::unique_ptr<cluster::Cluster> cluster_;
     std::unique_ptr<meta::Replica> group_;
@@ -156,7 +156,6 @@ class NodeImpl final : public Node {
     std::unique_ptr<admin::HealthChecks> checks_;
     std::unique_ptr<admin::MetadataBackup> backup_;
     std::unique_ptr<FirstBuckets> first_buckets_;
-    std::unique_ptr<shards::Store> shards_;
     std::unique_ptr<admin::Identities> identities_;
     std::unique_ptr<keys::KeyRing> ring_;
     std::unique_ptr<admin::KeyAlarms> key_alarms_;
@@ -165,8 +164,7 @@ class NodeImpl final : public Node {
     std::unique_ptr<reconcile::Reconciler> reconciler_;
     std::unique_ptr<feed::Readers> feed_;
     std::unique_ptr<transfer::Jobs> transfers_;
-    std::unique_ptr<disks::Watch> disk_watch_;
-    std::unique_ptr<OneDisk> one_disk_;
+    std::unique_ptr<NodeDisks> disks_;
     std::unique_ptr<admin::AlarmWatch> alarms_;
     std::unique_ptr<runtime::TlsServer> tls_;
     std::unique_ptr<s3::BucketTraffic> traffic_;
@@ -175,9 +173,10 @@ class NodeImpl final : public Node {
     std::unique_ptr<ConsoleSite> console_;
     std::unique_ptr<admin::Control> control_api_;
     std::unique_ptr<admin::HttpServer> admin_server_;
-    std::unique_ptr<admin::HttpServer> control_server_;
+    std::unique_ptr<ControlSockets> control_server_;
     std::vector<std::unique_ptr<Front>> fronts_;
     // The chores of the parts above, in the order in which they stop.
+    jobs::Group socket_chores_{&runner_, "node"};
     jobs::Group cluster_chores_{&runner_, "node"};  // they need the cluster
     jobs::Group upkeep_{&runner_, "node"};
     jobs::Group key_chores_{&runner_, "node"};  // the data path needs them
@@ -192,13 +191,15 @@ Task<Result<void>> NodeImpl::start() {
     CO_TRY(metadata);
     auto stores = co_await open_stores();
     CO_TRY(stores);
-    co_await open_disk_watch();
     auto clustered = co_await open_cluster();
     CO_TRY(clustered);
     recorder_->start(&upkeep_);
     open_control();
+    disks_->start(&cluster_chores_);
     auto formed = co_await forming_.wait(cluster_.get(), data_path_.get(), identity_);
     CO_TRY(formed);
+    auto laid_out = co_await disks_->wait_for_first_layout(data_path_.get());
+    CO_TRY(laid_out);
     co_await refresh_spares(&control_->disk);
     first_buckets_ = std::make_unique<FirstBuckets>(control_, group_.get(), &options_);
     co_await first_buckets_->start(&cluster_chores_);
@@ -210,10 +211,9 @@ Task<Result<void>> NodeImpl::start() {
     transfers_->start();
     checks_->start(&cluster_chores_);
     identities_->uses().start(&cluster_chores_);
-    disk_watch_->start();
+    if (!bays_.has_started()) bays_.start(reconciler_.get());
     alarms_->start(&cluster_chores_);
     start_upkeep(&backend_, &upkeep_, options_.on_damaged_index);
-    reserve_->start([this] { return group_->driver().waits_for_space(); });
     backend_.state = State::kServing;
     co_return Result<void>{};
 }
@@ -230,18 +230,11 @@ Task<Result<void>> NodeImpl::open_admin() {
     co_return Result<void>{};
 }
 
-// Serving goes on without it: only the verbs that ask the running node are lost.
 void NodeImpl::open_control() {
-    if (options_.control_address.empty()) return;
-    auto listener = control_->network.listen(options_.control_address, nullptr);
-    if (!listener) {
-        LOG_ERROR("node", "status, user and key will not reach this node: {}",
-                  listener.error().context);
-        return;
-    }
     control_api_ = std::make_unique<admin::Control>(&backend_);
-    control_server_ = std::make_unique<admin::HttpServer>(control_, control_api_.get());
-    control_server_->start(std::move(*listener));
+    control_server_ = std::make_unique<ControlSockets>(control_, &options_, control_api_.get());
+    control_server_->open();
+    control_server_->follow(&socket_chores_);
 }
 
 // A node that was founded before there were clusters becomes the first member of one.
@@ -279,26 +272,27 @@ Task<Result<void>> NodeImpl::open_metadata() {
         CO_TRY_ASSIGN(const runtime::DiskSpace space, control_->disk.space());
         fit_to_disk(&options_, space.total_bytes);
     }
-    reserve_ = std::make_unique<Reserve>(control_, &runner_, options_.reserve_file_bytes,
-                                         options_.meta.wal_file_bytes);
-    co_await reserve_->make_room_to_start();
-    options_.meta.make_room = [this] { return reserve_->make_room_for_log(); };
+    co_await bays_.prepare(identity_.node);
+    options_.meta.make_room = [this] { return bays_.make_room(std::nullopt); };
     auto secrets = co_await cluster::Secrets::load(&control_->disk, keys_);
     CO_TRY_ASSIGN(secrets_, secrets);
     auto acquaintances = co_await cluster::load_acquaintances(&control_->disk);
     CO_TRY(acquaintances);
     auto examined = co_await examine_files(&*acquaintances);
     CO_TRY(examined);
+    options_.meta.cluster = identity_.cluster;
+    options_.meta.self = identity_.node;
+    options_.meta.checkpoints.dir = kCheckpointsDir;
+    options_.meta.checkpoints.are_vital = [this] { return has_labels(options_); };
+    auto settled = co_await settle_staleness(control_, &options_, &identity_);
+    CO_TRY(settled);
     auto rejoined = co_await rejoin_if_vote_is_lost(control_, &options_, &identity_);
     CO_TRY(rejoined);
     auto epoch =
         co_await prepare_epoch(&control_->disk, &identity_, acquaintances->nodes_size() > 1);
     CO_TRY(epoch);
     options_.meta.floor = {epoch->floor_index()};
-    options_.meta.cluster = identity_.cluster;
-    options_.meta.self = identity_.node;
     options_.meta.is_newcomer = identity_.is_newcomer;
-    options_.meta.checkpoints.dir = kCheckpointsDir;
     auto known = co_await make_sure_it_has_credentials();
     CO_TRY(known);
     auto loaded = co_await cluster::load_credentials(&control_->disk);
@@ -362,10 +356,6 @@ Task<void> NodeImpl::attach_metadata() {
 }
 
 Task<Result<void>> NodeImpl::open_stores() {
-    options_.shards.must_exist = true;
-    auto shards =
-        co_await shards::Store::open(control_, std::string(kShardsDir), options_.shards, &metrics_);
-    CO_TRY_ASSIGN(shards_, shards);
     identities_ = std::make_unique<admin::Identities>(group_.get(), keys_, secrets_->ring());
     ring_ = std::make_unique<keys::KeyRing>(group_.get(), keys_, secrets_->ring(),
                                             options_.key_wrappers, control_);
@@ -384,8 +374,10 @@ Task<Result<void>> NodeImpl::open_stores() {
     options_.objects.is_overloaded = [this] { return limits_->is_overloaded(); };
     options_.objects.founder = cluster_->founder();
     options_.objects.remote = cluster_->remote();
-    data_path_ = std::make_unique<objects::DataPath>(control_, group_.get(), shards_.get(),
+    data_path_ = std::make_unique<objects::DataPath>(control_, group_.get(), nullptr,
                                                      options_.objects, &metrics_);
+    auto opened = co_await bays_.open(group_.get(), data_path_.get());
+    CO_TRY(opened);
     std::vector<runtime::Executor> loops;
     loops.reserve(io_.size());
     for (const runtime::World* world : io_) loops.push_back(world->executor);
@@ -399,23 +391,10 @@ Task<Result<void>> NodeImpl::open_stores() {
                      }});
     reconciler_->start();
     data_path_->start(reconciler_.get());
+    // Disks may fail while the start waits. A single one is not written to by a start that fails.
+    if (has_labels(options_)) bays_.start(reconciler_.get());
     cluster_->attach(&data_path_->server());
     co_return Result<void>{};
-}
-
-Task<void> NodeImpl::open_disk_watch() {
-    disks::Watch::Links links;
-    links.others = [this] { return data_path_->health().other_disks(data_path_->disks().first()); };
-    links.tell = [this](const disks::Vitals& vitals) {
-        data_path_->health().note_own_disk(data_path_->disks().first(), vitals);
-        group_->set_disk_degraded(vitals.is_degraded);
-    };
-    disk_watch_ = std::make_unique<disks::Watch>(control_, &runner_,
-                                                 std::chrono::milliseconds(options_.disk_probe_ms),
-                                                 std::move(links), &metrics_);
-    disks::show_verdicts(&metrics_,
-                         [this] { return std::vector<const disks::Watch*>{disk_watch_.get()}; });
-    co_await disk_watch_->load();
 }
 
 Task<Result<void>> NodeImpl::open_cluster() {
@@ -461,9 +440,9 @@ void NodeImpl::complete_backend(std::string name) {
     backend_.metadata = group_.get();
     backend_.cluster = cluster_.get();
     backend_.witness = witness_.get();
-    one_disk_ = std::make_unique<OneDisk>(&control_->disk, shards_.get(), disk_watch_.get(),
-                                          backend_.facts.node);
-    backend_.disks = one_disk_.get();
+    disks_ = std::make_unique<NodeDisks>(control_, &options_, &bays_, identity_.node, group_.get(),
+                                         cluster_.get());
+    backend_.disks = disks_.get();
     backend_.data_path = data_path_.get();
     backend_.reconciler = reconciler_.get();
     backend_.key_ring = ring_.get();
@@ -639,7 +618,10 @@ Task<void> NodeImpl::stop() {
     upkeep_.end();
     if (checks_) checks_->end();
     if (transfers_) transfers_->end();
-    if (disk_watch_) disk_watch_->end();
+    // No request can end well without the store.
+    if (bays_.has_lost_store())
+        options_.drain = std::min<runtime::Micros>(options_.drain, std::chrono::seconds(1));
+    bays_.end();
     std::vector<Task<bool>> drains;
     drains.reserve(fronts_.size() + 2);
     if (has_served) drains.push_back(data_path_->drain(options_.drain));
@@ -649,6 +631,7 @@ Task<void> NodeImpl::stop() {
     (void)drained;
     if (identities_) co_await identities_->uses().finish(&control_->clock);
     if (feed_) co_await feed_->exporter().finish();
+    co_await socket_chores_.stop();
     if (control_server_) co_await control_server_->stop();
     if (group_) group_->end_waiting();
     if (feed_) co_await feed_->stop();
@@ -661,11 +644,10 @@ Task<void> NodeImpl::stop() {
     if (data_path_) co_await data_path_->stop();  // and the reconciler
     if (has_served) co_await refresh_spares(&control_->disk);
     co_await key_chores_.stop();
-    if (disk_watch_) co_await disk_watch_->stop();
-    if (shards_) co_await shards_->stop();
+    co_await bays_.stop_stores();
     if (group_) co_await group_->stop();
     if (backup_) co_await backup_->stop();
-    if (reserve_) co_await reserve_->stop();
+    co_await bays_.stop();
     // Last, so that /readyz says "draining" until the end.
     if (admin_server_) co_await admin_server_->stop();
 }

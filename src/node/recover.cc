@@ -9,6 +9,7 @@
 #include "cluster/membership/survey.h"
 #include "cluster/trust/trust.h"
 #include "node/aside.h"
+#include "node/disks/open_disk.h"
 #include "reconcile/expected_shards.h"
 
 namespace hamster::node {
@@ -40,6 +41,7 @@ Task<Result<Claimed>> claim(runtime::World* control, Options options) {
     options.meta.self = identity.node;
     options.meta.is_newcomer = identity.is_newcomer;
     options.meta.checkpoints.dir = kCheckpointsDir;
+    options.meta.checkpoints.are_vital = [is = has_labels(options)] { return is; };
     co_return Claimed{identity, std::move(options)};
 }
 
@@ -49,6 +51,7 @@ struct Draft {
     raft::Tail at;
     raft::Members members;
     meta::NodeRows nodes;
+    bool may_be_stale = false;  // it has too few of its disks, and does not vote as it is
 };
 
 Draft draft_of(meta::InspectedGroup standing) {
@@ -156,7 +159,7 @@ bool is_out_of_step(const cluster::Surveyed& other) {
 Result<RecoveryPlan> judge(Draft draft, const std::vector<cluster::Surveyed>& others,
                            const base::NodeId& self) {
     RecoveryPlan plan = std::move(draft.plan);
-    std::size_t votes = !plan.rescue && draft.members.is_voter(self) ? 1 : 0;
+    std::size_t votes = !plan.rescue && !draft.may_be_stale && draft.members.is_voter(self) ? 1 : 0;
     const proto::Node* voter = nullptr;
     for (const cluster::Surveyed& other : others) {
         const proto::Node& node = other.node;
@@ -205,7 +208,7 @@ Task<Result<RecoveryPlan>> ask_others(runtime::World* control, Draft draft, prot
 }
 
 Result<void> count_page(const meta::View& view, const std::vector<shards::ShardInfo>& page,
-                        const base::NodeId& self, KeptShards* kept) {
+                        const base::NodeId& self, const base::DiskId& disk, KeptShards* kept) {
     TRY_ASSIGN(const proto::Layout layout, view.layout());
     TRY_ASSIGN(const auto trust, view.trust());
     const auto founder = base::NodeId::from_bytes(trust ? trust->founder() : "").value_or(self);
@@ -215,7 +218,7 @@ Result<void> count_page(const meta::View& view, const std::vector<shards::ShardI
         if (is_known && (!blob || layout.version() == 0)) continue;
         if (blob) {
             TRY_ASSIGN(const auto places, view.places(base::partition_of(shard.id.blob)));
-            if (reconcile::is_needed_at(self, shard.id.slot, *blob, places, founder)) continue;
+            if (reconcile::is_needed_at(disk, shard.id.slot, *blob, places, founder)) continue;
         }
         KeptShards::Count& count = blob ? kept->misplaced : kept->unknown;
         ++count.shards;
@@ -224,17 +227,12 @@ Result<void> count_page(const meta::View& view, const std::vector<shards::ShardI
     return {};
 }
 
-Result<KeptShards> count_all(const meta::View& view, shards::Store* store,
-                             const base::NodeId& self) {
-    KeptShards kept;
-    TRY_ASSIGN(const auto nodes, view.nodes());
-    for (const proto::Node& node : nodes) {
-        if (node.is_awaited() && node.node_id() != self.view()) kept.awaited.push_back(node.name());
-    }
+Result<void> count_all(const meta::View& view, shards::Store* store, const base::NodeId& self,
+                       const base::DiskId& disk, KeptShards* kept) {
     for (std::optional<shards::ShardId> after;;) {
         TRY_ASSIGN(const auto page, store->list(after, kShardsCountedAtOnce));
-        if (page.empty()) return kept;
-        TRY(count_page(view, page, self, &kept));
+        if (page.empty()) return {};
+        TRY(count_page(view, page, self, disk, kept));
         after = page.back().id;
     }
 }
@@ -258,6 +256,8 @@ Task<Result<RecoveryPlan>> plan_recovery(runtime::World* control, Options option
         draft = co_await draft_backup(control, group, disk, std::move(backup), std::move(draft));
     }
     CO_TRY(draft);
+    const disks::DiskSet* const set = claimed->options.disks.set;
+    draft->may_be_stale = set != nullptr && set->may_be_stale();
     if (draft->plan.loses_nothing()) co_return std::move(draft->plan);
     if (!draft->plan.rescue) {
         const bool is_alone = draft->members.is_lone_voter(group.self);
@@ -265,7 +265,8 @@ Task<Result<RecoveryPlan>> plan_recovery(runtime::World* control, Options option
         draft->plan.is_done =
             is_decided && !is_alone && (*verdict)->source() != proto::Recovery::STORE;
         if (draft->plan.is_done) co_return std::move(draft->plan);
-        if ((is_alone && verdict) || is_decided) {  // a damaged verdict is written anew
+        if ((is_alone && verdict && !draft->may_be_stale) ||
+            is_decided) {  // a damaged verdict is written anew
             co_return fail(Code::kPrecondition,
                            "this node votes alone already: there is nothing to recover, start it");
         }
@@ -356,12 +357,27 @@ Task<Result<KeptShards>> count_kept_shards(runtime::World* control, Options opti
     CO_TRY(files);
     if (files->state.index() == 0) co_return std::unexpected(too_early);
     base::Metrics metrics;
-    node.options.shards.must_exist = true;
-    auto opened = co_await shards::Store::open(control, std::string(kShardsDir),
-                                               node.options.shards, &metrics);
-    CO_TRY_ASSIGN(const std::unique_ptr<shards::Store> store, opened);
-    auto kept = count_all(meta::View(files->store->snapshot()), store.get(), node.identity.node);
-    co_await store->stop();
+    jobs::Runner runner(control);
+    const meta::View view(files->store->snapshot());
+    const base::NodeId self = node.identity.node;
+    KeptShards kept;
+    CO_TRY_ASSIGN(const auto nodes, view.nodes());
+    for (const proto::Node& other : nodes) {
+        if (other.is_awaited() && other.node_id() != self.view())
+            kept.awaited.push_back(other.name());
+    }
+    for (const disks::Member& member : members_of(node.options, self)) {
+        if (has_labels(node.options) && !member.drive) {
+            kept.awaited.push_back(fmt::format("disk d{} ({})", member.number, member.path));
+            kept.has_uncounted = true;
+            continue;
+        }
+        OpenDisk disk(control, &runner, &node.options, member);
+        auto counted = co_await disk.open_store(1, &metrics);
+        if (counted) counted = count_all(view, &disk.store(), self, member.id, &kept);
+        co_await disk.stop();
+        CO_TRY(counted);
+    }
     co_return kept;
 }
 

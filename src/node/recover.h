@@ -62,7 +62,8 @@ struct KeptShards {
     };
     Count unknown;                     // the metadata has no such blob
     Count misplaced;                   // it expects them on another node
-    std::vector<std::string> awaited;  // names of the members that have not come back
+    std::vector<std::string> awaited;  // names of the members and disks that have not come back
+    bool has_uncounted = false;        // on such a disk
 };
 runtime::Task<Result<KeptShards>> count_kept_shards(runtime::World* control, Options options);
 // Nothing newer will be restored: they may go.

@@ -17,6 +17,10 @@ namespace hamster::node {
 struct Beginning {
     std::string token;
     bool may_init = false;
+
+    [[nodiscard]] bool makes_node(const Options& options) const {
+        return may_init || !token.empty() || !options.peers.addresses.empty();
+    }
 };
 
 // All that these point to outlives whoever is given them. The disks of the Worlds are not used.
@@ -25,6 +29,8 @@ struct Process {
     std::vector<runtime::World*> io;
     runtime::Drives* drives = nullptr;
     crypto::KeySource* keys = nullptr;
+    // While true, clients of a listener that closes wait for the next one. May be null.
+    std::function<void(bool)> keep_ports = {};
 };
 
 class Service {

@@ -74,13 +74,11 @@ def test_the_probes_follow_the_cluster(tmp_path):
         assert status_of(n1, "cluster?maintenance=true") == 412
 
 
-@pytest.mark.parametrize(
-    "drives", [["d{1...4}"], ["d1", "d2"], ["http://minio{1...4}/data"], ["https://a/d", "d"]]
-)
-def test_several_drives_are_refused(tmp_path, drives):
+@pytest.mark.parametrize("drives", [["http://minio{1...4}/data"], ["https://a/d", "d"]])
+def test_drives_of_other_machines_are_refused(tmp_path, drives):
     run = hamster("server", *drives, cwd=tmp_path)
     assert run.returncode == 2
-    assert "-peers" in run.stderr
+    assert "HAMSTER_PEERS" in run.stderr
     assert not os.listdir(tmp_path)
 
 

@@ -63,8 +63,9 @@ Result<Sources> sources_of(const Args& args, const Terminal& terminal) {
     // A file that names none is for the variable's directory, as in an image, or for the service's.
     auto of_file = sources.in_file(kDataDirVariable);
     if (!of_file) of_file = variables.in_variable(kDataDirVariable);
-    const bool is_other =
-        own && real_path(own->value) != real_path(of_file ? of_file->value : kServiceDataDir);
+    const std::string usual = of_file ? of_file->value : kServiceDataDir;
+    // The texts first: the disk may hang.
+    const bool is_other = own && own->value != usual && real_path(own->value) != real_path(usual);
     return is_other ? variables : sources;
 }
 
@@ -167,9 +168,10 @@ Result<bool> lacks_data_dir(const Verb& verb, const Args& args, const Terminal& 
 
 Result<Terminal> configure(const Verb& verb, Args* args, const Terminal& terminal) {
     Terminal configured = terminal;
+    const bool opens_disks = find_flag(verb, "disks") != nullptr;
     if (verb.role == Role::kPlain) {
         TRY_ASSIGN(const bool lacks, lacks_data_dir(verb, *args, terminal));
-        if (!lacks) return configured;
+        if (!lacks && !opens_disks) return configured;
     }
     TRY_ASSIGN(Sources loaded, sources_of(*args, terminal));
     args->sources = std::make_shared<const Sources>(std::move(loaded));
@@ -180,7 +182,9 @@ Result<Terminal> configure(const Verb& verb, Args* args, const Terminal& termina
     }
     for (const SettingName& setting : setting_names()) {
         if (setting.flag == nullptr || find_flag(verb, setting.flag->name) == nullptr) continue;
-        if (verb.role == Role::kPlain && setting.variable != kDataDirVariable) continue;
+        const bool names_disk = setting.variable == kDataDirVariable ||
+                                setting.flag->name == "disks" || setting.flag->name == "fast-dir";
+        if (verb.role == Role::kPlain && !names_disk) continue;
         TRY(take_setting(setting, args, &configured));
     }
     if (args->was_given("data-dir")) return configured;

@@ -42,7 +42,7 @@ constexpr std::pair<std::string_view, std::string_view> kInPlaceOfMinio[] = {
     {"MINIO_BROWSER", "HAMSTER_CONSOLE=none turns the console off"},
     {"MINIO_CONFIG_ENV_FILE", "HAMSTER_CONFIG names a file of settings"},
     {"MINIO_OPTS", "each flag of `hamster serve` has a variable of its own"},
-    {"MINIO_VOLUMES", "set HAMSTER_DATA_DIR, and HAMSTER_PEERS for a cluster"},
+    {"MINIO_VOLUMES", "set HAMSTER_DATA_DIR, HAMSTER_DISKS, and HAMSTER_PEERS for a cluster"},
     {"MINIO_DEFAULT_BUCKETS", "set HAMSTER_BUCKETS"},
     {"MINIO_DOMAIN", "set HAMSTER_DOMAIN"},
     {"MINIO_SERVER_URL", "set HAMSTER_PUBLIC_URL"},

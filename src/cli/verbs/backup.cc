@@ -92,7 +92,8 @@ int run_backup_metadata(const Args& args, Terminal& terminal) {
     const admin::BackupFile& written = *done->written;
     const fs::path made = fs::path(data_dir) / written.file;
     const auto taken = take_out(made, file);
-    fs::remove(made, error);
+    if (!written.file.starts_with('/'))
+        fs::remove(made, error);  // else the node does, on all mirrors
     if (!taken) return report_error(terminal, taken.error());
     const auto noted = ask(args, admin::note_backup_kept, {.log_entry = written.log_entry});
     if (!noted) {

@@ -77,7 +77,9 @@ Result<void> check_ports_differ(const Args& args, const node::Options& options) 
 
 Result<void> check_what_serve_opens(const Args& args, const node::Options& options) {
     TRY(check_ports_differ(args, options));
-    TRY(check_not_of_minio(args.at("data-dir")));
+    for (const std::string& path : options.disks.paths) {
+        TRY(check_not_of_minio(path));
+    }
     return check_certificate(options);
 }
 

@@ -72,7 +72,7 @@ class HealthProbe {
     [[nodiscard]] Result<http::Answer> at_socket(const std::string& data_dir,
                                                  const std::string& path) const {
         http::ClientOptions client;
-        client.address = control_address(data_dir);
+        client.address = address_of_node(data_dir);
         auto answer = get(std::move(client), {{false, "node", 80}, path});
         if (answer || answer.error().code != Code::kUnavailable) return answer;
         return std::unexpected(why_not_running(data_dir));

@@ -16,6 +16,7 @@
 #include "admin/ops/status.h"
 #include "bench/options.h"
 #include "cli/control_client.h"
+#include "cli/disks/paths.h"
 #include "cli/offline.h"
 #include "cli/text/level_text.h"
 #include "cli/verbs.h"
@@ -110,8 +111,23 @@ int run_can_stop(const Args& args, Terminal& terminal) {
     return answer->can_stop ? kExitOk : kExitFailed;
 }
 
-runtime::Task<int> hold(runtime::World* world, bool is_held, bool as_json, Terminal* terminal) {
-    auto done = co_await node::hold_level(world, is_held);
+// On each disk by itself, because the node may be running.
+runtime::Task<Result<std::uint32_t>> hold_on_all(const Offline* offline, bool is_held) {
+    std::vector<std::string> paths = offline->labelled;
+    if (paths.empty()) paths = {offline->disks.paths.front()};
+    std::uint32_t level = 0;
+    for (const std::string& path : paths) {
+        auto drive = co_await offline->loops->drives().open(path, false);
+        CO_TRY(drive);
+        runtime::World world = runtime::world_on(offline->loops->control(), drive->get());
+        auto held = co_await node::hold_level(&world, is_held);
+        CO_TRY_ASSIGN(level, held);
+    }
+    co_return level;
+}
+
+runtime::Task<int> hold(const Offline* offline, bool is_held, bool as_json, Terminal* terminal) {
+    auto done = co_await hold_on_all(offline, is_held);
     log_offline_change(*terminal, "HoldLevel", {{"off", !is_held}}, done ? nullptr : &done.error());
     if (!done) co_return report_error(*terminal, done.error());
     if (as_json) {
@@ -128,8 +144,8 @@ runtime::Task<int> hold(runtime::World* world, bool is_held, bool as_json, Termi
 }
 
 int run_hold_level(const Args& args, Terminal& terminal) {
-    return work_on(args.at("data-dir"), Absent::kRefuse, terminal, [&](runtime::World* world) {
-        return hold(world, !args.is_on("off"), args.is_on("json"), &terminal);
+    return work_beside(args, terminal, [&](const Offline* offline) {
+        return hold(offline, !args.is_on("off"), args.is_on("json"), &terminal);
     });
 }
 
@@ -161,7 +177,8 @@ constexpr std::string_view kCanStopLesson =
     "  hamster can-stop -data-dir DIR -self -wait 10m && systemctl restart hamster\n"
     "-wait ends early if the node is not running, or gives only errors for 15 s, as without a "
     "leader.\n";
-constexpr Flag kHoldLevelFlags[] = {kDataDir, {"off", "", "let the level rise again", ""}, kJson};
+constexpr Flag kHoldLevelFlags[] = {
+    kDataDir, kFurtherDisks, {"off", "", "let the level rise again", ""}, kJson};
 constexpr std::string_view kHoldLevelLesson =
     "When all nodes run a new release, the level of the cluster rises. After that, no node can go "
     "back to the\nrelease before. To keep that possible, run this command on one node before you "

@@ -13,6 +13,7 @@
 #include "base/log.h"
 #include "cli/config/configure.h"
 #include "cli/config/sources.h"
+#include "cli/disks/paths.h"
 #include "cli/run.h"
 #include "cli/verbs.h"
 
@@ -36,24 +37,26 @@ std::string set_or_empty(const Terminal& terminal, const char* name) {
     return value == nullptr ? "" : value;
 }
 
-Result<void> check_one_drive(const std::vector<std::string>& drives) {
-    const auto any_has = [&drives](std::string_view part) {
-        return std::ranges::any_of(drives, [part](const auto& one) { return one.contains(part); });
-    };
-    const bool is_remote = any_has("://");
-    if (!is_remote && drives.size() == 1 && !any_has("...")) return {};
-    return fail(
-        Code::kInvalid,
-        fmt::format(
-            "a node of Hamster has one directory, on its own machine. Nothing has been changed.\n{}"
-            "  HAMSTER_JOIN_SECRET=THE-SAME-ON-ALL hamster serve -data-dir DIR {}\n"
-            "See docs/guides/coming-from-minio.md, \"Several drives or machines\"",
-            is_remote ? "Start one node for each disk of each machine, all with the same list:\n"
-                      : "Put the drives into one file system (RAID, ZFS). Or start one node for "
-                        "each disk, with ports of its own:\n",
-            is_remote ? "-s3 :9000 -peers HOST1,HOST2,HOST3"
-                      : "-s3 :9000 -listen 127.0.0.1:7946 -peers "
-                        "127.0.0.1:7946,127.0.0.1:7947,127.0.0.1:7948"));
+Result<std::vector<std::string>> local_drives(const std::vector<std::string>& patterns) {
+    std::vector<std::string> drives;
+    for (const std::string& pattern : patterns) {
+        if (pattern.contains("://")) {
+            return fail(
+                Code::kInvalid,
+                "a node of Hamster has only disks of its own machine. Nothing has been changed.\n"
+                "Start one node on each machine, all with the same list:\n"
+                "  HAMSTER_JOIN_SECRET=THE-SAME-ON-ALL HAMSTER_PEERS=HOST1,HOST2,HOST3 hamster "
+                "server /mnt/disk{1...4}\n"
+                "See docs/guides/coming-from-minio.md, \"Several drives or machines\"");
+        }
+        TRY_ASSIGN(const auto named, expand_ranges(pattern));
+        drives.insert(drives.end(), named.begin(), named.end());
+        if (drives.size() > 1 && pattern.contains(',')) {
+            return fail(Code::kInvalid,
+                        pattern + ": the path of a further disk cannot have a comma");
+        }
+    }
+    return drives;
 }
 
 // As MinIO does, it serves plain HTTP if the directory has no certificate; but not if it cannot
@@ -128,8 +131,8 @@ void warn_of_other_directory(const std::string& data_dir, const Terminal& termin
 }
 
 Result<ServeCommand> serve_command_for(const Args& args, const Terminal& terminal) {
-    TRY(check_one_drive(args.operands()));
-    const std::string& data_dir = args.operands().front();
+    TRY_ASSIGN(const std::vector<std::string> drives, local_drives(args.operands()));
+    const std::string& data_dir = drives.front();
     const std::optional<Args> settings = settings_of_serve(data_dir, terminal);
     const auto is_set = [&settings](std::string_view flag) {
         return settings && settings->was_given(flag);
@@ -138,6 +141,9 @@ Result<ServeCommand> serve_command_for(const Args& args, const Terminal& termina
     const bool forbids_init = settings && settings->was_said("init") && !is_set("init");
     if (!forbids_init) serve.words.emplace_back("-init");
     serve.add("-data-dir", data_dir);
+    if (drives.size() > 1)
+        serve.add("-disks", fmt::format("{}", fmt::join(drives.begin() + 1, drives.end(), ",")));
+    if (args.is_on("same-device")) serve.words.emplace_back("-same-device");
     std::string s3 = args.value("address").value_or(set_or_empty(terminal, "MINIO_ADDRESS"));
     if (s3.empty() && !is_set("s3")) s3 = ":9000";
     if (!s3.empty()) serve.add("-s3", s3);
@@ -191,6 +197,7 @@ constexpr Flag kMinioServerFlags[] = {
     {"certs-dir", "DIR", "serve HTTPS with its public.crt and private.key. Else ~/.minio/certs",
      ""},
     {"S", "DIR", "the same as -certs-dir", ""},
+    {"same-device", "", "take several directories on one device, for a test", ""},
     {"quiet", "", "log only warnings, errors and changes", ""},
     {"json", "", "log in JSON", ""},
     {"anonymous", "", "changes nothing: the log has no secrets anyway", ""},
@@ -199,9 +206,10 @@ constexpr Flag kMinioServerFlags[] = {
 constexpr Verb kMinioVerbs[] = {
     {"server", "DIR...", "Run the node with the command line of MinIO", kMinioServerFlags,
      run_minio_server,
-     "This is `serve -init` for one directory, so that a compose file needs only another image:\n"
+     "This is `serve -init`, so that a compose file needs only another image:\n"
      "  hamster server /data --console-address :9001\n"
-     "The directory must be new, or Hamster's. All other settings of `serve` come from "
+     "  hamster server /mnt/disk{1...4}\n"
+     "Each directory must be new, or Hamster's. All other settings of `serve` come from "
      "variables.\nWith HAMSTER_INIT=false, it makes no new store.\n"},
 };
 

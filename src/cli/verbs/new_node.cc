@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cli/config/sources.h"
+#include "cli/disks/paths.h"
 #include "cli/key_wrappers.h"
 #include "cli/offline.h"
 #include "cli/question.h"
@@ -21,8 +22,7 @@ using runtime::Task;
 
 namespace {
 
-Task<int> init(runtime::World* world, node::Options options, std::string data_dir,
-               Terminal* terminal) {
+Task<int> init(runtime::World* world, node::Options options, const Args* args, Terminal* terminal) {
     crypto::OsKeySource keys;
     const bool encrypts = options.key_wrappers.present != nullptr;
     auto made = co_await node::init_data_dir(world, &keys, std::move(options));
@@ -31,7 +31,8 @@ Task<int> init(runtime::World* world, node::Options options, std::string data_di
         "Initialised {0}: node {1} of cluster {2}.\n"
         "Copy {0}/{3} to a safe place: without it, the node does not start and the keys of all "
         "users are lost.\n{4}",
-        data_dir, made->node.hex(), made->cluster.hex(), node::kSecretFile, next_step(data_dir));
+        args->at("data-dir"), made->node.hex(), made->cluster.hex(), node::kSecretFile,
+        next_step(flags_of_disks(*args)));
     if (encrypts) {
         terminal->out << "All objects will be encrypted. Give `serve` the same -master-key-... "
                          "flag, on every node, and keep a copy of the master key.\n";
@@ -40,14 +41,14 @@ Task<int> init(runtime::World* world, node::Options options, std::string data_di
 }
 
 // `would_survive_less`: it was refused for that reason.
-Task<int> join(runtime::World* world, node::Options options, std::string token,
-               std::string data_dir, Terminal* terminal, bool* would_survive_less) {
+Task<int> join(runtime::World* world, node::Options options, std::string token, const Args* args,
+               Terminal* terminal, bool* would_survive_less) {
     crypto::OsKeySource keys;
     auto joined = co_await node::join_data_dir(world, &keys, std::move(options), std::move(token));
     *would_survive_less = !joined && joined.error().code == Code::kPrecondition;
     if (!joined) co_return report_error(*terminal, joined.error());
     terminal->out << fmt::format("Joined cluster {} as node {}.\n{}", joined->cluster.hex(),
-                                 joined->node.hex(), next_step(data_dir));
+                                 joined->node.hex(), next_step(flags_of_disks(*args)));
     co_return kExitOk;
 }
 
@@ -68,7 +69,6 @@ Result<void> check_may_found(const Args& args) {
 int run_init(const Args& args, Terminal& terminal) {
     const auto alone = check_may_found(args);
     if (!alone) return report_error(terminal, alone.error(), kExitUsage);
-    const std::string data_dir = args.at("data-dir");
     auto described = node_options(args);
     if (!described) return report_error(terminal, described.error(), kExitUsage);
     const auto shortened = read_test_settings(terminal, &*described);
@@ -77,13 +77,13 @@ int run_init(const Args& args, Terminal& terminal) {
     auto wrappers = first_key_wrappers(args, terminal, &random);
     if (!wrappers) return report_error(terminal, wrappers.error(), kExitUsage);
     described->key_wrappers = std::move(*wrappers);
-    return work_on(data_dir, Absent::kCreate, terminal, [&](runtime::World* world) {
-        return init(world, std::move(*described), data_dir, &terminal);
+    return work_on(args, Absent::kCreate, terminal, [&](const Offline* offline) {
+        described->disks = offline->disks;
+        return init(offline->world, std::move(*described), &args, &terminal);
     });
 }
 
 int run_join(const Args& args, Terminal& terminal) {
-    const std::string data_dir = args.at("data-dir");
     auto described = node_options(args);
     if (!described) return report_error(terminal, described.error(), kExitUsage);
     const auto shortened = read_test_settings(terminal, &*described);
@@ -91,14 +91,16 @@ int run_join(const Args& args, Terminal& terminal) {
     described->replaces = args.value("replaces").value_or("");
     described->accepts_less = args.is_on("accept-less-redundancy");
     bool would_survive_less = false;
-    const auto attempt = [&](runtime::World* world) {
-        return join(world, *described, args.at("token"), data_dir, &terminal, &would_survive_less);
+    const auto attempt = [&](const Offline* offline) {
+        described->disks = offline->disks;
+        return join(offline->world, *described, args.at("token"), &args, &terminal,
+                    &would_survive_less);
     };
-    const int code = work_on(data_dir, Absent::kCreate, terminal, attempt);
+    const int code = work_on(args, Absent::kCreate, terminal, attempt);
     if (!would_survive_less || ::isatty(STDIN_FILENO) != 1) return code;
     if (!agrees("Join all the same? [y/N] ", "-accept-less-redundancy", terminal)) return code;
     described->accepts_less = true;
-    return work_on(data_dir, Absent::kCreate, terminal, attempt);
+    return work_on(args, Absent::kCreate, terminal, attempt);
 }
 
 constexpr Flag only_flag(Flag flag) {
@@ -152,19 +154,34 @@ constexpr Flag kMasterKeyCommand{
 constexpr Flag kMasterKeyVault{
     "master-key-vault", "URL",
     "the same with Vault or OpenBao: https://HOST:PORT/transit/KEY, and VAULT_TOKEN", ""};
+constexpr Flag kOnSameDevice{
+    "same-device", "",
+    "take several directories on one device as disks, for a test. They protect against nothing",
+    ""};
 constexpr Flag kInitFlags[] = {
-    kDataDir, kNode,     kListen,        kAdvertise,        kZone,
-    kHost,    kCapacity, kMasterKeyFile, kMasterKeyCommand, kMasterKeyVault};
+    kDataDir,      kNode,     kListen,        kAdvertise,        kZone,
+    kHost,         kCapacity, kMasterKeyFile, kMasterKeyCommand, kMasterKeyVault,
+    kFurtherDisks, kFastDir,  kOnSameDevice};
 constexpr Flag kJoinFlags[] = {
-    kDataDir,   {"token", "TOKEN", "what `hamster token` printed on a member", "", true},
-    kNode,      kListen,
-    kAdvertise, kZone,
-    kHost,      kCapacity,
-    kReplaces,  kAcceptLess};
+    kDataDir,      {"token", "TOKEN", "what `hamster token` printed on a member", "", true},
+    kNode,         kListen,
+    kAdvertise,    kZone,
+    kHost,         kCapacity,
+    kReplaces,     kAcceptLess,
+    kFurtherDisks, kFastDir,
+    kOnSameDevice};
 constexpr Flag kServeFlags[] = {
     kDataDir,
     {"init", "", "make a new store first, if the directory is empty", ""},
     {"buckets", "NAME,...", "make these buckets if they are missing", ""},
+
+    heading("Several disks", kFurtherDisks),
+    kFastDir,
+    with_choices(
+        "never",
+        {"rebuild-after", "TIME",
+         "a disk that is out of use for so long is rebuilt on the others; or `never`", "10m"}),
+    kOnSameDevice,
 
     heading("S3 clients", {"s3", "ADDRESS", "where S3 clients connect; :9000 is all addresses",
                            "127.0.0.1:9000"}),

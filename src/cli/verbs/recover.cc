@@ -13,9 +13,12 @@
 
 #include "base/encoding.h"
 #include "base/units.h"
+#include "cli/disks/paths.h"
 #include "cli/offline.h"
 #include "cli/ownership.h"
 #include "cli/verbs.h"
+#include "node/disks/open_set.h"
+#include "node/service.h"
 #include "runtime/real/disk.h"
 
 namespace hamster::cli {
@@ -30,6 +33,8 @@ struct Wanted {
     bool is_forced = false;
     std::string backup;    // as it was named; empty: none
     std::string readable;  // the same file, or a copy; absolute
+    std::string flags;     // that name the disks
+    node::Options options = {};
 };
 
 std::string source_text(const RecoveryPlan& plan, const Wanted& wanted) {
@@ -145,7 +150,7 @@ void log_recovery(std::string_view operation, const Wanted& wanted, const Result
 }
 
 int report_done(const Wanted& wanted, std::string_view more, Terminal* terminal) {
-    terminal->out << "Done. " << next_step(wanted.data_dir) << more;
+    terminal->out << "Done. " << next_step(wanted.flags) << more;
     return kExitOk;
 }
 
@@ -157,8 +162,8 @@ runtime::Task<int> recover(runtime::World* world, Wanted wanted, Terminal* termi
         if (!opened) co_return report_error(*terminal, opened.error());
         disk = std::move(*opened);
     }
-    auto planned = co_await node::plan_recovery(world, node::Options{}, disk.get(),
-                                                backup.filename().string());
+    auto planned =
+        co_await node::plan_recovery(world, wanted.options, disk.get(), backup.filename().string());
     if (!planned) co_return report_error(*terminal, planned.error());
     if (planned->is_done) co_return report_done(wanted, "", terminal);
     std::string question = source_text(*planned, wanted);
@@ -170,11 +175,11 @@ runtime::Task<int> recover(runtime::World* world, Wanted wanted, Terminal* termi
         question += others_text(*planned) + loss_text(*planned);
         then += fmt::format(
             "Shards that this metadata does not know are kept, until you say that nothing newer "
-            "will be restored:\n  hamster recover -data-dir {} -drop-unknown\n",
-            wanted.data_dir);
+            "will be restored:\n  hamster recover {} -drop-unknown\n",
+            wanted.flags);
     }
     if (!is_agreed(wanted, question, terminal)) co_return kExitFailed;
-    auto done = co_await node::perform_recovery(world, node::Options{}, std::move(*planned));
+    auto done = co_await node::perform_recovery(world, wanted.options, std::move(*planned));
     log_recovery("Recover", wanted, done, *terminal);
     if (!done) co_return report_error(*terminal, done.error());
     co_return report_done(wanted, then, terminal);
@@ -209,9 +214,9 @@ std::string kept_text(const node::KeptShards& kept) {
 }
 
 runtime::Task<int> drop_unknown(runtime::World* world, Wanted wanted, Terminal* terminal) {
-    auto kept = co_await node::count_kept_shards(world, node::Options{});
+    auto kept = co_await node::count_kept_shards(world, wanted.options);
     if (!kept) co_return report_error(*terminal, kept.error());
-    if (kept->unknown.shards + kept->misplaced.shards == 0) {
+    if (kept->unknown.shards + kept->misplaced.shards == 0 && !kept->has_uncounted) {
         terminal->out << "This node keeps 0 shards because of a recovery.\n";
     } else if (!is_agreed(wanted, kept_text(*kept), terminal)) {
         co_return kExitFailed;
@@ -223,8 +228,42 @@ runtime::Task<int> drop_unknown(runtime::World* world, Wanted wanted, Terminal* 
     co_return report_done(wanted, "", terminal);
 }
 
+runtime::Task<int> go_on_without_disks(const Offline* offline, Wanted wanted, Terminal* terminal) {
+    const node::Process process{&offline->loops->control(), {}, &offline->loops->drives(), nullptr};
+    const auto opened = co_await disks::DiskSet::open(
+        process.control, process.drives, node::set_options(process.control, offline->disks));
+    if (opened) {
+        co_return report_error(
+            *terminal, {Code::kPrecondition, (*opened)->has_labels()
+                                                 ? "this node has enough of its disks: start it"
+                                                 : "no node with several disks is there. Name all "
+                                                   "its disks, with -data-dir and -disks"});
+    }
+    if (!node::has_too_few_disks(opened.error())) co_return report_error(*terminal, opened.error());
+    const std::string question = fmt::format(
+        "The node goes on with {}, and without its other disks.\n"
+        "- If it had {} in use until it stopped, nothing is lost. If it has run without, what was "
+        "changed\n  in that time is lost: then stop here, and bring the other disks back.\n"
+        "- A member of a cluster gets the metadata of the others.\n"
+        "- A node alone keeps shards that it does not know, until `hamster recover -drop-unknown`. "
+        "In a bucket\n  with object lock it removes nothing, until `hamster retention release "
+        "BUCKET`.\n",
+        fmt::join(offline->labelled, ", "),
+        offline->labelled.size() == 1 ? "this disk" : "these disks");
+    if (!is_agreed(wanted, question, terminal)) co_return kExitFailed;
+    wanted.options.disks = offline->disks;
+    auto done = co_await node::accept_lost_disks(process, wanted.options);
+    log_recovery("AcceptLostDisks", wanted, done, *terminal);
+    if (!done) co_return report_error(*terminal, done.error());
+    co_return report_done(wanted, "Then `hamster disk list` shows what to replace.\n", terminal);
+}
+
 int run_recover(const Args& args, Terminal& terminal) {
-    Wanted wanted{args.at("data-dir"), args.is_on("force"), args.value("from").value_or(""), {}};
+    Wanted wanted{args.at("data-dir"),
+                  args.is_on("force"),
+                  args.value("from").value_or(""),
+                  {},
+                  flags_of_disks(args)};
     const bool drops = args.is_on("drop-unknown");
     const bool rejoins = args.is_on("rejoin");
     if (rejoins && (drops || !wanted.backup.empty())) {
@@ -232,16 +271,27 @@ int run_recover(const Args& args, Terminal& terminal) {
                             {Code::kInvalid, "-rejoin goes with neither -from nor -drop-unknown"},
                             kExitUsage);
     }
+    if (args.is_on("lost-disks")) {
+        if (rejoins || drops || !wanted.backup.empty()) {
+            return report_error(
+                terminal,
+                {Code::kInvalid, "run -lost-disks first, without -from, -rejoin or -drop-unknown"},
+                kExitUsage);
+        }
+        return work_beside(args, terminal, [&](const Offline* offline) {
+            return go_on_without_disks(offline, wanted, &terminal);
+        });
+    }
     Result<ReadableFile> backup;
     if (!wanted.backup.empty() && !drops) backup = read_as_owner(wanted.data_dir, wanted.backup);
     if (!backup) return report_error(terminal, backup.error());
     wanted.readable = backup->path;
-    const int code =
-        work_on(wanted.data_dir, Absent::kRefuse, terminal, [&](runtime::World* world) {
-            if (rejoins) return rejoin(world, wanted, &terminal);
-            return drops ? drop_unknown(world, wanted, &terminal)
-                         : recover(world, wanted, &terminal);
-        });
+    const int code = work_on(args, Absent::kRefuse, terminal, [&](const Offline* offline) {
+        runtime::World* const world = offline->world;
+        wanted.options.disks = offline->disks;
+        if (rejoins) return rejoin(world, wanted, &terminal);
+        return drops ? drop_unknown(world, wanted, &terminal) : recover(world, wanted, &terminal);
+    });
     std::error_code ignored;
     if (backup->is_copy) std::filesystem::remove(backup->path, ignored);
     return code;
@@ -249,6 +299,9 @@ int run_recover(const Args& args, Terminal& terminal) {
 
 constexpr Flag kRecoverFlags[] = {
     kDataDir,
+    kFurtherDisks,
+    kFastDir,
+    {"lost-disks", "", "go on with half of the disks of this node, or fewer (asks first)", ""},
     {"from", "FILE", "restore damaged metadata from this file of `hamster backup-metadata`", ""},
     {"rejoin", "", "keep the shards of this node, and get the metadata anew from the others", ""},
     {"drop-unknown", "",

@@ -11,23 +11,26 @@
 #include <fstream>
 #include <memory>
 #include <ostream>
+#include <set>
 #include <utility>
 
 #include "base/log.h"
 #include "cli/config/in_force.h"
 #include "cli/config/root_keys.h"
 #include "cli/config/warnings.h"
+#include "cli/disks/owners.h"
+#include "cli/disks/spare_socket.h"
 #include "cli/file_watch.h"
-#include "cli/ownership.h"
 #include "cli/serve_options.h"
 #include "cli/system_facts.h"
 #include "cli/text/first_commands.h"
 #include "node/failed_disk.h"
-#include "node/form.h"
-#include "node/node.h"
+#include "node/service.h"
 #include "runtime/real/cgroup.h"
 #include "runtime/real/descriptors.h"
+#include "runtime/real/kept_ports.h"
 #include "runtime/real/loops.h"
+#include "runtime/real/network.h"
 #include "runtime/real/supervisor.h"
 #include "runtime/stop.h"
 
@@ -41,30 +44,22 @@ namespace {
 // Control loop, but for nothing: signals are delivered there too.
 struct Serving {
     runtime::real::Supervisor supervisor;
-    // Of this run of the node: it is to stop, or to be opened again.
-    std::unique_ptr<runtime::Stop> end = std::make_unique<runtime::Stop>();
+    std::unique_ptr<node::Service> service = nullptr;
     bool is_stop_asked = false;
-    bool is_superseded = false;  // the node is to be opened again
+    bool has_served = false;
     bool was_removed = false;
     bool has_missed_signal = false;  // SIGHUP, while the node was starting
-    node::Node* node = nullptr;
-    RootKeyReader read_root = {};  // null: root's key pair came from the environment
+    RootKeyReader read_root = {};    // null: root's key pair came from the environment
     bool has_tls = false;
     FileWatch tls_files = FileWatch();
-    runtime::Time next_rebuild{INT64_MIN};
+    std::shared_ptr<runtime::real::KeptPorts> ports = std::make_shared<runtime::real::KeptPorts>();
+    std::set<std::string> spare_sockets = {};
 
-    // Once an hour at most: a disk may spoil each new index.
-    void rebuild_index(runtime::Time now) {
-        if (now < next_rebuild) return;
-        next_rebuild = now + std::chrono::hours(1);
-        LOG_WARN("cli", "the node starts again, to rebuild its shard index");
-        is_superseded = true;
-        end->request();
-    }
+    [[nodiscard]] node::Node* running() const { return service ? service->node() : nullptr; }
 
     void read_tls_again() {
         tls_files.note_read();
-        const auto reloaded = node->reload_tls();
+        const auto reloaded = running()->reload_tls();
         if (reloaded) {
             LOG_INFO("cli", "TLS certificate read again");
         } else {
@@ -73,8 +68,8 @@ struct Serving {
     }
 
     void read_again() {
-        has_missed_signal = node == nullptr;
-        if (node == nullptr) return;
+        has_missed_signal = running() == nullptr;
+        if (has_missed_signal) return;
         if (has_tls) read_tls_again();
         if (!has_tls && !read_root) {
             LOG_INFO("cli", "SIGHUP: this node has no file to read again");
@@ -82,7 +77,8 @@ struct Serving {
         if (!read_root) return;
         auto pairs = read_root();
         const std::size_t count = pairs ? pairs->size() : 0;
-        const auto set = pairs ? node->set_root(std::move(*pairs)) : std::unexpected(pairs.error());
+        const auto set =
+            pairs ? running()->set_root(std::move(*pairs)) : std::unexpected(pairs.error());
         if (set) {
             LOG_INFO("cli", "key pairs of root read again: {}", count);
         } else {
@@ -97,25 +93,22 @@ struct Serving {
         ask_to_stop();
     }
 
-    // Whether a start that waited for other nodes has failed only because it was told to end.
-    [[nodiscard]] bool has_ended(const Error& error) const {
-        return error.code == Code::kClosed && (is_stop_asked || is_superseded);
-    }
-
     void ask_to_stop() {
         is_stop_asked = true;
         supervisor.say_stopping();
-        end->request();
+        if (service) service->ask_to_stop();
     }
 };
 
 // In a container nobody can send SIGHUP when a certificate has been renewed.
-Task<void> watch_tls_files_until_end(runtime::Clock* clock, Serving* serving) {
+Task<void> watch_tls_files_until_end(runtime::Clock* clock, Serving* serving,
+                                     const runtime::Stop* end) {
     constexpr runtime::Micros kLookAtFilesEvery = std::chrono::seconds(5);
     while (true) {
-        const bool goes_on = co_await serving->end->sleep(clock, kLookAtFilesEvery);
+        const bool goes_on = co_await end->sleep(clock, kLookAtFilesEvery);
         if (!goes_on) co_return;
-        if (serving->has_tls && serving->tls_files.has_changed()) serving->read_tls_again();
+        if (serving->running() != nullptr && serving->has_tls && serving->tls_files.has_changed())
+            serving->read_tls_again();
     }
 }
 
@@ -145,118 +138,68 @@ void fit_to_process(node::Options* options) {
              most, options->max_connections);
 }
 
-// With a token: makes the directory a member first, unless it is one already.
-Task<Result<void>> join_first(Loops* loops, node::Options options, std::string token) {
-    auto names = co_await loops->control().disk.list("");
-    if (names && std::ranges::find(*names, node::kFormatFile) != names->end()) {
-        CO_TRY_ASSIGN(const crypto::JoinToken decoded, crypto::decode(token));
-        auto claimed = co_await node::claim_data_dir(&loops->control().disk);
-        CO_TRY_ASSIGN(const node::Identity identity, claimed);
-        if (identity.cluster != decoded.terms.cluster) {
-            co_return fail(Code::kInvalid,
-                           "this data directory belongs to another cluster than the token: choose "
-                           "an empty one");
-        }
-        LOG_INFO("cli", "this node has joined before: -token is not needed any more");
-        co_return Result<void>{};
-    }
-    crypto::OsKeySource keys;
-    auto joined = co_await node::join_data_dir(&loops->control(), &keys, std::move(options),
-                                               std::move(token));
-    CO_TRY(joined);
-    LOG_INFO("cli", "joined cluster {} as node {}", joined->cluster.hex(), joined->node.hex());
-    co_return Result<void>{};
+void say_ready(const node::Options& options, Serving* serving, Terminal* terminal) {
+    node::Node* const node = serving->running();
+    const bool is_again = std::exchange(serving->has_served, true);
+    if (serving->has_missed_signal || (is_again && serving->read_root)) serving->read_again();
+    if (node->cluster().roster().is_removed(node->identity().node)) return;  // it stops soon
+    const std::string scheme = options.tls_cert.empty() ? "http" : "https";
+    const std::string& s3 = options.s3_address;
+    const std::string& admin = options.admin_address;
+    const std::string ready = fmt::format(
+        "hamster {} ready: {}, cluster {}{}", node::version(),
+        s3.empty() ? "no S3" : fmt::format("S3 {}://{}", scheme, s3), node->cluster().address(),
+        admin.empty() ? "" : fmt::format(", admin http://{}", admin));
+    const bool teaches = !is_again && ::isatty(STDERR_FILENO) == 1;
+    terminal->err << ready + "\n"
+                  << console_line(options) << (teaches ? first_commands(options) : "")
+                  << std::flush;
+    serving->supervisor.say_ready(ready);
 }
 
-Task<Result<void>> init_first(Loops* loops, node::Options options, std::string data_dir) {
-    auto claimed = co_await node::claim_if_unmade(&loops->control().disk);
-    CO_TRY_ASSIGN(const bool is_unmade, claimed);
-    if (!is_unmade) co_return Result<void>{};
-    crypto::OsKeySource keys;
-    auto made = co_await node::init_data_dir(&loops->control(), &keys, std::move(options));
-    CO_TRY(made);
-    LOG_INFO("cli",
-             "{0} was empty: made a new store, cluster {1}. Copy {0}/{2} to a safe place: without "
-             "it, the node does not start",
-             data_dir, made->cluster.hex(), node::kSecretFile);
-    co_return Result<void>{};
+Task<Result<void>> check_paths(Loops* loops, node::DiskOptions disks, bool makes_node) {
+    auto labelled = co_await check_owners(loops, disks);
+    CO_TRY(labelled);
+    if (!labelled->empty() || makes_node) co_return Result<void>{};
+    std::error_code unseen;
+    const bool is_there = std::filesystem::is_directory(disks.paths.front(), unseen);
+    if (is_there || unseen == std::errc::io_error) co_return Result<void>{};
+    co_return fail(Code::kNotFound, fmt::format("there is no data directory {}. {}",
+                                                disks.paths.front(), node::kNoNodeAdvice));
 }
 
-// What becomes of an empty data directory.
-struct Beginning {
-    std::string data_dir;
-    std::string token;
-    bool has_peers = false;
-    bool may_init = false;
-
-    [[nodiscard]] bool makes_node() const { return !token.empty() || has_peers || may_init; }
-};
-
-// A node that is meant for a cluster never makes a store of its own.
-Task<Result<void>> make_node(Loops* loops, node::Options options, Beginning beginning) {
-    crypto::OsKeySource keys;
-    Result<void> made;
-    if (!beginning.token.empty()) {
-        made = co_await join_first(loops, std::move(options), std::move(beginning.token));
-    } else if (beginning.has_peers) {
-        made = co_await node::form_data_dir(&loops->control(), &keys, std::move(options));
-    } else if (beginning.may_init) {
-        made = co_await init_first(loops, std::move(options), std::move(beginning.data_dir));
-    }
-    co_return made;
-}
-
-Task<int> serve_main(Loops* loops, node::Options options, Beginning beginning, Serving* serving,
-                     Terminal* terminal) {
-    crypto::OsKeySource keys;
-    options.stop = serving->end.get();
+Task<int> serve_main(Loops* loops, node::Options options, node::Beginning beginning,
+                     Serving* serving, Terminal* terminal) {
+    auto checked = co_await check_paths(loops, options.disks, beginning.makes_node(options));
+    if (!checked) co_return report_error(*terminal, node::name_failed_disk(checked.error()));
+    if (serving->is_stop_asked) co_return kExitOk;
     options.on_waiting = [serving](const std::string& why) {
         serving->supervisor.say_waiting(why);
     };
-    auto made = co_await make_node(loops, options, std::move(beginning));
-    if (!made && !serving->has_ended(made.error())) {
-        co_return report_error(*terminal, node::name_failed_disk(made.error()));
-    }
-    const std::string scheme = options.tls_cert.empty() ? "http" : "https";
-    const std::string s3 = options.s3_address;
-    const std::string admin = options.admin_address;
-    const std::string commands = first_commands(options);
     options.on_removed = [serving] {
         serving->was_removed = true;
         serving->ask_to_stop();
     };
-    options.on_superseded = [serving] {
-        serving->is_superseded = true;
-        serving->end->request();
+    options.disks.spare_address = [serving](const std::string& path) {
+        return *serving->spare_sockets.insert(make_spare_address(path)).first;
     };
-    options.on_damaged_index = [serving, loops] {
-        serving->rebuild_index(loops->control().clock.now());
-    };
-    while (!serving->is_stop_asked) {
-        const bool is_again = std::exchange(serving->is_superseded, false);
-        serving->end = std::make_unique<runtime::Stop>();
-        options.stop = serving->end.get();
-        auto opened = co_await node::Node::open(&loops->control(), loops->io(), &keys, options);
-        if (!opened && serving->has_ended(opened.error())) continue;
-        if (!opened) co_return report_error(*terminal, opened.error());
-        const std::unique_ptr<node::Node> node = std::move(*opened);
-        serving->node = node.get();
-        options.shards.accept_lost_segments = false;  // nobody has accepted what is lost later
-        if (serving->has_missed_signal || (is_again && serving->read_root)) serving->read_again();
-        const std::string ready = fmt::format(
-            "hamster {} ready: {}, cluster {}{}", node::version(),
-            s3.empty() ? "no S3" : fmt::format("S3 {}://{}", scheme, s3), node->cluster().address(),
-            admin.empty() ? "" : fmt::format(", admin http://{}", admin));
-        if (!node->cluster().roster().is_removed(node->identity().node)) {  // else it stops soon
-            terminal->err << ready + "\n"
-                          << console_line(options) << (::isatty(STDERR_FILENO) == 1 ? commands : "")
-                          << std::flush;
-            serving->supervisor.say_ready(ready);
-        }
-        co_await watch_tls_files_until_end(&loops->control().clock, serving);
-        serving->node = nullptr;
-        co_await node->stop();
-    }
+    crypto::OsKeySource keys;
+    node::Process process{&loops->control(), loops->io(), &loops->drives(), &keys,
+                          [serving](bool keeps) { serving->ports->set_keeping(keeps); }};
+    serving->service = node::Service::make(
+        std::move(process), options, std::move(beginning),
+        [&options, serving, terminal] { say_ready(options, serving, terminal); });
+    runtime::Stop end;
+    runtime::Gate watching;
+    runtime::spawn(loops->control().executor, watching, "TLS files",
+                   watch_tls_files_until_end(&loops->control().clock, serving, &end));
+    const auto served = co_await serving->service->run();
+    end.request();
+    co_await watching.close();
+    serving->ports->set_keeping(false);
+    for (const std::string& address : serving->spare_sockets) remove_spare_socket(address);
+    serving->service.reset();
+    if (!served) co_return report_error(*terminal, served.error());
     LOG_INFO("cli", "stopped");
     co_return serving->was_removed ? kExitFailed : kExitOk;
 }
@@ -286,21 +229,8 @@ int run_serve(const Args& args, Terminal& terminal) {
             "on. This is for tests only",
             options->s3.lifecycle_day_ms);
     }
-    const Beginning beginning{args.at("data-dir"), args.value("token").value_or(""),
-                              !options->peers.addresses.empty(), args.is_on("init")};
-    runtime::real::Options loop_options;
-    loop_options.data_dir = args.at("data-dir");
-    loop_options.create_data_dir = beginning.makes_node();
-    const auto ours = check_ownership(loop_options.data_dir);
-    if (!ours) return report_error(terminal, node::name_failed_disk(ours.error()));
-    std::error_code unseen;
-    const bool is_there = std::filesystem::is_directory(loop_options.data_dir, unseen);
-    if (!is_there && !beginning.makes_node() && unseen != std::errc::io_error) {
-        return report_error(
-            terminal, {Code::kNotFound, fmt::format("there is no data directory {}. {}",
-                                                    loop_options.data_dir, node::kNoNodeAdvice)});
-    }
-    auto loops = Loops::create(loop_options);
+    const node::Beginning beginning{args.value("token").value_or(""), args.is_on("init")};
+    auto loops = Loops::create({});
     if (!loops) return report_error(terminal, node::name_failed_disk(loops.error()));
     Loops* const raw = loops->get();
     const char* const supervisor = terminal.env("NOTIFY_SOCKET");
@@ -308,6 +238,8 @@ int run_serve(const Args& args, Terminal& terminal) {
     serving.has_tls = !options->tls_cert.empty();
     if (serving.has_tls) serving.tls_files = FileWatch({options->tls_cert, options->tls_key});
     serving.read_root = root_key_reader(args);
+    runtime::real::keep_ports_in(&raw->control().network, serving.ports);
+    for (runtime::World* io : raw->io()) runtime::real::keep_ports_in(&io->network, serving.ports);
     return raw->run(serve_main(raw, std::move(*options), beginning, &serving, &terminal),
                     [&serving](int signal) { serving.on_signal(signal); });
 }

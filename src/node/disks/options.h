@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/world.h"
+#include "runtime/drives.h"
 
 namespace hamster::disks {
 class DiskSet;
@@ -30,8 +30,9 @@ struct DiskOptions {
     // null: nowhere.
     std::function<std::string(const std::string&)> spare_address;
 
-    // These two are set by the Service. Without them the node has one disk, that of its World.
+    // These are set by the Service. Without them the node has one disk, that of its World.
     disks::DiskSet* set = nullptr;
+    runtime::Drives* drives = nullptr;
     // The node cannot go on as it is, for this reason: stop it and open it again.
     std::function<void(const std::string&)> reopen;
 };

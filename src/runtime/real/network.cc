@@ -14,6 +14,7 @@
 #include "base/address.h"
 #include "base/assert.h"
 #include "base/log.h"
+#include "runtime/real/kept_ports.h"
 #include "runtime/real/os.h"
 #include "runtime/real/pem_files.h"
 #include "runtime/real/resolver.h"
@@ -94,7 +95,13 @@ class RealListener final : public Listener {
     Task<Result<std::unique_ptr<Stream>>> accept() override { return accept_on(state_); }
     void close() override {
         ErrorCode ignored;  // nobody can do anything about it
+        if (kept_ && state_->acceptor.is_open())
+            kept_->give(address_, Fd(state_->acceptor.release(ignored)));
         state_->acceptor.close(ignored);
+    }
+    void leave_to(std::shared_ptr<KeptPorts> kept, std::string address) {
+        kept_ = std::move(kept);
+        address_ = std::move(address);
     }
     std::uint16_t port() const override { return port_; }
     Result<void> show(std::shared_ptr<const NodeTls> tls) override;
@@ -111,6 +118,8 @@ class RealListener final : public Listener {
 
     std::shared_ptr<State> state_;
     std::uint16_t port_;
+    std::shared_ptr<KeptPorts> kept_;  // may be null
+    std::string address_;
 };
 
 // Connections keep the context that they began with.
@@ -200,6 +209,7 @@ class RealNetwork final : public Network {
         : loop_(loop.get_executor()), ticker_(std::make_shared<Ticker>(loop)) {}
 
     Result<std::unique_ptr<Listener>> listen(std::string address, TlsServer* tls) override;
+    void keep_ports_in(std::shared_ptr<KeptPorts> kept) { kept_ = std::move(kept); }
     Result<void> check_free(const std::string& address) override;
     Task<Result<std::unique_ptr<Stream>>> connect(std::string address, Time deadline) override {
         return connect_plain(loop_, ticker_, std::move(address), deadline);
@@ -243,23 +253,37 @@ class RealNetwork final : public Network {
     std::shared_ptr<const NodeTls> node_tls_;
     SslContextPtr node_context_;
     std::map<std::string, std::vector<std::string>> last_addresses_;  // of nodes with names
+    std::shared_ptr<KeptPorts> kept_;                                 // may be null
 };
 
 Result<std::unique_ptr<Listener>> RealNetwork::listen(std::string address, TlsServer* tls) {
-    if (const auto path = unix_path(address)) {
-        TRY_ASSIGN(Fd fd, listen_unix(*path, kBacklog));
-        Acceptor acceptor(loop_);
-        acceptor.assign(tcp::v4(), fd.release());
-        return std::make_unique<RealListener>(std::move(acceptor), 0, ticker_, nullptr);
+    NewTls new_tls;
+    if (tls != nullptr) {
+        auto* const secure = dynamic_cast<RealTlsServer*>(tls);
+        HAMSTER_ASSERT(secure != nullptr);  // one of another world
+        new_tls = [secure] { return secure->accept(); };
     }
-    if (tls == nullptr) return listen_tcp(address, nullptr);
-    auto* const secure = dynamic_cast<RealTlsServer*>(tls);
-    HAMSTER_ASSERT(secure != nullptr);  // one of another world
-    return listen_tcp(address, [secure] { return secure->accept(); });
+    Fd fd = kept_ ? kept_->take(address) : Fd();
+    if (const auto path = unix_path(address); path && !fd) {
+        TRY_ASSIGN(fd, listen_unix(*path, kBacklog));
+    }
+    std::unique_ptr<Listener> listener;
+    if (fd) {
+        const tcp::endpoint endpoint = parse_address(address).value_or(tcp::endpoint());
+        Acceptor acceptor(loop_);
+        acceptor.assign(endpoint.protocol(), fd.release());
+        listener = std::make_unique<RealListener>(std::move(acceptor), endpoint.port(), ticker_,
+                                                  std::move(new_tls));
+    } else {
+        TRY_ASSIGN(listener, listen_tcp(address, std::move(new_tls)));
+    }
+    dynamic_cast<RealListener&>(*listener).leave_to(kept_, std::move(address));
+    return listener;
 }
 
 // A socket that does not share its port cannot be bound where any other one listens.
 Result<void> RealNetwork::check_free(const std::string& address) {
+    if (kept_ && kept_->has(address)) return {};
     TRY_ASSIGN(const tcp::endpoint endpoint, parse_address(address));
     Acceptor acceptor(loop_);
     ErrorCode error;
@@ -427,6 +451,10 @@ Result<std::string> address_to_listen_on(const std::string& address) {
 Result<void> check_ca_file(const std::string& path) {
     TRY(make_client_context(true, path));
     return {};
+}
+
+void keep_ports_in(Network* network, std::shared_ptr<KeptPorts> kept) {
+    dynamic_cast<RealNetwork&>(*network).keep_ports_in(std::move(kept));
 }
 
 std::unique_ptr<Network> make_network(asio::io_context& loop) {

@@ -1,0 +1,65 @@
+#include "cli/disks/owners.h"
+
+#include <atomic>
+#include <memory>
+#include <utility>
+
+#include "cli/ownership.h"
+#include "node/disks/open_set.h"
+#include "runtime/sync.h"
+
+namespace hamster::cli {
+
+using runtime::Task;
+
+namespace {
+
+// A disk that fails or hangs passes: the node deals with that.
+Task<Result<void>> check_on_own_thread(runtime::real::Loops* loops, std::string path,
+                                       runtime::Micros limit) {
+    auto drive = co_await loops->drives().open(path, false);
+    if (!drive) co_return Result<void>{};
+    (*drive)->guard(limit);
+    struct Check {
+        Result<void> verdict;
+        std::atomic<bool> is_done = false;
+    };
+    const auto check = std::make_shared<Check>();
+    (*drive)->pool().post(
+        [check, path] {
+            check->verdict = check_ownership(path);
+            check->is_done = true;
+        },
+        runtime::WorkKind::kWaits);
+    runtime::Clock& clock = loops->control().clock;
+    const runtime::Time late = clock.now() + limit;
+    while (!check->is_done && clock.now() < late)
+        co_await clock.sleep(std::chrono::milliseconds(2));
+    co_return check->is_done ? check->verdict : Result<void>{};
+}
+
+}  // namespace
+
+Task<Result<std::vector<std::string>>> check_owners(runtime::real::Loops* loops,
+                                                    node::DiskOptions options) {
+    auto found = co_await disks::locate_disks(&loops->drives(),
+                                              node::set_options(&loops->control(), options));
+    if (found.empty()) {
+        if (!options.fast_dir.empty()) options.paths.push_back(options.fast_dir);
+        for (const std::string& path : options.paths) {
+            CO_TRY(check_ownership(path));
+        }
+        co_return found;
+    }
+    std::vector<Task<Result<void>>> checks;
+    checks.reserve(found.size());
+    for (const std::string& path : found)
+        checks.push_back(check_on_own_thread(loops, path, options.hangs_after));
+    auto verdicts = co_await runtime::when_all(std::move(checks));
+    for (Result<void>& verdict : verdicts) {
+        CO_TRY(verdict);
+    }
+    co_return found;
+}
+
+}  // namespace hamster::cli

@@ -1,0 +1,206 @@
+#include "node/disks/node_disks.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+#include "meta/schema/disks.h"
+#include "node/disks/rules.h"
+#include "node/waiting.h"
+#include "objects/data_path.h"
+
+namespace hamster::node {
+
+using runtime::Task;
+
+void NodeDisks::start(jobs::Group* group) {
+    if (set_ == nullptr) return;
+    group->add({.name = "disk-rows", .is_chore = true, .step = [this](jobs::Job*) {
+                    return keep_rows();
+                }});
+}
+
+Task<Result<void>> NodeDisks::wait_for_first_layout(objects::DataPath* data_path) {
+    constexpr runtime::Micros kLookEvery = std::chrono::milliseconds(20);
+    Waiting waiting(control_, options_);
+    while (bays_->all().size() > 1 && cluster_->roster().nodes().size() == 1) {
+        CO_TRY_ASSIGN(const proto::Layout layout, metadata_->here().layout());
+        CO_TRY_ASSIGN(const std::uint64_t blobs, metadata_->here().blobs_held(node_));
+        if (layout.version() > 1 || blobs > 0) break;  // it has served before
+        if (layout.version() == 1) {
+            const auto renewed = co_await data_path->renew_layout();
+            if (renewed || renewed.error().code != Code::kUnavailable) break;
+        }
+        const bool is_late = control_->clock.now() - made_ > std::chrono::seconds(5);
+        const std::string why = is_late ? "it shares out the shards among its disks" : "";
+        auto paused = co_await waiting.pause(why, kLookEvery);
+        CO_TRY(paused);
+    }
+    if (has_labels(*options_)) bays_->read_parity();
+    co_return Result<void>{};
+}
+
+Task<Result<proto::Node>> NodeDisks::read_self() {
+    auto view = co_await metadata_->view();
+    CO_TRY(view);
+    CO_TRY_ASSIGN(std::optional<proto::Node> self, view->node(node_));
+    if (!self) co_return fail(Code::kUnavailable, "this node is no member of its cluster now");
+    co_return *std::move(self);
+}
+
+Task<Result<void>> NodeDisks::commit(proto::Command command) {
+    auto proposed = co_await metadata_->propose(std::move(command));
+    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    if (answer.status() != proto::Answer::OK) co_return fail(Code::kConflict, answer.detail());
+    co_return Result<void>{};
+}
+
+jobs::Step NodeDisks::keep_rows() {
+    const proto::Node* const known = cluster_->self();
+    if (known == nullptr || (known->disks().empty() && bays_->all().rbegin()->first == 1)) {
+        co_return jobs::Next::idle();
+    }
+    if (metadata_->level() < meta::kHasDisksFrom) {
+        co_return jobs::Next::waits_for(fmt::format("level {}", meta::kHasDisksFrom));
+    }
+    const proto::Node self = *known;
+    steer_mirrors(self);
+    if (metadata_->driver().core().leader().is_zero()) co_return jobs::Next::waits_for("a leader");
+    // One disk that cannot be dealt with holds up no other.
+    Result<void> all;
+    if (!news_among(rows_of(set_->members(), *options_), self).empty()) all = co_await announce();
+    for (const proto::Disk& row : self.disks()) {
+        auto kept = co_await keep_state(row);
+        if (all) all = std::move(kept);
+    }
+    const auto bays = bays_->all();
+    for (const auto& [number, bay] : bays) {
+        if (bay->state == Bay::State::kClosing || !was_removed(self, row_of(bay->member))) continue;
+        auto gone = co_await let_go(bay);
+        if (all) all = std::move(gone);
+    }
+    CO_TRY(all);
+    co_return jobs::Next::idle();
+}
+
+void NodeDisks::steer_mirrors(const proto::Node& self) {
+    std::vector<base::DiskId> avoided;
+    for (const BayPtr& bay : bays_->in_use()) {
+        const auto row = meta::find_disk(self, bay->member.id);
+        const bool leaves = row && (row->state() != proto::Disk::ACTIVE ||
+                                    meta::replacement_of(self, *row) != nullptr);
+        if (leaves || !bay->disk->watch().reason().empty()) avoided.push_back(bay->member.id);
+    }
+    set_->avoid(std::move(avoided));
+}
+
+Task<Result<void>> NodeDisks::announce() {
+    auto self = co_await read_self();
+    CO_TRY(self);
+    proto::Command command;
+    proto::PutDisks& put = *command.mutable_put_disks();
+    put.set_node_id(std::string(node_.view()));
+    for (proto::Disk& row : news_among(rows_of(set_->members(), *options_), *self)) {
+        // The layout must not name a disk before the data path knows it. Later numbers wait too.
+        const BayPtr bay = bays_->find(meta::disk_id_of(row));
+        if (!bay || (bay->state == Bay::State::kOpening && row.number() > self->last_disk_number()))
+            break;
+        *put.add_disks() = std::move(row);
+    }
+    if (put.disks().empty()) co_return Result<void>{};
+    co_return co_await commit(std::move(command));
+}
+
+Task<Result<void>> NodeDisks::keep_state(proto::Disk row) {
+    const BayPtr bay = bays_->find(meta::disk_id_of(row));
+    const auto lasts = out_for(row);
+    const bool dies =
+        row.state() == proto::Disk::ACTIVE && lasts && why_not_rebuilt(*lasts).empty();
+    const bool returns = row.state() == proto::Disk::DEAD && bay && bays_->has_proved_itself(*bay);
+    if (!dies && !returns) co_return Result<void>{};
+    proto::Command command;
+    proto::SetDiskState& change = *command.mutable_set_disk_state();
+    change.set_disk_id(row.disk_id());
+    change.set_state(dies ? proto::Disk::DEAD : proto::Disk::ACTIVE);
+    change.set_instead_of(row.state());
+    auto done = co_await commit(std::move(command));
+    CO_TRY(done);
+    if (dies) {
+        LOG_WARN("disks",
+                 "disk d{} ({}) is given up: it is rebuilt on the others if they have room. "
+                 "`hamster disk replace` puts a new one in its place",
+                 row.number(), row.path());
+    } else {
+        LOG_INFO("disks", "disk d{} ({}) works again, and gets shards", row.number(), row.path());
+    }
+    co_return Result<void>{};
+}
+
+Task<Result<void>> NodeDisks::let_go(BayPtr bay) {
+    auto self = co_await read_self();
+    CO_TRY(self);
+    if (!was_removed(*self, row_of(bay->member))) co_return Result<void>{};
+    auto removed = co_await set_->remove(bay->member.id);
+    if (!removed && set_->must_reopen()) co_return Result<void>{};  // after the store has moved
+    CO_TRY(removed);
+    bays_->follow_set();
+    (void)co_await bays_->wait_for(bay);
+    bays_->follow_set();
+    LOG_INFO("disks", "disk {} is removed: it can be unmounted", bay->text());
+    const std::shared_ptr<runtime::Drive> fast = set_->fast_drive();
+    if (fast && bay->state == Bay::State::kOut) {
+        (void)co_await remove_tree(&fast->disk(),
+                                   fmt::format("{}/{}", kIndexesDir, bay->member.id.hex()));
+    }
+    co_return Result<void>{};
+}
+
+Task<Result<proto::Disk>> NodeDisks::add(NewDisk disk) {
+    if (set_ == nullptr) co_return fail(Code::kUnsupported, "this node takes no further disks");
+    auto self = co_await read_self();
+    CO_TRY(self);
+    if (!disk.replaces && std::cmp_greater_equal(self->disks_size(), meta::kMaxDisks)) {
+        co_return fail(
+            Code::kTooLarge,
+            fmt::format("a node has {} disks at most: replace one, or start another node",
+                        meta::kMaxDisks));
+    }
+    disks::NewDisk wanted;
+    wanted.path = std::move(disk.path);
+    wanted.replaces = disk.replaces.value_or(base::DiskId{});
+    wanted.allows_same_device = disk.may_share_device || options_->disks.allows_same_device;
+    wanted.may_create = true;
+    wanted.after_number = self->last_disk_number();
+    auto added = co_await set_->add(std::move(wanted));
+    CO_TRY(added);
+    added->drive.reset();
+    bays_->follow_set();
+    const BayPtr bay = bays_->find(added->id);
+    Result<void> done = fail(Code::kUnavailable, "the node is stopping");
+    if (bay) done = co_await bays_->wait_for(bay);
+    if (done) done = co_await announce();
+    if (done) self = co_await read_self();
+    if (const auto row = done && self ? meta::find_disk(*self, added->id) : std::nullopt)
+        co_return *row;
+    co_return fail(
+        Code::kUnavailable,
+        fmt::format("{} is disk d{} now, but takes no shards yet{}. The node goes on trying: see "
+                    "`hamster disk list`",
+                    added->path, added->number, done ? "" : ": " + done.error().context));
+}
+
+Task<Result<void>> NodeDisks::accept(base::DiskId disk) {
+    const BayPtr bay = bays_->find(disk);
+    if (!bay)
+        co_return fail(
+            Code::kNotFound,
+            "this node does not know where that disk is: name its path with `hamster disk add`");
+    if (!bay->is_in_use()) {
+        auto back = co_await bays_->retry_now(bay);
+        CO_TRY(back);
+    }
+    const std::shared_ptr<OpenDisk> open = bay->disk;
+    co_return co_await open->watch().accept();
+}
+
+}  // namespace hamster::node

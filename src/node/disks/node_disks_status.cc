@@ -1,0 +1,163 @@
+// What NodeDisks tells of the disks. Nothing here waits for a device.
+#include <algorithm>
+#include <utility>
+
+#include "meta/schema/disks.h"
+#include "node/disks/node_disks.h"
+#include "node/disks/rules.h"
+
+namespace hamster::node {
+
+namespace {
+
+constexpr runtime::Micros kShownHangingAfter = std::chrono::seconds(2);
+
+void add_stats(const shards::Stats& one, shards::Stats* sum) {
+    sum->shards += one.shards;
+    sum->live_bytes += one.live_bytes;
+    sum->disk_bytes += one.disk_bytes;
+    sum->segments += one.segments;
+    sum->corrupt_slices += one.corrupt_slices;
+    sum->is_index_damaged = sum->is_index_damaged || one.is_index_damaged;
+}
+
+void describe_use(OpenDisk* disk, proto::DiskHealth* out) {
+    const std::string failure = disk->watch().failure();
+    out->set_reason(failure.empty() ? disk->watch().reason() : failure);
+    if (!out->reason().empty()) out->set_state(proto::DiskHealth::DEGRADED);
+    if (disk->drive() != nullptr && disk->drive()->stuck_for() >= kShownHangingAfter) {
+        out->set_state(proto::DiskHealth::HANGS);
+        out->set_reason("it hangs");
+    }
+    if (const auto space = disk->space()) {
+        out->set_free_bytes(space->free_bytes);
+        out->set_total_bytes(space->total_bytes);
+    }
+    out->set_is_full(disk->store().is_full());
+    const shards::Stats stats = disk->store().stats();
+    out->mutable_repair()->mutable_held()->set_blobs(stats.shards);
+    out->mutable_repair()->mutable_held()->set_bytes(stats.live_bytes);
+}
+
+}  // namespace
+
+Result<runtime::DiskSpace> NodeDisks::space() const {
+    if (!has_labels(*options_)) return control_->disk.space();
+    const std::vector<disks::Member> members = set_->members();
+    runtime::DiskSpace sum;
+    for (auto member = members.begin(); member != members.end(); ++member) {
+        const auto is_same = [&](const disks::Member& other) {
+            return share_file_system(*member, other);
+        };
+        if (!member->drive || std::any_of(members.begin(), member, is_same)) continue;
+        const runtime::DiskSpace one = member->drive->disk().space().value_or(runtime::DiskSpace{});
+        sum.free_bytes += one.free_bytes;
+        sum.total_bytes += one.total_bytes;
+    }
+    return sum;
+}
+
+admin::DiskControl::Sums NodeDisks::sums() const {
+    Sums sums;
+    sums.space = space();
+    const std::vector<BayPtr> used = bays_->in_use();
+    if (used.empty()) {
+        sums.failure = "all its disks are out of use";
+        return sums;
+    }
+    sums.failure = used.front()->disk->watch().failure();
+    sums.degraded = used.front()->disk->watch().reason();
+    std::size_t with_room = 0;
+    for (const BayPtr& bay : used) {
+        add_stats(bay->disk->store().stats(), &sums.stats);
+        if (!bay->disk->store().is_full()) ++with_room;
+        if (bay->disk->watch().failure().empty()) sums.failure.clear();
+        if (bay->disk->watch().reason().empty()) sums.degraded.clear();
+    }
+    // A body with parity is acknowledged by two disks at least.
+    const bool needs_two = cluster_->roster().nodes().size() == 1 && bays_->parity() > 0;
+    sums.is_full = with_room < used.size() && with_room < (needs_two ? 2U : 1U);
+    return sums;
+}
+
+std::optional<runtime::Micros> NodeDisks::out_for(const proto::Disk& row) const {
+    const BayPtr bay = bays_->find(meta::disk_id_of(row));
+    if (bay && !bay->is_out()) return std::nullopt;
+    return control_->clock.now() - (bay ? bay->since : made_);
+}
+
+std::string NodeDisks::why_not_rebuilt(runtime::Micros lasts) const {
+    Absence absence{.lasts = lasts, .parity = bays_->parity()};
+    if (const proto::Node* const self = cluster_->self()) {
+        for (const proto::Disk& row : self->disks()) {
+            if (row.state() == proto::Disk::ACTIVE && out_for(row)) ++absence.undecided;
+        }
+    }
+    return rebuild_waits_for(absence, options_->disks.rebuild_after);
+}
+
+proto::DiskHealth NodeDisks::health_of(const Bay& bay) const {
+    proto::DiskHealth one;
+    const disks::Member& member = bay.member;
+    *one.mutable_disk() = row_of(member);
+    one.set_is_mirror(member.is_mirror);
+    one.set_has_store(member.has_store);
+    one.set_model(member.device.model);
+    one.set_is_rotational(member.device.is_rotational);
+    one.set_is_unnamed(member.is_unnamed);
+    // The next look may be a moment away.
+    const runtime::Drive* const drive = bay.disk ? bay.disk->drive() : nullptr;
+    const std::string cut = drive != nullptr ? drive->why_cut_off() : "";
+    if (bay.is_out() || !cut.empty()) {
+        one.set_state(member.is_missing ? proto::DiskHealth::MISSING : proto::DiskHealth::FAILED);
+        one.set_reason(bay.is_out() ? member.why_out : cut);
+    } else if (bay.is_in_use()) {
+        describe_use(bay.disk.get(), &one);
+    } else {
+        one.set_state(proto::DiskHealth::OPENING);
+    }
+    return one;
+}
+
+std::vector<proto::DiskHealth> NodeDisks::health() const {
+    std::map<std::uint32_t, proto::DiskHealth> by_number;
+    for (const auto& [number, bay] : bays_->all()) by_number[number] = health_of(*bay);
+    const proto::Node* const self = cluster_->self();
+    for (const proto::Disk& row :
+         self != nullptr ? meta::disks_of(*self) : std::vector<proto::Disk>()) {
+        proto::DiskHealth& one = by_number[row.number()];
+        if (!one.has_disk()) {
+            *one.mutable_disk() = row;
+            one.mutable_disk()->clear_state();
+            one.set_state(proto::DiskHealth::MISSING);
+            one.set_reason("the other disks of this node do not know it: were they set back?");
+        }
+        one.mutable_disk()->set_capacity_bytes(row.capacity_bytes());
+        const auto lasts = out_for(row);
+        if (!lasts) continue;
+        one.set_out_s(static_cast<std::uint64_t>(*lasts / std::chrono::seconds(1)));
+        if (row.state() == proto::Disk::ACTIVE) one.set_rebuild_waits_for(why_not_rebuilt(*lasts));
+    }
+    std::vector<proto::DiskHealth> all;
+    all.reserve(by_number.size());
+    for (auto& [number, one] : by_number) all.push_back(std::move(one));
+    return all;
+}
+
+std::optional<proto::MirrorHealth> NodeDisks::mirrors() const {
+    if (set_ == nullptr) return std::nullopt;
+    const std::vector<disks::UnusedPath> unused = set_->unused_paths();
+    const proto::Node* const self = cluster_->self();
+    const bool lists_disks = self != nullptr && !self->disks().empty();
+    if (!set_->has_labels() && !lists_disks && unused.empty() && options_->disks.fast_dir.empty())
+        return std::nullopt;
+    proto::MirrorHealth health = set_->health(set_->has_labels() && metadata_->can_rebuild_store());
+    for (const disks::UnusedPath& one : unused) {
+        proto::Pair& pair = *health.add_unused_paths();
+        pair.set_name(one.path);
+        pair.set_value(one.why);
+    }
+    return health;
+}
+
+}  // namespace hamster::node

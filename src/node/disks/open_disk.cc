@@ -1,0 +1,88 @@
+#include "node/disks/open_disk.h"
+
+#include <utility>
+
+#include "base/log.h"
+
+namespace hamster::node {
+
+using runtime::Task;
+
+std::vector<disks::Member> members_of(const Options& options, const base::NodeId& node) {
+    if (options.disks.set != nullptr) {
+        options.disks.set->set_node(node);
+        return options.disks.set->members();
+    }
+    disks::Member only;
+    only.id = base::first_disk_of(node);
+    only.number = 1;
+    only.is_mirror = only.has_store = true;
+    return {only};
+}
+
+bool has_labels(const Options& options) {
+    return options.disks.set != nullptr && options.disks.set->has_labels();
+}
+
+OpenDisk::OpenDisk(runtime::World* control, jobs::Runner* runner, const Options* options,
+                   const disks::Member& member)
+    : runner_(runner),
+      options_(options),
+      id_(member.id),
+      drive_(member.drive),
+      world_(drive_ ? runtime::world_on(*control, drive_.get()) : *control) {
+    Options own = *options;
+    if (own.fit_to_disk) {
+        if (const auto size = space()) fit_to_disk(&own, size->total_bytes);
+    }
+    sized_ = own.shards;
+    sized_.must_exist = !member.is_new;
+    reserve_ = std::make_unique<Reserve>(&world_, runner, own.reserve_file_bytes,
+                                         options->meta.wal_file_bytes);
+}
+
+Task<Result<void>> OpenDisk::open_store(std::size_t stores, base::Metrics* metrics) {
+    sized_.stores = stores;
+    if (options_->disks.set != nullptr) fast_ = options_->disks.set->fast_drive();
+    const std::string dir(kShardsDir);
+    shards::IndexPlace place;
+    if (fast_) place = {&fast_->disk(), fmt::format("{}/{}", kIndexesDir, id_.hex())};
+    auto opened = co_await shards::Store::open(&world_, dir, sized_, metrics, std::move(place));
+    // A fast directory that is full or fails must not cost a disk.
+    if (!opened && fast_) {
+        const Error error = opened.error();
+        opened = co_await shards::Store::open(&world_, dir, sized_, metrics);
+        if (opened) {
+            LOG_WARN("disks", "{} keeps its index itself, as -fast-dir does not take it: {}",
+                     drive_->path(), error.context);
+        }
+    }
+    CO_TRY_ASSIGN(store_, opened);
+    co_return Result<void>{};
+}
+
+Task<void> OpenDisk::open_watch(disks::Watch::Links links, base::Metrics* metrics) {
+    watch_ = std::make_unique<disks::Watch>(&world_, runner_,
+                                            std::chrono::milliseconds(options_->disk_probe_ms),
+                                            std::move(links), metrics);
+    co_await watch_->load();
+}
+
+void OpenDisk::start(std::function<bool()> log_waits) {
+    watch_->start();
+    reserve_->start(std::move(log_waits));
+}
+
+Task<void> OpenDisk::stop_store() {
+    if (std::exchange(is_store_stopped_, true)) co_return;
+    if (watch_) co_await watch_->stop();
+    if (store_) co_await store_->stop();
+}
+
+Task<void> OpenDisk::stop() {
+    if (std::exchange(is_stopped_, true)) co_return;
+    co_await stop_store();
+    co_await reserve_->stop();
+}
+
+}  // namespace hamster::node

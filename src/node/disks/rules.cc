@@ -1,0 +1,116 @@
+#include "node/disks/rules.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "meta/schema/disks.h"
+
+namespace hamster::node {
+
+namespace {
+
+// The size of a ZFS dataset changes all the time, and each new capacity moves shards.
+constexpr std::uint64_t kCapacityChangesByPart = 10;
+
+std::uint64_t size_of_member(const disks::Member& member) {
+    if (!member.drive) return 0;
+    return member.drive->disk().space().value_or(runtime::DiskSpace{}).total_bytes;
+}
+
+bool is_about(std::uint64_t known, std::uint64_t now) {
+    return std::max(known, now) - std::min(known, now) <= known / kCapacityChangesByPart;
+}
+
+}  // namespace
+
+proto::Disk row_of(const disks::Member& member) {
+    proto::Disk row;
+    row.set_disk_id(std::string(member.id.view()));
+    row.set_number(member.number);
+    if (!member.replaces.is_zero()) row.set_replaces(std::string(member.replaces.view()));
+    row.set_path(member.path);
+    row.set_device(member.device.name);
+    row.set_serial(member.device.serial);
+    row.set_shares_with(member.shares_with);
+    return row;
+}
+
+// Equal partitions of one device look the same. They then count for less than they hold.
+bool share_file_system(const disks::Member& a, const disks::Member& b) {
+    if (a.number == b.number) return true;
+    return a.shares_with != 0 && a.shares_with == b.shares_with &&
+           size_of_member(a) == size_of_member(b);
+}
+
+std::vector<proto::Disk> rows_of(std::span<const disks::Member> members, const Options& options) {
+    std::vector<proto::Disk> rows;
+    rows.reserve(members.size());
+    for (const disks::Member& member : members) {
+        const auto sharing = std::ranges::count_if(members, [&](const disks::Member& other) {
+            // One that is out of use still has its files there.
+            return other.drive ? share_file_system(member, other)
+                               : other.shares_with != 0 && other.shares_with == member.shares_with;
+        });
+        const std::uint64_t bytes = size_of_member(member) /
+                                    std::max<std::uint64_t>(1, static_cast<std::uint64_t>(sharing));
+        rows.push_back(row_of(member));
+        rows.back().set_capacity_bytes(options.fit_to_disk ? shard_capacity_of(bytes) : bytes);
+    }
+    return rows;
+}
+
+bool was_removed(const proto::Node& self, const proto::Disk& disk) {
+    return disk.number() <= self.last_disk_number() &&
+           std::ranges::count(self.disks(), disk.number(), &proto::Disk::number) == 0;
+}
+
+std::vector<proto::Disk> news_among(std::vector<proto::Disk> seen, const proto::Node& self) {
+    std::uint64_t smallest = UINT64_MAX;
+    for (const proto::Disk& disk : seen) {
+        if (disk.capacity_bytes() != 0) smallest = std::min(smallest, disk.capacity_bytes());
+    }
+    std::vector<proto::Disk> news;
+    if (smallest == UINT64_MAX) return news;
+    for (proto::Disk& disk : seen) {
+        if (was_removed(self, disk)) continue;
+        const auto known = std::ranges::find(self.disks(), disk.disk_id(), &proto::Disk::disk_id);
+        if (known == self.disks().end()) {
+            // Also one that is out of use: below a later number it would count as removed.
+            if (disk.capacity_bytes() == 0) disk.set_capacity_bytes(smallest);
+            const auto old = base::DiskId::from_bytes(disk.replaces());
+            if (old && !meta::find_disk(self, *old)) disk.clear_replaces();
+            news.push_back(std::move(disk));
+            continue;
+        }
+        if (disk.capacity_bytes() == 0) continue;
+        if (is_about(known->capacity_bytes(), disk.capacity_bytes())) {
+            disk.set_capacity_bytes(known->capacity_bytes());
+        }
+        disk.set_replaces(known->replaces());
+        if (disk.capacity_bytes() != known->capacity_bytes() || disk.path() != known->path() ||
+            disk.device() != known->device() || disk.serial() != known->serial() ||
+            disk.shares_with() != known->shares_with()) {
+            news.push_back(std::move(disk));
+        }
+    }
+    return news;
+}
+
+std::string rebuild_waits_for(const Absence& absence, runtime::Micros rebuild_after) {
+    if (absence.parity == 0) return "the disk itself: there is no parity to rebuild it from";
+    if (absence.undecided > absence.parity) {
+        return fmt::format(
+            "you: {} disks of this node are out together. Check the controller, the cables and the "
+            "mounts",
+            absence.undecided);
+    }
+    if (rebuild_after == runtime::Micros::max()) return "you: -rebuild-after is never";
+    if (absence.lasts >= rebuild_after) return {};
+    return fmt::format(
+        "{} min more, in case the disk comes back (-rebuild-after)",
+        std::chrono::ceil<std::chrono::minutes>(rebuild_after - absence.lasts).count());
+}
+
+}  // namespace hamster::node

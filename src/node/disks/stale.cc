@@ -1,0 +1,107 @@
+#include "node/disks/stale.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+#include "cluster/membership/epoch.h"
+#include "cluster/membership/survey.h"
+#include "disks/disk_set.h"
+#include "meta/recovery/rebuild_store.h"
+#include "node/aside.h"
+#include "node/recover.h"
+#include "node/waiting.h"
+
+namespace hamster::node {
+
+using runtime::Task;
+
+namespace {
+
+// Longer than the others remember a leader that was this node.
+constexpr runtime::Micros kHearOthersEvery = std::chrono::seconds(3);
+// So often all answer without a leader: then they need the vote of this node.
+constexpr int kRoundsWithoutLeader = 3;
+
+Task<Result<void>> go_on_alone(runtime::World* control, meta::GroupOptions group) {
+    const std::string dir(kMetaDir);
+    base::Metrics metrics;
+    {
+        auto files = co_await meta::open_or_rebuild_files(control, dir, group, &metrics);
+        CO_TRY(files);
+        co_await files->log->stop();
+    }
+    base::Metrics again;
+    auto found = co_await meta::inspect_group(control, dir, group, &again);
+    CO_TRY(found);
+    const meta::PastState state{proto::Recovery::STORE, found->last.index, found->stamp_ms};
+    co_return co_await meta::write_verdict(control, dir, state, 0);
+}
+
+// True: the others have a leader. False: all of them are there, so the witness finds it out if this
+// node lacks entries.
+Task<Result<bool>> hear_others(runtime::World* control, const Options* options, base::NodeId self,
+                               proto::Acquaintances known) {
+    auto credentials = co_await cluster::load_credentials(&control->disk);
+    CO_TRY(credentials);
+    auto epoch = co_await cluster::load_epoch(&control->disk);
+    CO_TRY(epoch);
+    meta::NodeRows nodes;
+    for (const proto::Node& node : known.nodes()) {
+        const auto id = base::NodeId::from_bytes(node.node_id());
+        if (id && *id != self) nodes[*id] = node;
+    }
+    Waiting waiting(control, options);
+    for (int rounds = 0; rounds < kRoundsWithoutLeader;) {
+        auto paused = co_await waiting.pause(
+            "the disks that are left may have older metadata, so this node waits for the others. "
+            "If they are lost too, stop it and run `hamster recover`",
+            kHearOthersEvery);
+        CO_TRY(paused);
+        const auto others = co_await cluster::survey(control, self, *credentials, *epoch, nodes);
+        ++rounds;
+        for (const cluster::Surveyed& other : others) {
+            if (other.has_gone_on || (other.health && other.health->has_leader())) co_return true;
+            if (!other.health) rounds = 0;
+        }
+    }
+    co_return false;
+}
+
+Task<Result<void>> draw_consequences(runtime::World* control, const Options* options,
+                                     Identity* identity) {
+    runtime::Disk* const disk = &control->disk;
+    auto verdict = co_await meta::read_verdict(disk, std::string(kMetaDir));
+    CO_TRY(verdict);
+    auto has_any = co_await has_metadata(disk);
+    CO_TRY(has_any);
+    if (*verdict || !*has_any) co_return Result<void>{};
+    auto known = co_await cluster::load_acquaintances(disk);
+    CO_TRY(known);
+    if (known->nodes_size() <= 1) {
+        meta::GroupOptions group = options->meta;
+        group.is_newcomer = identity->is_newcomer;
+        co_return co_await go_on_alone(control, std::move(group));
+    }
+    auto is_led = co_await hear_others(control, options, identity->node, *known);
+    CO_TRY(is_led);
+    if (!*is_led) co_return Result<void>{};
+    auto rejoined = co_await rejoin(control);
+    CO_TRY(rejoined);
+    auto claimed = co_await claim_data_dir(disk);
+    CO_TRY_ASSIGN(*identity, claimed);
+    co_return Result<void>{};
+}
+
+}  // namespace
+
+Task<Result<void>> settle_staleness(runtime::World* control, const Options* options,
+                                    Identity* identity) {
+    disks::DiskSet* const set = options->disks.set;
+    if (set == nullptr || !set->may_be_stale()) co_return Result<void>{};
+    auto drawn = co_await draw_consequences(control, options, identity);
+    CO_TRY(drawn);
+    co_return co_await set->forget_staleness();
+}
+
+}  // namespace hamster::node

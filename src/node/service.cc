@@ -1,0 +1,243 @@
+#include "node/service.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "admin/backend.h"
+#include "base/log.h"
+#include "node/disks/control_sockets.h"
+#include "node/disks/node_disks.h"
+#include "node/disks/open_set.h"
+#include "node/failed_disk.h"
+#include "node/form.h"
+#include "node/waiting.h"
+
+namespace hamster::node {
+
+using runtime::Task;
+
+namespace {
+
+constexpr runtime::Micros kOpenAgainAfter = std::chrono::seconds(1);
+
+class ServiceImpl final : public Service {
+  public:
+    ServiceImpl(Process process, Options options, Beginning beginning,
+                std::function<void()> on_ready)
+        : process_(std::move(process)),
+          options_(std::move(options)),
+          beginning_(std::move(beginning)),
+          on_ready_(std::move(on_ready)) {
+        options_.disks.drives = process_.drives;
+        options_.disks.reopen = [this](const std::string& why) {
+            if (end_->is_requested()) return;
+            LOG_WARN("node", "the node starts again, {}", why);
+            keep_ports(true);
+            end_->request();
+        };
+        options_.on_superseded = [this] { end_->request(); };
+        options_.on_damaged_index = [this] { rebuild_index(); };
+        renew_end();
+    }
+
+    Task<Result<void>> run() override;
+    void ask_to_stop() override {
+        is_stop_asked_ = true;
+        keep_ports(false);
+        end_->request();
+    }
+    Node* node() override { return is_serving_ ? node_.get() : nullptr; }
+
+  private:
+    Task<Result<void>> open_disks();
+    Task<Result<void>> make_node();
+    Task<Result<void>> join_first();
+    Task<Result<void>> init_first();
+    Task<Result<void>> serve_once();
+    Task<void> wait_for_disks();
+    Task<bool> make_room(base::DiskId disk);
+    void rebuild_index();
+    void renew_end() {
+        end_ = std::make_unique<runtime::Stop>();
+        options_.stop = end_.get();
+    }
+    void keep_ports(bool keeps) const {
+        if (process_.keep_ports) process_.keep_ports(keeps);
+    }
+    // Whether a start that waited has failed only because it was told to end.
+    [[nodiscard]] bool has_ended(const Error& error) const {
+        return error.code == Code::kClosed && end_->is_requested();
+    }
+
+    const Process process_;
+    Options options_;
+    const Beginning beginning_;
+    const std::function<void()> on_ready_;
+    std::unique_ptr<runtime::Stop> end_;  // of this run of the node
+    bool is_stop_asked_ = false;
+    bool is_serving_ = false;
+    runtime::Time next_rebuild_{INT64_MIN};
+    std::unique_ptr<disks::DiskSet> set_;
+    std::unique_ptr<Node> node_;
+};
+
+Task<Result<void>> ServiceImpl::run() {
+    Result<void> done = co_await open_disks();
+    if (done) done = co_await make_node();
+    if (!done && !has_ended(done.error()))
+        co_return std::unexpected(name_failed_disk(done.error()));
+    for (bool is_again = false; !is_stop_asked_; is_again = true) {
+        renew_end();
+        if (set_->has_labels() && (is_again || set_->must_reopen())) co_await wait_for_disks();
+        if (is_stop_asked_) break;
+        done = co_await serve_once();
+        if (done || has_ended(done.error())) continue;
+        if (!set_->must_reopen()) co_return done;
+        LOG_WARN("node", "a disk has failed while the node started: {}", done.error().context);
+        (void)co_await end_->sleep(&process_.control->clock, kOpenAgainAfter);
+    }
+    co_return Result<void>{};
+}
+
+Task<Result<void>> ServiceImpl::open_disks() {
+    disks::SetOptions wanted = set_options(process_.control, options_.disks);
+    wanted.may_make = beginning_.makes_node(options_);
+    wanted.make_room = [this](base::DiskId disk) { return make_room(disk); };
+    auto opened =
+        co_await disks::DiskSet::open(process_.control, process_.drives, std::move(wanted));
+    CO_TRY_ASSIGN(set_, opened);
+    options_.disks.set = set_.get();
+    for (const disks::UnusedPath& unused : set_->unused_paths()) {
+        LOG_WARN("disks", "{} is not used: {}", unused.path, unused.why);
+    }
+    if (options_.capacity_bytes != 0 && set_->members().size() > 1) {
+        LOG_WARN("disks", "-capacity does not count any more: each disk counts with its own size");
+    }
+    co_return Result<void>{};
+}
+
+Task<bool> ServiceImpl::make_room(base::DiskId disk) {
+    auto* const own = node_ ? dynamic_cast<NodeDisks*>(node_->backend().disks) : nullptr;
+    if (own == nullptr) co_return false;
+    co_return co_await own->bays().make_room(disk);
+}
+
+// A node that is meant for a cluster never makes a store of its own.
+Task<Result<void>> ServiceImpl::make_node() {
+    Result<void> made;
+    if (!beginning_.token.empty()) {
+        made = co_await join_first();
+    } else if (!options_.peers.addresses.empty()) {
+        made = co_await form_data_dir(set_->world(), process_.keys, options_);
+    } else if (beginning_.may_init) {
+        made = co_await init_first();
+    }
+    co_return made;
+}
+
+Task<Result<void>> ServiceImpl::join_first() {
+    runtime::World* const control = set_->world();
+    auto names = co_await control->disk.list("");
+    if (names && std::ranges::find(*names, kFormatFile) != names->end()) {
+        CO_TRY_ASSIGN(const crypto::JoinToken decoded, crypto::decode(beginning_.token));
+        auto claimed = co_await claim_data_dir(&control->disk);
+        CO_TRY_ASSIGN(const Identity identity, claimed);
+        if (identity.cluster != decoded.terms.cluster) {
+            co_return fail(Code::kInvalid,
+                           "this data directory belongs to another cluster than the token: choose "
+                           "an empty one");
+        }
+        LOG_INFO("cli", "this node has joined before: -token is not needed any more");
+        co_return Result<void>{};
+    }
+    auto joined = co_await join_data_dir(control, process_.keys, options_, beginning_.token);
+    CO_TRY(joined);
+    LOG_INFO("cli", "joined cluster {} as node {}", joined->cluster.hex(), joined->node.hex());
+    co_return Result<void>{};
+}
+
+Task<Result<void>> ServiceImpl::init_first() {
+    auto claimed = co_await claim_if_unmade(&set_->world()->disk);
+    CO_TRY_ASSIGN(const bool is_unmade, claimed);
+    if (!is_unmade) co_return Result<void>{};
+    auto made = co_await init_data_dir(set_->world(), process_.keys, options_);
+    CO_TRY(made);
+    const std::vector<std::string>& paths = options_.disks.paths;
+    LOG_INFO(
+        "cli",
+        "{} empty: made a new store, cluster {}. Copy {}/{} to a safe place: without it, the node "
+        "does not start",
+        paths.size() == 1 ? paths.front() + " was" : fmt::format("{} disks were", paths.size()),
+        made->cluster.hex(), paths.front(), kSecretFile);
+    co_return Result<void>{};
+}
+
+Task<Result<void>> ServiceImpl::serve_once() {
+    auto opened = co_await Node::open(set_->world(), process_.io, process_.keys, options_);
+    CO_TRY_ASSIGN(node_, opened);
+    options_.shards.accept_lost_segments = false;  // nobody has accepted what is lost later
+    if (!end_->is_requested()) keep_ports(false);
+    is_serving_ = true;
+    if (on_ready_) on_ready_();
+    while (!end_->is_requested()) {
+        (void)co_await end_->sleep(&process_.control->clock, std::chrono::hours(1));
+    }
+    is_serving_ = false;
+    co_await node_->stop();
+    node_.reset();
+    co_return Result<void>{};
+}
+
+// Until enough disks work, or the node is to stop. Whoever asks meanwhile hears why.
+Task<void> ServiceImpl::wait_for_disks() {
+    Result<void> opened = co_await set_->reopen();
+    if (opened) co_return;
+    keep_ports(false);
+    runtime::World* const control = process_.control;
+    Waiting waiting(control, &options_);
+    admin::HttpServer server(control, &waiting);
+    if (!options_.admin_address.empty()) {
+        auto listener = listen_for_admin(control, options_.admin_address);
+        if (listener) server.start(std::move(*listener));
+    }
+    ControlSockets sockets(control, &options_, &waiting);
+    sockets.open();
+    while (!opened) {
+        const auto paused = co_await waiting.pause(opened.error().context, kOpenAgainAfter);
+        if (!paused) break;
+        opened = co_await set_->reopen();
+    }
+    co_await sockets.stop();
+    co_await server.stop();
+}
+
+// Once an hour at most: a disk may spoil each new index.
+void ServiceImpl::rebuild_index() {
+    const runtime::Time now = process_.control->clock.now();
+    if (now < next_rebuild_) return;
+    next_rebuild_ = now + std::chrono::hours(1);
+    LOG_WARN("cli", "the node starts again, to rebuild its shard index");
+    end_->request();
+}
+
+}  // namespace
+
+std::unique_ptr<Service> Service::make(Process process, Options options, Beginning beginning,
+                                       std::function<void()> on_ready) {
+    return std::make_unique<ServiceImpl>(std::move(process), std::move(options),
+                                         std::move(beginning), std::move(on_ready));
+}
+
+bool has_too_few_disks(const Error& error) {
+    return error.code == Code::kPrecondition && error.context.contains("-lost-disks");
+}
+
+Task<Result<void>> accept_lost_disks(Process process, Options options) {
+    disks::SetOptions wanted = set_options(process.control, options.disks);
+    wanted.accepts_too_few = true;
+    auto opened = co_await disks::DiskSet::open(process.control, process.drives, std::move(wanted));
+    CO_TRY(opened);
+    co_return Result<void>{};
+}
+
+}  // namespace hamster::node

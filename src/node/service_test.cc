@@ -1,0 +1,143 @@
+#include "node/service.h"
+
+#include <gtest/gtest.h>
+
+#include "admin/backend.h"
+#include "runtime/sim/volume.h"
+
+namespace hamster::node {
+namespace {
+
+using namespace std::chrono_literals;
+
+class ServiceTest : public ::testing::Test {
+  protected:
+    ServiceTest() {
+        options_.s3_address = "0.0.0.0:9000";
+        options_.root = {"hamster", "keep-this-one-secret"};
+        options_.seeker_rounds = 1;
+        options_.fit_to_disk = false;
+        options_.shards.segment_bytes = 4U << 20U;
+        options_.shards.small_segment_bytes = 1U << 20U;
+        options_.meta.wal_file_bytes = 1U << 20U;
+        options_.disks.retry_after = 2s;
+        options_.disks.rebuild_after = 20s;
+    }
+    void TearDown() override { crash(); }
+
+    void start(std::uint32_t count) {
+        options_.disks.paths.clear();
+        for (std::uint32_t number = 1; number <= count; ++number) {
+            (void)volume(number);
+            options_.disks.paths.push_back(fmt::format("/d{}", number));
+        }
+        runtime::World* const world = &machine_.boot();
+        keys_ = std::make_unique<crypto::PredictableKeySource>(&world->random);
+        gate_ = std::make_unique<runtime::Gate>();
+        service_ = Service::make(
+            {world, {world}, &machine_.drives(), keys_.get()}, options_, {"", true}, [this] {
+                parities_.push_back(service_->node()->metadata().here().layout().value().m());
+            });
+        runtime::spawn(world->executor, *gate_, "service", serve());
+        sim_.run_for(5s);
+    }
+    runtime::Task<void> serve() {
+        const auto served = co_await service_->run();
+        EXPECT_TRUE(served) << served.error().context;
+    }
+    void crash() {
+        machine_.crash([this] {
+            service_.reset();
+            gate_.reset();
+        });
+    }
+    runtime::sim::Volume& volume(std::uint32_t number) {
+        return machine_.volume(fmt::format("/d{}", number));
+    }
+    admin::Backend& backend() {
+        HAMSTER_ASSERT(service_->node() != nullptr);
+        return service_->node()->backend();
+    }
+    proto::DiskHealth health(std::uint32_t number) {
+        return backend().disks->health().at(number - 1);
+    }
+    proto::Disk::State state(int number) {
+        return backend().cluster->self()->disks(number - 1).state();
+    }
+
+    runtime::sim::Simulator sim_{5};
+    runtime::sim::Machine& machine_ = sim_.machine("a");
+    Options options_;
+    std::unique_ptr<crypto::PredictableKeySource> keys_;
+    std::unique_ptr<runtime::Gate> gate_;
+    std::unique_ptr<Service> service_;
+    std::vector<std::uint32_t> parities_;  // each time that it became ready
+};
+
+TEST_F(ServiceTest, ANewStoreHasParityBeforeItServes) {
+    start(6);
+    EXPECT_EQ(parities_, std::vector<std::uint32_t>{2});
+    EXPECT_EQ(backend().metadata->here().layout().value().version(), 1U);
+}
+
+TEST_F(ServiceTest, TheDiskOfTheStoreDiesIsGivenUpAndReturns) {
+    start(4);
+    ASSERT_TRUE(health(1).has_store());
+    volume(1).die();
+    sim_.run_for(10s);
+    EXPECT_EQ(parities_.size(), 2U);
+    EXPECT_EQ(health(1).state(), proto::DiskHealth::FAILED);
+    EXPECT_EQ(state(1), proto::Disk::ACTIVE);
+    sim_.run_for(20s);
+    EXPECT_EQ(state(1), proto::Disk::DEAD);
+    volume(1).revive();
+    sim_.run_for(10s);
+    EXPECT_EQ(health(1).state(), proto::DiskHealth::WORKS);
+    EXPECT_EQ(state(1), proto::Disk::ACTIVE);
+    EXPECT_EQ(parities_.size(), 2U);
+}
+
+TEST_F(ServiceTest, AMirrorThatHangsGoesSoonerThanAnotherDisk) {
+    start(6);
+    ASSERT_TRUE(health(2).is_mirror() && !health(6).is_mirror());
+    volume(2).hang();
+    volume(6).hang();
+    sim_.run_for(7s);
+    EXPECT_EQ(health(2).state(), proto::DiskHealth::FAILED);
+    EXPECT_EQ(health(6).state(), proto::DiskHealth::HANGS);
+    service_->ask_to_stop();
+    sim_.run_for(60s);
+    EXPECT_EQ(gate_->count(), 0U);
+}
+
+TEST_F(ServiceTest, DisksThatVanishTogetherAreNotRebuilt) {
+    start(4);
+    for (const std::uint32_t number : {3U, 4U}) volume(number).die();
+    sim_.run_for(40s);
+    EXPECT_EQ(state(3), proto::Disk::ACTIVE);
+    EXPECT_TRUE(health(4).rebuild_waits_for().contains("controller"));
+}
+
+TEST_F(ServiceTest, ItWaitsWhileAllDisksAreGone) {
+    start(3);
+    for (const std::uint32_t number : {1U, 2U, 3U}) volume(number).die();
+    sim_.run_for(30s);
+    EXPECT_EQ(service_->node(), nullptr);
+    for (const std::uint32_t number : {1U, 2U, 3U}) volume(number).revive();
+    sim_.run_for(10s);
+    EXPECT_EQ(health(3).state(), proto::DiskHealth::WORKS);
+}
+
+TEST_F(ServiceTest, AFastDirectoryThatDiesIdleCostsNoDisk) {
+    runtime::sim::Volume& fast = machine_.volume("/fast");
+    options_.disks.fast_dir = "/fast";
+    start(3);
+    fast.die();
+    sim_.run_for(10s);
+    EXPECT_NE(backend().disks->mirrors().value_or(proto::MirrorHealth()).fast_dir_trouble(), "");
+    for (const auto& disk : backend().disks->health())
+        EXPECT_EQ(disk.state(), proto::DiskHealth::WORKS);
+}
+
+}  // namespace
+}  // namespace hamster::node

@@ -1,0 +1,229 @@
+"""One node on several disks, as its operator meets it. Most disks here are directories."""
+
+import contextlib
+import os
+import shutil
+import socket
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from bodies import content
+from hamster_process import BINARY, MORE_ENVIRONMENT, DiskNode, hamster, wait_for
+from own_disk import can_make_disks, frozen, own_disk
+from steady_load import PatientClient, SteadyClient
+
+BODIES = {f"/box/{n}-{size}": size for n in range(6) for size in (100, 200_000, 900_000)}
+
+
+@pytest.fixture(autouse=True)
+def quick_disks(monkeypatch: pytest.MonkeyPatch) -> None:
+    usual = MORE_ENVIRONMENT["HAMSTER_TEST_SETTINGS"]
+    monkeypatch.setitem(MORE_ENVIRONMENT, "HAMSTER_TEST_SETTINGS", usual + ",retry=1s")
+
+
+def node_on(home: Path, count: int, name: str = "n1") -> DiskNode:
+    return DiskNode(home, name, [str(home / f"{name}-{n + 1}") for n in range(count)])
+
+
+def fill(node: DiskNode) -> None:
+    client = PatientClient([node], 0)
+    assert client.request("PUT", "/box")[0] in (200, 409)
+    for path, size in BODIES.items():
+        assert client.request("PUT", path, body=content(path, size))[0] == 200
+
+
+def check(node: DiskNode) -> None:
+    client = PatientClient([node], 0)
+    for path, size in BODIES.items():
+        status, _, body = client.request("GET", path)
+        assert (status, body == content(path, size)) == (200, True), (path, node.log())
+
+
+@contextlib.contextmanager
+def under_load(node: DiskNode) -> Iterator[None]:
+    client = SteadyClient([node], "box", 1)
+    client.start()
+    try:
+        yield
+    finally:
+        client.finish()
+    client.check_all(node)
+
+
+def empty(path: str) -> None:
+    """Also under a node that still writes there."""
+    wait_for(
+        f"{path} is empty",
+        lambda: subprocess.call(["find", path, "-mindepth", "1", "-delete"]) == 0,
+    )
+
+
+def do(node: DiskNode, *words: str) -> str:
+    run = node.verb(*words, limit_s=120)
+    assert run.returncode == 0, (run.stderr, run.stdout, node.log())
+    return run.stdout
+
+
+def wait_until(node: DiskNode, disk: str, field: str, *values: object) -> None:
+    wait_for(
+        lambda: f"{disk} has {field} in {values}: {node.disks()}\n{node.log()}",
+        lambda: node.disks().get(disk, {}).get(field) in values,
+    )
+
+
+def takes_connections(node: DiskNode) -> bool:
+    """Raises if not, also while its store moves."""
+    socket.create_connection((node.host, node.port)).close()
+    return True
+
+
+def refusal(node: DiskNode, *flags: str) -> str:
+    node.start(*flags, wait=False)
+    assert node.wait_end() == 1
+    return node.log()
+
+
+def test_minios_line_makes_one_node_whose_disks_can_change_places(tmp_path: Path) -> None:
+    with node_on(tmp_path, 4) as node:
+        (tmp_path / "conf").write_text(f"node = n1\nlisten = {node.listen}\nadmin = none\n")
+        line = ["server", "n1-{1...4}", "--address", f"127.0.0.1:{node.port}", "--same-device"]
+        node.spawn(["env", "HAMSTER_CONFIG=conf", BINARY, *line], cwd=tmp_path)
+        node.wait_ready()
+        fill(node)
+        assert "against nothing" in node.verb("status").stdout
+        assert hamster("health", "-data-dir", node.paths[2]).returncode == 0
+        assert node.stop() == 0
+        first, last = node.paths[0], node.paths[3]
+        for old, new in (first, first + "x"), (last, first), (first + "x", last):
+            os.rename(old, new)
+        check(node.start())
+        wait_until(node, "d1", "path", last)
+        assert [disk["health"] for disk in node.disks().values()] == ["ok"] * 4
+
+
+def test_a_new_store_needs_empty_paths_on_devices_of_their_own(tmp_path: Path) -> None:
+    with node_on(tmp_path, 3) as node:
+        run = node.verb("init", *node.disk_flags)
+        assert run.returncode == 1 and "-same-device" in run.stderr
+        assert not os.listdir(tmp_path)
+        Path(node.paths[2], "photos").mkdir(parents=True)
+        assert "photos" in refusal(node, "-init")
+        assert not os.path.exists(node.data_dir)
+        empty(node.paths[2])
+        fill(node.init(*node.flags).start())
+
+
+def test_the_first_disk_goes_under_load_and_is_replaced(tmp_path: Path) -> None:
+    with node_on(tmp_path, 4) as node:
+        fill(node.found("-rebuild-after", "2s"))
+        with under_load(node):
+            empty(node.data_dir)
+            wait_until(node, "d1", "state", "rebuilt")
+        do(node, "health")
+        do(node, "backup-metadata", str(tmp_path / "backup"))
+        assert not list(tmp_path.glob("*/checkpoints/backup"))
+        node.kill()
+        empty(node.data_dir)
+        check(node.start("-init"))
+        assert not os.listdir(node.data_dir)
+        do(node, "disk", "replace", "d1")
+        wait_for("d1 is gone", lambda: list(node.disks()) == ["d2", "d3", "d4", "d5"])
+        node.kill()
+        shutil.rmtree(node.paths[1])
+        check(node.start())
+
+
+def test_a_lone_node_grows_and_leaves_its_first_disk(tmp_path: Path) -> None:
+    with node_on(tmp_path, 1) as node:
+        fill(node.found())
+        assert not Path(node.data_dir, "disk.label").exists()
+        with under_load(node):
+            for name in "bc":
+                do(node, "disk", "add", str(tmp_path / name))
+            do(node, "disk", "drain", "d1", "-force")
+            do(node, "disk", "remove", "d1")
+            wait_for(node.log, lambda: takes_connections(node) and "can be unmounted" in node.log(), every_s=0.02)
+        assert not Path(node.data_dir, "cluster.secret").exists()
+        node.kill()
+        check(node.start())
+        assert list(node.disks()) == ["d2", "d3"]
+
+
+def test_one_of_two_disks_goes_on_and_then_asks_for_one_command(tmp_path: Path) -> None:
+    with node_on(tmp_path, 2) as node:
+        fill(node.found())
+        empty(node.data_dir)
+        wait_until(node, "d1", "health", "failed", "missing")
+        check(node)
+        node.kill()
+        empty(node.data_dir)
+        assert "recover -lost-disks" in refusal(node, "-init")
+        words = ["recover", "-lost-disks", *node.disk_flags]
+        assert hamster(*words, "-data-dir", node.data_dir, input="no\n").returncode == 1
+        assert "recover -lost-disks" in refusal(node)
+        do(node, *words, "-force")
+        check(node.start())
+        do(node, "disk", "replace", "d1")
+        fill(node)
+        assert node.stop() == 0
+        do(node, "recover", "-drop-unknown", "-force")
+        check(node.start())
+
+
+def test_losing_the_fast_directory_loses_nothing(tmp_path: Path) -> None:
+    fast = tmp_path / "fast"
+    with node_on(tmp_path, 3) as node:
+        node.flags += ["-fast-dir", str(fast)]
+        fill(node.found())
+        assert len(os.listdir(fast / "index")) == 3
+        node.kill()
+        shutil.rmtree(fast)
+        check(node.start())
+        with under_load(node):
+            empty(str(fast))
+            wait_for("the alarm", lambda: "fast_dir_failed" in node.verb("status", "-json").stdout)
+        check(node)
+
+
+def test_a_backup_brings_back_metadata_that_all_disks_have_lost(tmp_path: Path) -> None:
+    with node_on(tmp_path, 3) as node:
+        fill(node.found())
+        do(node, "backup-metadata", str(tmp_path / "backup"))
+        do(node, "disk", "add", str(tmp_path / "later"))
+        wait_until(node, "d4", "state", "active")
+        assert node.stop() == 0
+        for folder in [*tmp_path.glob("*/meta"), *tmp_path.glob("*/checkpoints")]:
+            shutil.rmtree(folder)
+        assert "hamster recover" in refusal(node)
+        do(node, "recover", "-from", str(tmp_path / "backup"), "-force")
+        node.start()
+        wait_until(node, "d4", "state", "active")
+        check(node)
+
+
+@pytest.mark.long
+def test_a_member_with_one_of_two_disks_gets_the_metadata_of_the_others(tmp_path: Path) -> None:
+    with node_on(tmp_path, 2) as n1, node_on(tmp_path, 2, "n2") as n2, node_on(tmp_path, 1, "n3") as n3:
+        n1.found("-host", "h1")
+        for node in n2, n3:
+            node.start("-host", node.name, "-accept-less-redundancy", token=n1.token())
+        wait_for("n2 can stop", lambda: n1.verb("can-stop", "n2").returncode == 0)
+        fill(n3)
+        n2.kill()
+        empty(n2.data_dir)
+        do(n2, "recover", "-lost-disks", "-force", *n2.disk_flags)
+        check(n2.start())
+        assert list(Path(n2.paths[1]).glob("meta/set-aside-*"))
+
+
+@pytest.mark.skipif(not can_make_disks(), reason="needs root and a loop device")
+def test_a_first_disk_that_hangs_holds_up_neither_clients_nor_verbs(tmp_path: Path) -> None:
+    with own_disk(str(tmp_path / "n1-1"), "512M"), node_on(tmp_path, 4) as node:
+        fill(node.found())
+        with frozen(node.data_dir):
+            fill(node)
+            wait_until(node, "d1", "health", "failed")
+            check(node)
+        wait_until(node, "d1", "health", "ok")
