@@ -641,7 +641,7 @@ Task<void> NodeImpl::stop() {
     if (cluster_) co_await cluster_->stop();
     co_await upkeep_.stop();
     if (witness_) co_await witness_->stop();
-    if (data_path_) co_await data_path_->stop();  // and the reconciler
+    if (reconciler_) co_await data_path_->stop();  // they start and stop together
     if (has_served) co_await refresh_spares(&control_->disk);
     co_await key_chores_.stop();
     co_await bays_.stop_stores();
