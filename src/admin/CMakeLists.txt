@@ -10,7 +10,9 @@ hamster_room(admin
         alarms/own_health.cc alarms/site_alarms.cc metrics/site_gauges.cc
         ops/feed/audit_reads.cc
         ops/site/consent.cc
-        ops/access.cc ops/backup.cc ops/chosen_pairs.cc ops/cluster_status.cc ops/disk.cc ops/durability.cc
+        ops/disks/disk_names.cc ops/disks/disk_status.cc ops/disks/disks.cc ops/disks/free_paths.cc
+        ops/disks/own_disks.cc alarms/disk_alarms.cc metrics/disk_gauges.cc
+        ops/access.cc ops/backup.cc ops/chosen_pairs.cc ops/cluster_status.cc ops/durability.cc
         ops/feed/audit_export.cc ops/copies.cc
         ops/transfer/imports.cc
         ops/encryption.cc ops/feed/events.cc ops/feed/feed_settings.cc ops/layout.cc ops/locks.cc ops/feed/restore.cc
@@ -31,6 +33,7 @@ hamster_room(admin
     UNITS ops/feed/|ops/transfer/ ops/ operation.cc
     DEPS hamster_transfer hamster_feed hamster_iam hamster_cluster hamster_reconcile ext_boost_json)
 hamster_test(admin SOURCES
+    ops/disks/disks_test.cc
     ops/site/site_verdict_test.cc
     ops/transfer/reports_test.cc
     built_in_policies_test.cc

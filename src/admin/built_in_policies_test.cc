@@ -62,7 +62,8 @@ unsigned deeds_of(const s3::Operation& row) {
 const std::set<std::string_view> kOperatorChanges{
     "StartScrub",  "AcceptDisk",      "TransferLeadership", "RemoveNode", "DrainNode",
     "UndrainNode", "Optimize",        "SetProfile",         "SetQuota",   "ClearQuota",
-    "TestWebhook", "CreateMasterKey", "RotateMasterKey",    "RotateCa"};
+    "TestWebhook", "CreateMasterKey", "RotateMasterKey",    "RotateCa",   "AddDisk",
+    "ReplaceDisk", "DrainDisk",       "UndrainDisk",        "RemoveDisk"};
 const std::set<std::string_view> kHiddenFromOperator{
     "admin:GetRestore",      "admin:ReadEvents",   "admin:SearchAudit",
     "admin:GetImport",       "admin:ListOnlyHere", "admin:ListSiteAllowances",

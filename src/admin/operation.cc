@@ -11,7 +11,7 @@
 #include "admin/ops/backup.h"
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/copies.h"
-#include "admin/ops/disk.h"
+#include "admin/ops/disks/disks.h"
 #include "admin/ops/encryption.h"
 #include "admin/ops/feed/audit_export.h"
 #include "admin/ops/feed/audit_reads.h"
@@ -140,7 +140,7 @@ const Operation kOperations[] = {
         kChanges | kAfterStart, confirm_move,
         "Say that this store takes the place of the one that it was copied from"),
     row("AcceptDisk", "POST /v1/disk/accept", "admin:AcceptDisk", kNode, kChanges | kAfterStart,
-        accept_disk, "Take the disk of this node as healthy, as it is now"),
+        accept_disk, "Take a disk as healthy, as it is now; try it again if it is down"),
     row("StartBackup", "POST /v1/metadata/backup", "admin:BackUpMetadata", kNode,
         kChanges | kSocketOnly | kAfterStart, start_backup,
         "Begin to write a copy of the metadata into the data directory"),
@@ -183,6 +183,22 @@ const Operation kOperations[] = {
         optimize, "Store older objects in the profile of new ones. `do`: start, look or stop"),
     row("SetProfile", "POST /v1/cluster/profile", "admin:SetProfile", kCluster, kChanges,
         set_profile, "Choose the profile of new objects: k+m, or auto"),
+
+    // Disks
+    row("ListDisks", "POST /v1/disks", "admin:ListDisks", kCluster,
+        kReads | kLongAnswer | kAfterStart, list_disks, "Show the disks of all nodes"),
+    row("ListFreePaths", "POST /v1/disks/free", "admin:ListDisks", kCluster, kReads | kAfterStart,
+        list_free_paths, "Show the empty directories that can become disks of a node"),
+    row("AddDisk", "POST /v1/disks/add", "admin:AddDisk", kCluster, kChanges | kAfterStart,
+        add_disk, "Give a node another disk"),
+    row("ReplaceDisk", "POST /v1/disks/replace", "admin:ReplaceDisk", kCluster,
+        kChanges | kAfterStart, replace_disk, "Add a disk that takes the place of another one"),
+    row("DrainDisk", "POST /v1/disks/drain", "admin:DrainDisk", kCluster, kChanges | kAfterStart,
+        drain_disk, "Begin to move all shards off a disk"),
+    row("UndrainDisk", "POST /v1/disks/undrain", "admin:UndrainDisk", kCluster,
+        kChanges | kAfterStart, undrain_disk, "Cancel the drain of a disk"),
+    row("RemoveDisk", "POST /v1/disks/remove", "admin:RemoveDisk", kCluster, kChanges | kAfterStart,
+        remove_disk, "Take a drained or rebuilt disk out of its node for good"),
 
     // Objects that are at risk or lost
     row("ListUnsafeObjects", "POST /v1/objects/unsafe", "admin:ListUnsafeObjects", kCluster, kReads,

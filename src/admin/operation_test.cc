@@ -75,7 +75,8 @@ TEST(Operations, WhatCanLoseDataOrShortenALockStaysWithTheSocket) {
     }
     EXPECT_EQ(found, (Names{"AcceptLoss", "AcceptTime", "BeginPutBack", "GetBackup",
                             "NoteBackupKept", "PutBackPiece", "ReleaseBucket", "RemoveNode.lost",
-                            "RotateMasterKey.lost", "StartBackup"}));
+                            "RotateMasterKey.lost", "AddDisk.same_device",
+                            "ReplaceDisk.same_device", "RemoveDisk.lost", "StartBackup"}));
 }
 
 // Only there is the rule looked for.

@@ -6,6 +6,7 @@
 
 #include "admin/ops/access.h"
 #include "admin/ops/cluster_status.h"
+#include "admin/ops/disks/disks.h"
 #include "admin/ops/feed/audit_reads.h"
 #include "admin/ops/feed/restore.h"
 #include "admin/ops/feed/webhooks.h"
@@ -48,6 +49,10 @@ constexpr SentBack kSentBack[] = {
      " node_id role state address host zone slots "},
     {type_of<Drain>, " DrainNode UndrainNode RemoveNode ", " node_id draining "},
     {type_of<Removal>, " RemoveNode ", " node_id "},
+    {type_of<DiskStatus>, " AcceptDisk DrainDisk UndrainDisk RemoveDisk ",
+     " disk_id path device serial health state slots "},
+    {type_of<DiskDrain>, " DrainDisk UndrainDisk RemoveDisk ", " disk_id draining "},
+    {type_of<DiskRemoval>, " RemoveDisk ", " disk_id path "},
     {type_of<RestoreJob>, " GetRestore StopRestore ", " prefix to state user "},
     {type_of<ImportJob>,
      " GetImport ListImportBuckets ListImportFindings GetImportReport LimitImport StopImport ",

@@ -13,14 +13,14 @@ hamster_room(cli
         verbs/trace.cc
         pipe.cc text/record_text.cc verbs/audit.cc verbs/events.cc
         remote/diagnosis.cc remote/endpoint.cc remote/guarded_output.cc
-        text/alarm_text.cc text/durability_text.cc
+        text/alarm_text.cc text/disk_text.cc text/durability_text.cc
         text/first_commands.cc text/layout_text.cc text/level_text.cc
         text/loss_records.cc text/shown_text.cc text/target_text.cc text/usage_text.cc
         verbs/about.cc verbs/access.cc verbs/backup.cc verbs/bench.cc verbs/encrypt.cc verbs/layout.cc
         verbs/losses.cc verbs/maintenance.cc verbs/master_key.cc verbs/new_node.cc verbs/objects.cc
         verbs/minio_server.cc
         verbs/audit_export.cc verbs/audit_reads.cc verbs/audit_verify.cc
-        verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/accept_disk.cc
+        verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/disk.cc
         verbs/confirm_move.cc
         verbs/import.cc
         verbs/plan.cc plan/disk_plan.cc plan/plan_text.cc
@@ -38,7 +38,7 @@ hamster_test(cli
         config/configure_test.cc config/root_keys_test.cc disks/paths_test.cc
         metrics/chart_test.cc metrics/overview_test.cc
         remote/diagnosis_test.cc remote/endpoint_test.cc remote/guarded_output_test.cc
-        text/alarm_text_test.cc text/durability_text_test.cc
+        text/alarm_text_test.cc text/disk_text_test.cc text/durability_text_test.cc
         text/first_commands_test.cc text/layout_text_test.cc text/level_text_test.cc
         text/record_text_test.cc text/restore_text_test.cc text/shown_text_test.cc text/usage_text_test.cc
         text/site_text_test.cc verbs/bench_test.cc)

@@ -116,6 +116,11 @@ constexpr Example kClusterExamples[] = {
     {"hold-level"},
 };
 
+constexpr Example kDisksExamples[] = {
+    {"disk list"},        {"disk add /mnt/disk5"}, {"disk replace n1/d3 /mnt/disk6"},
+    {"disk drain n1/d2"}, {"disk undrain n1/d2"},  {"disk remove n1/d2"},
+};
+
 constexpr Example kAuditExamples[] = {
     {"audit -bucket photos -key cat.jpg"},     {"audit reads patients on"},
     {"audit export set audit-log -retain 1y"}, {"audit export"},
@@ -199,6 +204,8 @@ constexpr Subject kSubjects[] = {
      kReplicationExamples,
      "To begin, run `replication accept` at the other Hamster. Then run `remote add`\n"
      "here, with the key pair that it printed, and `replication add`.\n"},
+    {"disks", "Use several disks; add, replace or remove one", kDisksExamples,
+     "A new node takes several disks at once: `serve -init -data-dir A -disks B,C,D`.\n"},
     {"cluster", "Add a node; stop, upgrade, replace or remove one", kClusterExamples,
      "To add a node, run `token` on a member, then `join` and `serve` on the new\n"
      "machine. All nodes must reach each other at the addresses of their -listen.\n"},

@@ -39,7 +39,7 @@ std::span<const Verb> verbs() {
         std::vector<Verb> rows;
         for (const std::span<const Verb> some :
              {node_verbs(),        config_verbs(),       health_verbs(),       token_verbs(),
-              scrub_verbs(),       accept_disk_verbs(),  status_verbs(),       top_verbs(),
+              scrub_verbs(),       disk_verbs(),         status_verbs(),       top_verbs(),
               metrics_verbs(),     jobs_verbs(),         trace_verbs(),        report_verbs(),
               objects_verbs(),     loss_verbs(),         retention_verbs(),    events_verbs(),
               audit_verbs(),       audit_reads_verbs(),  audit_export_verbs(), audit_verify_verbs(),

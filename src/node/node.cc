@@ -9,6 +9,7 @@
 #include "admin/http_server.h"
 #include "admin/metrics/recorder.h"
 #include "admin/metrics/status_gauges.h"
+#include "admin/ops/disks/own_disks.h"
 #include "admin/ops/durability.h"
 #include "admin/ops/live/jobs.h"
 #include "admin/ops/live/trace.h"
@@ -518,6 +519,9 @@ void NodeImpl::open_recorder() {
     });
     cluster_->links().answer(cluster::kTrace, [this](base::NodeId, const std::string& question) {
         return admin::answer_trace(admin::TraceCall(&backend_), question);
+    });
+    cluster_->links().answer(cluster::kDisks, [this](base::NodeId, const std::string& order) {
+        return admin::answer_disks(&backend_, order);
     });
     cluster_->links().answer(cluster::kReport, [this](base::NodeId, const std::string&) {
         return admin::answer_report(&backend_);

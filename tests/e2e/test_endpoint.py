@@ -122,6 +122,12 @@ SCRIPT = {
     "scrub": 0,
     "confirm-move -force": 0,
     "accept-disk": 0,
+    "accept-disk n1/d1": 0,
+    "disk add new -node n2": 1,
+    "disk replace d2": 1,
+    "disk drain d1": 1,
+    "disk undrain d2": 1,
+    "disk remove d1": 1,
     "encrypt": 0,
     "kms key create k": 0,
     "kms key disable k": 0,
@@ -134,7 +140,7 @@ SCRIPT = {
 }
 # What these show differs from moment to moment.
 WATCHING = ["status", "status -check", "metrics", "metrics -history 1m", "top -frames 1"]
-WATCHING += ["jobs", "report -"]
+WATCHING += ["jobs", "report -", "disk list"]
 ON_THE_NODE = [
     *["init", "join", "serve", "hold-level", "backup-metadata", "recover", "retention release"],
     *["accept-time", "put-back", "accept-loss", "config check", "health"],

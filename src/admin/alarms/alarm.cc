@@ -53,10 +53,9 @@ constexpr AlarmKind kAlarmKinds[] = {
      "-lost`. Put them back from a copy, or accept the loss.",
      "docs/guides/lost-objects.md#shards-are-beyond-repair"},
     {AlarmId::kObjectsUnreadable, "objects_unreadable", kCritical,
-     "Reading them fails. They are not lost as long as the disks of the nodes that are down can be "
-     "read.",
-     "If nodes are down, start them, and empty no data directory. If none is down, list the "
-     "objects with `hamster objects -lost`, and put them back from a copy.",
+     "Reading them fails. They are not lost as long as the disks that are down can be read.",
+     "If nodes or disks are down, bring them back, and empty no data directory. If none is down, "
+     "list the objects with `hamster objects -lost`, and put them back from a copy.",
      "docs/guides/recovery.md#what-do-you-see"},
     {AlarmId::kMetadataDamaged, "metadata_damaged", kCritical,
      "Requests to this node can fail. In a cluster the other nodes have the metadata.",
@@ -78,8 +77,8 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/guides/master-keys.md#alarms"},
     {AlarmId::kDiskFull, "disk_full", kCritical,
      "When too few nodes have space, writes answer 507. Reads and deletes work.",
-     "Delete objects, free or enlarge the file system, or add a node. Delete no file in the data "
-     "directory.",
+     "Delete objects, free or enlarge the file system, or add a disk or a node. Delete no file in "
+     "the data directory.",
      "docs/guides/recover-node.md#the-disk-is-full"},
     {AlarmId::kDiskFailed, "disk_failed", kCritical,
      "New objects go to the other nodes. On a node alone, writes fail.",
@@ -110,6 +109,11 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Start it. If it runs, check the network. Only if its disk is lost, replace it, and erase no "
      "disk.",
      "docs/guides/recover-node.md#one-node-is-down-or-lost"},
+    {AlarmId::kDiskDown, "disk_down", kWarning,
+     "The node goes on without it. Until its shards are rebuilt, objects survive fewer losses.",
+     "Check that it is mounted, and its cable: a disk that comes back is used again. If it is "
+     "broken, mount a new one, and run `hamster disk replace DISK PATH`. Erase no disk until then.",
+     "docs/guides/disks.md#replace-a-disk"},
     {AlarmId::kNodeSetBack, "node_set_back", kWarning,
      "It has forgotten what it had confirmed, as after a snapshot, and does not count until it has "
      "that again.",
@@ -117,21 +121,28 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/guides/snapshots.md#one-node"},
     {AlarmId::kObjectsAtRisk, "objects_at_risk", kWarning,
      "If one more node or disk fails, they cannot be read.",
-     "Stop no other node, and erase no disk. Start the nodes that are down, or replace those whose "
-     "disk is lost; missing shards are restored by themselves. `hamster objects -at-risk` lists "
-     "the objects.",
+     "Stop no other node, and erase no disk. Start the nodes that are down, and replace disks that "
+     "are lost; missing shards are restored by themselves. `hamster objects -at-risk` lists the "
+     "objects.",
      "docs/guides/recover-node.md#one-node-is-down-or-lost"},
+    {AlarmId::kMirrorsLacking, "mirrors_lacking", kWarning,
+     "The metadata of this node survives the loss of fewer disks than planned.",
+     "Replace its disks that are down, free space, or add a disk. On a node alone, run `hamster "
+     "backup-metadata FILE` now.",
+     "docs/guides/disks.md#what-a-machine-survives"},
     {AlarmId::kDiskDying, "disk_dying", kWarning,
-     "Nothing is lost yet. In a cluster, reads and new shards avoid this node where they can.",
-     "Check the disk with dmesg and smartctl, and replace the node while it runs. Only if the disk "
-     "has no errors and is meant to be this slow, run `hamster accept-disk` on that node.",
+     "Nothing is lost yet. Reads and new shards avoid this disk where they can.",
+     "Check the disk with dmesg and smartctl, and replace it while it runs, with `hamster disk "
+     "replace DISK PATH`. Only if it has no errors and is meant to be this slow, run `hamster "
+     "accept-disk DISK`.",
      "docs/guides/recover-node.md#a-disk-is-slow-or-dying"},
     {AlarmId::kWriteFailed, "write_failed", kWarning,
      "The write was not acknowledged from this disk. The disk may be dying.",
      "Check the disk with dmesg and smartctl before you restart the node.",
      "docs/guides/recover-node.md#a-node-has-stopped-taking-writes"},
     {AlarmId::kDataDamaged, "data_damaged", kWarning,
-     "No client gets wrong bytes. A cluster restores them; on a node alone the objects are lost.",
+     "No client gets wrong bytes. They are restored from other disks; with only one disk the "
+     "objects are lost.",
      "Check the disk with dmesg and smartctl, and run `hamster scrub` on that node. The alarm ends "
      "24 hours after the last find.",
      "docs/guides/recover-node.md#data-on-a-disk-is-damaged"},
@@ -145,7 +156,7 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/reference/alarms.md#repair_stuck"},
     {AlarmId::kLayoutStuck, "layout_stuck", kWarning,
      "Shards of lost nodes are not restored, so objects survive fewer losses.",
-     "Add nodes, or store the objects anew for fewer nodes with `hamster optimize`.",
+     "Add disks or nodes, or store the objects anew for fewer of them with `hamster optimize`.",
      "docs/guides/recover-cluster.md#too-many-nodes-are-lost-for-the-profile"},
     {AlarmId::kMetadataContradiction, "metadata_contradiction", kWarning,
      "The change had no effect. Everything else goes on.",
@@ -177,14 +188,22 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/reference/alarms.md#certificate_ends"},
     {AlarmId::kDiskNearlyFull, "disk_nearly_full", kWarning,
      "When it is full, the node takes no new data.",
-     "Delete objects, free or enlarge the file system, or add a node. Delete no file in the data "
-     "directory.",
+     "Delete objects, free or enlarge the file system, or add a disk or a node. Delete no file in "
+     "the data directory.",
      "docs/guides/recover-node.md#the-disk-is-full"},
     {AlarmId::kDiskFullSoon, "disk_full_soon", kWarning,
      "When it is full, the node takes no new data.",
-     "Delete objects, free or enlarge the file system, or add a node. Delete no file in the data "
-     "directory.",
+     "Delete objects, free or enlarge the file system, or add a disk or a node. Delete no file in "
+     "the data directory.",
      "docs/guides/recover-node.md#the-disk-is-full"},
+    {AlarmId::kFastDirFailed, "fast_dir_failed", kWarning, "The node is slower. No data is lost.",
+     "Mount a working SSD there, or take the setting fast-dir away. Then restart the node.",
+     "docs/guides/disks.md#a-fast-directory"},
+    {AlarmId::kPathUnused, "path_unused", kWarning,
+     "The settings of the node name this path, but nothing is stored there.",
+     "If it is a new disk, run `hamster disk add PATH`. Else take it out of the settings, and "
+     "restart the node.",
+     "docs/guides/disks.md#add-a-disk"},
     {AlarmId::kClockDiffers, "clock_differs", kWarning,
      "From 15 minutes on, this node refuses signed requests. If most clocks are wrong, so are the "
      "dates of objects.",

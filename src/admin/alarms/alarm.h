@@ -42,8 +42,10 @@ enum class AlarmId : std::uint8_t {
     kTargetHasLost,
     kLinkMissing,
     kNodeDown,
+    kDiskDown,
     kNodeSetBack,
     kObjectsAtRisk,
+    kMirrorsLacking,
     kDiskDying,
     kWriteFailed,
     kDataDamaged,
@@ -59,6 +61,8 @@ enum class AlarmId : std::uint8_t {
     kCertificateEnds,
     kDiskNearlyFull,
     kDiskFullSoon,
+    kFastDirFailed,
+    kPathUnused,
     kClockDiffers,
     kClockLeapt,
     kDescriptorsLow,
@@ -102,7 +106,7 @@ std::span<const AlarmKind> alarm_kinds();
 struct Alarm {
     std::string name{};
     std::string severity{};
-    std::string subject{};  // a node, a bucket, a user or a target; empty: the cluster
+    std::string subject{};  // a node, disk, bucket, user or target; empty: the cluster
     std::string text{};     // what is wrong: a sentence without its full stop
     std::string meaning{};
     std::string action{};

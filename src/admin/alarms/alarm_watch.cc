@@ -96,7 +96,10 @@ void AlarmWatch::collect(base::Collected& out) const {
 MemberStatus AlarmWatch::look_at_self() {
     concerns_.look();
     MemberStatus self{.node = node_->facts.name, .node_id = node_->facts.node.hex()};
-    add_health(own_health(*node_), node_->metadata->clocks_now(), &self);
+    const proto::ClusterStatus::Member member = own_member(*node_);
+    add_health(member.health(), node_->metadata->clocks_now(), &self);
+    self.host = member.node().host();
+    self.disks = disk_statuses(member);
     return self;
 }
 

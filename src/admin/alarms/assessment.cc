@@ -52,6 +52,12 @@ std::vector<Alarm> all_alarms(const NodeStatus& here, MemberStatus self,
     MemberVitals& vitals = self.vitals ? *self.vitals : self.vitals.emplace();
     vitals.metadata_damage = metadata_damage_text(here.contradictions);
     vitals.contradictions = contradictions_text(here.contradictions);
+    if (cluster.view) {
+        for (const MemberStatus& member : cluster.view->members) {
+            if (is_node_of(member, here))
+                self.disks = with_places(std::move(self.disks), member.disks);
+        }
+    }
     Alarms alarms;
     raise_for_node(self, &alarms);
     raise_for_metadata(here, &alarms);

@@ -29,6 +29,10 @@ struct Scene {
         view.notes = {"all voters are on one host (vm): losing it stops writes"};
     }
     proto::Concerns& concerns() { return *other.mutable_concerns(); }
+    DiskStatus& second_disk() {
+        n3.disks = {{.disk = "n3/d1"}, {.disk = "n3/d2", .path = "/b", .state = "active"}};
+        return n3.disks[1];
+    }
     void lose_leader() { no_leader = "the cluster has no leader"; }
     void refuse_clients() {
         here.not_ready = "no leader is known";
@@ -76,6 +80,35 @@ std::string names_in(const Assessment& assessment) {
 struct Case {
     std::string_view alarms;
     void (*change)(Scene& s, bool is);
+};
+
+const Case kCasesOfDisks[] = {
+    {"disk_down:n3/d2",
+     [](Scene& s, bool is) { s.second_disk().health = is ? "hangs" : "opening"; }},
+    {"disk_dying:n3/d2",
+     [](Scene& s, bool is) { s.second_disk().health = is ? "degraded" : "ok"; }},
+    {"disk_nearly_full:n3",
+     [](Scene& s, bool is) {  // though half of the node is free
+         s.second_disk().total_bytes = 100;
+         s.n3.disks[1].free_bytes = is ? 14 : 15;
+     }},
+    {"mirrors_lacking:n3",
+     [](Scene& s, bool is) {
+         s.n3.mirrors = MirrorStatus{.wanted = 2, .current = 1, .trouble = is ? "no room" : ""};
+     }},
+    {"fast_dir_failed:n3",
+     [](Scene& s, bool is) { s.other.mutable_mirrors()->set_fast_dir_trouble(is ? "EIO" : ""); }},
+    {"path_unused:n3",
+     [](Scene& s, bool is) {
+         s.second_disk();
+         s.other.mutable_mirrors()->add_unused_paths()->set_name(is ? "/c" : "/b");
+     }},
+    {"disk_down:n3/d2 objects_at_risk:",
+     [](Scene& s, bool is) {  // shards move
+         s.counts = {.worst_case = true, .disks = DomainDurability{{{80, kGiB}}, 1}};
+         s.n3.slots_owed = 10;
+         s.second_disk().health = is ? "failed" : "ok";
+     }},
 };
 
 const Case kCasesOfNodes[] = {
@@ -430,6 +463,7 @@ TEST(Alarms, EachKindIsRaisedByItsCauseAndNotBefore) {
             raised.insert(alarm.name);
         }
     };
+    for (const Case& one : kCasesOfDisks) try_out(one);
     for (const Case& one : kCasesOfNodes) try_out(one);
     for (const Case& one : kCasesOfTheCluster) try_out(one);
     for (const AlarmKind& kind : alarm_kinds()) {

@@ -7,6 +7,7 @@
 #include <span>
 #include <utility>
 
+#include "admin/alarms/disk_alarms.h"
 #include "admin/alarms/site_alarms.h"
 #include "base/planted.h"
 #include "base/units.h"
@@ -115,11 +116,15 @@ void raise_for_missing_links(const LeaderView& cluster, Alarms* alarms) {
     }
 }
 
-// To follow what is said of objects. Empty: all members are up.
+// To follow what is said of objects. Empty: all members are up, and all disks that hold shards.
 std::string who_is_down_text(const LeaderView& cluster) {
     std::vector<std::string> names;
     for (const MemberStatus& member : cluster.members) {
         if (is_missed(member)) names.push_back(member.node);
+        for (const DiskStatus& disk : member.disks) {
+            if (member.has_several_disks() && disk.is_out() && !disk.is_empty())
+                names.push_back(disk.disk);
+        }
     }
     if (names.empty()) return {};
     return fmt::format(", while {} {} down", fmt::join(names, ", "),
@@ -196,8 +201,8 @@ bool moves_from_removed_node(const LeaderView& cluster) {
     return cluster.layout && cluster.layout->slots_moving > owed;
 }
 
-bool lacks_a_node(const LeaderView& cluster) {
-    return std::ranges::any_of(cluster.members, is_missed) || moves_from_removed_node(cluster);
+bool lacks_a_holder(const LeaderView& cluster) {
+    return !who_is_down_text(cluster).empty() || moves_from_removed_node(cluster);
 }
 
 // While shards move, the counts assume the worst. That is believed only if something is amiss.
@@ -205,7 +210,7 @@ bool lacks_a_node(const LeaderView& cluster) {
 bool is_believed(const LeaderView& cluster, const DurabilityCounts& counts) {
     const bool hands_over = std::ranges::any_of(
         cluster.members, [](const MemberStatus& member) { return member.slots_owed > 0; });
-    return !counts.worst_case || !hands_over || lacks_a_node(cluster) ||
+    return !counts.worst_case || !hands_over || lacks_a_holder(cluster) ||
            std::ranges::any_of(cluster.members, has_lost_shards);
 }
 
@@ -222,8 +227,15 @@ void raise_for_durability(const LeaderView& cluster, const DurabilityCounts& cou
     raise(AlarmId::kObjectsUnreadable, counts.unreadable,
           "cannot be read now" + who_is_down_text(cluster));
     const bool is_growing =
-        !lacks_a_node(cluster) && cluster.layout && bytes_without_redundancy(*cluster.layout);
-    if (counts.nodes.planned > 0 && !counts.nodes.survives.empty() && !is_growing) {
+        !lacks_a_holder(cluster) && cluster.layout && bytes_without_redundancy(*cluster.layout);
+    const auto is_at_risk = [is_growing](const DomainDurability& domain) {
+        return domain.planned > 0 && !domain.survives.empty() && domain.survives[0].objects > 0 &&
+               !is_growing;
+    };
+    if (counts.disks && is_at_risk(*counts.disks)) {
+        raise(AlarmId::kObjectsAtRisk, counts.disks->survives.front(),
+              "would not survive the loss of one more disk");
+    } else if (is_at_risk(counts.nodes)) {
         raise(AlarmId::kObjectsAtRisk, counts.nodes.survives.front(),
               "would not survive the loss of one more node");
     }
@@ -343,6 +355,7 @@ std::string what_is_unsettled(const LeaderView& cluster, const std::string& self
         if (!why.empty() && !has_alarm && member.node != self) {
             return fmt::format("{} is not ready: {}", member.node, why);
         }
+        if (std::string disk = unsettled_disk_text(member); !disk.empty()) return disk;
         if (const auto left = member.repair ? member.repair->unchecked_percent : 0; left > 0) {
             return fmt::format("{} is still checking its shards: {} % are left", member.node, left);
         }

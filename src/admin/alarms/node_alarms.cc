@@ -7,6 +7,7 @@
 #include <optional>
 #include <string_view>
 
+#include "admin/alarms/disk_alarms.h"
 #include "base/units.h"
 #include "cluster/membership/witness.h"
 
@@ -15,7 +16,6 @@ namespace hamster::admin {
 namespace {
 
 constexpr std::uint64_t kSecondsOfADay = 24ULL * 3600;
-constexpr std::uint64_t kNearlyFullFreePercent = 15;
 constexpr std::uint64_t kFullSoonS = 7 * kSecondsOfADay;
 // Programs that renew certificates of 90 days do so 30 days before their end.
 constexpr std::uint64_t kTlsEndsSoonS = 14 * kSecondsOfADay;
@@ -99,12 +99,19 @@ void NodeJudge::judge_space() const {
     const std::uint64_t full_in_s = vitals_.disk_full_in_seconds.value_or(UINT64_MAX);
     const std::string when =
         full_in_s > kFullSoonS ? "" : ", and is full in about " + base::duration_text(full_in_s);
-    const std::string has = fmt::format("has {} of {} free on its disk{}", base::bytes_text(free),
-                                        base::bytes_text(total), when);
-    if (member_.full || log_lacks_space()) {
+    const bool has_several = member_.has_several_disks();
+    const std::string fullest = has_several ? fullest_disk_text(member_) : "";
+    const std::string has =
+        fmt::format("has {} of {} free on its {}{}", base::bytes_text(free),
+                    base::bytes_text(total), has_several ? "disks" : "disk", when);
+    if (member_.full && has_several) {
+        raise(AlarmId::kDiskFull, "takes no new data: too many of its disks are full");
+    } else if (member_.full || log_lacks_space()) {
         raise(AlarmId::kDiskFull,
               member_.full ? "takes no new data: its disk is full" : "has " + member_.trouble);
-    } else if (free < total / 100 * kNearlyFullFreePercent) {
+    } else if (!fullest.empty()) {
+        alarms_->raise(AlarmId::kDiskNearlyFull, member_.node, fullest);
+    } else if (!has_several && free < total / 100 * kNearlyFullFreePercent) {
         raise(AlarmId::kDiskNearlyFull, has);
     } else if (!when.empty()) {
         raise(AlarmId::kDiskFullSoon, has);
@@ -119,7 +126,7 @@ void NodeJudge::judge_disk() const {
     if (!member_.refusal.empty() && !member_.refusal.ends_with("full")) {
         raise(AlarmId::kDiskFailed, "takes no new data: " + member_.refusal);
     }
-    if (!vitals_.disk_degraded.empty()) {
+    if (!vitals_.disk_degraded.empty() && !member_.has_several_disks()) {
         raise(AlarmId::kDiskDying, "is degraded, because " + vitals_.disk_degraded);
     }
     const auto found = [this](AlarmId id, std::uint64_t count, std::string_view what) {
@@ -207,6 +214,7 @@ void raise_for_node(const MemberStatus& member, Alarms* alarms) {
     judge.judge_past();
     judge.judge_space();
     judge.judge_disk();
+    raise_for_disks(member, alarms);
     judge.judge_keys();
     judge.judge_certificates();
     judge.judge_service();

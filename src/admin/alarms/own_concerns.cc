@@ -26,8 +26,23 @@ OwnConcerns::OwnConcerns(const Backend* node)
       failed_writes_{&node->metrics->counter("hamster_shards_poisoned_segments_total", "")},
       wrong_stripes_{&node->metrics->counter("hamster_parity_contradictions_total", "")} {}
 
+void OwnConcerns::look_for_disks_down(std::uint64_t uptime_s) {
+    const std::vector<proto::DiskHealth> disks = node_->disks->health();
+    for (const proto::DiskHealth& disk : disks) {
+        if (disks.size() == 1 || disk.state() == proto::DiskHealth::OPENING) continue;
+        if (!is_out_of_use(disk)) {
+            working_disks_.insert(disk.disk().number());
+        } else if (working_disks_.erase(disk.disk().number()) > 0) {
+            for (Fault* const fault : {&corrupt_slices_, &missing_slices_, &failed_writes_}) {
+                fault->recent.note_disk_down(uptime_s);
+            }
+        }
+    }
+}
+
 void OwnConcerns::look() {
     const std::uint64_t uptime_s = node_->uptime_s();
+    look_for_disks_down(uptime_s);
     const auto recent = [uptime_s](Fault& fault) {
         return fault.recent.update(fault.total->value(), uptime_s);
     };

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 
 #include "admin/alarms/recent_count.h"
 #include "base/metrics.h"
@@ -24,10 +25,13 @@ class OwnConcerns {
   private:
     struct Fault {
         const base::Counter* total;
-        RecentCount recent{};
+        RecentFaults recent{};
     };
 
+    void look_for_disks_down(std::uint64_t uptime_s);
+
     const Backend* node_;
+    std::set<std::uint32_t> working_disks_;  // their numbers
     Fault corrupt_slices_;
     Fault missing_slices_;
     Fault failed_writes_;

@@ -47,6 +47,15 @@ std::string why_not_serving(const Backend& node) {
     return ready ? "" : base::with_node_names(ready.error().context);
 }
 
+void add_own_disks(const Backend& node, proto::Health* health) {
+    for (proto::DiskHealth& disk : node.disks->health()) {
+        const base::DiskId id = meta::disk_id_of(disk.disk());
+        fill_in(node.reconciler->report_of(id), disk.mutable_repair());
+        *disk.mutable_gaps() = node.reconciler->gaps_of(id);
+        *health->add_disks() = std::move(disk);
+    }
+}
+
 }  // namespace
 
 proto::Health own_health(const Backend& node) {
@@ -93,7 +102,23 @@ proto::Health own_health(const Backend& node) {
     node.recorder->vitals().fill_in(&health);
     health.set_corrupt_slices(held.corrupt_slices);
     fill_in(node.reconciler->report(), health.mutable_repair());
+    if (auto mirrors = node.disks->mirrors()) {
+        *health.mutable_mirrors() = std::move(*mirrors);
+        add_own_disks(node, &health);
+    }
     return health;
+}
+
+proto::ClusterStatus::Member own_member(const Backend& node) {
+    proto::ClusterStatus::Member member;
+    member.set_is_reachable(true);
+    if (const proto::Node* const row = node.cluster->roster().find(node.facts.node))
+        *member.mutable_node() = *row;
+    member.mutable_node()->set_node_id(std::string(node.facts.node.view()));
+    member.mutable_node()->set_name(node.facts.name);
+    *member.mutable_health() = own_health(node);
+    if (member.health().disks().empty()) add_own_disks(node, member.mutable_health());
+    return member;
 }
 
 std::vector<std::string> own_notes(const Backend& node) {

@@ -11,6 +11,8 @@
 namespace hamster::admin {
 
 proto::Health own_health(const Backend& node);
+// The same with its row, and with its disk also if it has only one.
+proto::ClusterStatus::Member own_member(const Backend& node);
 // What it can tell of the others while it has no leader.
 std::vector<std::string> own_notes(const Backend& node);
 

@@ -17,15 +17,15 @@ Drain Undrain LostNodeRemoval EmptyNodeRemoval AcceptedDisk UnusedCapacity
   question: If it is there, nothing was done. Send the request again with `agreed` to go on.
   removed: The name of the node that was removed.
   was_degraded: Why its disk counted as dying. Empty: it did not.
-  bytes: What stays empty on this node when another one is full.
+  bytes: What stays empty on this disk when another one is full.
 DrainQuestion
   now: The profile before the drain.
   then: The profile after the drain.
   bytes_to_store_anew: What must be stored in the new profile.
 LossQuestion
-  slots: Slots that are complete only on the lost node.
-  blobs: Blobs that only the lost node holds.
-  needed: Why the node is still needed, although it is drained.
+  slots: Slots that are complete only on the lost node or disk.
+  blobs: Blobs that only it holds.
+  needed: Why it is still needed, although it is drained.
 TokenRequest JoinToken
   ttl_ms: How long the token can be used.
   token: The token for `hamster join`. It cannot be read again.
@@ -155,9 +155,9 @@ ProfileInfo StoredInProfile NewProfile
   usable_percent: The part of the disks that large objects can fill.
   usable_bytes: What large objects can fill on these nodes.
   survives: What it survives, for people.
-  chosen: The operator chose it. False: it follows the number of nodes.
+  chosen: The operator chose it. False: it follows the number of disks.
 ProfileRequest
-  profile: Such as `4+2`, or `auto` to follow the number of nodes.
+  profile: Such as `4+2`, or `auto` to follow the number of disks.
 Tolerance
   nodes: How many nodes can be lost at once.
   hosts: How many hosts can be lost at once.
@@ -172,7 +172,7 @@ LayoutStatus
   stored: What is stored in each profile. Empty while it is being counted.
   reencode: The work of storing objects anew. Null: there is none.
   hindrance: What the layout waits for. Empty: nothing.
-  unused: Space that stays empty because the nodes differ in size.
+  unused: Space that stays empty because the disks differ in size.
 ReencodeStatus WorkLeft Optimizing
   running: Objects are being stored anew.
   profile: The profile that they get.

@@ -4,6 +4,7 @@
 
 #include "admin/descriptions/cluster.h"
 #include "admin/descriptions/data.h"
+#include "admin/descriptions/disks.h"
 #include "admin/descriptions/feed.h"
 #include "admin/descriptions/sites.h"
 #include "admin/descriptions/status.h"
@@ -75,8 +76,9 @@ void add_descriptions(std::string_view text, std::vector<FieldDescription>* all)
 std::span<const FieldDescription> field_descriptions() {
     static const auto all = [] {
         std::vector<FieldDescription> read;
-        for (const std::string_view text : {kAboutCluster, kAboutData, kAboutFeed, kAboutSites,
-                                            kAboutStatus, kAboutTransfer, kAboutUsers, kAboutAll}) {
+        for (const std::string_view text :
+             {kAboutCluster, kAboutData, kAboutDisks, kAboutFeed, kAboutSites, kAboutStatus,
+              kAboutTransfer, kAboutUsers, kAboutAll}) {
             add_descriptions(text, &read);
         }
         return read;

@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "admin/backend.h"
+#include "admin/metrics/disk_gauges.h"
 #include "admin/metrics/status_gauges.h"
+#include "admin/ops/disks/disk_status.h"
 
 namespace hamster::admin {
 
@@ -20,6 +22,7 @@ Vitals::Vitals(Backend* node, Sources sources) : node_(node), sources_(std::move
     collect_raft();
     collect_stalls();
     collect_times();
+    show_disks(node_);
     const auto if_known = [](const std::uint64_t* value) {
         return [value](base::Collected& out) {
             if (*value != 0) out.add({}, static_cast<double>(*value));
@@ -87,9 +90,9 @@ void Vitals::collect_times() {
             if (const auto ms = clock_ahead_ms()) out.add({}, static_cast<double>(*ms) / 1000);
         });
     metrics.collect_gauges("hamster_disk_full_in_seconds",
-                           "Time until the disk is full; absent while it is not filling", {},
+                           "Time until a disk is full; absent while none is filling", {},
                            [this](base::Collected& out) {
-                               const auto seconds = disk_trend_.full_in_s();
+                               const auto seconds = full_in_s();
                                if (seconds) out.add({}, static_cast<double>(*seconds));
                            });
     metrics.collect_gauges(
@@ -113,11 +116,7 @@ void Vitals::collect_times() {
 runtime::Task<void> Vitals::measure() {
     measure_clock();
     measure_stalls();
-    if (const auto space = node_->disks->sums().space) {
-        node_->status_gauges->set_disk(*space);
-        disk_trend_.note(node_->control->clock.now(),
-                         space->free_bytes - std::min(space->free_bytes, sources_.reserve_bytes));
-    }
+    measure_disks();
     const crypto::ClusterCa& ca = node_->cluster->links().credentials().ca;
     if (ca.certificate().der() != ca_) {
         ca_ = ca.certificate().der();
@@ -126,6 +125,27 @@ runtime::Task<void> Vitals::measure() {
     if (sources_.count_descriptors == nullptr) co_return;
     open_descriptors_ = co_await runtime::run_blocking(
         &node_->control->pool, sources_.count_descriptors, runtime::WorkKind::kComputes);
+}
+
+void Vitals::measure_disks() {
+    if (const auto space = node_->disks->sums().space) node_->status_gauges->set_disk(*space);
+    auto before = std::exchange(disk_trends_, {});
+    for (const proto::DiskHealth& disk : node_->disks->health()) {
+        if (is_out_of_use(disk) || disk.total_bytes() == 0) continue;
+        disk_trends_.insert(before.extract(disk.disk().number()));
+        disk_trends_[disk.disk().number()].note(
+            node_->control->clock.now(),
+            disk.free_bytes() - std::min(disk.free_bytes(), sources_.reserve_bytes));
+    }
+}
+
+std::optional<std::uint64_t> Vitals::full_in_s() const {
+    std::optional<std::uint64_t> first;
+    for (const auto& [number, trend] : disk_trends_) {
+        const auto seconds = trend.full_in_s();
+        if (seconds && (!first || seconds < first)) first = seconds;
+    }
+    return first;
 }
 
 void Vitals::measure_clock() {
@@ -159,7 +179,7 @@ void Vitals::fill_in(proto::Health* health) const {
     health->set_certificate_end_ms(node_->cluster->certificate_ends_ms());
     health->set_ca_end_ms(ca_end_ms_);
     health->set_token_end_ms(node_->key_watch->token_end_ms());
-    health->set_disk_full_in_s(disk_trend_.full_in_s().value_or(0));
+    health->set_disk_full_in_s(full_in_s().value_or(0));
     if (stalled_.empty()) return;
     health->set_stalled_ms((stalled_.back().total_us - stalled_.front().total_us) / 1000);
 }

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -43,6 +44,9 @@ class Vitals {
     void collect_stalls();
     void collect_times();
     void measure_clock();
+    void measure_disks();
+    // Of the disk that is full first.
+    [[nodiscard]] std::optional<std::uint64_t> full_in_s() const;
     void measure_stalls();
     [[nodiscard]] std::optional<std::int64_t> clock_ahead_ms() const;
 
@@ -53,7 +57,7 @@ class Vitals {
 
     Backend* node_;
     const Sources sources_;
-    DiskTrend disk_trend_;
+    std::map<std::uint32_t, DiskTrend> disk_trends_;  // by the number of the disk
     std::uint64_t open_descriptors_ = 0;
     std::deque<std::int64_t> clock_ahead_ms_;  // the last readings
     std::deque<Stalled> stalled_;              // of the last minute

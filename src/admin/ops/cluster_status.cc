@@ -43,7 +43,11 @@ std::string_view state_text(const proto::ClusterStatus::Member& member) {
                              is_damaged;
     const bool fails = !health.concerns().not_ready().empty() ||
                        (!health.refusal().empty() && !health.refusal().ends_with("full"));
-    return is_degraded || fails ? "degraded" : "up";
+    const bool has_sick_disk =
+        std::ranges::any_of(health.disks(), [](const proto::DiskHealth& disk) {
+            return is_out_of_use(disk) || disk.state() == proto::DiskHealth::DEGRADED;
+        });
+    return is_degraded || fails || has_sick_disk ? "degraded" : "up";
 }
 
 RepairStatus repair_status(const proto::Repair& repair) {
@@ -132,6 +136,8 @@ MemberStatus member_status(const proto::ClusterStatus::Member& member, const std
                      .slots_owed = member.slots_owed(),
                      .seconds_since_join = (now_ms - std::min(now_ms, node.joined_ms())) / 1000};
     add_health(member.health(), now_ms, &out);
+    out.disks = disk_statuses(member);
+    if (out.is_down()) out.mirrors.reset();
     // A replaced member is named only until it has left the cluster.
     const auto replaced = base::NodeId::from_bytes(node.replaces());
     const proto::Node* const old = replaced ? roster.find(*replaced) : nullptr;
@@ -166,6 +172,20 @@ std::vector<MissingLink> missing_links_in(const proto::ClusterStatus& status) {
     return links;
 }
 
+void add_what_disks_waste(LeaderView* view) {
+    const std::vector<UnusedCapacity> unused = view->layout.value_or(LayoutStatus{}).unused;
+    for (MemberStatus& member : view->members) {
+        for (std::string& note : shared_device_notes(member.disks))
+            view->notes.push_back(std::move(note));
+        for (const UnusedCapacity& some : unused) {
+            if (some.node != member.node) continue;
+            for (DiskStatus& disk : member.disks) {
+                if (!some.disk || some.disk == disk.disk) disk.unused_bytes = some.bytes;
+            }
+        }
+    }
+}
+
 Task<ClusterStatus> ask_for_cluster_status(const ClusterCall* node, cluster::LiveFrom live_from) {
     cluster::Cluster* const cluster = node->cluster;
     auto asked = co_await cluster->keeper().status(live_from);
@@ -189,6 +209,7 @@ Task<ClusterStatus> ask_for_cluster_status(const ClusterCall* node, cluster::Liv
             view.members.back().needed = cluster::why_needed(status, member);
     }
     std::ranges::sort(view.members, {}, &MemberStatus::node);
+    add_what_disks_waste(&view);
     co_return ClusterStatus{.view = std::move(view)};
 }
 
@@ -213,6 +234,7 @@ void add_health(const proto::Health& health, std::uint64_t now_ms, MemberStatus*
     if (health.has_repair()) member->repair = repair_status(health.repair());
     if (!health.version().empty()) member->uptime_seconds = health.uptime_s();
     if (health.has_concerns()) member->vitals = vitals_in(health, now_ms);
+    if (health.has_mirrors()) member->mirrors = mirror_status(health.mirrors());
     if (health.has_links()) member->not_serving = health.not_serving();
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "admin/operation.h"
+#include "admin/ops/disks/disk_status.h"
 #include "admin/ops/durability.h"
 #include "admin/ops/layout.h"
 #include "admin/ops/members.h"
@@ -156,7 +157,10 @@ struct MemberStatus {
     std::optional<MemberVitals> vitals{};  // null also if it runs a release before 0.8.0
     // Why clients get no answers there, also while it starts or stops. Null: an older release.
     std::optional<std::string> not_serving{};
+    std::vector<DiskStatus> disks{};
+    std::optional<MirrorStatus> mirrors{};
 
+    [[nodiscard]] bool has_several_disks() const { return disks.size() > 1; }
     [[nodiscard]] bool is_down() const { return state == "down"; }
     Fields fields() {
         return {{"node", &node},
@@ -195,7 +199,9 @@ struct MemberStatus {
                 {"refusal", &refusal},
                 {"wants_metadata", &wants_metadata},
                 {"vitals", &vitals, kOrNull},
-                {"not_serving", &not_serving, kOrNull}};
+                {"not_serving", &not_serving, kOrNull},
+                {"disks", &disks},
+                {"mirrors", &mirrors, kOrNull}};
     }
 };
 // Fills in what a member says about itself. `now_ms`: by the clocks of the cluster.

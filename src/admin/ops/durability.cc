@@ -1,6 +1,5 @@
 #include "admin/ops/durability.h"
 
-#include <array>
 #include <utility>
 
 namespace hamster::admin {
@@ -21,8 +20,10 @@ DomainDurability domain_durability(const proto::Durability::Domain& domain) {
 
 // With their labels.
 auto labelled_domains(const proto::Durability& counts) {
-    return std::array{std::pair{"node", &counts.nodes()}, std::pair{"host", &counts.hosts()},
-                      std::pair{"zone", &counts.zones()}};
+    std::vector domains{std::pair{"node", &counts.nodes()}, std::pair{"host", &counts.hosts()},
+                        std::pair{"zone", &counts.zones()}};
+    if (counts.has_disks()) domains.emplace_back("disk", &counts.disks());
+    return domains;
 }
 
 auto survivors_collector(const cluster::DurabilityKeeper* keeper, Measure measure) {
@@ -61,26 +62,27 @@ std::optional<DurabilityStatus> durability_status(const proto::ClusterStatus& st
     if (!status.has_durability()) return std::nullopt;
     const proto::Durability& told = status.durability();
     if (!told.unknown().empty()) return DurabilityStatus{.unknown = told.unknown()};
-    return DurabilityStatus{.counts =
-                                DurabilityCounts{.unreadable = stored_amount(told.unreadable()),
-                                                 .nodes = domain_durability(told.nodes()),
-                                                 .hosts = domain_durability(told.hosts()),
-                                                 .zones = domain_durability(told.zones()),
-                                                 .worst_case = told.is_worst_case()}};
+    DurabilityCounts counts{.unreadable = stored_amount(told.unreadable()),
+                            .nodes = domain_durability(told.nodes()),
+                            .hosts = domain_durability(told.hosts()),
+                            .zones = domain_durability(told.zones()),
+                            .worst_case = told.is_worst_case()};
+    if (told.has_disks()) counts.disks = domain_durability(told.disks());
+    return DurabilityStatus{.counts = std::move(counts)};
 }
 
 void export_durability(const cluster::DurabilityKeeper* keeper, base::Metrics* metrics) {
     metrics->gauge_fn("hamster_durability_known",
                       "1 while this node knows what survives; else those series are absent",
                       [keeper] { return keeper->latest() == nullptr ? 0.0 : 1.0; });
-    metrics->collect_gauges(
-        "hamster_durability_bytes",
-        "Bytes in the cluster that survive so many more failures of a domain; 2: two or more",
-        {"domain", "survives"}, survivors_collector(keeper, &Counted::bytes));
-    metrics->collect_gauges(
-        "hamster_durability_objects",
-        "Objects and parts that survive so many more failures of a domain; 2: two or more",
-        {"domain", "survives"}, survivors_collector(keeper, &Counted::blobs));
+    metrics->collect_gauges("hamster_durability_bytes",
+                            "Bytes in the cluster that survive so many more failures of a domain; "
+                            "2 (for disks 3): or more",
+                            {"domain", "survives"}, survivors_collector(keeper, &Counted::bytes));
+    metrics->collect_gauges("hamster_durability_objects",
+                            "Objects and parts that survive so many more failures of a domain; 2 "
+                            "(for disks 3): or more",
+                            {"domain", "survives"}, survivors_collector(keeper, &Counted::blobs));
     metrics->collect_gauges("hamster_durability_planned_failures",
                             "Failures of a domain that new objects survive while all nodes are up",
                             {"domain"}, planned_collector(keeper));

@@ -20,7 +20,7 @@ struct StoredAmount {
     Fields fields() { return {{"objects", &objects}, {"bytes", &bytes}}; }
 };
 
-// Of nodes, of hosts or of zones.
+// Of disks, of nodes, of hosts or of zones.
 struct DomainDurability {
     std::vector<StoredAmount> survives{};  // no more failure, one, two or more
     std::uint32_t planned = 0;             // what new objects survive while all nodes are up
@@ -32,13 +32,11 @@ struct DurabilityCounts {
     DomainDurability nodes{};
     DomainDurability hosts{};
     DomainDurability zones{};
-    bool worst_case = false;  // shards that may be there were counted as absent
+    bool worst_case = false;                  // shards that may be there were counted as absent
+    std::optional<DomainDurability> disks{};  // with four amounts; absent: each node has one
     Fields fields() {
-        return {{"unreadable", &unreadable},
-                {"nodes", &nodes},
-                {"hosts", &hosts},
-                {"zones", &zones},
-                {"worst_case", &worst_case}};
+        return {{"unreadable", &unreadable}, {"nodes", &nodes},           {"hosts", &hosts},
+                {"zones", &zones},           {"worst_case", &worst_case}, {"disks", &disks}};
     }
 };
 

@@ -16,28 +16,32 @@ using runtime::Task;
 
 namespace {
 
-using MemberRows = std::map<base::NodeId, proto::Node>;
+std::vector<proto::Node> rows_in_order(const MemberRows& members) {
+    std::vector<proto::Node> rows;
+    rows.reserve(members.size());
+    for (const auto& [id, node] : members) rows.push_back(node);
+    return rows;
+}
 
 // `width`: of the layout's table; 0: that of the profile.
 std::optional<placement::Usable> usable_on(const MemberRows& members, placement::Profile profile,
                                            std::uint32_t width = 0) {
+    const auto disks = cluster::placement_disks(rows_in_order(members));
     if (!erasure::is_valid(profile) || std::max(width, profile.width()) > placement::kMaxWidth ||
-        members.size() > placement::kMaxNodes)
+        disks.size() > placement::kMaxNodes)
         return std::nullopt;
-    std::vector<placement::Node> nodes;
-    nodes.reserve(members.size());
-    for (const auto& [id, node] : members) {
-        nodes.push_back({id, node.zone(), node.host(), node.capacity_bytes(), !node.leaving()});
-    }
-    return placement::usable_of(nodes, profile, width);
+    return placement::usable_of(disks, profile, width);
 }
 
-ProfileInfo described(placement::Profile profile, const std::optional<placement::Usable>& usable) {
+ProfileInfo described(const MemberRows& members, placement::Profile profile,
+                      const std::optional<placement::Usable>& usable) {
+    const bool has_several =
+        std::ranges::any_of(members, [](const auto& one) { return one.second.disks_size() > 1; });
     if (!erasure::is_valid(profile)) return {.profile = placement::to_string(profile)};
     return {.profile = placement::to_string(profile),
             .usable_percent = usable ? usable->percent : placement::efficiency_percent(profile),
             .usable_bytes = usable ? std::optional(usable->bytes) : std::nullopt,
-            .survives = placement::losses_text(profile)};
+            .survives = placement::losses_text(profile, has_several ? "disk" : "node")};
 }
 
 ReencodeStatus reencode_status(const proto::LayoutStatus& status) {
@@ -65,7 +69,7 @@ LayoutStatus layout_status(const proto::ClusterStatus& cluster) {
         if (id && !id->is_zero()) members[*id] = member.node();
     }
     const auto usable = usable_on(members, {layout.k(), layout.m()}, layout.width());
-    LayoutStatus out{.current = described({layout.k(), layout.m()}, usable),
+    LayoutStatus out{.current = described(members, {layout.k(), layout.m()}, usable),
                      .version = layout.version(),
                      .width = layout.width(),
                      .pinned = layout.pinned(),
@@ -81,10 +85,26 @@ LayoutStatus layout_status(const proto::ClusterStatus& cluster) {
                               .bytes = geometry.bytes()});
     }
     if (layout.has_reencode()) out.reencode = reencode_status(status);
+    if (out.tolerates && status.has_tolerated_disks())
+        out.tolerates->disks = status.tolerated_disks();
     if (!usable) return out;
-    for (const auto& [id, bytes] : usable->unused)
-        out.unused.push_back({members[id].name(), bytes});
+    const meta::DiskMap disks(rows_in_order(members));
+    for (const auto& [id, bytes] : usable->unused) {
+        const proto::Node& owner = members[disks.node_of(id)];
+        out.unused.push_back({owner.name(), bytes});
+        if (owner.disks_size() > 1) out.unused.back().disk = disks.name_of(id);
+    }
     return out;
+}
+
+DrainQuestion drain_question(const cluster::DrainPlan& plan, const MemberRows& now,
+                             const MemberRows& then) {
+    DrainQuestion question{.now = described(now, plan.from, usable_on(now, plan.from)),
+                           .then = described(then, plan.to, usable_on(then, plan.to)),
+                           .bytes_to_store_anew = plan.bytes};
+    if (plan.disks > 0) question.disks_left = plan.disks;
+    if (!plan.warning.empty()) question.warning = plan.warning;
+    return question;
 }
 
 Task<Result<Drain>> drain_node(ClusterCall* node, DrainRequest request) {
@@ -99,11 +119,8 @@ Task<Result<Drain>> drain_node(ClusterCall* node, DrainRequest request) {
     if (!answer.draining) {
         node->waive_record();
         MemberRows members = node->cluster->roster().nodes();
-        const ProfileInfo now = described(plan.from, usable_on(members, plan.from));
         members.erase(id);
-        answer.question = DrainQuestion{.now = now,
-                                        .then = described(plan.to, usable_on(members, plan.to)),
-                                        .bytes_to_store_anew = plan.bytes};
+        answer.question = drain_question(plan, node->cluster->roster().nodes(), members);
     }
     co_return answer;
 }
@@ -141,7 +158,8 @@ Task<Result<NewProfile>> set_profile(ClusterCall* node, ProfileRequest request) 
     auto set =
         co_await node->cluster->keeper().layout().set_profile(request.profile, node->changes());
     CO_TRY(set);
-    co_return NewProfile{.info = described(*set, usable_on(node->cluster->roster().nodes(), *set)),
+    const MemberRows& members = node->cluster->roster().nodes();
+    co_return NewProfile{.info = described(members, *set, usable_on(members, *set)),
                          .chosen = request.profile != "auto"};
 }
 

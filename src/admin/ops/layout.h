@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -33,7 +34,10 @@ struct Tolerance {
     std::uint32_t nodes = 0;
     std::uint32_t hosts = 0;
     std::uint32_t zones = 0;
-    Fields fields() { return {{"nodes", &nodes}, {"hosts", &hosts}, {"zones", &zones}}; }
+    std::optional<std::uint32_t> disks{};  // absent: each node has one
+    Fields fields() {
+        return {{"nodes", &nodes}, {"hosts", &hosts}, {"zones", &zones}, {"disks", &disks}};
+    }
 };
 
 // What is stored in one profile.
@@ -63,11 +67,12 @@ struct ReencodeStatus {
     }
 };
 
-// What stays empty of a node when another one is full.
+// What stays empty of a disk when another one is full.
 struct UnusedCapacity {
     std::string node{};
     std::uint64_t bytes = 0;
-    Fields fields() { return {{"node", &node}, {"bytes", &bytes}}; }
+    std::optional<std::string> disk{};  // absent: the only one of the node
+    Fields fields() { return {{"node", &node}, {"bytes", &bytes}, {"disk", &disk}}; }
 };
 
 struct LayoutStatus {
@@ -101,10 +106,20 @@ struct DrainQuestion {
     ProfileInfo now{};
     ProfileInfo then{};
     std::uint64_t bytes_to_store_anew = 0;
+    std::optional<std::uint64_t> disks_left{};  // absent: each node has one
+    std::optional<std::string> warning{};
     Fields fields() {
-        return {{"now", &now}, {"then", &then}, {"bytes_to_store_anew", &bytes_to_store_anew}};
+        return {{"now", &now},
+                {"then", &then},
+                {"bytes_to_store_anew", &bytes_to_store_anew},
+                {"disks_left", &disks_left},
+                {"warning", &warning}};
     }
 };
+using MemberRows = std::map<base::NodeId, proto::Node>;
+DrainQuestion drain_question(const cluster::DrainPlan& plan, const MemberRows& now,
+                             const MemberRows& then);
+
 struct Drain {
     std::string node{};
     std::string node_id{};

@@ -54,7 +54,7 @@ std::optional<std::uint64_t> recovered_to_ms(const Backend& node) {
     return node.metadata->last_stamp();
 }
 
-Result<void> add_storage(const Backend& node, NodeStatus* status) {
+void add_storage(const Backend& node, NodeStatus* status) {
     const DiskControl::Sums sums = node.disks->sums();
     const shards::Stats& stats = sums.stats;
     status->stored_bytes = stats.live_bytes;
@@ -74,7 +74,6 @@ Result<void> add_storage(const Backend& node, NodeStatus* status) {
         static_cast<std::uint64_t>(node.metrics->gauge("hamster_garbage_blobs", "").value());
     status->garbage_bytes =
         static_cast<std::uint64_t>(node.metrics->gauge("hamster_garbage_bytes", "").value());
-    return {};
 }
 
 void add_times(const Backend& node, NodeStatus* status) {
@@ -148,7 +147,7 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
         status.not_ready = base::with_node_names(ready.error().context);
     }
     status.ready = status.not_ready.empty();
-    CO_TRY(add_storage(*node, &status));
+    add_storage(*node, &status);
     add_times(*node, &status);
     status.encrypts_all = node->key_ring->encrypts_all(node->metadata->here()).value_or(false);
     status.metadata_backup =

@@ -70,6 +70,17 @@ constexpr NamedWords kOperationWords[] = {
     {"UndrainNode", "stopped draining the node {}"},
 };
 
+// {} is the disk. What the cluster does by itself is named by its command, and that by its value.
+constexpr NamedWords kDiskWords[] = {
+    {"AcceptDisk", "took the disk {} as healthy"},
+    {"DrainDisk", "began to drain the disk {}"},
+    {"RemoveDisk", "removed the disk {}"},
+    {"RemoveDisk lost", "removed the disk {}, with what only it had"},
+    {"SetDiskState active", "took the disk {} into use again"},
+    {"SetDiskState dead", "gave the disk {} up as dead"},
+    {"UndrainDisk", "stopped draining the disk {}"},
+};
+
 // Empty if the table has none.
 std::string_view words_in(std::span<const NamedWords> table, const Text& name) {
     const auto found = std::ranges::find(table, name.value_or(""), &NamedWords::name);
@@ -231,9 +242,34 @@ Sentence deed_of_restore(const AuditRecord& record) {
                {what, as_name(record.subject), changed});
 }
 
+// Empty for other records.
+Sentence deed_on_disk(const AuditRecord& record) {
+    const std::string operation = record.operation.value_or("");
+    if (!operation.contains("Disk")) return {};
+    if (operation == "PutDisks") {
+        return say(
+            record.value ? "noted disks of the node {}: {}" : "noted the disks of the node {}",
+            {in_quotes(record.subject), as_name(record.value)});
+    }
+    const Text path = asked_in(record, {"path"});
+    if (operation == "AddDisk") return say("added a disk at {}", {in_quotes(path)});
+    const Text disk =
+        record.subject.value_or("").contains('/') ? record.subject : asked_in(record, {"disk"});
+    if (!disk) return {};
+    if (operation == "ReplaceDisk") {
+        return say(
+            path ? "began to replace the disk {} by one at {}" : "began to replace the disk {}",
+            {in_quotes(disk), in_quotes(path)});
+    }
+    const std::string_view words =
+        words_in(kDiskWords, operation + " " + record.value.value_or(""));
+    return say(words.empty() ? words_in(kDiskWords, operation) : words, {in_quotes(disk)});
+}
+
 // Also for a kind of a later release.
 Sentence deed_in_general(const AuditRecord& record) {
     if (record.operation == "RaiseLevel") return say("went to level {}", {as_name(record.value)});
+    if (Sentence deed = deed_on_disk(record); !deed.empty()) return deed;
     Text about = record.subject;
     if (!about && !record.bucket) about = asked_in(record, {"name", "node", "bucket"});
     if (record.operation == "SetSetting") {

@@ -51,6 +51,7 @@ Overview::Traffic traffic_in(const Activity& activity) {
 std::string node_state_in(const Activity& own, bool leads) {
     if (own.level("hamster_ready").value_or(1) == 0) return "not ready";
     if (own.level("hamster_store_full").value_or(0) > 0) return "full";
+    if (own.level("hamster_node_disk_down").value_or(0) > 0) return "disk down";
     if (own.level("hamster_disk_degraded").value_or(0) > 0) return "degraded";
     if (own.level("hamster_overloaded").value_or(0) > 0) return "overloaded";
     return leads ? "leader" : "ready";

@@ -21,17 +21,23 @@ std::string amount_text(const admin::StoredAmount& amount) {
 }
 
 SurvivalRow survival_row(std::string name, admin::DomainDurability domain) {
+    for (std::size_t i = kSurvivalColumns; i < domain.survives.size(); ++i) {
+        domain.survives[kSurvivalColumns - 1].objects += domain.survives[i].objects;
+        domain.survives[kSurvivalColumns - 1].bytes += domain.survives[i].bytes;
+    }
     domain.survives.resize(kSurvivalColumns);
     return {std::move(name), amount_text(domain.survives[0]), amount_text(domain.survives[1]),
             amount_text(domain.survives[2]), std::to_string(domain.planned)};
 }
 
-std::string survival_table(const admin::DurabilityCounts& counts, bool has_zones) {
+std::string survival_table(const admin::DurabilityCounts& counts, bool is_alone, bool has_zones) {
     std::vector<SurvivalRow> rows{
         {"SURVIVES THE LOSS OF", "NO MORE", "1 MORE", "2 OR MORE", "PLANNED"},
         survival_row("nodes", counts.nodes),
         survival_row("hosts", counts.hosts)};
     if (has_zones) rows.push_back(survival_row("zones", counts.zones));
+    if (is_alone) rows.resize(1);
+    if (counts.disks) rows.insert(rows.begin() + 1, survival_row("disks", *counts.disks));
     std::array<std::size_t, kSurvivalColumns + 1> widths{};
     for (const SurvivalRow& row : rows) {
         for (std::size_t i = 0; i < widths.size(); ++i) {
@@ -53,31 +59,32 @@ std::string tolerance_text(const admin::LeaderView& cluster, bool has_zones) {
     if (!cluster.layout || !cluster.layout->tolerates) return {};
     const admin::Tolerance& tolerates = *cluster.layout->tolerates;
     return fmt::format(
-        "Objects of the present profile survive the loss of so many more: nodes {}, hosts {}{}\n",
-        tolerates.nodes, tolerates.hosts,
-        has_zones ? fmt::format(", zones {}", tolerates.zones) : "");
+        "Objects of the present profile survive the loss of so many more: {}nodes {}, hosts {}{}\n",
+        tolerates.disks ? fmt::format("disks {}, ", *tolerates.disks) : "", tolerates.nodes,
+        tolerates.hosts, has_zones ? fmt::format(", zones {}", tolerates.zones) : "");
 }
 
 }  // namespace
 
 std::string durability_text(const admin::LeaderView& cluster) {
     const bool is_alone = cluster.members.size() == 1;
+    const bool has_one_disk = is_alone && !cluster.members[0].has_several_disks();
     const bool has_zones =
         std::ranges::any_of(cluster.members, [](const auto& one) { return !one.zone.empty(); });
     const admin::DurabilityStatus status = cluster.durability.value_or(admin::DurabilityStatus{});
     if (!status.counts) {
-        if (is_alone) return {};
+        if (has_one_disk) return {};
         return tolerance_text(cluster, has_zones) +
                (status.unknown ? fmt::format("What survives is not known: {}\n", *status.unknown)
                                : "");
     }
     const admin::DurabilityCounts& counts = *status.counts;
-    std::string out = is_alone ? "" : survival_table(counts, has_zones);
+    std::string out = has_one_disk ? "" : survival_table(counts, is_alone, has_zones);
     if (counts.unreadable.objects > 0) {
         out += fmt::format("Cannot be read now: {}{}\n", counts.worst_case ? "up to " : "",
                            amount_text(counts.unreadable));
     }
-    if (counts.worst_case && !is_alone) {
+    if (counts.worst_case && !has_one_disk) {
         out +=
             "This is the worst case: shards that are moving or being restored may be there "
             "already\n";

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <string>
 
 #include "base/units.h"
 #include "cli/text/backup_text.h"
+#include "objects/shape.h"
 
 namespace hamster::cli {
 
@@ -22,9 +24,12 @@ std::string describe(const admin::ProfileInfo& info, std::string_view which = "o
                        info.survives.value_or("?"));
 }
 
-std::string small_of(const std::string& profile) {
-    const std::size_t plus = profile.find('+');
-    return plus == std::string::npos ? profile : "1" + profile.substr(plus);
+erasure::Profile geometry_in(const std::string& text) {
+    erasure::Profile geometry{1, 0};
+    const char* const end = text.data() + text.size();
+    const char* const plus = std::from_chars(text.data(), end, geometry.k).ptr;
+    if (plus != end) (void)std::from_chars(plus + 1, end, geometry.m);
+    return geometry;
 }
 
 // Blobs that have the geometry of another profile; garbage among them.
@@ -32,7 +37,7 @@ std::string stored_text(const admin::LayoutStatus& layout) {
     const std::string& profile = layout.current.profile;
     std::string out;
     for (const admin::StoredInProfile& stored : layout.stored) {
-        if (stored.profile == profile || stored.profile == small_of(profile)) continue;
+        if (objects::is_of_profile(geometry_in(stored.profile), geometry_in(profile))) continue;
         out += fmt::format("{}{} as {}", out.empty() ? "" : ", ", base::bytes_text(stored.bytes),
                            stored.profile);
     }
@@ -43,12 +48,13 @@ std::string unused_text(const admin::LayoutStatus& layout) {
     std::string nodes;
     for (const admin::UnusedCapacity& unused : layout.unused) {
         nodes += fmt::format("{}{} of {}", nodes.empty() ? "" : ", ",
-                             base::bytes_text(unused.bytes), unused.node);
+                             base::bytes_text(unused.bytes), unused.disk.value_or(unused.node));
     }
     return fmt::format(
-        "Unequal sizes: {} of objects fit; {} cannot be filled until the smaller nodes, hosts or "
+        "Unequal sizes: {} of objects fit; {} cannot be filled until the smaller {}, hosts or "
         "zones grow\n",
-        base::bytes_text(layout.current.usable_bytes.value_or(0)), nodes);
+        base::bytes_text(layout.current.usable_bytes.value_or(0)), nodes,
+        layout.tolerates && layout.tolerates->disks ? "disks" : "nodes");
 }
 
 std::string reencode_text(const admin::ReencodeStatus& reencode) {
@@ -143,9 +149,12 @@ std::string layout_text(const admin::LayoutStatus& layout) {
 std::string question_text(const admin::Drain& answer) {
     if (!answer.question) return {};
     const admin::DrainQuestion& question = *answer.question;
-    std::string out = fmt::format("Without {}, objects have {}.\n  now   {}\n  then  {}\n",
-                                  answer.node, count_text(answer.nodes_left, "node"),
-                                  describe(question.now), describe(question.then));
+    const std::string left = question.disks_left ? count_text(*question.disks_left, "disk")
+                                                 : count_text(answer.nodes_left, "node");
+    std::string out =
+        fmt::format("Without {}, objects have {}.\n  now   {}\n  then  {}\n", answer.node, left,
+                    describe(question.now), describe(question.then));
+    if (question.warning) out += fmt::format("Warning: {}.\n", *question.warning);
     if (question.bytes_to_store_anew > 0) {
         out += fmt::format("{} are stored anew for that before {} gives its shards away.\n",
                            base::bytes_text(question.bytes_to_store_anew), answer.node);

@@ -195,16 +195,20 @@ constexpr std::string_view kOptimizeLesson =
     "the "
     "command, the cluster goes on with the work; run\nit again to see the progress.\n";
 constexpr std::string_view kSetProfileLesson =
-    "PROFILE is k+m: k data shards and m parity shards, each on another node. `auto` follows the "
-    "number of nodes:\n"
-    "  1+0  1 node    100 % of the capacity is usable, no node may be lost\n"
-    "  1+1  2 nodes    50 %, any 1 node\n"
-    "  2+1  3 nodes    67 %, any 1 node\n"
-    "  3+2  5 nodes    60 %, any 2 nodes\n"
-    "  4+2  6 nodes    67 %, any 2 nodes\n"
+    "PROFILE is k+m: k data shards and m parity shards, each on another disk. `auto` follows\n"
+    "the disks and hosts that there are; `hamster plan` says what it would choose.\n"
+    "  1+0   1 disk    100 % of the capacity is usable, no disk may be lost\n"
+    "  1+1   2 disks    50 %, any 1 disk\n"
+    "  2+1   3 disks    67 %, any 1 disk\n"
+    "  2+2   4 disks    50 %, any 2 disks\n"
+    "  3+2   5 disks    60 %, any 2 disks\n"
+    "  4+2   6 disks    67 %, any 2 disks\n"
+    "  6+2   8 disks    75 %, any 2 disks\n"
+    "  6+3   9 disks    67 %, any 3 disks\n"
+    "  8+3  11 disks    73 %, any 3 disks\n"
     "The profile is for new objects; `hamster optimize` stores the others again. A profile that "
     "you "
-    "chose stays\nwhen nodes are added. A node that it needs cannot be drained or removed.\n";
+    "chose stays\nwhen disks are added. A disk that it needs cannot be drained or removed.\n";
 
 constexpr Verb kLayoutVerbs[] = {
     {"drain", "NODE", "Move all shards off a node, to remove it", kDrainFlags, run_drain,

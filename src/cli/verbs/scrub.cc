@@ -31,6 +31,19 @@ std::string outcome_text(const admin::NodeStatus& status) {
     return text;
 }
 
+// Empty: all disks of the node that was asked are in use, or hold nothing.
+std::string unread_disks_in(const admin::Status& status) {
+    if (!status.cluster || !status.cluster->view) return {};
+    std::string names;
+    for (const admin::MemberStatus& member : status.cluster->view->members) {
+        if (member.node_id != status.here.node_id || !member.has_several_disks()) continue;
+        for (const admin::DiskStatus& disk : member.disks) {
+            if (disk.is_out() && !disk.is_empty()) names += (names.empty() ? "" : ", ") + disk.disk;
+        }
+    }
+    return names;
+}
+
 int run_scrub(const Args& args, Terminal& terminal) {
     const auto begun = ask(args, admin::start_scrub);
     if (!begun) return report_failure(terminal, begun.error());
@@ -39,11 +52,13 @@ int run_scrub(const Args& args, Terminal& terminal) {
                     "The scrub has begun: `hamster jobs` shows how far it is.");
     }
     std::uint64_t seen_uptime = 0;
+    std::string unread;
     const auto done =
         watch<admin::NodeStatus>(terminal, [&](ProgressLine& line) -> Look<admin::NodeStatus> {
             TRY_ASSIGN(const auto status, ask(args, admin::get_status));
             if (status.here.uptime_seconds < seen_uptime) return status.here;
             seen_uptime = status.here.uptime_seconds;
+            unread = unread_disks_in(status);
             if (status.here.scrub_passes >= begun->scrub_passes) return status.here;
             const std::string& damage = status.here.contradictions.detail;
             if (damage.starts_with("the shard index is damaged")) return status.here;
@@ -59,6 +74,12 @@ int run_scrub(const Args& args, Terminal& terminal) {
         return report_failure(
             terminal, {Code::kCorrupt, "not everything was read: " + done->contradictions.detail});
     }
+    if (!unread.empty()) {
+        return report_error(
+            terminal, {Code::kIo, fmt::format("not everything was read, because disks are down: "
+                                              "{}. Damaged shards found since the node started: {}",
+                                              unread, done->scrub_damaged_shards)});
+    }
     return show(args, terminal, json::object{{"damaged_shards", done->scrub_damaged_shards}},
                 outcome_text(*done));
 }
@@ -66,7 +87,7 @@ int run_scrub(const Args& args, Terminal& terminal) {
 constexpr Flag kScrubFlags[] = {kAskedNode, kNoWait, kJson};
 constexpr std::string_view kScrubLesson =
     "Reads and verifies every shard of this node. Damaged shards are restored from the other "
-    "nodes. Each node\ndoes this by itself once a week. Use this command when you do not trust a "
+    "disks. Each node\ndoes this by itself once a week. Use this command when you do not trust a "
     "disk: it reads faster.\n";
 
 constexpr Verb kScrubVerbs[] = {

@@ -17,6 +17,7 @@
 #include "cli/control_client.h"
 #include "cli/remote/guarded_output.h"
 #include "cli/text/alarm_text.h"
+#include "cli/text/disk_text.h"
 #include "cli/text/durability_text.h"
 #include "cli/text/layout_text.h"
 #include "cli/text/level_text.h"
@@ -54,6 +55,7 @@ std::string problem_of(const admin::MemberStatus& member) {
                             : "silent for " + base::duration_text(silent / 1000)) +
                (leaving.empty() ? "" : "; " + leaving);
     }
+    if (const auto down = down_disks_text(member); !down.empty()) return "works without " + down;
     if (member.full) return full_text(member);
     if (member.vitals && member.vitals->set_back.starts_with("lacks")) {
         return "was set back in time, and catches up";
@@ -100,6 +102,7 @@ void show_members(const std::vector<admin::MemberStatus>& members, Terminal& ter
 
 void show_cluster(const admin::LeaderView& cluster, Terminal& terminal) {
     show_members(cluster.members, terminal);
+    terminal.out << disks_in_status_text(cluster);
     terminal.out << durability_text(cluster);
     if (cluster.layout) terminal.out << layout_text(*cluster.layout);
     terminal.out << level_text(cluster.upgrade);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -97,6 +98,7 @@ struct MirrorStatus {
     std::string trouble{};
     std::string fast_dir{};
     std::string fast_dir_trouble{};
+    std::map<std::string, std::string> unused_paths{};  // with the reasons
     Fields fields() {
         return {{"wanted", &wanted},
                 {"current", &current},
@@ -104,8 +106,28 @@ struct MirrorStatus {
                 {"starts_without", &starts_without},
                 {"trouble", &trouble},
                 {"fast_dir", &fast_dir},
-                {"fast_dir_trouble", &fast_dir_trouble}};
+                {"fast_dir_trouble", &fast_dir_trouble},
+                {"unused_paths", &unused_paths}};
     }
 };
+
+MirrorStatus mirror_status(const proto::MirrorHealth& told);
+
+// "n1/d3"; also for the only disk of a node.
+std::string name_of_disk(std::string_view node, std::uint32_t number);
+bool is_out_of_use(const proto::DiskHealth& disk);
+
+// By number. Without what only the leader knows of the member, no disk counts as empty.
+std::vector<DiskStatus> disk_statuses(const proto::ClusterStatus::Member& member);
+// `own` is what a node sees now. It gets its part in the layout from what the leader has said.
+std::vector<DiskStatus> with_places(std::vector<DiskStatus> own,
+                                    const std::vector<DiskStatus>& of_leader);
+
+// "n1/d3 (/mnt/disk3, /dev/sdd, serial ZX31)"
+std::string whereabouts_text(const DiskStatus& disk);
+// What becomes of the shards of a disk that is down or leaves. Empty: nothing is known.
+std::string fate_text(const DiskStatus& disk);
+// One for each device that several of these disks lie on.
+std::vector<std::string> shared_device_notes(const std::vector<DiskStatus>& disks);
 
 }  // namespace hamster::admin

@@ -41,7 +41,7 @@ struct DiskList {
         return {{"nodes", &nodes}, {"layout", &layout, kOrNull}, {"incomplete", &incomplete}};
     }
 };
-// POST /v1/disks. Here an empty `node` means all.
+// Here an empty `node` means all.
 runtime::Task<Result<DiskList>> list_disks(WholeCall* call, DisksRequest request);
 
 // An empty directory that can become a disk.
@@ -64,7 +64,6 @@ struct FreePaths {
     std::vector<FreePath> paths{};
     Fields fields() { return {{"node", &node}, {"paths", &paths}}; }
 };
-// POST /v1/disks/free
 runtime::Task<Result<FreePaths>> list_free_paths(DiskCall* node, DisksRequest request);
 
 struct AddDiskRequest {
@@ -93,7 +92,7 @@ struct AddedDisk {
                 {"replaces", &replaces}, {"unnamed", &unnamed}};
     }
 };
-// POST /v1/disks/add. Only the control socket of the node itself may name any path: free_paths.h.
+// Only the control socket of the node itself may name any path: free_paths.h.
 runtime::Task<Result<AddedDisk>> add_disk(DiskCall* node, AddDiskRequest request);
 
 struct ReplaceDiskRequest {
@@ -109,7 +108,7 @@ struct ReplaceDiskRequest {
                 {"same_device", &same_device, kNeedsSocket}};
     }
 };
-// POST /v1/disks/replace. The old disk is removed by itself when it is empty.
+// The old disk is removed by itself when it is empty.
 runtime::Task<Result<AddedDisk>> replace_disk(DiskCall* node, ReplaceDiskRequest request);
 
 struct DrainDiskRequest {
@@ -130,7 +129,6 @@ struct DiskDrain {
                 {"question", &question}};
     }
 };
-// POST /v1/disks/drain
 runtime::Task<Result<DiskDrain>> drain_disk(DiskCall* node, DrainDiskRequest request);
 
 struct DiskRequest {
@@ -138,7 +136,6 @@ struct DiskRequest {
     std::string disk{};
     Fields fields() { return {{"node", &node}, {"disk", &disk, kRequired}}; }
 };
-// POST /v1/disks/undrain
 runtime::Task<Result<DiskDrain>> undrain_disk(DiskCall* node, DiskRequest request);
 
 struct RemoveDiskRequest {
@@ -167,7 +164,19 @@ struct DiskRemoval {
                 {"question", &question}};
     }
 };
-// POST /v1/disks/remove
 runtime::Task<Result<DiskRemoval>> remove_disk(DiskCall* node, RemoveDiskRequest request);
+
+struct AcceptDiskRequest {
+    std::string disk{};  // empty: the only one of this node
+    Fields fields() { return {{"disk", &disk, kIfSet}}; }
+};
+struct AcceptedDisk {
+    std::string node{};
+    std::string was_degraded{};  // why; empty: it was not
+    std::optional<std::string> disk{};
+    Fields fields() { return {{"node", &node}, {"was_degraded", &was_degraded}, {"disk", &disk}}; }
+};
+// The operator overrules the node's verdict on a disk.
+runtime::Task<Result<AcceptedDisk>> accept_disk(DiskCall* node, AcceptDiskRequest request);
 
 }  // namespace hamster::admin

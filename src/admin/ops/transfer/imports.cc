@@ -398,17 +398,20 @@ std::optional<ImportRoom> room_for_import(const ClusterStatus& status, const Imp
     const std::uint64_t percent = profile ? placement::efficiency_percent(*profile) : 0;
     std::vector<std::uint64_t> disks;
     for (const MemberStatus& member : view.members) {
-        if (member.leaving || member.state == "down" || !member.disk_free_bytes) continue;
-        const std::uint64_t free = *member.disk_free_bytes;
-        const std::uint64_t kept = shards::kept_free_of(member.disk_total_bytes.value_or(0));
-        disks.push_back(free - std::min(free, kept));
+        for (const DiskStatus& disk : member.disks) {
+            if (disk.state != "active" || !disk.free_bytes) continue;
+            const std::uint64_t kept = shards::kept_free_of(disk.total_bytes.value_or(0));
+            // Directories on one device may share its free space.
+            disks.push_back((*disk.free_bytes - std::min(*disk.free_bytes, kept)) /
+                            (disk.same_device_as.size() + 1));
+        }
     }
     if (percent == 0 || disks.empty()) return std::nullopt;
     const std::uint64_t left =
         std::min(counts.new_bytes() - std::min(counts.new_bytes(), counts.copied_bytes()),
                  std::numeric_limits<std::uint64_t>::max() / 100);
     ImportRoom room{.needed_bytes = left * 100 / percent, .profile = layout.current.profile};
-    // No node holds two shards of one object, so a large disk cannot make up for small ones.
+    // No disk holds two shards of one object, so a large disk cannot make up for small ones.
     const std::uint64_t width = std::clamp<std::uint64_t>(layout.width, 1, disks.size());
     std::uint64_t usable = 0;
     for (const std::uint64_t free : disks) {

@@ -1,0 +1,92 @@
+#include "admin/alarms/disk_alarms.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/units.h"
+
+namespace hamster::admin {
+
+namespace {
+
+std::string disk_down_text(const DiskStatus& disk) {
+    const std::string_view what = disk.health == "hangs"     ? "hangs"
+                                  : disk.health == "missing" ? "is missing"
+                                                             : "has failed";
+    const std::string fate = fate_text(disk);
+    return fmt::format("disk {} {}{}{}", whereabouts_text(disk), what,
+                       disk.reason.empty() ? "" : ": " + disk.reason,
+                       fate.empty() ? "" : "; " + fate);
+}
+
+void raise_for_mirrors(const MemberStatus& member, const MirrorStatus& mirrors, Alarms* alarms) {
+    if (mirrors.current < mirrors.wanted && !mirrors.trouble.empty()) {
+        alarms->raise(AlarmId::kMirrorsLacking, member.node,
+                      fmt::format("{} has its metadata on {} instead of {}: {}", member.node,
+                                  base::count_text(mirrors.current, "disk"), mirrors.wanted,
+                                  mirrors.trouble));
+    }
+    if (!mirrors.fast_dir_trouble.empty()) {
+        alarms->raise(AlarmId::kFastDirFailed, member.node,
+                      fmt::format("{} works without its fast directory {}: {}", member.node,
+                                  mirrors.fast_dir, mirrors.fast_dir_trouble));
+    }
+    for (const auto& [path, why] : mirrors.unused_paths) {
+        // The disk that is missed there has the alarm.
+        if (std::ranges::count(member.disks, path, &DiskStatus::path) > 0) continue;
+        alarms->raise(AlarmId::kPathUnused, member.node,
+                      fmt::format("{} does not use {}: {}", member.node, path, why));
+    }
+}
+
+}  // namespace
+
+void raise_for_disks(const MemberStatus& member, Alarms* alarms) {
+    if (member.mirrors) raise_for_mirrors(member, *member.mirrors, alarms);
+    if (!member.has_several_disks()) return;
+    for (const DiskStatus& disk : member.disks) {
+        if (disk.is_out()) alarms->raise(AlarmId::kDiskDown, disk.disk, disk_down_text(disk));
+        if (disk.health != "degraded") continue;
+        alarms->raise(AlarmId::kDiskDying, disk.disk,
+                      fmt::format("disk {} is degraded: {}", whereabouts_text(disk), disk.reason));
+    }
+}
+
+std::string fullest_disk_text(const MemberStatus& member) {
+    const DiskStatus* fullest = nullptr;
+    std::size_t count = 0;
+    for (const DiskStatus& disk : member.disks) {
+        const std::uint64_t least = disk.total_bytes.value_or(0) / 100 * kNearlyFullFreePercent;
+        if (disk.state != "active" || (!disk.full && disk.free_bytes.value_or(0) >= least))
+            continue;
+        ++count;
+        if (fullest == nullptr || disk.free_bytes < fullest->free_bytes) fullest = &disk;
+    }
+    if (fullest == nullptr) return {};
+    return fmt::format(
+        "disk {} has {} of {} free{}{}", whereabouts_text(*fullest),
+        base::bytes_text(fullest->free_bytes.value_or(0)),
+        base::bytes_text(fullest->total_bytes.value_or(0)),
+        fullest->full ? ", and takes no new data" : "",
+        count > 1 ? fmt::format("; {} disks of {} are nearly full", count, member.node) : "");
+}
+
+std::string unsettled_disk_text(const MemberStatus& member) {
+    if (!member.has_several_disks()) return {};
+    for (const DiskStatus& disk : member.disks) {
+        if (disk.is_out()) continue;
+        if (disk.health == "opening") return fmt::format("disk {} is being opened", disk.disk);
+        if (disk.health == "unknown" || disk.state == "joining" || disk.state == "dead") {
+            return fmt::format("disk {} is not in use yet", disk.disk);
+        }
+    }
+    const MirrorStatus mirrors = member.mirrors.value_or(MirrorStatus{});
+    const bool has_all = mirrors.current >= mirrors.wanted;
+    if (has_all && !mirrors.trouble.empty())
+        return fmt::format("on {}: {}", member.node, mirrors.trouble);
+    if (has_all || !mirrors.trouble.empty()) return {};
+    return member.node + " is copying its metadata to another disk";
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,255 @@
+#include "admin/ops/disks/disk_status.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+
+#include "base/node_names.h"
+#include "meta/schema/disks.h"
+
+namespace hamster::admin {
+
+namespace {
+
+std::string_view disk_health_word(proto::DiskHealth::State state) {
+    switch (state) {
+        case proto::DiskHealth::WORKS:
+            return "ok";
+        case proto::DiskHealth::DEGRADED:
+            return "degraded";
+        case proto::DiskHealth::HANGS:
+            return "hangs";
+        case proto::DiskHealth::FAILED:
+            return "failed";
+        case proto::DiskHealth::MISSING:
+            return "missing";
+        case proto::DiskHealth::OPENING:
+            return "opening";
+        default:
+            return "unknown";
+    }
+}
+
+// What `disk` does not say stays: a dead device has no serial number any more.
+void add_whereabouts(const proto::Disk& disk, DiskStatus* out) {
+    out->disk_id = meta::disk_id_of(disk).hex();
+    if (!disk.path().empty()) out->path = disk.path();
+    if (!disk.device().empty()) out->device = disk.device();
+    if (!disk.serial().empty()) out->serial = disk.serial();
+    if (out->capacity_bytes == 0) out->capacity_bytes = disk.capacity_bytes();
+}
+
+void add_disk_health(const proto::DiskHealth& told, DiskStatus* out) {
+    add_whereabouts(told.disk(), out);
+    out->model = told.model();
+    out->rotational = told.is_rotational();
+    out->health = disk_health_word(told.state());
+    out->reason = told.reason();
+    out->out_seconds = told.out_s();
+    out->waits_for = told.rebuild_waits_for();
+    out->mirror = told.is_mirror();
+    out->has_store = told.has_store();
+    out->unnamed = told.is_unnamed();
+    if (out->is_out()) return;
+    out->full = told.is_full();
+    if (told.total_bytes() > 0) {
+        out->free_bytes = told.free_bytes();
+        out->total_bytes = told.total_bytes();
+    }
+    const proto::Repair& repair = told.repair();
+    if (repair.has_held()) out->stored_bytes = repair.held().bytes();
+    for (const auto* const some : {&repair.missing(), &repair.moving(), &repair.damaged()}) {
+        out->shards_to_come += some->blobs();
+        out->bytes_to_come += some->bytes();
+    }
+    out->scrub_percent = repair.scrub_percent();
+}
+
+// What a node with one disk says of itself.
+proto::DiskHealth health_of_only_disk(const proto::Health& health, const proto::Disk& disk) {
+    proto::DiskHealth one;
+    *one.mutable_disk() = disk;
+    one.set_reason(health.disk_degraded());
+    if (!one.reason().empty()) one.set_state(proto::DiskHealth::DEGRADED);
+    if (const std::string& refusal = health.refusal();
+        !refusal.empty() && !refusal.ends_with("full")) {
+        one.set_state(refusal.ends_with("hangs") ? proto::DiskHealth::HANGS
+                                                 : proto::DiskHealth::FAILED);
+        one.set_reason(refusal);
+    }
+    one.set_free_bytes(health.disk_free_bytes());
+    one.set_total_bytes(health.disk_total_bytes());
+    one.set_is_full(health.full());
+    one.set_has_store(true);
+    *one.mutable_repair() = health.repair();
+    return one;
+}
+
+// Nullopt: the leader has not said.
+std::optional<proto::DiskPlaces> places_of_disk(const proto::ClusterStatus::Member& member,
+                                                const proto::Disk& disk) {
+    for (const proto::DiskPlaces& places : member.disks()) {
+        if (places.disk_id() == disk.disk_id()) return places;
+    }
+    if (!member.node().disks().empty() || member.role() == proto::ClusterStatus::Member::NONE) {
+        return std::nullopt;
+    }
+    proto::DiskPlaces all;
+    all.set_slots(member.slots());
+    all.set_slots_owed(member.slots_owed());
+    all.set_blobs(member.blobs());
+    return all;
+}
+
+void add_part_in_layout(const proto::ClusterStatus::Member& member, const proto::Disk& row,
+                        DiskStatus* out) {
+    const proto::Node& node = member.node();
+    if (const proto::Disk* const heir = meta::replacement_of(node, row)) {
+        out->replaced_by = name_of_disk(node.name(), heir->number());
+    }
+    for (const proto::Disk& other : node.disks()) {
+        if (other.disk_id() == row.replaces())
+            out->replaces = name_of_disk(node.name(), other.number());
+    }
+    const bool leaves = meta::is_leaving(node, row);
+    const bool is_given_up = row.state() == proto::Disk::DEAD || (leaves && out->is_out());
+    if (is_given_up) out->waits_for.clear();
+    const auto places = places_of_disk(member, row);
+    if (places) {
+        out->slots = places->slots();
+        out->slots_owed = places->slots_owed();
+        out->blobs = places->blobs();
+        const std::string& why = places->needed().empty() ? places->hindrance() : places->needed();
+        if (!why.empty()) out->waits_for = base::with_node_names(why);
+    }
+    const bool is_empty =
+        places && out->slots + out->slots_owed + out->blobs == 0 && places->needed().empty();
+    if (!is_given_up) {
+        out->state = !leaves ? "active" : is_empty ? "drained" : "draining";
+    } else if (is_empty) {
+        out->state = "rebuilt";
+    } else {
+        out->state = leaves || (places && out->slots == 0) ? "rebuilding" : "dead";
+    }
+}
+
+}  // namespace
+
+std::string name_of_disk(std::string_view node, std::uint32_t number) {
+    return fmt::format("{}/d{}", node, number);
+}
+
+bool is_out_of_use(const proto::DiskHealth& disk) {
+    return disk.state() == proto::DiskHealth::HANGS || disk.state() == proto::DiskHealth::FAILED ||
+           disk.state() == proto::DiskHealth::MISSING;
+}
+
+std::vector<DiskStatus> disk_statuses(const proto::ClusterStatus::Member& member) {
+    const proto::Node& node = member.node();
+    const proto::Health& health = member.health();
+    const std::vector<proto::Disk> rows = meta::disks_of(node);
+    std::map<std::uint32_t, DiskStatus> by_number;
+    std::map<std::uint32_t, std::uint32_t> shares_with;
+    for (const proto::Disk& row : rows) {
+        by_number[row.number()].health = "unknown";
+        add_whereabouts(row, &by_number[row.number()]);
+        shares_with[row.number()] = row.shares_with();
+    }
+    const bool is_heard = member.is_reachable() && !health.version().empty();
+    if (is_heard && health.disks().empty() && rows.size() == 1) {
+        add_disk_health(health_of_only_disk(health, rows[0]), &by_number[rows[0].number()]);
+    }
+    for (const proto::DiskHealth& told : health.disks()) {
+        const std::uint32_t number = told.disk().number();
+        const bool is_removed = !by_number.contains(number) && number <= node.last_disk_number();
+        if (!is_heard || is_removed) continue;
+        add_disk_health(told, &by_number[number]);
+        by_number[number].state = "joining";
+        shares_with[number] = told.disk().shares_with();
+    }
+    for (const proto::Disk& row : rows) add_part_in_layout(member, row, &by_number[row.number()]);
+    std::vector<DiskStatus> all;
+    all.reserve(by_number.size());
+    for (auto& [number, disk] : by_number) {
+        disk.disk = name_of_disk(node.name(), number);
+        const std::uint32_t own = shares_with[number];
+        for (const auto& [other, device] : shares_with) {
+            if (own == 0 || other == number || device != own) continue;
+            disk.same_device_as.push_back(name_of_disk(node.name(), other));
+        }
+        all.push_back(std::move(disk));
+    }
+    return all;
+}
+
+std::vector<DiskStatus> with_places(std::vector<DiskStatus> own,
+                                    const std::vector<DiskStatus>& of_leader) {
+    for (DiskStatus& disk : own) {
+        const auto told = std::ranges::find(of_leader, disk.disk_id, &DiskStatus::disk_id);
+        if (told == of_leader.end()) continue;
+        disk.state = told->state;
+        if (!told->waits_for.empty()) disk.waits_for = told->waits_for;
+        disk.unused_bytes = told->unused_bytes;
+        disk.slots = told->slots;
+        disk.slots_owed = told->slots_owed;
+        disk.blobs = told->blobs;
+        disk.replaces = told->replaces;
+        disk.replaced_by = told->replaced_by;
+    }
+    return own;
+}
+
+MirrorStatus mirror_status(const proto::MirrorHealth& told) {
+    MirrorStatus out{.wanted = told.wanted(),
+                     .current = told.current(),
+                     .survives = told.survives(),
+                     .starts_without = told.starts_without(),
+                     .trouble = told.trouble(),
+                     .fast_dir = told.fast_dir(),
+                     .fast_dir_trouble = told.fast_dir_trouble()};
+    for (const proto::Pair& path : told.unused_paths())
+        out.unused_paths[path.name()] = path.value();
+    return out;
+}
+
+std::string whereabouts_text(const DiskStatus& disk) {
+    std::vector<std::string> facts{disk.path, disk.device,
+                                   disk.serial.empty() ? "" : "serial " + disk.serial};
+    std::erase(facts, "");
+    return facts.empty() ? disk.disk : fmt::format("{} ({})", disk.disk, fmt::join(facts, ", "));
+}
+
+std::string fate_text(const DiskStatus& disk) {
+    if (disk.is_empty()) return "its shards are on other disks now, and it can be removed";
+    std::vector<std::string> parts;
+    if (!disk.replaced_by.empty()) {
+        parts.push_back(disk.replaced_by + " is replacing it");
+    } else if (disk.state == "rebuilding" && disk.slots == 0) {
+        parts.emplace_back("its shards are being rebuilt on other disks");
+    }
+    if (!disk.waits_for.empty()) {
+        const bool is_next = disk.is_out() && parts.empty();
+        parts.push_back((is_next ? "not rebuilt yet: " : "waiting: ") + disk.waits_for);
+    }
+    return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+std::vector<std::string> shared_device_notes(const std::vector<DiskStatus>& disks) {
+    std::vector<std::string> notes;
+    std::vector<std::string> told;
+    for (const DiskStatus& disk : disks) {
+        if (disk.same_device_as.empty() || std::ranges::count(told, disk.disk) > 0) continue;
+        told.insert(told.end(), disk.same_device_as.begin(), disk.same_device_as.end());
+        const bool are_all = disk.same_device_as.size() + 1 == disks.size();
+        notes.push_back(
+            fmt::format("{}, {} are on one device{}: they fail together, and {}", disk.disk,
+                        fmt::join(disk.same_device_as, ", "),
+                        disk.device.empty() ? "" : " (" + disk.device + ")",
+                        are_all ? "protect against nothing" : "do not protect each other"));
+    }
+    return notes;
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,191 @@
+#include "admin/ops/disks/disks.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "admin/alarms/alarm_watch.h"
+#include "admin/backend.h"
+#include "admin/ops/cluster_status.h"
+#include "admin/ops/disks/disk_names.h"
+#include "admin/ops/disks/own_disks.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace {
+
+// A known member is found without a quorum, too.
+Task<Result<base::NodeId>> owner_named(ClusterCall* node, std::string name) {
+    if (name.empty()) co_return node->facts.node;
+    for (const auto& [id, member] : node->cluster->roster().nodes()) {
+        if (member.name() == name) co_return id;
+    }
+    co_return co_await find_member(node, std::move(name));
+}
+
+// A row that lists no disks has no path either, but this node knows its own.
+Result<NamedDisk> disk_known_here(const DiskCall& node, base::NodeId owner,
+                                  const std::string& typed) {
+    MemberRows members = node.cluster->roster().nodes();
+    const auto own = members.find(node.facts.node);
+    if (own != members.end() && own->second.disks().empty()) {
+        for (const proto::DiskHealth& one : node.disks->health())
+            *own->second.add_disks() = one.disk();
+    }
+    return disk_named(members, owner, typed);
+}
+
+// Knows of every disk that was added before the call.
+Task<Result<NamedDisk>> find_named_disk(DiskCall* node, std::string owner, std::string typed) {
+    const auto confirmed = co_await node->metadata->view();
+    CO_TRY(confirmed);
+    auto found = co_await owner_named(node, owner);
+    CO_TRY_ASSIGN(const base::NodeId id, found);
+    CO_TRY_ASSIGN(NamedDisk disk, disk_known_here(*node, id, typed));
+    if (!owner.empty() && disk.node != id) {
+        co_return fail(Code::kInvalid, fmt::format("{} is no disk of {}", disk.name, owner));
+    }
+    co_return disk;
+}
+
+Result<void> check_has_no_replacement(const cluster::Roster& roster, const NamedDisk& disk) {
+    const proto::Node* const member = roster.find(disk.node);
+    const auto row = member != nullptr ? meta::find_disk(*member, disk.id) : std::nullopt;
+    const proto::Disk* const heir = row ? meta::replacement_of(*member, *row) : nullptr;
+    if (heir == nullptr) return {};
+    return fail(Code::kPrecondition,
+                fmt::format("{} is replacing {} already: `hamster disk list` shows how far it is",
+                            name_of_disk(member->name(), heir->number()), disk.name));
+}
+
+}  // namespace
+
+Task<Result<DiskList>> list_disks(WholeCall* call, DisksRequest request) {
+    auto found = co_await owner_named(call, request.node);
+    CO_TRY_ASSIGN(const base::NodeId only, found);
+    ClusterStatus status = co_await cluster_status_for_alarms(call);
+    DiskList list{.incomplete = status.error.value_or("")};
+    if (!status.view && only != call->facts.node)
+        co_return fail(Code::kUnavailable, list.incomplete);
+    const MemberStatus self = call->whole->alarms->look_at_self();
+    LeaderView view = std::move(status.view).value_or(LeaderView{.members = {self}});
+    for (MemberStatus& member : view.members) {
+        if (!request.node.empty() && member.node_id != only.hex()) continue;
+        if (member.node_id == self.node_id) {
+            member.disks = with_places(self.disks, member.disks);
+            member.mirrors = self.mirrors;
+        }
+        list.nodes.push_back({member.node, member.host, !member.is_down(), std::move(member.disks),
+                              std::move(member.mirrors)});
+    }
+    list.layout = std::move(view.layout);
+    co_return list;
+}
+
+Task<Result<FreePaths>> list_free_paths(DiskCall* node, DisksRequest request) {
+    auto found = co_await owner_named(node, request.node);
+    CO_TRY(found);
+    DiskOrder order{.action = "free"};
+    auto outcome = co_await ask_owner(node, *found, std::move(order));
+    CO_TRY(outcome);
+    co_return std::move(outcome->free);
+}
+
+Task<Result<AddedDisk>> add_disk(DiskCall* node, AddDiskRequest request) {
+    auto found = co_await owner_named(node, request.node);
+    CO_TRY(found);
+    DiskOrder order{.action = "add",
+                    .path = request.path,
+                    .is_from_shell = request.caller == nullptr,
+                    .same_device = request.same_device};
+    auto outcome = co_await ask_owner(node, *found, std::move(order));
+    CO_TRY(outcome);
+    co_return std::move(outcome->added);
+}
+
+Task<Result<AddedDisk>> replace_disk(DiskCall* node, ReplaceDiskRequest request) {
+    auto found = co_await find_named_disk(node, request.node, request.disk);
+    CO_TRY_ASSIGN(const NamedDisk old, found);
+    CO_TRY(check_has_no_replacement(node->cluster->roster(), old));
+    DiskOrder order{.action = "add",
+                    .path = request.path.empty() ? old.path : request.path,
+                    .disk_id = old.id.hex(),
+                    .is_from_shell = request.caller == nullptr,
+                    .same_device = request.same_device};
+    auto outcome = co_await ask_owner(node, old.node, std::move(order));
+    CO_TRY(outcome);
+    co_return std::move(outcome->added);
+}
+
+Task<Result<DiskDrain>> drain_disk(DiskCall* node, DrainDiskRequest request) {
+    auto found = co_await find_named_disk(node, request.node, request.disk);
+    CO_TRY_ASSIGN(const NamedDisk disk, found);
+    auto drained =
+        co_await node->cluster->keeper().disks().drain(disk.id, request.agreed, node->changes());
+    CO_TRY_ASSIGN(const cluster::DrainPlan plan, drained);
+    DiskDrain answer{disk.name, disk.id.hex(), !plan.must_ask() || request.agreed};
+    if (answer.draining) co_return answer;
+    node->waive_record();
+    MemberRows then = node->cluster->roster().nodes();
+    for (auto& [id, member] : then) {
+        for (proto::Disk& row : *member.mutable_disks()) {
+            if (meta::disk_id_of(row) == disk.id) row.set_state(proto::Disk::DRAINING);
+        }
+    }
+    answer.question = drain_question(plan, node->cluster->roster().nodes(), then);
+    co_return answer;
+}
+
+Task<Result<DiskDrain>> undrain_disk(DiskCall* node, DiskRequest request) {
+    auto found = co_await find_named_disk(node, request.node, request.disk);
+    CO_TRY_ASSIGN(const NamedDisk disk, found);
+    const auto done = co_await node->cluster->keeper().disks().undrain(disk.id, node->changes());
+    CO_TRY(done);
+    co_return DiskDrain{disk.name, disk.id.hex()};
+}
+
+Task<Result<DiskRemoval>> remove_disk(DiskCall* node, RemoveDiskRequest request) {
+    auto found = co_await find_named_disk(node, request.node, request.disk);
+    CO_TRY_ASSIGN(const NamedDisk disk, found);
+    DiskRemoval answer{disk.name, disk.id.hex(), disk.path, true};
+    cluster::DiskVerbs& verbs = node->cluster->keeper().disks();
+    if (!request.lost) {
+        const auto removed = co_await verbs.remove(disk.id, node->changes());
+        CO_TRY(removed);
+        co_return answer;
+    }
+    auto asked = co_await verbs.remove_lost(disk.id, request.agreed, node->changes());
+    CO_TRY_ASSIGN(const cluster::NodeLoss loss, asked);
+    if (loss.is_removed) co_return answer;
+    node->waive_record();
+    answer.removed = false;
+    answer.question = LossQuestion{.slots = loss.slots, .blobs = loss.blobs};
+    if (!loss.needed.empty()) answer.question->needed = loss.needed;
+    co_return answer;
+}
+
+// It needs no quorum: the disk may be what the quorum lacks.
+Task<Result<AcceptedDisk>> accept_disk(DiskCall* node, AcceptDiskRequest request) {
+    const std::vector<proto::DiskHealth> own = node->disks->health();
+    base::NodeId owner = node->facts.node;
+    DiskOrder order{.action = "accept"};
+    if (!request.disk.empty()) {
+        CO_TRY_ASSIGN(const NamedDisk disk, disk_known_here(*node, owner, request.disk));
+        owner = disk.node;
+        order.disk_id = disk.id.hex();
+    } else if (own.size() == 1) {
+        order.disk_id = meta::disk_id_of(own[0].disk()).hex();
+    } else {
+        co_return fail(
+            Code::kInvalid,
+            fmt::format("{} has several disks: name one, as `hamster disk list` shows it",
+                        node->facts.name));
+    }
+    auto outcome = co_await ask_owner(node, owner, std::move(order));
+    CO_TRY(outcome);
+    co_return std::move(outcome->accepted);
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,34 @@
+// What only the node of a disk can do, and the request with which another member asks it for that.
+// The member that was asked first has checked the permission, and writes the record. Control loop.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "admin/ops/disks/disks.h"
+
+namespace hamster::admin {
+
+struct DiskOrder {
+    std::string action{};   // free, add or accept
+    std::string path{};     // to add
+    std::string disk_id{};  // to replace, or to accept
+    // These two are never sent: a shell on one machine gives no right to the files of another.
+    bool is_from_shell = false;
+    bool same_device = false;
+    Fields fields() { return {{"do", &action}, {"path", &path}, {"disk_id", &disk_id}}; }
+};
+// Only the part for the action is filled.
+struct DiskOutcome {
+    FreePaths free{};
+    AddedDisk added{};
+    AcceptedDisk accepted{};
+    Fields fields() { return {{"free", &free}, {"added", &added}, {"accepted", &accepted}}; }
+};
+
+// `owner` may be this node.
+runtime::Task<Result<DiskOutcome>> ask_owner(DiskCall* node, base::NodeId owner, DiskOrder order);
+// For cluster::kDisks.
+runtime::Task<Result<std::string>> answer_disks(Backend* node, std::string payload);
+
+}  // namespace hamster::admin

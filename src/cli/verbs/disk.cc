@@ -1,0 +1,295 @@
+// disk list, add, replace, drain, undrain and remove, and accept-disk: single disks of any member.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <ostream>
+#include <string>
+
+#include "admin/ops/disks/disks.h"
+#include "base/units.h"
+#include "cli/control_client.h"
+#include "cli/progress.h"
+#include "cli/question.h"
+#include "cli/text/disk_text.h"
+#include "cli/text/layout_text.h"
+#include "cli/text/shown_text.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli {
+
+namespace {
+
+std::string owner_in(const Args& args) { return args.value("node").value_or(""); }
+
+// The node has another working directory. Behind an endpoint it refuses a relative path.
+std::string path_for_node(const Args& args, const std::string& typed) {
+    if (args.endpoint || typed.empty() || typed.starts_with('/')) return typed;
+    std::error_code ignored;
+    return std::filesystem::absolute(typed, ignored).lexically_normal().string();
+}
+
+// Only with its dot is "./n1/d3" a path.
+std::string disk_in(const Args& args) {
+    const std::string typed = args.operands().empty() ? "" : args.operands()[0];
+    return typed.starts_with('.') ? path_for_node(args, typed) : typed;
+}
+
+// Null: it is not listed.
+const admin::DiskStatus* listed_disk(const admin::DiskList& list, const std::string& name) {
+    for (const admin::NodeDisks& node : list.nodes) {
+        const auto found = std::ranges::find(node.disks, name, &admin::DiskStatus::disk);
+        if (found != node.disks.end()) return &*found;
+    }
+    return nullptr;
+}
+
+std::string all_disk_work_text(const admin::DiskList& list) {
+    const auto reencode = list.layout ? list.layout->reencode : std::nullopt;
+    if (reencode && reencode->bytes_left) {
+        return "; objects are stored anew: " +
+               progress_text(reencode->bytes_at_start, *reencode->bytes_left);
+    }
+    std::uint64_t bytes = 0;
+    for (const admin::NodeDisks& node : list.nodes) {
+        for (const admin::DiskStatus& disk : node.disks) bytes += disk.bytes_to_come;
+    }
+    if (bytes > 0) return fmt::format("; {} to copy", base::bytes_text(bytes));
+    return list.layout && !list.layout->hindrance.empty() ? "; " + list.layout->hindrance : "";
+}
+
+// Until the disk is empty; with an `heir`, until it is removed.
+Result<void> wait_for_disk(const Args& args, Terminal& terminal, const std::string& name,
+                           const std::string& heir) {
+    // The outcome says why it will not get there. Empty: it has.
+    const auto look = [&](ProgressLine& line) -> Look<std::string> {
+        TRY_ASSIGN(const auto list, ask(args, admin::list_disks));
+        if (!list.incomplete.empty()) return fail(Code::kInvalid, list.incomplete);
+        const admin::DiskStatus* const disk = listed_disk(list, name);
+        if (disk == nullptr || (heir.empty() && disk->is_empty())) return "";
+        const admin::DiskStatus* const next = listed_disk(list, heir);
+        if (next != nullptr && next->is_out())
+            return fmt::format("the new disk {} is down: {}", heir, next->reason);
+        if (heir.empty() ? disk->state == "active" || disk->state == "dead"
+                         : disk->replaced_by.empty()) {
+            return name + " was told to stay meanwhile";
+        }
+        line.show(shown_text(
+            fmt::format("{}: {}{}", name, disk_work_text(*disk), all_disk_work_text(list))));
+        return std::nullopt;
+    };
+    TRY_ASSIGN(const std::string why_not, watch<std::string>(terminal, look));
+    if (why_not.empty()) return {};
+    return fail(Code::kPrecondition, why_not);
+}
+
+boost::json::value as_done(boost::json::value answer) {
+    answer.as_object()["done"] = true;
+    return answer;
+}
+
+int run_disk_list(const Args& args, Terminal& terminal) {
+    const auto lines_of = [](auto text_of) {
+        return [text_of](const auto& answer) {
+            const std::string text = text_of(answer);
+            return text.substr(0, text.size() - 1);
+        };
+    };
+    if (args.is_on("free")) {
+        return ask_and_show(args, terminal, admin::list_free_paths, {owner_in(args)},
+                            lines_of(free_paths_text));
+    }
+    return ask_and_show(args, terminal, admin::list_disks, {owner_in(args)},
+                        lines_of(disk_list_text));
+}
+
+int run_disk_add(const Args& args, Terminal& terminal) {
+    for (const std::string& path : args.operands()) {
+        const int code =
+            ask_and_show(args, terminal, admin::add_disk,
+                         {owner_in(args), path_for_node(args, path), args.is_on("same-device")},
+                         added_disk_text);
+        if (code == kExitOk) continue;
+        if (&path != &args.operands().back())
+            terminal.err << "hamster: the paths after it were not tried\n";
+        return code;
+    }
+    if (!args.is_on("json"))
+        terminal.out << "Shards move by themselves: `hamster disk list` shows how far that is.\n";
+    return kExitOk;
+}
+
+int run_disk_replace(const Args& args, Terminal& terminal) {
+    const std::string path =
+        args.operands().size() > 1 ? path_for_node(args, args.operands()[1]) : "";
+    const auto added = ask(args, admin::replace_disk,
+                           {owner_in(args), disk_in(args), path, args.is_on("same-device")});
+    if (!added) return report_failure(terminal, added.error());
+    if (added->replaces.empty()) {
+        return report_error(
+            terminal,
+            {Code::kPrecondition,
+             fmt::format("nothing was replaced: {} has the disk {}, which is in use again",
+                         added->path, added->disk)});
+    }
+    if (args.is_on("no-wait")) return show(args, terminal, added->as_sent, added_disk_text(*added));
+    terminal.err << added_disk_text(*added) << "\nIf you interrupt this, the work goes on.\n";
+    const auto waited = wait_for_disk(args, terminal, added->replaces, added->disk);
+    if (!waited) return report_failure(terminal, waited.error());
+    return show(args, terminal, as_done(added->as_sent),
+                fmt::format("{} has replaced {}. Erase the old disk before you give it away.",
+                            added->disk, added->replaces));
+}
+
+int run_disk_drain(const Args& args, Terminal& terminal) {
+    if (args.is_on("wait") && args.is_on("no-wait")) {
+        return report_error(terminal, {Code::kInvalid, "give only one of -wait and -no-wait"},
+                            kExitUsage);
+    }
+    auto answer = ask(args, admin::drain_disk, {owner_in(args), disk_in(args)});
+    if (const auto question = answer ? answer->question : std::nullopt) {
+        const std::string text = question_text({.node = answer->disk, .question = question});
+        if (args.is_on("force")) {
+            terminal.err << text << "y\n";
+        } else if (!agrees(text, "-force", terminal)) {
+            return kExitFailed;
+        }
+        answer = ask(args, admin::drain_disk, {.disk = answer->disk_id, .agreed = true});
+    }
+    if (!answer) return report_failure(terminal, answer.error());
+    const std::string next =
+        fmt::format("hamster disk remove {} {}", answer->disk, flags_of_node(args));
+    if (args.is_on("no-wait")) {
+        return show(
+            args, terminal, answer->as_sent,
+            fmt::format(
+                "{} gives its shards away: `hamster disk list` shows how far it is. Then: {}",
+                answer->disk, next));
+    }
+    const auto waited = wait_for_disk(args, terminal, answer->disk, "");
+    if (!waited) return report_failure(terminal, waited.error());
+    return show(args, terminal, as_done(answer->as_sent),
+                fmt::format("{} is drained. To take it out: {}", answer->disk, next));
+}
+
+int run_disk_undrain(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::undrain_disk, {owner_in(args), disk_in(args)},
+                        [](const admin::DiskDrain& answer) { return answer.disk + " stays."; });
+}
+
+int run_disk_remove(const Args& args, Terminal& terminal) {
+    if (args.is_on("force") && !args.is_on("lost")) {
+        return report_error(
+            terminal, {Code::kInvalid, "-force goes with -lost: without it there is no question"},
+            kExitUsage);
+    }
+    auto answer = ask(args, admin::remove_disk,
+                      {owner_in(args), disk_in(args), args.is_on("lost"), args.is_on("force")});
+    if (answer && answer->question) {
+        if (!agrees(disk_loss_text(*answer), "-force", terminal)) return kExitFailed;
+        answer =
+            ask(args, admin::remove_disk, {.disk = answer->disk_id, .lost = true, .agreed = true});
+    }
+    if (!answer) return report_failure(terminal, answer.error());
+    return show(
+        args, terminal, answer->as_sent,
+        fmt::format(
+            "{} is removed. If no other disk is at {}, take that path out of the node's settings.\n"
+            "Erase the disk before you give it away.",
+            answer->disk, shown_text(answer->path)));
+}
+
+std::string accepted_disk_text(const admin::AcceptedDisk& answer) {
+    const std::string verdict =
+        answer.was_degraded.empty()
+            ? "was not degraded"
+            : fmt::format("is not degraded any more (before: {})", answer.was_degraded);
+    return fmt::format("{} {}.\nHow fast {} is in the next seconds counts as usual from now on.",
+                       answer.disk.value_or(answer.node), verdict, answer.disk ? "it" : "its disk");
+}
+
+int run_accept_disk(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::accept_disk, {disk_in(args)}, accepted_disk_text);
+}
+
+constexpr Flag kOwnerOfDisk{"node", "NAME", "the node of the disk; else the one that is asked", ""};
+constexpr Flag kMayShareDevice{
+    .name = "same-device",
+    .value = "",
+    .help = "take it although it is on the device of another disk, or of the system",
+    .fallback = "",
+    .needs_socket = true};
+
+constexpr Flag kDiskListFlags[] = {
+    kAskedNode,
+    {"node", "NAME", "only of this node", ""},
+    {"free", "", "show the empty disks that are mounted at one node, and can be added", ""},
+    kJson};
+constexpr std::string_view kDiskListLesson =
+    "HEALTH is what the node says of the device, and STATE is its part in the layout.\n"
+    "Other commands take a DISK as n1/d3, as d3, by its path or by its id.\n";
+constexpr Flag kDiskAddFlags[] = {kAskedNode, kOwnerOfDisk, kMayShareDevice, kJson};
+constexpr std::string_view kDiskAddLesson =
+    "Mount the disk first. PATH is an empty directory on it, which the node's user owns.\n"
+    "Disks can differ in size. Shards move to the new disk while clients go on.\n\n"
+    "With -endpoint, or for another node, PATH must be one of `hamster disk list -free`.\n"
+    "With -json, each disk gets a line.\n";
+constexpr Flag kDiskReplaceFlags[] = {kAskedNode, kOwnerOfDisk, kMayShareDevice, kNoWait, kJson};
+constexpr std::string_view kDiskReplaceLesson =
+    "PATH is the new disk, as for `disk add`. Leave it out if you have mounted the new disk\n"
+    "where the old one was. The new disk gets the shards of the old one, which is then removed.\n"
+    "If the old disk still works, keep it in the machine until then.\n";
+constexpr Flag kDiskDrainFlags[] = {
+    kAskedNode,
+    kOwnerOfDisk,
+    {"force", "", "do not ask before objects get another profile, or survive less", ""},
+    kNoWait,
+    {"wait", "", "wait until the disk can be removed, as it does without -no-wait", ""},
+    kJson};
+constexpr std::string_view kDiskDrainLesson =
+    "The disk gives its shards to the others. Those of a dead disk are calculated anew.\n"
+    "If the others are too few for the profile, the command asks before it takes a smaller one.\n"
+    "You can interrupt and repeat it; `hamster disk undrain` cancels the drain.\n";
+constexpr Flag kDiskUndrainFlags[] = {kAskedNode, kOwnerOfDisk, kJson};
+constexpr Flag kDiskRemoveFlags[] = {
+    kAskedNode,
+    kOwnerOfDisk,
+    {.name = "lost",
+     .value = "",
+     .help = "the disk never comes back: give up the data that only it has (asks first)",
+     .fallback = "",
+     .needs_socket = true},
+    {"force", "", "with -lost: do not ask", ""},
+    kJson};
+constexpr std::string_view kDiskRemoveLesson =
+    "`hamster disk list` must show the disk as drained or rebuilt. Use -lost only if more disks\n"
+    "are dead than the objects survive, and this one cannot be read any more.\n";
+constexpr std::string_view kAcceptDiskLesson =
+    "A disk is degraded while it is much slower than usual, or reports errors. When it is well\n"
+    "again, that ends by itself. Use this command if you have moved its data to a slower disk on\n"
+    "purpose, or have repaired the cause of the errors. The node forgets the errors, and learns\n"
+    "anew how fast the disk is. A disk that is down is tried again at once.\n\n"
+    "Without DISK it means the only disk of the node that is asked.\n"
+    "Do not use it on a disk that is dying: replace that.\n";
+
+constexpr Verb kDiskVerbs[] = {
+    {"disk list", "", "Show the disks of all nodes, and how they are", kDiskListFlags,
+     run_disk_list, kDiskListLesson},
+    {"disk add", "PATH...", "Give a running node another disk", kDiskAddFlags, run_disk_add,
+     kDiskAddLesson},
+    {"disk replace", "DISK [PATH]", "Put a new disk in the place of a dead or old one",
+     kDiskReplaceFlags, run_disk_replace, kDiskReplaceLesson},
+    {"disk drain", "DISK", "Move all shards off a disk, to remove it", kDiskDrainFlags,
+     run_disk_drain, kDiskDrainLesson},
+    {"disk undrain", "DISK", "Cancel the drain of a disk", kDiskUndrainFlags, run_disk_undrain},
+    {"disk remove", "DISK", "Take a disk out of its node for good", kDiskRemoveFlags,
+     run_disk_remove, kDiskRemoveLesson},
+    {"accept-disk", "[DISK]", "Take a disk as healthy, as it is now", kClientFlags, run_accept_disk,
+     kAcceptDiskLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> disk_verbs() { return kDiskVerbs; }
+
+}  // namespace hamster::cli
