@@ -40,7 +40,7 @@ Task<void> err_everywhere(SimCluster* cluster) {
         const auto places = *view_of(cluster).places(base::partition_of(entry.id));
         const objects::Shape shape = *objects::shape_of(entry.blob);
         const base::Slot slot{static_cast<std::uint8_t>(next++ % shape.width())};
-        SimNode* const node = cluster->network.nodes.at(places.nodes[slot.value]);
+        SimNode* const node = cluster->node(cluster->number_of(places.nodes[slot.value]));
         co_await runtime::run_on(node->world->executor,
                                  err(node, {entry.id, slot}, shape, next % shape.stripes()));
     }

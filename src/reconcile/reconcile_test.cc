@@ -92,7 +92,7 @@ Task<void> different_stripes(SimCluster* cluster) {
     co_await reconcile_all(cluster);
     co_await reconcile_all(cluster);  // what was asked of a source that has nothing is no damage
     for (std::uint8_t slot = 0; slot < 2; ++slot) {
-        SimNode* const node = cluster->network.nodes.at(places.nodes[slot]);
+        SimNode* const node = cluster->node(cluster->number_of(places.nodes[slot]));
         for (std::uint32_t stripe = 0; stripe < 6; ++stripe) {
             auto read = co_await read_on(node, {entry.id, base::Slot{slot}}, stripe);
             EXPECT_TRUE(read.has_value()) << int{slot} << " " << stripe;
@@ -380,7 +380,7 @@ Task<void> a_move_beyond_repair(SimCluster* cluster) {
         const std::uint64_t number = cluster->number_of(places.nodes[slot]);
         if (number != 3) co_await damage(cluster, number, {entry.id, base::Slot{slot}}, 3);
     }
-    const auto mine = std::ranges::find(places.nodes, node_id(1)) - places.nodes.begin();
+    const auto mine = std::ranges::find(places.nodes, disk_id(1)) - places.nodes.begin();
     const ShardId moving{entry.id, base::Slot{static_cast<std::uint8_t>(mine)}};
     co_await cluster->lay(2, 1, {4, 2, 3});
     for (int i = 0; i < 3; ++i) {
@@ -599,7 +599,7 @@ Task<void> lay_narrower(SimCluster* cluster) {
     auto table = placement::Table::of_width(3);
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         for (std::uint8_t slot = 0; slot < 3; ++slot) {
-            table.set({partition, slot}, node_id(1 + (partition + slot) % 3U));
+            table.set({partition, slot}, disk_id(1 + (partition + slot) % 3U));
         }
     }
     co_await cluster->lay_table(1, 1, std::move(table));
@@ -621,7 +621,7 @@ Task<void> reencoding_without_one(SimCluster* cluster) {
     bool is_first_anywhere = false;
     for (const base::BlobId& blob : wide_blobs(cluster)) {
         const auto places = *view_of(cluster).places(base::partition_of(blob));
-        is_first_anywhere = is_first_anywhere || places.nodes.front() == node_id(3);
+        is_first_anywhere = is_first_anywhere || places.nodes.front() == disk_id(3);
     }
     EXPECT_TRUE(is_first_anywhere) << "another seed";
     co_await lay_narrower(cluster);
@@ -671,7 +671,7 @@ Task<void> deleted_meanwhile(SimCluster* cluster) {
     auto table = placement::Table::of_width(3);
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         for (std::uint8_t slot = 0; slot < 3; ++slot)
-            table.set({partition, slot}, node_id(3U - slot));
+            table.set({partition, slot}, disk_id(3U - slot));
     }
     co_await cluster->lay_table(2, 1, std::move(table));
     auto put = co_await put_on(cluster->node(1), "key", 1, 600'000);

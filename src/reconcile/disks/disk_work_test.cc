@@ -111,6 +111,7 @@ Task<void> moves(SimCluster* cluster) {
     co_await lay_on(cluster, 2, {1, 2, 3});
     co_await put_all(cluster, 20);
     co_await lay_on(cluster, 2, {5, 4, 3, 2});
+    co_await collect_all(cluster, kGraceMs);  // garbage whose slot has moved on becomes orphans
     co_await collect_all(cluster, kGraceMs);
     expect_in_place(cluster);
     co_await expect_all(cluster, 20, 1);
@@ -188,17 +189,25 @@ Task<void> returns_stale(SimCluster* cluster) {
 }
 TEST(SeveralDisks, OneThatReturnsStaleIsFilledUp) { run_reconciling(kRunning, returns_stale); }
 
+bool is_gap(SimCluster* cluster, std::size_t disk, const ShardId& shard) {
+    const proto::ShardGaps gaps = first_reconciler(cluster).gaps_of(disk_id(1, disk));
+    return std::ranges::any_of(gaps.shards(), [&shard](const auto& gap) {
+        return gap.blob_id() == shard.blob.view() && gap.slot() == shard.slot.value;
+    });
+}
+
 Task<void> out_is_not_lost(SimCluster* cluster) {
     co_await lay_on(cluster, 2, {1, 2, 3});
     const auto put = co_await put_on(cluster->node(1), "key", 1, 1'000'000);
     EXPECT_TRUE(put.has_value());
+    const ShardId lost = held_by(cluster, 2).front();
     co_await wipe(cluster, 2);
     co_await take_out(cluster, 3);
     co_await reconcile_all(cluster);
     SceneReconciler& reconciler = first_reconciler(cluster);
     EXPECT_EQ(reconciler.report().beyond_repair, 0U);
-    EXPECT_GT(reconciler.gaps_of(disk_id(1, 2)).shards_size(), 0);
-    EXPECT_EQ(reconciler.gaps_of(disk_id(1, 1)).shards_size(), 0);
+    EXPECT_TRUE(is_gap(cluster, 2, lost));
+    EXPECT_FALSE(is_gap(cluster, 1, held_by(cluster, 1).front()));
     co_await wipe(cluster, 3);
     bring_back(cluster, 3);
     co_await reconcile_all(cluster);

@@ -15,7 +15,8 @@ using runtime::Task;
 
 namespace {
 
-constexpr std::ptrdiff_t kLookedUpInOneGo = 16;  // blobs, without a look at the clock
+// Blobs that share the way to the threads of a disk. An only disk is read on the loop.
+constexpr std::ptrdiff_t kLookedUpInOneGo = 16;
 
 // Most disks of a large node have nothing of a blob. An extra shard that is missed here becomes an
 // orphan, as on a node that has no slot of the blob.
@@ -50,11 +51,11 @@ Result<std::map<base::DiskId, std::vector<BlobId>>> where_to_look(
 Task<Result<void>> remove_from_store(const ReconcileContext* context, shards::Store* store,
                                      const std::vector<BlobId>* blobs, const MayGo* may_go) {
     std::vector<shards::ShardId> here;
+    const std::ptrdiff_t at_once = context->has_several_disks() ? kLookedUpInOneGo : 1;
     TimeSlice time_slice(context);
     for (auto next = blobs->begin(); next != blobs->end();) {
         if (time_slice.is_over()) co_await time_slice.renew_after(1);
-        const auto first =
-            std::exchange(next, next + std::min(kLookedUpInOneGo, blobs->end() - next));
+        const auto first = std::exchange(next, next + std::min(at_once, blobs->end() - next));
         std::vector<BlobId> some(first, next);
         const auto found = co_await store->shards_of(std::move(some));
         CO_TRY(found);

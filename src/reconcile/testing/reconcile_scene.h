@@ -131,7 +131,7 @@ inline Task<void> damage(SimCluster* cluster, std::uint64_t number, ShardId shar
 // whole and undamaged, and nowhere else.
 inline Task<std::string> flaw_of(SimCluster* cluster) {
     const meta::View view = view_of(cluster);
-    std::set<std::pair<base::NodeId, ShardId>> expected;
+    std::set<std::pair<base::DiskId, ShardId>> expected;
     for (const meta::BlobEntry& entry : blobs_of(view)) {
         const auto places = *view.places(base::partition_of(entry.id));
         const objects::Shape shape = *objects::shape_of(entry.blob);
@@ -139,7 +139,7 @@ inline Task<std::string> flaw_of(SimCluster* cluster) {
         for (std::uint8_t slot = 0; slot < shape.width(); ++slot) {
             const ShardId shard{entry.id, base::Slot{slot}};
             expected.emplace(places.nodes[slot], shard);
-            SimNode* const node = cluster->network.nodes.at(places.nodes[slot]);
+            SimNode* const node = cluster->node(cluster->number_of(places.nodes[slot]));
             for (std::uint32_t stripe = 0; stripe < shape.stripes(); ++stripe) {
                 auto read = co_await read_on(node, shard, stripe);
                 if (!read) {
@@ -152,7 +152,7 @@ inline Task<std::string> flaw_of(SimCluster* cluster) {
     }
     for (std::uint64_t number = 1; number <= cluster->nodes.size(); ++number) {
         for (const ShardId& shard : shards_on(cluster->node(number))) {
-            if (expected.erase({node_id(number), shard}) == 0) {
+            if (expected.erase({disk_id(number), shard}) == 0) {
                 co_return fmt::format("node {} has blob {} slot {}", number, shard.blob.hex(),
                                       shard.slot.value);
             }
