@@ -2,6 +2,8 @@
 
 #include <fcntl.h>
 #include <rocksdb/file_system.h>
+#include <rocksdb/sst_file_manager.h>
+#include <rocksdb/system_clock.h>
 #include <sys/uio.h>
 
 #include <algorithm>
@@ -390,13 +392,44 @@ class FilesOnDrive final : public rocksdb::FileSystem {
     const std::shared_ptr<FileSystem> files_ = Default();
 };
 
+// RocksDB asks for the size of each new table while it holds the lock that readers and writers
+// need. It adds the sizes up for limits that we do not set.
+class SizelessFiles final : public rocksdb::FileSystemWrapper {
+  public:
+    using FileSystemWrapper::FileSystemWrapper;
+    [[nodiscard]] const char* Name() const override { return "SizelessFiles"; }
+    IOStatus GetFileSize(const std::string& /*path*/, const IOOptions& /*options*/,
+                         std::uint64_t* out, IODebugContext* /*context*/) override {
+        *out = 0;
+        return IOStatus::OK();
+    }
+};
+
+// A job that has failed rests for a second, and the loop that closes the store would wait for it.
+class ClockOfDrive final : public rocksdb::SystemClockWrapper {
+  public:
+    explicit ClockOfDrive(std::shared_ptr<DriveCalls> calls)
+        : SystemClockWrapper(Default()), calls_(std::move(calls)) {}
+    [[nodiscard]] const char* Name() const override { return "ClockOfDrive"; }
+    void SleepForMicroseconds(int left_us) override {
+        constexpr int kStepUs = 5000;
+        for (; left_us > 0; left_us -= kStepUs) {
+            target_->SleepForMicroseconds(std::min(left_us, kStepUs));
+            if (calls_->is_cut_off()) return;
+        }
+    }
+
+  private:
+    const std::shared_ptr<DriveCalls> calls_;
+};
+
 // All stores of a process share RocksDB's two threads, and one disk that hangs would keep them.
 class EnvOnDrive final : public rocksdb::EnvWrapper {
   public:
     EnvOnDrive(std::unique_ptr<rocksdb::Env> below, std::shared_ptr<runtime::Drive> drive)
         : EnvWrapper(std::move(below)), drive_(std::move(drive)) {
         file_system_ = target()->GetFileSystem();
-        system_clock_ = target()->GetSystemClock();
+        system_clock_ = std::make_shared<ClockOfDrive>(runtime::real::calls_of(drive_.get()));
     }
     [[nodiscard]] const char* Name() const override { return "EnvOnDrive"; }
     void Schedule(void (*work)(void*), void* state, Priority priority, void* tag,
@@ -422,6 +455,12 @@ std::unique_ptr<rocksdb::Env> env_on_drive(std::shared_ptr<runtime::Drive> drive
     const WayToDrive way{std::move(calls), drive->disk().real_path("")};
     const auto plain = rocksdb::NewCompositeEnv(std::make_shared<FilesOnDrive>(way));
     return std::make_unique<EnvOnDrive>(guarded_env(plain.get()), std::move(drive));
+}
+
+void tune_for_drive(rocksdb::Options* options) {
+    const auto files = std::make_shared<SizelessFiles>(options->env->GetFileSystem());
+    options->sst_file_manager.reset(
+        rocksdb::NewSstFileManager(options->env, files, options->info_log));
 }
 
 }  // namespace hamster::kv

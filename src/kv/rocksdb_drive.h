@@ -5,6 +5,7 @@
 #pragma once
 
 #include <rocksdb/env.h>
+#include <rocksdb/options.h>
 
 #include <memory>
 
@@ -14,5 +15,8 @@ namespace hamster::kv {
 
 // With the guards of rocksdb_files.h. Null: `drive` is null, or no real one.
 std::unique_ptr<rocksdb::Env> env_on_drive(std::shared_ptr<runtime::Drive> drive);
+
+// For options that have such an `env`.
+void tune_for_drive(rocksdb::Options* options);
 
 }  // namespace hamster::kv

@@ -502,8 +502,10 @@ Result<std::unique_ptr<Store>> open_rocksdb(runtime::World* world, const std::st
     auto database = std::make_shared<Database>();
     database->listener = std::make_shared<HealthListener>();
     database->env = env_on_drive(std::move(drive));
-    if (database->env == nullptr) database->env = guarded_env(env);
+    const bool is_on_drive = database->env != nullptr;
+    if (!is_on_drive) database->env = guarded_env(env);
     rocksdb::Options tuning = tuned(options, database->env.get());
+    if (is_on_drive) tune_for_drive(&tuning);
     database->blocks =
         tuning.table_factory->GetOptions<rocksdb::BlockBasedTableOptions>()->block_cache;
     tuning.listeners.push_back(database->listener);

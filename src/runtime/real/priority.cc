@@ -30,9 +30,13 @@ struct Scheduling {
 
 }  // namespace
 
+bool& has_made_way() {
+    thread_local bool value = false;
+    return value;
+}
+
 void make_way() {
-    static thread_local bool has_made_way = false;
-    if (std::exchange(has_made_way, true)) return;
+    if (std::exchange(has_made_way(), true)) return;
     [[maybe_unused]] const int niceness = ::nice(kNicer);  // of this thread only
     Scheduling scheduling{.niceness = ::getpriority(PRIO_PROCESS, 0), .slice_ns = kLongSliceNs};
     (void)::syscall(SYS_sched_setattr, 0, &scheduling, 0);  // if refused, it is nice at least

@@ -9,5 +9,7 @@ inline constexpr int kNicer = 5;
 
 // Lowers the priority of the calling thread, for good. A second call does nothing.
 void make_way();
+// Of the calling thread. A new thread has the priority of the one that starts it, but not this.
+bool& has_made_way();
 
 }  // namespace hamster::runtime::real

@@ -16,7 +16,15 @@ class StuckDrive {
             over.wait();
             return true;
         };
-        for (int i = 0; i < kMoreThanThreads; ++i) (void)calls_of(&drive)->call(stick, Micros(0));
+        const auto stick_all = [&] {
+            for (int i = 0; i < kMoreThanThreads; ++i)
+                (void)calls_of(&drive)->call(stick, Micros(0));
+        };
+        stick_all();
+        bool& is_low = has_made_way();  // such callers have threads of their own
+        is_low = !is_low;
+        stick_all();
+        is_low = !is_low;
     }
 
   private:

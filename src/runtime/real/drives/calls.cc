@@ -24,7 +24,7 @@ constexpr Micros kSpacePatience = std::chrono::milliseconds(2);
 
 // Who closes the last descriptor of a file system that was detached waits for its unmount.
 DriveCalls::~DriveCalls() {
-    if (directory_ != nullptr && is_guarded()) threads_.post([last = std::move(directory_)] {});
+    if (directory_ != nullptr && is_guarded()) threads().post([last = std::move(directory_)] {});
 }
 
 Result<void> DriveCalls::attach(int directory) {
@@ -45,7 +45,7 @@ void DriveCalls::cut_off(std::string why) {
         if (call.answer) std::exchange(call.answer, nullptr)(false);
     }
     if (calls_.empty() && !locks_.empty()) {
-        threads_.post([self = shared_from_this()] { self->free_locks(); });
+        threads().post([self = shared_from_this()] { self->free_locks(); });
     }
 }
 
@@ -93,7 +93,7 @@ void DriveCalls::begin(Work work, CallKind kind, std::move_only_function<void(bo
         number = next_call_++;
         calls_[number].answer = std::move(answer);
     }
-    (kind.is_bulk ? bulk_ : threads_)
+    (kind.is_bulk ? bulk_ : threads())
         .post([self = shared_from_this(), number, work = std::move(work), kind]() mutable {
             self->perform(number, std::move(work), kind);
         });
@@ -141,7 +141,7 @@ bool DriveCalls::wait(Work work, std::optional<Micros> patience) {
 
 void DriveCalls::dispose(std::shared_ptr<void> thing) {
     if (!is_guarded()) return;
-    threads_.post([self = shared_from_this(), thing = std::move(thing)]() mutable {
+    threads().post([self = shared_from_this(), thing = std::move(thing)]() mutable {
         thing.reset();
         if (!self->is_cut_off_) self->measure_space();  // it may have had no name any more
     });

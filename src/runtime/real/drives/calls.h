@@ -19,6 +19,7 @@
 
 #include "runtime/real/drives/threads.h"
 #include "runtime/real/os.h"
+#include "runtime/real/priority.h"
 #include "runtime/world.h"
 
 namespace hamster::runtime::real {
@@ -112,6 +113,8 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     void begin(Work work, CallKind kind, std::move_only_function<void(bool)> answer);
     void perform(std::uint64_t number, Work work, CallKind kind);
     void dispose(std::shared_ptr<void> thing);
+    // A thread that a compaction has started keeps its low priority: no request may get that one.
+    LazyThreads& threads() { return has_made_way() ? low_ : threads_; }
     void free_locks();
     void measure_space();
     [[nodiscard]] Micros waited_since(Time floor) const;  // under the mutex
@@ -139,6 +142,7 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     Result<DiskSpace> space_;
     Time measured_;
     LazyThreads threads_{"drive", kThreads};
+    LazyThreads low_{"drive-low", kThreads};
     LazyThreads bulk_{"drive-bulk", kBulkThreads};
 };
 

@@ -1,5 +1,7 @@
 #include "runtime/real/drives/drives.h"
 
+#include <sys/resource.h>
+
 #include "runtime/testing/loops.h"
 #include "runtime/testing/stuck_drive.h"
 
@@ -75,6 +77,16 @@ TEST(RealDrives, TheLoopsEndWhileACallIsStuck) {
                            WorkKind::kWaits);
     };
     run_main(*loops, leave(loops.get(), dir.path(), &stuck));
+}
+
+TEST(RealDrives, ARequestGetsNoThreadOfLowPriority) {
+    const auto calls = std::make_shared<DriveCalls>("path");
+    const auto niceness = [] { return ::getpriority(PRIO_PROCESS, 0); };
+    std::thread([&] {
+        make_way();
+        EXPECT_EQ(calls->call(niceness), niceness());
+    }).join();
+    EXPECT_EQ(calls->call(niceness), niceness());
 }
 
 TEST(RealDrives, APauseOfTheProcessIsNoHangAndALateCallGetsNoMemory) {

@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "runtime/real/priority.h"
+
 namespace hamster::runtime::real {
 
 struct LazyThreads::State {
@@ -87,7 +89,10 @@ void LazyThreads::post(std::move_only_function<void()> work) {
     }
     while (state->threads < state->most) {
         try {
-            std::thread([state] { state->run(); }).detach();
+            std::thread([state, is_low = has_made_way()] {
+                has_made_way() = is_low;
+                state->run();
+            }).detach();
             ++state->threads;
         } catch (const std::system_error&) {  // at the limit of tasks; idle ones end soon
             if (state->threads == 0) std::this_thread::sleep_for(std::chrono::milliseconds(10));
