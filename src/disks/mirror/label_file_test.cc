@@ -26,9 +26,12 @@ proto::DiskLabel sample() {
 }
 
 TEST(Label, GoldenBytes) {
-    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_label(sample()))), "GOLD1");
+    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_label(sample()))),
+              "000000000000004a94ba7568f6cc6f9b010a1030313233343536373839616263646566120208051a290a"
+              "0173100218072a180a103031323334353637383961626364656610011a022f6130013a01014a0101");
     const Tally tally{3, {{1, 2}}};
-    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_tally(tally))), "GOLD2");
+    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_tally(tally))),
+              "000000000000002113e05ff306cea62101000000000000000300000000000000010000000000000002");
     EXPECT_EQ(decode_tally(encode_tally(tally) + "rest"), tally);
 }
 

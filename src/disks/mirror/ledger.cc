@@ -155,7 +155,9 @@ void Ledger::describe_seats(SetRecord* record) const {
     for (Entry& entry : *record->mutable_disks()) {
         const SeatPtr seat = seat_with(entry.key());
         const bool works = seat && seat->works();
-        if (works || before.contains(entry.number())) record->add_counted(entry.number());
+        if ((works && !seat->is_leaving) || before.contains(entry.number())) {
+            record->add_counted(entry.number());
+        }
         if (!works) continue;
         describe(*seat->drive, &entry);
         const auto other = std::ranges::find_if(working, [&](const SeatPtr& one) {

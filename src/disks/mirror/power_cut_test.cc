@@ -122,7 +122,7 @@ TEST(PowerCut, AgainAndAgainWithOtherDisks) {
         runtime::Random& random = scene.sim.random();
         for (int round = 0; round < 20; ++round) {
             const std::uint64_t some = random.below(32);
-            set_dead(scene, 5, static_cast<std::uint32_t>(some & random.below(32)));
+            set_dead(scene, 5, static_cast<std::uint32_t>(some & random.below(31)));
             std::string error = scene.start(1 + random.below(round % 2 == 0 ? 80 : 800));
             if (error.empty()) error = scene.run(scene.work(3));
             ASSERT_TRUE(error.empty() || error == "crashed" || error.contains("-lost-disks"))
@@ -130,6 +130,27 @@ TEST(PowerCut, AgainAndAgainWithOtherDisks) {
         }
         set_dead(scene, 5, 0);
         ASSERT_EQ(scene.start(), "") << seed;
+    }
+}
+
+// After a failed sync, reads show what the next power cut takes away.
+TEST(PowerCut, AfterAMirrorHasFailedNowAndThen) {
+    for (std::uint64_t seed = 1; seed <= 400 / cut_step() + 1; ++seed) {
+        SCOPED_TRACE(seed);
+        UsedScene scene(seed, 3);
+        const auto flaky = static_cast<std::uint32_t>(1 + seed % 2);
+        scene.set->avoid({scene.member(3).id});
+        for (int round = 0; round < 10; ++round) {
+            const std::uint32_t ppm = round < 8 ? 15'000 : 0;
+            scene.volume(flaky).set_faults(
+                {.read_eio_ppm = ppm, .write_eio_ppm = ppm, .sync_eio_ppm = ppm});
+            scene.sim.run_for(5min);
+            scene.run(scene.set->retry(scene.member(flaky).id));
+            ASSERT_EQ(scene.run(scene.work(2)), "");
+        }
+        ASSERT_EQ(scene.mirrors(), "12");
+        set_dead(scene, 3, 3 - flaky);
+        ASSERT_EQ(scene.start(), "");
     }
 }
 

@@ -66,6 +66,13 @@ Task<Result<void>> check_new_store(SetParts* set, std::vector<Sight> sights) {
     if (std::ssize(sights) > kMostDisksInSet) co_return too_many_disks();
     const Sight& first = sights.front();
     for (const Sight& sight : sights) {
+        if (sight.error && sight.error->code != Code::kNotFound) {
+            co_return fail(
+                sight.error->code,
+                fmt::format("no disk of a node was found, and {} cannot be read ({}). Check "
+                            "cables, mounts and permissions. Nothing has been changed",
+                            sight.path, sight.error->context));
+        }
         const bool is_begun = &sight == &first && !sight.error &&
                               std::ranges::contains(sight.names, "hamster.founding");
         if (!is_begun && !is_vacant(sight, true))

@@ -245,13 +245,22 @@ Task<Result<void>> Keeper::remove(Entry entry) {
             LOG_WARN("disks", "{} may still hold metadata and secrets: {}", entry.path(),
                      wiped.error().error.context);
     }
+    // It stays listed while it counts, so that a start after a power cut can use it.
+    Ledger::Change uncount = [&entry](SetRecord* record) {
+        auto* const counted = record->mutable_counted();
+        counted->erase(std::remove(counted->begin(), counted->end(), entry.number()),
+                       counted->end());
+    };
+    if (seat) seat->is_leaving = true;
+    done = co_await ledger_->change(std::move(uncount));
     // It gets this record too, and so can lead a start to the other disks.
     Ledger::Change how = [&entry](SetRecord* record) {
         auto* const disks = record->mutable_disks();
         const auto found = std::ranges::find(*disks, entry.key(), &Entry::key);
         if (found != disks->end()) disks->erase(found);
     };
-    done = co_await ledger_->change(std::move(how));
+    if (done) done = co_await ledger_->change(std::move(how));
+    if (seat) seat->is_leaving = false;
     if (done) ledger_->unseat(entry.key());
     co_return done;
 }
