@@ -123,6 +123,11 @@ Profile automatic_profile(std::span<const Node> disks, std::optional<Profile> cu
     // A wide profile on unequal disks is held back by the small ones. More parity may cost 30 %.
     const std::uint64_t enough = most_bytes(all) / 10 * 7;
     prefer(&all, [enough](const Candidate& one) { return one.is_current || one.bytes >= enough; });
+    // The table stays as wide as the stored objects, so a narrower profile would gain no room.
+    if (std::ranges::any_of(all, &Candidate::is_current)) {
+        const std::uint32_t width = current.value_or(Profile{}).width();
+        prefer(&all, [width](const Candidate& one) { return one.profile.width() >= width; });
+    }
     // Capacities that change a little do not change the profile.
     const auto rank = [](const Candidate& one) {
         const std::uint64_t bonus = one.is_current ? one.bytes / 20 : 0;

@@ -16,8 +16,9 @@ namespace hamster::placement {
 bool has_node_with_several(std::span<const Node> disks);
 
 // At least one disk may hold. While each node has one disk, it is profile_for() their number.
-// `current` stays as long as it fits and no other survives more or holds more. A profile in which
-// the `stored_bytes` of objects find no room is chosen only if they find none in any.
+// `current` stays as long as it fits and no other survives more, or is wider and holds more. A
+// profile in which the `stored_bytes` of objects find no room is chosen only if they find none in
+// any.
 Profile automatic_profile(std::span<const Node> disks, std::optional<Profile> current = {},
                           std::uint64_t stored_bytes = 0);
 

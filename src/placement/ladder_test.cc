@@ -84,6 +84,7 @@ TEST(Ladder, AProfileThatFitsStays) {
     EXPECT_EQ(chosen(alike(1, 9), Profile{6, 3}), "6+3");
     EXPECT_EQ(chosen(alike(1, 6), Profile{4, 2}), "4+2");
     EXPECT_EQ(chosen(alike(1, 5), Profile{3, 2}, 100), "3+2");
+    EXPECT_EQ(chosen({{8, 8, 1}}, Profile{2, 1}), "2+1");
     EXPECT_EQ(chosen(alike(1, 5), Profile{4, 2}), "3+2");
 }
 

@@ -89,7 +89,9 @@ placement::Vacated DiskRoles::vacate(const DiskId& disk, const Roles& holders) c
     std::vector<placement::Node> disks = as_holders(all_);
     for (std::size_t i = 0; i < all_.size(); ++i) {
         const DiskRole* one = all_[i];
-        disks[i].may_hold = one->ready && !one->is_full && std::ranges::count(holders, one) > 0;
+        const bool is_promised = one->replaces != disk && placed_.contains(one->replaces);
+        disks[i].may_hold =
+            one->ready && !is_promised && !one->is_full && std::ranges::count(holders, one) > 0;
     }
     std::vector<Profile> profiles = facts_->stored;
     profiles.push_back(facts_->profile);
@@ -97,16 +99,18 @@ placement::Vacated DiskRoles::vacate(const DiskId& disk, const Roles& holders) c
 }
 
 LayoutStep DiskRoles::rebuild(const Roles& holders) const {
-    std::vector<std::pair<DiskId, std::string>> givers;  // the most urgent first
-    for (const DiskRole* disk : all_) {
-        if (!disk->awaits_rebuild()) continue;
-        givers.emplace(disk->heir != nullptr ? givers.begin() : givers.end(), disk->id, disk->name);
-    }
+    // Dead ones last. Else they could use up the disks that the others must go to, and too few
+    // would be left for the profile.
+    std::vector<std::pair<DiskId, std::string>> givers;
+    givers.reserve(placed_.size());
     for (const DiskId& disk : strangers_) givers.emplace_back(disk, "a disk that is gone for good");
     for (const DiskRole* disk : all_) {
         if (disk->has_places && std::ranges::count(holders, disk) == 0) {
             givers.emplace_back(disk->id, disk->name);
         }
+    }
+    for (const DiskRole* disk : all_) {
+        if (disk->awaits_rebuild()) givers.emplace_back(disk->id, disk->name);
     }
     for (const auto& [disk, name] : givers) {
         placement::Vacated next = vacate(disk, holders);

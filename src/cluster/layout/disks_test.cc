@@ -7,6 +7,7 @@
 #include "cluster/layout/durability.h"
 #include "cluster/layout/join_cost.h"
 #include "cluster/layout/layout_keeper.h"
+#include "cluster/membership/join_server.h"
 #include "meta/testing/disk_commands.h"
 #include "meta/testing/layout_scene.h"
 #include "meta/testing/recount.h"
@@ -308,6 +309,14 @@ TEST_F(DiskLayout, AReplacedDiskStaysWhileItMayBeNeeded) {
     EXPECT_EQ(course(), "-");
 }
 
+TEST_F(DiskLayout, ADeadDiskDoesNotUseUpTheReplacementOfAnother) {
+    begin_with_objects({5});
+    kill(disk_of(1));
+    done(put_disk(1, disk_row(1, 6, kTestDiskBytes / 2), 2));
+    EXPECT_EQ(course(), "3+2");
+    EXPECT_EQ(slots(disk_of(1, 2)), 0U);
+}
+
 TEST_F(DiskLayout, ADiskThatWouldStopAllWritesIsNotUsed) {
     begin_with_objects({2}, kTestDiskBytes / 2);
     done(put_disk(1, disk_row(1, 3, kTestDiskBytes / 4), 2));
@@ -361,6 +370,68 @@ TEST_F(DiskLayout, DurabilityCountsDevicesAndMirrors) {
     const auto all = places().nodes;
     EXPECT_EQ(tolerated_devices(rows(), {all.begin(), all.end()}), 1U);
 }
+
+TEST_F(DiskLayout, ANewcomerWithDisksWaitsForTheLevel) {
+    found(1);
+    EXPECT_TRUE(check_level_for_joiner(replica_.view(), node_with_disks(2, 0)));
+    EXPECT_THAT(check_level_for_joiner(replica_.view(), node_with_disks(2, 2)).error().context,
+                HasSubstr("needs level 15"));
+}
+
+class DiskLayoutProperty : public DiskLayout, public ::testing::WithParamInterface<int> {
+  protected:
+    // Nothing that the operator would be asked about. Answers what it was.
+    std::string happen(Dice& dice) {
+        const LayoutRows now = rows();
+        const std::uint64_t owner = 1 + dice.below(now.nodes.size());
+        const proto::Node& row = *now.find(n(owner));
+        const proto::Disk some = meta::disks_of(row)[dice.below(meta::disks_of(row).size())];
+        const DiskId id = meta::disk_id_of(some);
+        const std::string name = meta::disk_name(row, some);
+        if (dice.one_in(2)) {
+            const std::uint32_t old = dice.one_in(2) ? some.number() : 0;
+            done(put_disk(
+                owner, disk_row(owner, row.last_disk_number() + 1, kTestDiskBytes << dice.below(3)),
+                old));
+            return old == 0 ? "add to " + row.name() : "replace " + name;
+        }
+        if (some.state() != proto::Disk::ACTIVE) {
+            states_.erase(id);
+            done(change_disk(id, proto::Disk::ACTIVE, some.state()));
+            return "back " + name;
+        }
+        const auto plan = plan_disk_drain(now, id);
+        if (dice.one_in(2) && plan && !plan->must_ask()) {
+            done(change_disk(id, proto::Disk::DRAINING));
+            return "drain " + name;
+        }
+        kill(id);
+        return "kill " + name;
+    }
+};
+
+TEST_P(DiskLayoutProperty, StepsEndAndCostNoParityAndNoHost) {
+    Dice dice(static_cast<std::uint64_t>(GetParam()));
+    std::vector<std::uint32_t> hosts(1 + dice.below(5));
+    for (std::uint32_t& disks : hosts) disks = static_cast<std::uint32_t>(1 + dice.below(4));
+    begin_with_objects(hosts);
+    std::string story = ::testing::PrintToString(hosts);
+    for (int i = 0; i < 12 && !HasFailure(); ++i) {
+        const Profile before = rows().profile();
+        std::vector<Profile> safe = profiles_of(rows().live);
+        std::erase_if(safe, [this](Profile one) { return hosts_survived(one) == 0; });
+        const bool was_safe = hosts_survived(before) > 0;
+        story += "; " + happen(dice);
+        SCOPED_TRACE(story);
+        story += ": " + course();
+        if (was_safe) safe.push_back(rows().profile());
+        EXPECT_GE(layout().m(), before.m);
+        for (const Profile one : safe)
+            EXPECT_GT(hosts_survived(one), 0U) << placement::to_string(one);
+        put(kTestDiskBytes / 10);
+    }
+}
+INSTANTIATE_TEST_SUITE_P(Seeds, DiskLayoutProperty, ::testing::Range(1, 7));
 
 TEST(MetadataMargin, IsThatOfTheWeakestMajority) {
     Facts facts;
