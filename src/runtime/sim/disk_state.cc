@@ -55,8 +55,13 @@ struct TreeCopy {
 
 }  // namespace
 
-DiskState::DiskState(Scheduler* scheduler, std::string name)
-    : scheduler_(scheduler), name_(std::move(name)), root_(std::make_shared<Node>(true)) {
+DiskState::DiskState(Scheduler* scheduler, std::string name, std::shared_ptr<DiskState> first,
+                     std::uint64_t number)
+    : scheduler_(scheduler),
+      name_(std::move(name)),
+      first_(std::move(first)),
+      number_(number),
+      root_(std::make_shared<Node>(true)) {
     nodes_.push_back(root_);
 }
 

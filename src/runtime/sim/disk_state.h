@@ -42,12 +42,9 @@ void make_tree_readable(const NodePtr& root);
 
 class DiskState {
   public:
-    DiskState(Scheduler* scheduler, std::string name);
-    // It is a further disk of the machine of `first`, which counts the I/O boundaries of all.
-    void join(std::shared_ptr<DiskState> first, std::uint64_t number) {
-        first_ = std::move(first);
-        number_ = number;
-    }
+    // With `first`, it is a further disk of that one's machine, which counts the boundaries of all.
+    DiskState(Scheduler* scheduler, std::string name, std::shared_ptr<DiskState> first = nullptr,
+              std::uint64_t number = 0);
 
     // --- the tree, as the running incarnation sees it
     [[nodiscard]] Result<NodePtr> find(std::string_view path) const;

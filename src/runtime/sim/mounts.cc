@@ -23,8 +23,8 @@ Volume& Mounts::volume(const std::string& path) {
 }
 
 Volume& Mounts::mount_new(const std::string& path) {
-    auto disk = std::make_shared<DiskState>(scheduler_, machine_);
-    disk->join(first().state()->disk, volumes_.size());
+    auto disk =
+        std::make_shared<DiskState>(scheduler_, machine_, first().state()->disk, volumes_.size());
     Volume& made = add(std::move(disk));
     mount(path, made);
     return made;
