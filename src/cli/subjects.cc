@@ -117,8 +117,13 @@ constexpr Example kClusterExamples[] = {
 };
 
 constexpr Example kDisksExamples[] = {
-    {"disk list"},        {"disk add /mnt/disk5"}, {"disk replace n1/d3 /mnt/disk6"},
-    {"disk drain n1/d2"}, {"disk undrain n1/d2"},  {"disk remove n1/d2"},
+    {"disk list"},
+    {"disk add /mnt/disk5"},
+    {"disk replace n1/d3 /mnt/disk6"},
+    {"disk drain n1/d2"},
+    {"disk undrain n1/d2"},
+    {"disk remove n1/d2"},
+    {"plan 4TB,4TB,8TB,16TB"},
 };
 
 constexpr Example kAuditExamples[] = {
@@ -165,7 +170,6 @@ constexpr Example kSetupExamples[] = {
     {"serve -data-dir ./data"},
     {"serve -s3 :9000 -tls-cert cert.pem -tls-key key.pem", "Serve other machines, with TLS"},
     {"config check"},
-    {"plan 4TB,4TB,8TB,16TB"},
     {"settings show"},
     {"settings set block-public-access on"},
     {"health"},

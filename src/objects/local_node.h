@@ -47,7 +47,6 @@ class LocalNode {
     LocalNode(runtime::World* control_loop, meta::Group* group, shards::Store* store, Options given)
         : control(control_loop),
           metadata(group),
-          shards(store),
           options(std::move(given)),
           disks(options.self),
           owners(group, &control_loop->clock) {
@@ -56,7 +55,6 @@ class LocalNode {
 
     runtime::World* const control;
     meta::Group* const metadata;
-    shards::Store* const shards;
     const Options options;
     LocalDisks disks;
     DiskOwners owners;

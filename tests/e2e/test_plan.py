@@ -27,6 +27,7 @@ def plan(words: str) -> Any:
         ("4x1TB 4x1TB", "2+2", 4, 1, False),
         ("4x3TB -hosts 3", "6+3", 24, 1, True),
         ("4x11TB -hosts 3 -profile 8+3", "8+3", 96, 0, False),
+        ("4x4TB 4TB 8TB -profile 1+1", "1+1", 12, 1, False),
         ("3TB -hosts 6", "4+2", 12, 2, True),
     ],
 )

@@ -82,6 +82,15 @@ std::uint64_t room_to_rebuild(const Hosts& hosts, const Outcome& whole) {
     return room;
 }
 
+// 1+1 needs both copies for a write, and a host with half of all space has one of every pair.
+bool needs_a_host_to_write(const DiskPlan& plan) {
+    if (plan.outcome.profile.width() > 2) return false;
+    std::vector<std::uint64_t> spaces(plan.hosts);
+    for (const PlannedDisk& disk : plan.disks) spaces[disk.host] += disk.shard_bytes;
+    const auto all = std::accumulate(spaces.begin(), spaces.end(), std::uint64_t{0});
+    return std::ranges::max(spaces) >= all / 2 - all / base::kPartitions;
+}
+
 // To survive a disk, and a host, comes before space. A tenth of the added disk is no gain.
 bool is_gain(const Outcome& one, const Outcome& over, std::uint64_t disk_bytes) {
     const auto safety = [](const Outcome& it) {
@@ -194,6 +203,8 @@ Result<DiskPlan> make_plan(const Question& question) {
             plan.raw_bytes += bytes;
         }
     }
+    plan.serves_without_a_host =
+        plan.hosts >= 3 && plan.outcome.hosts_survived > 0 && !needs_a_host_to_write(plan);
     plan.rebuilds_up_to = room_to_rebuild(question.hosts, plan.outcome);
     for (const placement::Profile other : placement::supported_profiles()) {
         if (other == profile || other.m == 0 || other.width() > leaves.size()) continue;

@@ -53,10 +53,7 @@ struct DiskPlan {
     std::vector<Addition> additions;  // each size at its best place; the smallest first
     std::optional<Addition> best;     // nullopt: none of them helps
 
-    // Reads and writes, which also need most of the nodes.
-    [[nodiscard]] bool serves_without_a_host() const {
-        return hosts >= 3 && outcome.hosts_survived > 0;
-    }
+    bool serves_without_a_host = false;  // reads and writes, whichever host it is
 };
 
 // kInvalid: too many disks, or too few for the profile.

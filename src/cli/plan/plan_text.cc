@@ -44,8 +44,9 @@ std::string dead_disk_text(const DiskPlan& plan, SizeText size) {
 }
 
 std::string lost_host_text(const DiskPlan& plan) {
-    if (plan.serves_without_a_host()) return "the others go on reading and writing";
+    if (plan.serves_without_a_host) return "the others go on reading and writing";
     if (plan.outcome.hosts_survived == 0) return "objects can be lost with it";
+    if (plan.hosts > 2) return "the others go on reading, but cannot write without the largest";
     return "no object is lost, but the other host stops too. Three hosts would go on";
 }
 
@@ -56,7 +57,7 @@ std::vector<figures::Row> summary_rows(const DiskPlan& plan, SizeText size) {
                               base::count_text(plan.hosts, "host"), size(plan.raw_bytes))},
         {"profile", placement::to_string(outcome.profile)},
         {"holds", fmt::format("{} of large objects ({} %)", size(outcome.bytes),
-                              outcome.bytes / (plan.raw_bytes / 100))},
+                              (outcome.bytes + plan.raw_bytes / 200) / (plan.raw_bytes / 100))},
         {"survives", "the loss of " + survived_text(outcome)},
         {"a dead disk", dead_disk_text(plan, size)}};
     if (plan.hosts > 1) rows.push_back({"a lost host", lost_host_text(plan)});
@@ -89,9 +90,11 @@ std::string additions_text(const DiskPlan& plan, SizeText size) {
                         survived_text(after), size(after.bytes)});
     }
     if (!plan.best) return lines_of(rows, 3) + "None of these alone gives much more space.\n";
-    return lines_of(rows, 3) + fmt::format("Of these, a disk of {}{} helps most.\n",
-                                           size(plan.best->disk_bytes),
-                                           host_text(plan, plan.best->host));
+    const bool is_largest = plan.best->disk_bytes == plan.additions.back().disk_bytes;
+    return lines_of(rows, 3) +
+           fmt::format("Of these, a disk of {}{} {}.\n", size(plan.best->disk_bytes),
+                       host_text(plan, plan.best->host),
+                       is_largest ? "helps most" : "is best: a larger one adds little");
 }
 
 boost::json::object outcome_json(const Outcome& outcome) {
@@ -134,7 +137,7 @@ std::string plan_json(const DiskPlan& plan) {
     boost::json::object out = outcome_json(plan.outcome);
     out["hosts"] = plan.hosts;
     out["raw_bytes"] = plan.raw_bytes;
-    out["serves_without_a_host"] = plan.serves_without_a_host();
+    out["serves_without_a_host"] = plan.serves_without_a_host;
     out["rebuilds_up_to_bytes"] = plan.rebuilds_up_to;
     boost::json::array& disks = out["disks"].emplace_array();
     for (const PlannedDisk& disk : plan.disks) {
