@@ -96,9 +96,14 @@ class Pod:
 
     def _mounts(self):
         group = self.spec["securityContext"]["fsGroup"]
-        os.chown(self.volume, 0, group)
-        self.volume.chmod(0o2775)
-        sources = {"data": self.volume}
+        claims = self.pods.objects["StatefulSet", NAME]["spec"]["volumeClaimTemplates"]
+        names = [claim["metadata"]["name"] for claim in claims]
+        sources = {name: self.home / name for name in names} | {"data": self.volume}
+        for path in sources.values():
+            if not path.exists():
+                (path / "lost+found").mkdir(parents=True)
+            os.chown(path, 0, group)
+            path.chmod(0o2775)
         for volume in self.spec["volumes"]:
             if "secret" in volume:
                 files = self.pods.secrets[volume["secret"]["secretName"]]
@@ -113,6 +118,10 @@ class Pod:
             f"127.0.0.1\tlocalhost\n{self.address}\t{self.dns_name}\t{self.name}\n"
         )
         mounts = {m["mountPath"]: sources[m["name"]] for m in self.container["volumeMounts"]}
+        if len(names) > 1:
+            mounts["/dev/shm"] = self.home / "shm"
+            mounts["/dev/shm"].mkdir(exist_ok=True)
+            mounts["/dev/shm"].chmod(0o1777)
         return mounts | {f"/etc/{file}": self.home / file for file in ("resolv.conf", "hosts")}
 
     def _command(self, args):

@@ -298,3 +298,20 @@ def test_one_pod_with_tls_and_a_master_key_grows_to_three(pods, tmp_path):
     assert run.returncode == 0, run.stdout
     first.kill()
     read(others[0], stored)
+
+
+def test_a_pod_with_several_volumes_stays_itself_when_the_first_is_replaced(pods):
+    nodes = pods.install(**VALUES, volume={"count": 3}, settings={"same-device": True})
+    start(pods, *nodes)
+    stored = write(nodes[0], "first")
+    before = identities(nodes[0])
+    nodes[1].kill()
+    stored |= write(nodes[0], "without a host")
+    nodes[1].get_empty_volume()
+    start(pods, nodes[1])
+    assert identities(nodes[0]) == before and not has_store(nodes[1])
+    run = nodes[1].exec("disk", "replace", "d1", "/data", "-same-device")
+    assert run.returncode == 0, run.stderr
+    wait_whole(pods)
+    nodes[2].kill()
+    read(nodes[1], stored)
