@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "kv/absent_store.h"
+#include "meta/recovery/restore_older.h"
 #include "meta/recovery/sole_voter.h"
 #include "meta/replica/log_anchor.h"
 #include "meta/replica/replica.h"
@@ -280,6 +281,35 @@ TEST(LostStore, AllVotersRebuildTheirOwnAlsoAfterASnapshot) {
         EXPECT_FALSE(doubter.can_rebuild_store());
         trio.write("b", 100);
         ASSERT_NO_FATAL_FAILURE(lose_all_stores(trio, "b99"));
+    }
+}
+
+Task<void> expect_recoverable(Peer* peer, base::LogIndex last) {
+    GroupOptions options;
+    options.wal_file_bytes = 16 * base::kBlock;
+    options.self = id_of(peer->number);
+    options.is_newcomer = peer->number > 1;
+    options.checkpoints.dir = "checkpoints";
+    options.checkpoints.are_vital = [] { return true; };
+    runtime::World* const world = &peer->machine->world();
+    const auto rescue = co_await plan_rescue(world, "meta", options, &peer->metrics, nullptr, "");
+    EXPECT_TRUE(rescue && !*rescue);
+    const auto found = co_await inspect_group(world, "meta", options, &peer->metrics);
+    EXPECT_TRUE(found && found->last.index >= last);
+}
+
+TEST(LostStore, TheLastMemberCanStillBeRecovered) {
+    Trio trio(1);
+    ASSERT_NO_FATAL_FAILURE(trio.form(3));
+    trio.write("a", 100);
+    trio.has_several_disks = true;
+    trio.write("b", 100);
+    for (Peer& peer : trio.peers) {
+        const base::LogIndex last = peer.replica->driver().applied();
+        trio.crash(peer);
+        peer.machine->remove_file(peer.store_file());
+        peer.machine->boot();
+        ASSERT_TRUE(trio.sim.run_on(*peer.machine, expect_recoverable(&peer, last)));
     }
 }
 

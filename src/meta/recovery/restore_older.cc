@@ -5,9 +5,11 @@
 
 #include "base/dates.h"
 #include "base/encoding.h"
+#include "meta/recovery/checkpoints.h"
 #include "meta/recovery/log_check.h"
 #include "meta/recovery/log_salvage.h"
 #include "meta/recovery/lone_vote.h"
+#include "meta/recovery/lost_store.h"
 #include "meta/replica/log_anchor.h"
 #include "meta/replica/store_dirs.h"
 #include "wal/patient_read.h"
@@ -64,6 +66,19 @@ Task<Result<void>> consider_backup(runtime::World* control, std::string dir, Gro
     rescue->origin = std::move(salvaged->origin);
     rescue->is_complete = salvaged->is_complete;
     co_return Result<void>{};
+}
+
+// The last member of a cluster may have lost the disk with its store as well.
+Task<Result<StartingPoint>> examine_or_replace(runtime::World* control, std::string dir,
+                                               GroupOptions options, base::Metrics* metrics) {
+    auto examined = co_await examine_store(control, dir, options);
+    const bool is_lost = examined ? examined->at.index.value == 0 : is_of_damage(examined.error());
+    if (!is_lost || !are_vital(options.checkpoints)) co_return examined;
+    const bool others_vote = co_await anchors_other_voters(&control->disk, dir, options.self, {});
+    if (!others_vote) co_return examined;
+    auto replaced = co_await replace_lost_store(control, dir, options, metrics);
+    CO_TRY(replaced);
+    co_return co_await examine_store(control, dir, options);
 }
 
 }  // namespace
@@ -131,7 +146,7 @@ Task<Result<std::optional<Rescue>>> plan_rescue(runtime::World* control, std::st
     CO_TRY(ended);
     auto vote = co_await renew_lone_vote(control, dir, options);
     CO_TRY(vote);
-    auto examined = co_await examine_store(control, dir, options);
+    auto examined = co_await examine_or_replace(control, dir, options, metrics);
     if (!examined && !is_of_damage(examined.error())) {
         co_return std::unexpected(std::move(examined).error());
     }
