@@ -48,6 +48,7 @@ class Disk:
         self.kind = kind
         self.mib = mib
         self.options = options
+        self._is_dead = False
         self.sector = 512 if kind == "xfs" else BLOCK  # so that both sizes are tried
 
     def __enter__(self) -> Self:
@@ -113,6 +114,13 @@ class Disk:
     def fail(self, reads: bool = True, writes: bool = True) -> None:
         """All of them give EIO."""
         self._ask("fail", reads, writes)
+        self._is_dead = reads and writes
+
+    def exchange(self) -> None:
+        """A new, empty disk takes its place."""
+        self._stack.close()
+        self.path.rmdir()
+        self.__enter__()
 
     def lie(self) -> None:
         """It acknowledges flushes and ignores them: a cut drops all that is written from now on."""
@@ -130,6 +138,7 @@ class Disk:
     def mend(self) -> None:
         """Ends all faults and delays."""
         self._ask("mend")
+        self._is_dead = False
 
     def _tell(self, *command: object) -> None:
         self._server.stdin.write(json.dumps(command).encode() + b"\n")
@@ -159,6 +168,8 @@ class Disk:
         self.path.rmdir()
         self.path.mkdir()
         wait_for("the end of the file system", self._is_unused)
+        if self._is_dead:
+            return
         run("blockdev", "--flushbufs", self.device)
         # A block is never torn, as on a disk with physical sectors of 4 KiB. XFS does not always
         # mount again when one of its own is.
@@ -169,7 +180,7 @@ class Disk:
 
 def cut_power(disks: list[Disk], nodes: list[Node], dice: random.Random) -> None:
     """The disks stop and the nodes die. The page cache is lost, and of what the disks had not
-    flushed, all or a part. Then the file systems are mounted again."""
+    flushed, all or a part. Then the file systems are mounted again, but for dead ones."""
     running = [node for node in nodes if node.is_running()]
     try:
         for disk in disks:
