@@ -55,6 +55,7 @@ bench: build ## one table: this build, the release, MinIO, Garage, SeaweedFS; op
 	@scripts/setup bench
 	@python3 tests/bench/compare.py $(BENCH)
 	@$(if $(BENCH),true,python3 tests/bench/importing.py)
+	@$(if $(BENCH),true,python3 tests/bench/disks.py)
 
 bench-all: setup bench ## also joins, erasure coding, the costs of features, and overload
 	@scripts/build release hamster-erasure-bench hamster-micro-bench

@@ -130,8 +130,8 @@ class Servers:
         self.processes = []
 
 
-def start_minio(store: Servers) -> None:
-    """One drive for each node. With TLS, if its home has public.crt and private.key."""
+def start_minio(store: Servers, disks: int = 1, parity: int = 2) -> None:
+    """`disks` of a node alone. With TLS, if its home has public.crt and private.key."""
     store.env |= {
         "MINIO_ROOT_USER": store.access_key,
         "MINIO_ROOT_PASSWORD": store.secret_key,
@@ -142,7 +142,10 @@ def start_minio(store: Servers) -> None:
     drives = [f"{store.home}/n{port}" for port in store.ports]
     if len(drives) > 1:
         drives = [f"http://{store.host}:{p}{d}" for p, d in zip(store.ports, drives, strict=True)]
-        store.env["MINIO_STORAGE_CLASS_STANDARD"] = "EC:2"  # else six drives are 3+3
+    elif disks > 1:
+        drives = [f"{drives[0]}-{number}" for number in range(disks)]
+    if len(drives) > 1:
+        store.env["MINIO_STORAGE_CLASS_STANDARD"] = f"EC:{parity}"  # else six drives are 3+3
         store.env["MINIO_CI_CD"] = "1"  # else it refuses drives on the root file system
     for port in store.ports:
         own = "--address", f"{store.host}:{port}", "--certs-dir", store.home
