@@ -107,7 +107,9 @@ class HealthListener final : public rocksdb::EventListener {
         } else {
             if (is_damage(*status)) note_damage();
             health_ = Health::kFailed;
-            LOG_ERROR("kv", "the metadata store stops taking writes: {}", text_of(*status));
+            if (!status->IsIOFenced()) {  // who has cut the drive off says what follows
+                LOG_ERROR("kv", "the metadata store stops taking writes: {}", text_of(*status));
+            }
         }
         changed_.notify_all();
     }
