@@ -89,7 +89,8 @@ std::string overview() {
     text += "\nSubjects. `hamster help SUBJECT` shows the commands, with examples:\n";
     for (const Subject& subject : subjects().subspan(1)) {
         text += help_row(subject.name, subject.title, kSubjectIndent);
-        text += help_row("", first_words_of(subject), kSubjectIndent + 2);
+        const std::string words = first_words_of(subject);
+        if (words != subject.name) text += help_row("", words, kSubjectIndent + 2);
     }
     return text +
            "\nQuick start:\n"

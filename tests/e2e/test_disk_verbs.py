@@ -122,8 +122,12 @@ def test_only_a_shell_on_its_node_may_name_any_path(cluster: Cluster, tmp_path: 
     assert len(disks_of(node)) == 4
 
 
-@pytest.mark.skipif(os.geteuid() != 0 or not os.path.exists("/dev/loop-control"), reason="it mounts")
-def test_a_mounted_disk_is_free_if_only_the_node_may_write(cluster: Cluster, tmp_path: Path) -> None:
+@pytest.mark.skipif(
+    os.geteuid() != 0 or not os.path.exists("/dev/loop-control"), reason="it mounts"
+)
+def test_a_mounted_disk_is_free_if_only_the_node_may_write(
+    cluster: Cluster, tmp_path: Path
+) -> None:
     image, mount = tmp_path / "image", tmp_path / "mount"
     mount.mkdir()
     subprocess.run(["mkfs.ext4", "-q", "-O", "^has_journal", image, "4G"], check=True)

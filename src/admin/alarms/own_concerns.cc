@@ -29,7 +29,9 @@ OwnConcerns::OwnConcerns(const Backend* node)
 void OwnConcerns::look_for_disks_down(std::uint64_t uptime_s) {
     const std::vector<proto::DiskHealth> disks = node_->disks->health();
     for (const proto::DiskHealth& disk : disks) {
-        if (disks.size() == 1 || disk.state() == proto::DiskHealth::OPENING) continue;
+        const bool is_undecided =
+            disk.state() == proto::DiskHealth::OPENING || disk.state() == proto::DiskHealth::HANGS;
+        if (disks.size() == 1 || is_undecided) continue;
         if (!is_out_of_use(disk)) {
             working_disks_.insert(disk.disk().number());
         } else if (working_disks_.erase(disk.disk().number()) > 0) {

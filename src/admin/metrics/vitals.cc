@@ -7,7 +7,6 @@
 #include "admin/backend.h"
 #include "admin/metrics/disk_gauges.h"
 #include "admin/metrics/status_gauges.h"
-#include "admin/ops/disks/disk_status.h"
 
 namespace hamster::admin {
 
@@ -131,7 +130,7 @@ void Vitals::measure_disks() {
     if (const auto space = node_->disks->sums().space) node_->status_gauges->set_disk(*space);
     auto before = std::exchange(disk_trends_, {});
     for (const proto::DiskHealth& disk : node_->disks->health()) {
-        if (is_out_of_use(disk) || disk.total_bytes() == 0) continue;
+        if (disk.total_bytes() == 0) continue;  // it is out of use
         disk_trends_.insert(before.extract(disk.disk().number()));
         disk_trends_[disk.disk().number()].note(
             node_->control->clock.now(),

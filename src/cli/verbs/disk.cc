@@ -9,6 +9,7 @@
 #include "admin/ops/disks/disks.h"
 #include "base/units.h"
 #include "cli/control_client.h"
+#include "cli/disks/paths.h"
 #include "cli/progress.h"
 #include "cli/question.h"
 #include "cli/text/disk_text.h"
@@ -104,14 +105,19 @@ int run_disk_list(const Args& args, Terminal& terminal) {
 }
 
 int run_disk_add(const Args& args, Terminal& terminal) {
-    for (const std::string& path : args.operands()) {
+    std::vector<std::string> paths;
+    for (const std::string& pattern : args.operands()) {
+        const auto some = expand_ranges(pattern);
+        if (!some) return report_error(terminal, some.error(), kExitUsage);
+        paths.insert(paths.end(), some->begin(), some->end());
+    }
+    for (const std::string& path : paths) {
         const int code =
             ask_and_show(args, terminal, admin::add_disk,
                          {owner_in(args), path_for_node(args, path), args.is_on("same-device")},
                          added_disk_text);
         if (code == kExitOk) continue;
-        if (&path != &args.operands().back())
-            terminal.err << "hamster: the paths after it were not tried\n";
+        if (&path != &paths.back()) terminal.err << "hamster: the paths after it were not tried\n";
         return code;
     }
     if (!args.is_on("json"))
@@ -233,7 +239,7 @@ constexpr std::string_view kDiskAddLesson =
     "Mount the disk first. PATH is an empty directory on it, which the node's user owns.\n"
     "Disks can differ in size. Shards move to the new disk while clients go on.\n\n"
     "With -endpoint, or for another node, PATH must be one of `hamster disk list -free`.\n"
-    "With -json, each disk gets a line.\n";
+    "/mnt/disk{5...8} adds four. With -json, each disk gets a line.\n";
 constexpr Flag kDiskReplaceFlags[] = {kAskedNode, kOwnerOfDisk, kMayShareDevice, kNoWait, kJson};
 constexpr std::string_view kDiskReplaceLesson =
     "PATH is the new disk, as for `disk add`. Leave it out if you have mounted the new disk\n"
