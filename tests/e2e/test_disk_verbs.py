@@ -96,6 +96,26 @@ def test_a_disk_is_drained_and_removed(cluster: Cluster, tmp_path: Path) -> None
     all_there(node, stored)
 
 
+def test_a_disk_is_given_up_only_after_a_question(cluster: Cluster, tmp_path: Path) -> None:
+    node = cluster.found()
+    said(node, "set-profile", "1+0")
+    added = said(node, "disk", "add", tmp_path / "disk{2...3}", "-same-device")
+    assert "n1/d2" in added and "n1/d3" in added
+    wait_until_well(node)
+    fill(node)
+    while not disks_of(node)["n1/d3"]["stored_bytes"]:
+        assert node.client().request("PUT", f"/photos/{os.urandom(8).hex()}", body=b"1")[0] == 200
+    node.stop()
+    shutil.rmtree(tmp_path / "disk3")
+    node.start()
+    said(node, "disk", "drain", "d3", "-no-wait", "-force")
+    wait_for("the drain", lambda: not disks_of(node)["n1/d3"]["slots"])
+    assert "lost for good" in said(node, "disk", "remove", "d3", "-lost", code=1)
+    said(node, "disk", "remove", "d3", "-lost", "-force", code=2, remote=True)
+    assert "objects -lost" in said(node, "disk", "remove", "d3", "-lost", "-force")
+    assert list(disks_of(node)) == ["n1/d1", "n1/d2"]
+
+
 def test_only_a_shell_on_its_node_may_name_any_path(cluster: Cluster, tmp_path: Path) -> None:
     node = with_disks(cluster, tmp_path / "b")
     other = cluster.grow()

@@ -53,6 +53,7 @@ DiskStatus AddedDisk DiskDrain DiskRemoval FreePath
   blobs: Blobs that only this disk holds.
   shards_to_come: Shards that are still to be copied to it, or restored on it.
   bytes_to_come: The size of these shards.
+  beyond_repair: Shards that it should have, and that cannot be restored.
   scrub_percent: How far its scrub is.
   replaces: The disk whose place it takes.
   replaced_by: The disk that takes its place.

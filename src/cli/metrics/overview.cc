@@ -128,12 +128,12 @@ std::vector<Overview::Alarm> alarms_in(const admin::ClusterMetrics& now) {
 
 std::vector<Overview::Durability> durability_in(const Activity& totals) {
     std::vector<Overview::Durability> all;
-    for (const char* domain : {"node", "host", "zone"}) {
+    for (const char* domain : {"node", "host", "zone", "disk"}) {
         const auto planned =
             totals.level("hamster_durability_planned_failures", {{"domain", domain}});
         if (!planned) continue;
         Overview::Durability weakest{domain, std::nullopt, planned, 0, 0};
-        for (const int survives : {2, 1, 0}) {
+        for (const int survives : {3, 2, 1, 0}) {
             const base::Labels only = {{"domain", domain}, {"survives", std::to_string(survives)}};
             const auto objects = totals.level("hamster_durability_objects", only);
             if (objects.value_or(0) == 0) continue;

@@ -43,7 +43,7 @@ struct Overview {
         std::string name, severity, subject;
         admin::Fields fields();
     };
-    // Of nodes, hosts or zones: every object survives the loss of `survives` more (2: or more).
+    // Of nodes, hosts, zones or disks: every object survives the loss of `survives` more at least.
     // `objects` and `bytes` survive no more than that.
     struct Durability {
         std::string domain;

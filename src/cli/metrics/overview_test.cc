@@ -63,6 +63,20 @@ TEST(Overview, NodesThatRestartOrComeBackMakeNoJump) {
     EXPECT_EQ(overview_between(nullptr, now).traffic.requests, std::nullopt);
 }
 
+TEST(Overview, AMachineAloneHasTheRedundancyOfItsDisks) {
+    base::Metrics node;
+    for (const auto& [domain, count] : {std::pair{"node", 0}, std::pair{"disk", 3}}) {
+        node.gauge("hamster_durability_planned_failures", "P", {{"domain", domain}}).set(count);
+        node.gauge("hamster_durability_objects", "O",
+                   {{"domain", domain}, {"survives", std::to_string(count)}})
+            .set(1);
+    }
+    const auto all = [](std::string_view) { return true; };
+    const auto now = admin::merge_metrics({Sent{"a", "", admin::reply_with(node.snapshot(all))}});
+    EXPECT_THAT(text_of(frame_of(overview_since_start(now), nullptr, {})),
+                HasSubstr("every object survives the loss of 3 disks"));
+}
+
 TEST(Overview, SaysTheWorstFirstAndSteersNoTerminal) {
     const auto now = admin::merge_metrics({node_at("a", 1, 1), node_at("b", 1, 1)});
     const std::string text = text_of(frame_of(overview_since_start(now), nullptr, {}));

@@ -82,19 +82,25 @@ FrameLine durability_line(const Overview& overview) {
         return titled(kTitle, so_many(overview.unreadable_objects, "object") + " cannot be read",
                       Tone::kBad);
     }
-    const Overview::Durability& nodes = overview.durability.front();
-    if (!nodes.survives) return titled(kTitle, "nothing is stored");
-    if (nodes.survives < nodes.planned) {
+    // The smallest domain first.
+    std::vector<Overview::Durability> all = overview.durability;
+    if (all.back().domain == "disk") std::ranges::rotate(all, all.end() - 1);
+    if (!all.front().survives) return titled(kTitle, "nothing is stored");
+    for (const Overview::Durability& one : all) {
+        const bool is_judged = one.domain == "disk" || one.domain == "node";
+        if (!is_judged || !one.survives || one.survives >= one.planned) continue;
         return titled(kTitle,
                       fmt::format("the loss of {} more would cost up to {} ({})",
-                                  so_many(*nodes.survives + 1, "node"),
-                                  so_many(nodes.objects, "object"), figures::bytes(nodes.bytes)),
+                                  so_many(*one.survives + 1, one.domain),
+                                  so_many(one.objects, "object"), figures::bytes(one.bytes)),
                       Tone::kWarning);
     }
-    if (*nodes.survives == 0)
-        return titled(kTitle, "no redundancy: objects do not survive the loss of a node");
+    if (all.front().survives == 0) {
+        return titled(kTitle,
+                      "no redundancy: objects do not survive the loss of a " + all.front().domain);
+    }
     std::string losses;
-    for (const Overview::Durability& one : overview.durability) {
+    for (const Overview::Durability& one : all) {
         losses += (losses.empty() ? "" : ", ") + so_many(one.survives, one.domain);
     }
     return titled(kTitle, "every object survives the loss of " + losses);

@@ -99,6 +99,8 @@ std::string disk_work_text(const admin::DiskStatus& disk) {
                                     base::count_text(disk.shards_to_come, "shard"),
                                     base::bytes_text(disk.bytes_to_come)));
     }
+    if (disk.beyond_repair > 0)
+        parts.push_back(base::count_text(disk.beyond_repair, "shard") + " BEYOND REPAIR");
     std::erase(parts, "");
     return fmt::format("{}", fmt::join(parts, "; "));
 }

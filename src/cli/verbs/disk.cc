@@ -46,14 +46,24 @@ const admin::DiskStatus* listed_disk(const admin::DiskList& list, const std::str
 }
 
 std::string all_disk_work_text(const admin::DiskList& list) {
+    std::size_t down = 0;
+    std::uint64_t bytes = 0;
+    for (const admin::NodeDisks& node : list.nodes) {
+        for (const admin::DiskStatus& disk : node.disks) {
+            if (disk.beyond_repair > 0) return "; shards are BEYOND REPAIR: see `hamster status`";
+            if ((disk.is_out() || !node.up) && !disk.is_empty()) ++down;
+            bytes += disk.bytes_to_come;
+        }
+    }
+    if (down > 1) {
+        return fmt::format(
+            "; {} to copy. {} disks are down: see `hamster status` if this does not end",
+            base::bytes_text(bytes), down);
+    }
     const auto reencode = list.layout ? list.layout->reencode : std::nullopt;
     if (reencode && reencode->bytes_left) {
         return "; objects are stored anew: " +
                progress_text(reencode->bytes_at_start, *reencode->bytes_left);
-    }
-    std::uint64_t bytes = 0;
-    for (const admin::NodeDisks& node : list.nodes) {
-        for (const admin::DiskStatus& disk : node.disks) bytes += disk.bytes_to_come;
     }
     if (bytes > 0) return fmt::format("; {} to copy", base::bytes_text(bytes));
     return list.layout && !list.layout->hindrance.empty() ? "; " + list.layout->hindrance : "";
@@ -201,8 +211,10 @@ int run_disk_remove(const Args& args, Terminal& terminal) {
         args, terminal, answer->as_sent,
         fmt::format(
             "{} is removed. If no other disk is at {}, take that path out of the node's settings.\n"
-            "Erase the disk before you give it away.",
-            answer->disk, shown_text(answer->path)));
+            "{}",
+            answer->disk, shown_text(answer->path),
+            args.is_on("lost") ? "`hamster objects -lost` lists what was lost with it."
+                               : "Erase the disk before you give it away."));
 }
 
 std::string accepted_disk_text(const admin::AcceptedDisk& answer) {

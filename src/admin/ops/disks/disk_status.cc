@@ -48,7 +48,8 @@ void add_disk_health(const proto::DiskHealth& told, DiskStatus* out) {
     out->health = disk_health_word(told.state());
     out->reason = told.reason();
     out->out_seconds = told.out_s();
-    out->waits_for = told.rebuild_waits_for();
+    if (!told.rebuild_waits_for().empty())
+        out->waits_for = "the rebuild waits for " + told.rebuild_waits_for();
     out->mirror = told.is_mirror();
     out->has_store = told.has_store();
     out->unnamed = told.is_unnamed();
@@ -64,6 +65,7 @@ void add_disk_health(const proto::DiskHealth& told, DiskStatus* out) {
         out->shards_to_come += some->blobs();
         out->bytes_to_come += some->bytes();
     }
+    out->beyond_repair = repair.beyond_repair();
     out->scrub_percent = repair.scrub_percent();
 }
 
@@ -222,7 +224,9 @@ std::string whereabouts_text(const DiskStatus& disk) {
 }
 
 std::string fate_text(const DiskStatus& disk) {
-    if (disk.is_empty()) return "its shards are on other disks now, and it can be removed";
+    if (disk.is_empty() && disk.replaced_by.empty()) {
+        return "its shards are on other disks now: replace or remove it";
+    }
     std::vector<std::string> parts;
     if (!disk.replaced_by.empty()) {
         parts.push_back(disk.replaced_by + " is replacing it");
@@ -230,8 +234,7 @@ std::string fate_text(const DiskStatus& disk) {
         parts.emplace_back("its shards are being rebuilt on other disks");
     }
     if (!disk.waits_for.empty()) {
-        const bool is_next = disk.is_out() && parts.empty();
-        parts.push_back((is_next ? "not rebuilt yet: " : "waiting: ") + disk.waits_for);
+        parts.push_back((disk.state == "dead" ? "not rebuilt yet: " : "") + disk.waits_for);
     }
     return fmt::format("{}", fmt::join(parts, "; "));
 }

@@ -43,6 +43,7 @@ struct DiskStatus {
     std::uint64_t blobs = 0;       // that only this disk holds
     std::uint64_t shards_to_come = 0;
     std::uint64_t bytes_to_come = 0;
+    std::uint64_t beyond_repair = 0;
     std::uint32_t scrub_percent = 0;
     std::string replaces{};  // names of disks
     std::string replaced_by{};
@@ -79,6 +80,7 @@ struct DiskStatus {
                 {"blobs", &blobs},
                 {"shards_to_come", &shards_to_come},
                 {"bytes_to_come", &bytes_to_come},
+                {"beyond_repair", &beyond_repair},
                 {"scrub_percent", &scrub_percent},
                 {"replaces", &replaces},
                 {"replaced_by", &replaced_by},
