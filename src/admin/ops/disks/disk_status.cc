@@ -46,7 +46,7 @@ void add_disk_health(const proto::DiskHealth& told, DiskStatus* out) {
     out->model = told.model();
     out->rotational = told.is_rotational();
     out->health = disk_health_word(told.state());
-    out->reason = told.reason();
+    if (told.reason() != "it " + out->health) out->reason = told.reason();
     out->out_seconds = told.out_s();
     if (!told.rebuild_waits_for().empty())
         out->waits_for = "the rebuild waits for " + told.rebuild_waits_for();
