@@ -1386,14 +1386,16 @@ export const t = {
       `Every object survives the loss of ${borne}${fatal && `, but not all survive that of ${fatal}`}.`,
     alone: "This is the only node: objects do not survive the loss of its disk.",
     aloneAdvice:
-      "Losing it stops everything. Put the data directory on redundant storage, keep backups, or add two more nodes.",
+      "Losing it stops everything. Add disks to the node, keep backups, or add two more nodes.",
     amount: (objects: number, size: string) => `${count(objects, "object", "objects")} (${size})`,
     any: {
+      disks: (n: number) => (n === 1 ? "any disk" : `any ${n} disks`),
       nodes: (n: number) => (n === 1 ? "any node" : `any ${n} nodes`),
       hosts: (n: number) => (n === 1 ? "any host" : `any ${n} hosts`),
       zones: (n: number) => (n === 1 ? "any zone" : `any ${n} zones`),
     },
-    atRisk: (amount: string) => `${amount} would not survive the loss of one more node.`,
+    atRisk: (amount: string, unit: string) =>
+      `${amount} would not survive the loss of one more ${unit}.`,
     countsHint:
       "Each version and each part of an upload counts as an object here. “Planned” is what new objects survive while all nodes are up.",
     countsTitle: "What survives how many more losses",
@@ -1402,7 +1404,8 @@ export const t = {
     moreLosses: ["No more", "1 more", "2 or more"],
     newSurvive: (borne: string, fatal: string) =>
       `New objects survive the loss of ${borne}${fatal && `, but not that of ${fatal}`}.`,
-    newSurviveNothing: "New objects would not survive the loss of one more node.",
+    newSurviveNothing: (unit: string) =>
+      `New objects would not survive the loss of one more ${unit}.`,
     noCounts: (why: string, nodes: number) =>
       `What survives is not known${why && `: ${why}`}. Objects of the present profile survive the loss of ${count(nodes, "more node", "more nodes")}.`,
     noCountsWithoutLeader: "What the data survives is not known while no leader answers.",
@@ -1411,6 +1414,7 @@ export const t = {
     safe: (borne: string) => `Your data is safe: every object survives the loss of ${borne}.`,
     survivesLossOf: "Survives the loss of",
     unit: {
+      disks: (n: number): string => (n === 1 ? "disk" : "disks"),
       nodes: (n: number): string => (n === 1 ? "node" : "nodes"),
       hosts: (n: number): string => (n === 1 ? "host" : "hosts"),
       zones: (n: number): string => (n === 1 ? "zone" : "zones"),
@@ -1423,7 +1427,7 @@ export const t = {
     verdictOld: "The present state is not known.",
     verdictUnknown: "The node cannot tell right now.",
     verdictWarning: "Something needs your attention.",
-    whole: { nodes: "a node", hosts: "a host", zones: "a zone" },
+    whole: { disks: "a disk", nodes: "a node", hosts: "a host", zones: "a zone" },
     worstCase:
       "This is the worst case: shards that are moving or being restored may be there already.",
 
@@ -1682,6 +1686,7 @@ export const t = {
       "The node forgets the errors of its disk, and learns anew how fast it is. Do this if you have moved its data to a slower disk on purpose, or have repaired the cause. Do not do it for a disk that is dying: replace the node.",
     acceptDiskTitle: (node: string) => `Take the disk of ${node} as healthy?`,
     afterwards: "Then",
+    allRead: "Everything was read.",
     arrivingAdvice:
       "It was admitted, but has not answered yet. Start it, and check that the nodes reach its address.",
     capacity: "Weight",
@@ -1743,7 +1748,7 @@ export const t = {
     scrubAt: (percent: string, passes: number) =>
       `At ${percent}; ${count(passes, "whole pass", "whole passes")} since its start`,
     scrubbed: (found: number, waiting: number, lost: number) =>
-      `Everything was read. Damaged shards found since the node started: ${found}.${waiting > 0 ? ` To be restored now: ${waiting}.` : ""}${lost > 0 ? ` Beyond repair: ${lost}.` : ""}`,
+      `Damaged shards found since the node started: ${found}.${waiting > 0 ? ` To be restored now: ${waiting}.` : ""}${lost > 0 ? ` Beyond repair: ${lost}.` : ""}`,
     scrubHint:
       "A node reads and verifies all its shards once a week. Scrub now if you do not trust its disk.",
     scrubNow: "Scrub now",
@@ -1965,6 +1970,109 @@ export const t = {
   },
 
   // Users, groups, policies, roles, providers, and one's own keys.
+  disks: {
+    add: "Add disk",
+    added: (disk: string) => `${disk} was added. It gets its share of the data by itself.`,
+    addHint: "It may have any size. Clients go on working meanwhile.",
+    addTitle: (node: string) => `Add a disk to ${node}`,
+    anyPath: "Any other empty directory, in a shell on the node",
+    automaticHint: "The profile that fits the disks and the hosts.",
+    device: "Device",
+    drainCosts: "This changes how objects are stored",
+    drainedAdvice: "Its data lies on the other disks. Remove it before you take it out.",
+    drainHint:
+      "Its shards move to the other disks. You can cancel that. When it is empty, you can remove it.",
+    draining: "Moving its shards away",
+    dyingAdvice: "It still works, but it may be dying. Replace it while it can be read.",
+    fastDir: "Fast directory",
+    filling: "Filling",
+    full: "Full",
+    giveUpHint:
+      "The other disks may have too few shards to restore what it held. If it can be saved, do that. If you give it up, those objects are lost for good.",
+    hasMirror: "Has a copy of the metadata",
+    healths: {
+      ok: "Works",
+      degraded: "Degraded",
+      hangs: "Hangs",
+      failed: "Failed",
+      missing: "Missing",
+      opening: "Opening",
+      unknown: "Not known",
+    } as Partial<Record<string, string>>,
+    inUse: "Disks in use",
+    isReplaced: (by: string) =>
+      `${by} takes its place. It leaves this list by itself when all its data is there.`,
+    keepMounted: "Put it into /etc/fstab by its UUID, with the option nofail. Then choose it here.",
+    leaveIn: "Leave the old disk in until it has left the list: its data is copied from there.",
+    metadata: "Metadata",
+    mirrored: (copies: number, wanted: number, losses: number) =>
+      `On ${count(copies, "disk", "disks")}${copies < wanted ? ` instead of ${wanted}` : ""}. This node keeps it if ${losses > 0 ? count(losses, "more disk dies", "more disks die") : "no more disk dies"}.`,
+    model: "Model",
+    newDisk: "New disk",
+    noCounts: (why: string) => `What survives is not known${why && `: ${why}`}.`,
+    node: "Node",
+    nodeIsDown: (node: string) => `${node} is down, so nothing is known about this disk.`,
+    noneFree: (node: string) =>
+      `${node} sees no empty disk yet. It appears here as soon as it is mounted.`,
+    noSuchDisk: (disk: string) => `No disk ${disk} is listed. A new one appears within seconds.`,
+    notKnown: "Not known",
+    notListed: "The empty disks could not be listed",
+    notOffered: "If your disk is not offered",
+    notOfferedHint:
+      "It must be mounted where the node can see it, be empty, and be a device of its own. The user that runs Hamster must own it, and no other user may write to it. A container needs it as a volume.",
+    notRebuilt: (why: string) => `Not rebuilt yet: ${why}`,
+    notScrubbed: (disks: string) => `Not read, because out of use: ${disks}. The rest was read.`,
+    of: (node: string) => `Disks of ${node}`,
+    oneMachine:
+      "All disks are in one machine. Against its loss, keep backups or add two more nodes.",
+    outAdvice:
+      "Check its cable and whether it is mounted: if it comes back, it is used again. Otherwise replace it.",
+    outFor: (time: string) => `Out of use for ${time}.`,
+    path: "Path",
+    placeIsTaken: (disk: string, serial: string) =>
+      `Unmount nothing: ${disk} works, and has the path or the device that the old disk had.${serial && ` The old disk has the serial number ${serial}.`}`,
+    prepare:
+      "Put the new disk in, format it and mount it. The first command shows its name: write that in place of NEW. Formatting erases a disk, so check the serial number.",
+    profileHint: (disks: number, percent: number, losses: number) =>
+      `Needs ${disks} disks. ${percent}% of equal disks usable; survives the loss of ${count(losses, "disk", "disks")}.`,
+    rebuilding: "Rebuilding its shards",
+    rebuiltAdvice:
+      "Its data was rebuilt on the other disks. Replace it to get the space back, or remove it.",
+    removed: (disk: string) => `${disk} was removed. You can unmount it and take it out.`,
+    removeHint: "No object needs it. It can come back only as a new, empty disk.",
+    removeTitle: (disk: string) => `Remove ${disk}?`,
+    replace: "Replace disk",
+    replaceHint: "The new disk gets the data of the old one. Clients go on working meanwhile.",
+    replaceTitle: (disk: string) => `Replace ${disk}`,
+    sameDevice: (disks: string) =>
+      `It lies on the same device as ${disks}. They fail together, so they do not protect each other.`,
+    serial: "Serial number",
+    serialIs: (serial: string) => `serial number ${serial}`,
+    show: "Show the disks",
+    states: {
+      joining: "Joining",
+      draining: "Draining",
+      drained: "Drained",
+      dead: "Not rebuilt",
+      rebuilding: "Rebuilding",
+      rebuilt: "Rebuilt",
+    } as Partial<Record<string, string>>,
+    takeOut: (which: string) =>
+      `Unmount the old disk with \`umount -l\`, and take it out: ${which}. Keep it until the replacement is complete.`,
+    takesOver: (disk: string, old: string) => `${disk} takes the place of ${old}.`,
+    title: "Disks",
+    tryAgain: "Use it again",
+    tryAgainHint:
+      "The node forgets the errors of this disk, and tries it now. Do this if you have repaired the cause, such as a cable. Do not do it for a disk that is dying: replace that one.",
+    tryAgainTitle: (disk: string) => `Use ${disk} again?`,
+    unnamed:
+      "The node remembers this disk. Add its path to `-disks` all the same, so that the settings name every disk.",
+    unused: "Cannot be filled",
+    unusedMeans: (size: string) => `${size}: the other disks are full before that.`,
+    waitsFor: (what: string) => `Waiting: ${what}`,
+    without: (disk: string) => `This is what changes without ${disk}.`,
+  },
+
   jobs: {
     title: "Jobs",
     job: "Job",

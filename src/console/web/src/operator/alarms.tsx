@@ -5,6 +5,7 @@ import { may } from "../api";
 import { href, links } from "../router";
 import { t } from "../texts";
 import { Badge, Facts, LinkButton, Name, Section, type Tone } from "../ui";
+import { allDisks, linkTo } from "./disks/facts";
 import { membersOf } from "./facts";
 import { Manual, Prose } from "./words";
 
@@ -59,16 +60,19 @@ function stepToTarget({ subject }: Alarm): Step | false {
 const isOfTarget = ({ name }: Alarm) => name.startsWith("target_");
 
 function stepsFor(alarms: readonly Alarm[], status: Status): Step[] {
-  const nodes = membersOf(status).map((member) => member.node);
+  const names = [
+    ...membersOf(status).map(({ node }) => node),
+    ...allDisks(status).map(({ disk }) => disk),
+  ];
   const [first] = alarms;
   if (first && isOfTarget(first))
     return alarms.flatMap((alarm) => stepToTarget(alarm) || []).slice(0, MOST_LINKS);
   const screen = first && screenFor(first);
   if (screen) return [screen];
   return alarms
-    .filter(({ name, subject }) => name !== "quota_nearly_full" && nodes.includes(subject))
+    .filter(({ name, subject }) => name !== "quota_nearly_full" && names.includes(subject))
     .slice(0, MOST_LINKS)
-    .map(({ subject }) => ({ label: t.operator.openNode(subject), href: links.nodes(subject) }));
+    .map(({ subject }) => ({ label: t.operator.openNode(subject), href: linkTo(subject) }));
 }
 
 function AlarmCard({ alarms, steps }: { alarms: readonly Alarm[]; steps: readonly Step[] }) {
@@ -112,6 +116,7 @@ export function Alarms({ status, node }: { status: Status; node?: string }) {
   const isShown = ({ name, subject }: Alarm) =>
     node === undefined ||
     (name === "link_missing" && subject.split(" to ").includes(node)) ||
+    (name.startsWith("disk_") && subject.startsWith(`${node}/`)) ||
     (subject === node && !["node_down", "quota_nearly_full"].includes(name));
   // A webhook may have the name of a node.
   const alarms = (status.alarms ?? []).filter((one) => isShown(one) && !(node && isOfTarget(one)));

@@ -6,6 +6,7 @@ import { type Tone, formatBytes, formatDuration } from "../ui";
 
 const NEARLY_FULL = 0.85; // the alarm disk_nearly_full
 const FAR_BEHIND = 1000;
+const WIDE = 6; // data shards; see is_of_profile() in src/objects/shape.h
 
 /** None while there is no leader. */
 export function membersOf(status: Status): MemberStatus[] {
@@ -125,9 +126,12 @@ export function shardsOf(profile: string): [number, number] {
   return [data, parity];
 }
 
-/** What has another profile than new objects, as "2 GiB as 2+1". Small objects are whole copies. */
+/** What has another profile than new objects, as "2 GiB as 2+1". Small objects are narrower. */
 export function olderObjectsOf({ profile, stored }: LayoutStatus): string[] {
-  const present = [profile, `1+${shardsOf(profile)[1]}`];
+  const [data, parity] = shardsOf(profile);
+  const present = [data, 1, ...[2, 4].filter((k) => data >= WIDE && 2 * k <= data)].map(
+    (k) => `${k}+${parity}`,
+  );
   return stored
     .filter((some) => !present.includes(some.profile))
     .map((some) => t.operator.storedAs(formatBytes(some.bytes), some.profile));

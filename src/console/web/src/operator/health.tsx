@@ -11,6 +11,7 @@ import { t } from "../texts";
 import { Meter, NotFound, Page, Stat, Tabs, formatBytes, formatCount, formatPercent } from "../ui";
 import { Alarms } from "./alarms";
 import { CopyNotice } from "./copy_notice";
+import { allDisks, disksOf, lookOf } from "./disks/facts";
 import {
   type Disk,
   diskOf,
@@ -55,6 +56,29 @@ function Space({ status }: { status: Status }) {
   );
 }
 
+function DisksAtWork({ status }: { status: Status }) {
+  const disks = allDisks(status);
+  if (disks.length === 0) return null;
+  const singles = membersOf(status).filter((member) => disksOf(member).length === 0);
+  const working =
+    disks.filter(({ health }) => health === "ok" || health === "degraded").length +
+    singles.filter((member) => !isDown(member)).length;
+  const looks = [...disks.map(lookOf), ...singles.map(stateOf)];
+  return (
+    <Stat
+      label={t.disks.inUse}
+      value={t.operator.soManyOf(formatCount(working), formatCount(looks.length))}
+    >
+      <div class="operator-lights" aria-hidden="true">
+        {looks.map(({ tone }) => (
+          <span class={`tone-${tone}`} />
+        ))}
+      </div>
+      <a href={links.nodes()}>{t.disks.show}</a>
+    </Stat>
+  );
+}
+
 function Figures({ status }: { status: Status }) {
   const members = membersOf(status);
   const layout = status.cluster?.layout;
@@ -65,7 +89,8 @@ function Figures({ status }: { status: Status }) {
         {t.operator.objectsIn(status.objects, status.buckets)}
       </Stat>
       <Space status={status} />
-      {members.length > 0 && (
+      <DisksAtWork status={status} />
+      {members.length > (allDisks(status).length > 0 ? 1 : 0) && (
         <Stat
           label={t.operator.nodesUp}
           value={t.operator.soManyOf(formatCount(answering), formatCount(members.length))}

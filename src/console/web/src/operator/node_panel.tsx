@@ -28,6 +28,9 @@ import {
   visible,
 } from "../ui";
 import { Alarms } from "./alarms";
+import { takesDisks } from "./disks/bays";
+import { dataDirOf, disksOf, isOut } from "./disks/facts";
+import { NewDisk } from "./disks/new_disk";
 import {
   diskOf,
   isArriving,
@@ -43,7 +46,7 @@ import {
 } from "./facts";
 import { EraseDisk, acceptDisk, drain, handOver, remove, undrain } from "./node_questions";
 import { change } from "./status";
-import { Manual, NodeCommand } from "./words";
+import { DATA_DIR, Manual, NodeCommand } from "./words";
 import { Draining } from "./work";
 
 interface NodeProps {
@@ -127,6 +130,9 @@ function Actions(props: NodeProps) {
             {t.operator.canStopIt}
           </LinkButton>
         )}
+        {takesDisks(member) && (
+          <LinkButton href={withQuery({ disk: "add" })}>{t.disks.add}</LinkButton>
+        )}
         {hasOthers && stays && !isGone && may("admin:DrainNode") && (
           <Button onClick={() => void drain(member)}>{t.operator.drain}</Button>
         )}
@@ -152,11 +158,15 @@ function Scrub({ status, member }: NodeProps) {
   const isAsked = asked !== undefined && status.uptime_seconds >= asked.uptime;
   const isDone = isAsked && status.scrub_passes >= asked.passes;
   const lost = status.shards_beyond_repair ?? 0;
+  const out = disksOf(member)
+    .filter(isOut)
+    .map(({ disk }) => disk);
   const waiting = Math.max(0, status.repair_damaged_shards - lost);
   return (
     <>
       {isDone && (
-        <Notice alert tone={lost > 0 ? "danger" : waiting > 0 ? "warning" : "ok"}>
+        <Notice alert tone={lost > 0 ? "danger" : waiting + out.length > 0 ? "warning" : "ok"}>
+          {out.length > 0 ? t.disks.notScrubbed(formatList(out)) : t.operator.allRead}{" "}
           {t.operator.scrubbed(status.scrub_damaged_shards, waiting, lost)}
         </Notice>
       )}
@@ -166,9 +176,11 @@ function Scrub({ status, member }: NodeProps) {
             {t.operator.scrubNow}
           </Button>
         )}
-        {may("admin:AcceptDisk") && member.vitals?.disk_degraded && (
-          <Button onClick={() => void acceptDisk(member)}>{t.operator.acceptDisk}</Button>
-        )}
+        {may("admin:AcceptDisk") &&
+          member.vitals?.disk_degraded &&
+          disksOf(member).length === 0 && (
+            <Button onClick={() => void acceptDisk(member)}>{t.operator.acceptDisk}</Button>
+          )}
       </div>
       <ErrorBox error={start.error} />
     </>
@@ -178,11 +190,12 @@ function Scrub({ status, member }: NodeProps) {
 function DiskSection({ status, member }: NodeProps) {
   const disk = diskOf(member);
   if (!disk) return null;
-  const { repair, vitals } = member;
+  const { repair, vitals, mirrors } = member;
+  const hasSeveral = disksOf(member).length > 0;
   const fullIn = vitals?.disk_full_in_seconds;
   const mayCare = may("admin:StartScrub", "admin:AcceptDisk");
   return (
-    <Section level={3} title={t.operator.disk}>
+    <Section level={3} title={hasSeveral ? t.disks.title : t.operator.disk}>
       <Meter
         label={t.operator.usedSpace}
         value={disk.total - disk.free}
@@ -194,6 +207,17 @@ function DiskSection({ status, member }: NodeProps) {
           [t.operator.space, t.operator.freeOf(formatBytes(disk.free), formatBytes(disk.total))],
           !!fullIn && [t.operator.fullIn, formatDuration(fullIn)],
           [t.operator.capacity, t.operator.capacityMeans(formatBytes(member.capacity_bytes))],
+          !!mirrors && [
+            t.disks.metadata,
+            t.disks.mirrored(mirrors.current, mirrors.wanted, mirrors.survives),
+          ],
+          !!mirrors?.fast_dir && [
+            t.disks.fastDir,
+            <Name
+              wrap
+              text={[mirrors.fast_dir, mirrors.fast_dir_trouble].filter(Boolean).join(": ")}
+            />,
+          ],
           !!repair && [
             t.operator.scrub,
             t.operator.scrubAt(formatPercent(repair.scrub_percent / 100), repair.scrub_passes),
@@ -209,9 +233,13 @@ function DiskSection({ status, member }: NodeProps) {
       {mayCare && member.node_id !== status.node_id && (
         <>
           <p class="muted small">{t.operator.onlyHere(status.node, member.node)}</p>
-          <NodeCommand label={t.operator.scrubNow} words={["scrub"]} />
-          {vitals?.disk_degraded && (
-            <NodeCommand label={t.operator.acceptDisk} words={["accept-disk"]} />
+          <NodeCommand
+            label={t.operator.scrubNow}
+            words={["scrub"]}
+            dir={dataDirOf(member) ?? DATA_DIR}
+          />
+          {vitals?.disk_degraded && !hasSeveral && (
+            <NodeCommand label={t.operator.acceptDisk} words={["accept-disk"]} dir={DATA_DIR} />
           )}
         </>
       )}
@@ -281,13 +309,14 @@ function Removed({ status, member }: NodeProps) {
 }
 
 export function NodePanel({ status, name }: { status: Status; name: string }) {
-  const { filter } = useRoute().query;
+  const { filter, disk } = useRoute().query;
   const members = membersOf(status);
   const member = members.find(({ node }) => node === name);
   const last = useLast(member);
   return (
     <SidePanel title={name} onClose={() => go(href(["nodes"], { filter }))}>
       {member && <Details status={status} member={member} />}
+      {member && disk === "add" && takesDisks(member) && <NewDisk member={member} />}
       {!member &&
         members.length > 0 &&
         (last ? (

@@ -20,18 +20,25 @@ function describe({ profile, usable_percent = 0, survives = "?" }: ProfileInfo):
   return t.operator.profileMeans(profile, usable_percent, survives);
 }
 
-function SmallerProfile({ drain, question }: { drain: Drain; question: DrainQuestion }) {
+/** `name`: of the node or the disk. */
+export function SmallerProfile(props: { name: string; why: string; question: DrainQuestion }) {
+  const { name, why, question } = props;
   const bytes = question.bytes_to_store_anew;
   return (
     <div class="stack">
-      <p>{t.operator.nodesLeft(drain.node, drain.nodes_left)}</p>
+      <p>{why}</p>
       <Facts
         facts={[
           [t.operator.now, describe(question.now)],
           [t.operator.afterwards, describe(question.then)],
         ]}
       />
-      {bytes > 0 && <p>{t.operator.storedAnewFirst(formatBytes(bytes), drain.node)}</p>}
+      {question.warning && (
+        <Notice tone="warning">
+          <Prose text={question.warning} />
+        </Notice>
+      )}
+      {bytes > 0 && <p>{t.operator.storedAnewFirst(formatBytes(bytes), name)}</p>}
       {bytes > 0 && <OutdatesBackups />}
     </div>
   );
@@ -49,7 +56,13 @@ export async function drain({ node, node_id }: MemberStatus): Promise<void> {
   if (!answer?.question) return;
   await confirm({
     title: t.operator.smallerProfile,
-    body: <SmallerProfile drain={answer} question={answer.question} />,
+    body: (
+      <SmallerProfile
+        name={answer.node}
+        why={t.operator.nodesLeft(answer.node, answer.nodes_left)}
+        question={answer.question}
+      />
+    ),
     action: t.operator.drainAnyway(answer.question.then.profile),
     danger: true,
     run: () => change("POST /v1/cluster/drain", { node: node_id, agreed: true }),

@@ -1,4 +1,4 @@
-// The nodes, by zone and host. The URL names the node whose panel is open, and the dialog.
+// The nodes, by zone and host. The URL names the node or disk whose panel is open, and the dialog.
 import type { MemberStatus, Status } from "api-types";
 
 import { may } from "../api";
@@ -22,6 +22,9 @@ import {
 } from "../ui";
 import { AddNode } from "./add_node";
 import { CanStop } from "./can_stop";
+import { Bays } from "./disks/bays";
+import { allDisks, disksOf, isOut, linkTo } from "./disks/facts";
+import { DiskPanel } from "./disks/panel";
 import {
   diskOf,
   isArriving,
@@ -57,7 +60,7 @@ function Tile({ member }: { member: MemberStatus }) {
     <a
       class={classes("operator-node", `tone-${tone}`, member.state !== "up" && "operator-unwell")}
       href={href(["nodes", member.node], { filter: query.filter })}
-      aria-current={path[1] === member.node || undefined}
+      aria-current={(path[1] === member.node && path.length === 2) || undefined}
     >
       <div class="row spread">
         <strong class="row nowrap">
@@ -84,13 +87,28 @@ function Tile({ member }: { member: MemberStatus }) {
   );
 }
 
+const hasBays = (member: MemberStatus) => disksOf(member).length > 0;
+
+function Machine({ member }: { member: MemberStatus }) {
+  if (!hasBays(member)) return <Tile member={member} />;
+  return (
+    <div class="operator-machine operator-wide">
+      <Tile member={member} />
+      <Bays member={member} />
+    </div>
+  );
+}
+
 function Hosts({ members }: { members: readonly MemberStatus[] }) {
   return (
     <div class="operator-tiles">
       {grouped(members, "host").map((host) => (
         <div
           key={host.name}
-          class={classes("operator-host", host.members.length > 1 && "operator-wide")}
+          class={classes(
+            "operator-host",
+            (host.members.length > 1 || host.members.some(hasBays)) && "operator-wide",
+          )}
           role="group"
           aria-label={t.operator.hostNamed(visible(host.name))}
         >
@@ -100,7 +118,7 @@ function Hosts({ members }: { members: readonly MemberStatus[] }) {
           </div>
           <div class="operator-tiles">
             {host.members.map((member) => (
-              <Tile key={member.node_id} member={member} />
+              <Machine key={member.node_id} member={member} />
             ))}
           </div>
         </div>
@@ -113,7 +131,11 @@ function Zones({ members }: { members: readonly MemberStatus[] }) {
   const { filter = "" } = useRoute().query;
   const matches = ({ node, host, zone, state, role, version }: MemberStatus) =>
     [node, host, zone, state, role, version].some((word) => containsTyped(word, filter));
-  const shown = members.filter(matches).sort((a, b) => collator.compare(a.node, b.node));
+  const hasMatchingDisk = (member: MemberStatus) =>
+    disksOf(member).some(({ serial, health }) => containsTyped(`${serial} ${health}`, filter));
+  const shown = members
+    .filter((member) => matches(member) || hasMatchingDisk(member))
+    .sort((a, b) => collator.compare(a.node, b.node));
   const hasZones = members.some((member) => member.zone);
   return (
     <div class="stack">
@@ -147,17 +169,23 @@ function Zones({ members }: { members: readonly MemberStatus[] }) {
   );
 }
 
-/** The way to the alarms, and to the nodes that are down. */
+/** The way to the alarms, and to the nodes and disks that are down. */
 function Trouble({ status }: { status: Status }) {
   if (status.verdict === "ok") return null;
   const tone =
     status.verdict === "critical" ? "danger" : status.verdict === "warning" ? "warning" : "neutral";
   const down = membersOf(status).find((member) => isDown(member) && !isArriving(member));
+  const out = allDisks(status).find(isOut);
   const actions = (
     <>
       {down && (
         <LinkButton small href={links.nodes(down.node)}>
           {t.operator.openNode(down.node)}
+        </LinkButton>
+      )}
+      {out && (
+        <LinkButton small href={linkTo(out.disk)}>
+          {t.operator.openNode(out.disk)}
         </LinkButton>
       )}
       <LinkButton small href={links.health()}>
@@ -172,7 +200,8 @@ function Trouble({ status }: { status: Status }) {
   );
 }
 
-function Content({ status, name }: { status: Status; name?: string }) {
+function Content({ status, path }: { status: Status; path: readonly string[] }) {
+  const name = path.join("/");
   const { add, replace, stop } = useRoute().query;
   const members = membersOf(status);
   const close = () => go(withQuery({ add: "", replace: "", stop: "" }), { replace: true });
@@ -189,7 +218,8 @@ function Content({ status, name }: { status: Status; name?: string }) {
       )}
       <Work status={status} />
       <Profile status={status} />
-      {name !== undefined && <NodePanel key={name} status={status} name={name} />}
+      {path.length === 2 && <DiskPanel key={name} status={status} name={name} />}
+      {path.length === 1 && <NodePanel key={name} status={status} name={name} />}
       {(add ?? replace) && may("admin:CreateJoinToken") && (
         <AddNode status={status} replaces={replace} onClose={close} />
       )}
@@ -200,7 +230,7 @@ function Content({ status, name }: { status: Status; name?: string }) {
 
 export function Nodes({ path }: { path: readonly string[] }) {
   useRoute();
-  if (path.length > 1) return <NotFound />;
+  if (path.length > 2) return <NotFound />;
   const actions = (
     <>
       {may("admin:CanStopNode") && (
@@ -219,7 +249,7 @@ export function Nodes({ path }: { path: readonly string[] }) {
   );
   return (
     <Page title={t.operator.nodes} actions={actions}>
-      <WithStatus>{(status) => <Content status={status} name={path[0]} />}</WithStatus>
+      <WithStatus>{(status) => <Content status={status} path={path} />}</WithStatus>
     </Page>
   );
 }

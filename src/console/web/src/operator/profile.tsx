@@ -17,23 +17,41 @@ import {
   toast,
   useAction,
 } from "../ui";
-import { membersOf, olderObjectsOf, shardsOf } from "./facts";
+import { allDisks, countStaying } from "./disks/facts";
+import { membersOf, olderObjectsOf, shardsOf, sum } from "./facts";
 import { OutdatesBackups } from "./node_questions";
 import { change } from "./status";
 
 // One without parity can be chosen only on a node.
 const PROFILES = ["1+1", "2+1", "3+2", "4+2"];
+const MORE_PROFILES = ["2+2", "6+2", "6+3", "8+3"];
+const MORE_FROM_LEVEL = 15;
 
-function ProfileDialog(props: { layout: LayoutStatus; nodes: number; onClose: () => void }) {
-  const { layout, nodes, onClose } = props;
+function ProfileDialog(props: { layout: LayoutStatus; status: Status; onClose: () => void }) {
+  const { layout, status, onClose } = props;
+  const disks = sum(
+    membersOf(status)
+      .filter((member) => !member.leaving)
+      .map(countStaying),
+  );
+  const hasDisks = allDisks(status).length > 0;
+  const hasMore = (status.cluster?.level ?? 0) >= MORE_FROM_LEVEL;
+  const more = MORE_PROFILES.filter((one) => hasMore && sum(shardsOf(one)) <= disks);
   const before = layout.pinned || "auto";
   const [profile, setProfile] = useState(before);
-  const options = [...new Set([...PROFILES, layout.pinned])].filter(Boolean).map((value) => {
-    const [data, parity] = shardsOf(value);
-    const usable = Math.round((100 * data) / (data + parity));
-    const hint = t.operator.profileHint(data + parity, usable, parity);
-    return { value, label: value, hint, disabled: data + parity > nodes };
-  });
+  const options = [...new Set([...PROFILES, ...more, layout.pinned])]
+    .filter(Boolean)
+    .sort()
+    .map((value) => {
+      const [data, parity] = shardsOf(value);
+      const usable = Math.round((100 * data) / (data + parity));
+      const hint = (hasDisks ? t.disks.profileHint : t.operator.profileHint)(
+        data + parity,
+        usable,
+        parity,
+      );
+      return { value, label: value, hint, disabled: data + parity > disks };
+    });
   const save = async () => {
     const now = await change("POST /v1/cluster/profile", { profile });
     toast(t.operator.profileSet(now.profile));
@@ -52,7 +70,11 @@ function ProfileDialog(props: { layout: LayoutStatus; nodes: number; onClose: ()
         value={profile}
         onChange={setProfile}
         options={[
-          { value: "auto", label: t.operator.automatic, hint: t.operator.automaticHint },
+          {
+            value: "auto",
+            label: t.operator.automatic,
+            hint: hasDisks ? t.disks.automaticHint : t.operator.automaticHint,
+          },
           ...options,
         ]}
       />
@@ -85,12 +107,11 @@ export function Profile({ status }: { status: Status }) {
   const layout = status.cluster?.layout;
   if (!layout) return null;
   const members = membersOf(status);
-  const nodes = members.filter((member) => !member.leaving).length;
   const [data, parity] = shardsOf(layout.profile);
   const older = olderObjectsOf(layout);
   const choose = () =>
-    void openDialog((close) => <ProfileDialog layout={layout} nodes={nodes} onClose={close} />);
-  const actions = members.length > 1 && (
+    void openDialog((close) => <ProfileDialog layout={layout} status={status} onClose={close} />);
+  const actions = (members.length > 1 || allDisks(status).length > 0) && (
     <>
       {may("admin:SetProfile") && <Button onClick={choose}>{t.operator.changeProfile}</Button>}
       {may("admin:Optimize") && !layout.reencode && (

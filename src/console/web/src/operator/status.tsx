@@ -8,6 +8,9 @@ import { RequestError, admin, isDenied, session } from "../api";
 import { Store, useStore } from "../store";
 import { t } from "../texts";
 import { ErrorBox, Loading, Notice, classes, formatTime, sentenceOf, useLoad } from "../ui";
+import { dataDirOf } from "./disks/facts";
+import { membersOf } from "./facts";
+import { ownDataDir } from "./words";
 
 /** As `hamster status -watch`. */
 export const EVERY_MS = 2000;
@@ -40,6 +43,8 @@ function useStatus() {
         const limited = AbortSignal.any([signal, AbortSignal.timeout(GIVE_UP_MS)]);
         const status = await admin("GET /v1/status", {}, limited);
         mayHaveBackup.set(status.metadata_backup !== null);
+        const own = membersOf(status).find(({ node_id }) => node_id === status.node_id);
+        if (own) ownDataDir.set(dataDirOf(own));
         return { status, at: Date.now() };
       } finally {
         clearTimeout(timer);

@@ -6,10 +6,11 @@ import { may } from "../api";
 import { href } from "../router";
 import { language, t } from "../texts";
 import { Disclosure, Icon, type IconName, LinkButton, Table, type Tone, formatBytes } from "../ui";
-import { membersOf, notesOf } from "./facts";
+import { allDisks } from "./disks/facts";
+import { membersOf, notesOf, sum } from "./facts";
 import { Prose } from "./words";
 
-const DOMAINS = ["nodes", "hosts", "zones"] as const;
+const DOMAINS = ["disks", "nodes", "hosts", "zones"] as const;
 const either = new Intl.ListFormat(language, { type: "disjunction" });
 
 interface Survival extends DomainDurability {
@@ -24,7 +25,8 @@ function survivalsOf(status: Status): Survival[] {
   const hasZones = members.some((member) => member.zone);
   return DOMAINS.flatMap((domain) => {
     const counts = durability?.[domain];
-    if (!counts || members.length < 2 || (domain === "zones" && !hasZones)) return [];
+    const hasSeveral = domain === "disks" ? allDisks(status).length > 0 : members.length > 1;
+    if (!counts || !hasSeveral || (domain === "zones" && !hasZones)) return [];
     const weakest = counts.survives.findIndex((amount) => amount.objects > 0);
     const ofNew = Math.min(counts.planned, layout?.tolerates?.[domain] ?? counts.planned);
     return [{ ...counts, domain, losses: weakest < 0 ? ofNew : weakest }];
@@ -41,21 +43,25 @@ function safetyText(status: Status, survivals: Survival[], isOld: boolean): stri
   if (durability?.unreadable?.objects) {
     return t.operator.unreadable(amountText(durability.unreadable, durability.worst_case));
   }
-  if (membersOf(status).length === 1) return t.operator.alone;
-  const [nodes] = survivals;
-  if (!nodes) {
+  const hasDisks = allDisks(status).length > 0;
+  if (membersOf(status).length === 1 && !hasDisks) return t.operator.alone;
+  const [smallest] = survivals;
+  if (!smallest) {
     if (!layout?.tolerates) return t.operator.noCountsWithoutLeader;
+    if (hasDisks) return t.disks.noCounts(durability?.unknown ?? "");
     return t.operator.noCounts(durability?.unknown ?? "", layout.tolerates.nodes);
   }
-  const [atRisk] = nodes.survives;
-  if (atRisk?.objects) return t.operator.atRisk(amountText(atRisk, durability?.worst_case));
-  if (nodes.losses === 0) return t.operator.newSurviveNothing;
+  const unit = t.operator.unit[smallest.domain](1);
+  const [atRisk] = smallest.survives;
+  if (atRisk?.objects) return t.operator.atRisk(amountText(atRisk, durability?.worst_case), unit);
+  if (smallest.losses === 0) return t.operator.newSurviveNothing(unit);
 
   const borne = survivals.filter(({ losses }) => losses > 0);
   const fatal = survivals.filter(({ losses }) => losses === 0);
   const yes = either.format(borne.map(({ domain, losses }) => t.operator.any[domain](losses)));
   const no = either.format(fatal.map(({ domain }) => t.operator.whole[domain]));
-  if (!nodes.survives.some((amount) => amount.objects > 0)) return t.operator.newSurvive(yes, no);
+  if (!smallest.survives.some((amount) => amount.objects > 0))
+    return t.operator.newSurvive(yes, no);
   const isSafe = !isOld && status.verdict === "ok" && fatal.length === 0;
   return isSafe ? t.operator.safe(yes) : t.operator.allSurvive(yes, no);
 }
@@ -65,7 +71,13 @@ function headOf(status: Status, isOld: boolean): [string, Tone, IconName] {
   switch (status.verdict) {
     case "ok":
       if (status.alarms?.length) return [t.operator.verdictInfo, "info", "info"];
-      return [status.summary ?? "", "ok", membersOf(status).length > 1 ? "shield" : "ok"];
+      return [
+        status.summary ?? "",
+        "ok",
+        survivalsOf(status).some(({ losses }) => losses > 0) || membersOf(status).length > 1
+          ? "shield"
+          : "ok",
+      ];
     case "warning":
       return [t.operator.verdictWarning, "warning", "warning"];
     case "critical":
@@ -86,9 +98,15 @@ function Losses({ survival: { domain, losses, planned } }: { survival: Survival 
 }
 
 function Counts({ survivals }: { survivals: Survival[] }) {
+  // Disks are counted further than the last column goes.
+  const amountAt = ({ survives }: Survival, at: number) => {
+    const some = survives.slice(at, at + 1 < t.operator.moreLosses.length ? at + 1 : undefined);
+    const objects = sum(some.map((amount) => amount.objects));
+    return objects ? amountText({ objects, bytes: sum(some.map((amount) => amount.bytes)) }) : "–";
+  };
   const amounts = t.operator.moreLosses.map((title, at) => ({
     title,
-    cell: ({ survives }: Survival) => (survives[at]?.objects ? amountText(survives[at]) : "–"),
+    cell: (survival: Survival) => amountAt(survival, at),
   }));
   return (
     <Disclosure title={t.operator.countsTitle}>
@@ -115,8 +133,10 @@ export function Verdict({ status, isOld }: { status: Status; isOld: boolean }) {
   const doubt = status.not_known;
   const notes = [
     doubt && (status.verdict === "unknown" ? doubt : t.operator.maybeMoreAlarms(doubt)),
-    isAlone && t.operator.aloneAdvice,
-    !isAlone && status.cluster?.durability?.worst_case && t.operator.worstCase,
+    isAlone && (allDisks(status).length > 0 ? t.disks.oneMachine : t.operator.aloneAdvice),
+    (!isAlone || survivals.length > 0) &&
+      status.cluster?.durability?.worst_case &&
+      t.operator.worstCase,
     ...notesOf(status).filter((note) => !note.startsWith("1 node:")), // the advice says it
   ].filter((note): note is string => !!note);
   return (
@@ -137,7 +157,7 @@ export function Verdict({ status, isOld }: { status: Status; isOld: boolean }) {
             </ul>
           </div>
         )}
-        {isAlone && may("admin:CreateJoinToken") && (
+        {isAlone && allDisks(status).length === 0 && may("admin:CreateJoinToken") && (
           <LinkButton icon="plus" href={href(["nodes"], { add: "1" })}>
             {t.operator.addNode}
           </LinkButton>

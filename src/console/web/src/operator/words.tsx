@@ -1,11 +1,14 @@
 // The server's sentences, commands for a node, and pages of the manual.
 import { shellWord } from "../access/tools";
 import { manualUrl } from "../manual/pages";
+import { Store } from "../store";
 import { t } from "../texts";
 import { Code, CopyButton, visible } from "../ui";
 
 /** Of the installed service. */
 export const DATA_DIR = "/var/lib/hamster";
+/** Of the node that serves the page, if the last status tells it. */
+export const ownDataDir = new Store<string | undefined>(undefined);
 
 /** A terminal would obey a control character in a pasted key, so such a word is spelled in bytes. */
 function spelled(word: string): string {
@@ -39,10 +42,9 @@ export function Prose({ text }: { text: string }) {
 }
 
 /** What only a shell on a node may do. `words` follow "hamster". */
-export function NodeCommand({ label, words }: { label: string; words: readonly string[] }) {
-  return (
-    <Code titled label={label} text={commandLine(["hamster", ...words, "-data-dir", DATA_DIR])} />
-  );
+export function NodeCommand(props: { label: string; words: readonly string[]; dir?: string }) {
+  const { label, words, dir = ownDataDir.get() ?? DATA_DIR } = props;
+  return <Code titled label={label} text={commandLine(["hamster", ...words, "-data-dir", dir])} />;
 }
 
 /** It opens beside the console, so that what was typed stays. */

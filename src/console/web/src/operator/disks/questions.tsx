@@ -1,0 +1,55 @@
+// What can be done to one disk, each with its question.
+import type { DiskDrain, DiskStatus } from "api-types";
+
+import { t } from "../../texts";
+import { confirm, toast } from "../../ui";
+import { EraseDisk, SmallerProfile } from "../node_questions";
+import { change } from "../status";
+
+export async function drain({ disk, disk_id }: DiskStatus): Promise<void> {
+  const answers: DiskDrain[] = [];
+  await confirm({
+    title: t.operator.drainTitle(disk),
+    body: t.disks.drainHint,
+    action: t.operator.drain,
+    run: async () => answers.push(await change("POST /v1/disks/drain", { disk: disk_id })),
+  });
+  const question = answers[0]?.question;
+  if (!question) return;
+  await confirm({
+    title: t.disks.drainCosts,
+    body: <SmallerProfile name={disk} why={t.disks.without(disk)} question={question} />,
+    action: t.operator.drainAnyway(question.then.profile),
+    danger: true,
+    run: () => change("POST /v1/disks/drain", { disk: disk_id, agreed: true }),
+  });
+}
+
+export async function undrain({ disk, disk_id }: DiskStatus): Promise<void> {
+  await change("POST /v1/disks/undrain", { disk: disk_id });
+  toast(t.operator.stays(disk));
+}
+
+export async function remove({ disk, disk_id }: DiskStatus): Promise<void> {
+  await confirm({
+    title: t.disks.removeTitle(disk),
+    body: (
+      <div class="stack">
+        <p>{t.disks.removeHint}</p>
+        <EraseDisk />
+      </div>
+    ),
+    action: t.operator.remove,
+    danger: true,
+    run: () => change("POST /v1/disks/remove", { disk: disk_id }),
+  });
+}
+
+export async function tryAgain({ disk, disk_id }: DiskStatus): Promise<void> {
+  await confirm({
+    title: t.disks.tryAgainTitle(disk),
+    body: t.disks.tryAgainHint,
+    action: t.disks.tryAgain,
+    run: () => change("POST /v1/disk/accept", { disk: disk_id }),
+  });
+}
