@@ -23,6 +23,7 @@ Task<Result<void>> FanOut::run(Role role, Step step, std::optional<Code> shared)
     const Seats seats = ledger_->seats(role);
     if (!ledger_->has_labels() && !seats.empty()) co_return co_await step(seats.front());
     std::vector<Task<Result<void>>> tasks;
+    tasks.reserve(seats.size());
     for (const SeatPtr& seat : seats)
         tasks.push_back(run_on(seat, &step, shared != Code::kNoSpace));
     const auto results = co_await runtime::when_all(std::move(tasks));

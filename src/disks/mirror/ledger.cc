@@ -207,6 +207,7 @@ Task<Result<void>> Ledger::commit(Change how) {
 Task<Result<void>> Ledger::write_to_all(SetRecord record) {
     const Seats targets = seats();
     std::vector<Task<bool>> writes;
+    writes.reserve(targets.size());
     for (const SeatPtr& seat : targets) writes.push_back(write_to(seat, &record));
     const std::vector<bool> written = co_await runtime::when_all(std::move(writes));
     Numbers have;

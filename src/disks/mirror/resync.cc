@@ -52,6 +52,7 @@ Seats two_of(SeatPtr a, SeatPtr b) { return {std::move(a), std::move(b)}; }
 // Mirrors with the same tally differ only in what was not acknowledged, or in what one has lost.
 Task<std::vector<Standing>> rank_mirrors(Seats seats) {
     std::vector<Task<Blamed<Standing>>> tasks;
+    tasks.reserve(seats.size());
     for (const SeatPtr& seat : seats) tasks.push_back(standing_of(seat));
     auto looked = co_await runtime::when_all(std::move(tasks));
     std::vector<Standing> ranked;

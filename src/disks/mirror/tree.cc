@@ -150,6 +150,7 @@ Task<bool> copies_agree(Seats seats, std::string path, std::uint64_t most_bytes,
                         const bool* is_over) {
     if (seats.size() < 2) co_return true;
     std::vector<Task<Result<std::unique_ptr<File>>>> openings;
+    openings.reserve(seats.size());
     for (const SeatPtr& seat : seats)
         openings.push_back(seat->disk()->open(path, Disk::Mode::kRead));
     const auto files = co_await runtime::when_all(std::move(openings));

@@ -23,6 +23,7 @@ Seats ranked_seats(const Seats& seats, const Wishes& wishes) {
     std::map<decltype(rank_of(*seats.front(), wishes)), SeatPtr> ranks;
     for (const SeatPtr& seat : seats) ranks[rank_of(*seat, wishes)] = seat;
     Seats ranked;
+    ranked.reserve(ranks.size());
     for (const auto& [rank, seat] : ranks) ranked.push_back(seat);
     return ranked;
 }

@@ -233,7 +233,12 @@ Task<Result<void>> take_back(SetParts* set, Sight sight, Entry entry) {
     // It may have been set back meanwhile: it gets no record that still names it as a mirror.
     auto settled = co_await set->ledger.settle();
     CO_TRY(settled);
-    auto seat = co_await seat_again(std::move(sight), entry, set->ledger.record());
+    auto locked = co_await lock_drive(sight.drive);
+    if (!locked && locked.error().code == Code::kConflict) {
+        locked.error().context = "it hangs: a write has not ended, and keeps it locked";
+    }
+    auto seat = locked.transform([] { return SeatPtr(); });
+    if (seat) seat = co_await seat_again(std::move(sight), entry, set->ledger.record());
     if (!seat) {
         set->absences[entry.key()] = {seat.error().context, false};
         co_return std::unexpected(seat.error());
