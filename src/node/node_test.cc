@@ -32,8 +32,8 @@ Options small() {
 }
 
 // A process on a machine: its keys and its node.
-struct Process {
-    explicit Process(runtime::World* w) : world(w), keys(&w->random) {}
+struct NodeProcess {
+    explicit NodeProcess(runtime::World* w) : world(w), keys(&w->random) {}
     runtime::World* world;
     crypto::PredictableKeySource keys;
     Options options = small();
@@ -41,12 +41,12 @@ struct Process {
     std::optional<Error> error;
 };
 
-Task<void> init(Process* process) {
+Task<void> init(NodeProcess* process) {
     auto made = co_await init_data_dir(process->world, &process->keys, process->options);
     if (!made) process->error = made.error();
 }
 
-Task<void> serve(Process* process) {
+Task<void> serve(NodeProcess* process) {
     std::vector<runtime::World*> io{process->world};
     auto opened =
         co_await Node::open(process->world, std::move(io), &process->keys, process->options);
@@ -57,7 +57,7 @@ Task<void> serve(Process* process) {
     process->node = std::move(*opened);
 }
 
-Task<void> stop(Process* process) { co_await process->node->stop(); }
+Task<void> stop(NodeProcess* process) { co_await process->node->stop(); }
 
 Task<void> fetch(runtime::World* client, std::string address, std::string request,
                  std::string* out) {
@@ -80,7 +80,7 @@ Task<void> fetch(runtime::World* client, std::string address, std::string reques
 
 class NodeTest : public ::testing::Test {
   protected:
-    void boot() { process_ = std::make_unique<Process>(&machine_.boot()); }
+    void boot() { process_ = std::make_unique<NodeProcess>(&machine_.boot()); }
     void crash() {
         machine_.crash([this] { process_.reset(); });
     }
@@ -113,7 +113,7 @@ class NodeTest : public ::testing::Test {
     }
     Simulator sim_{11};
     runtime::sim::Machine& machine_ = sim_.machine("a");
-    std::unique_ptr<Process> process_;
+    std::unique_ptr<NodeProcess> process_;
 };
 
 TEST_F(NodeTest, BootsStopsCrashesAndBootsAgain) {
@@ -201,7 +201,7 @@ TEST_F(NodeTest, UsersLiveThroughTheControlApi) {
     stop_and_end();
 }
 
-Task<iam::Outcome<>> set_disabled(Process* process, std::string name, bool disabled) {
+Task<iam::Outcome<>> set_disabled(NodeProcess* process, std::string name, bool disabled) {
     iam::Plan plan = [name, disabled](const meta::View& view,
                                       proto::Command* command) -> iam::Outcome<> {
         return admin::plan_disabling(view, name, disabled, 0, command);
@@ -209,7 +209,7 @@ Task<iam::Outcome<>> set_disabled(Process* process, std::string name, bool disab
     return iam::change(&process->node->metadata(), nullptr, std::move(plan));
 }
 
-Task<void> follow_a_user(Process* process) {
+Task<void> follow_a_user(NodeProcess* process) {
     Node* node = process->node.get();
     admin::Identities& identities = node->identities();
     const admin::RootPairs root({small().root, {"second", "as-good-as-the-first"}});
@@ -336,19 +336,19 @@ TEST_F(NodeTest, AnEmptyDirectoryOfSegmentsIsRefused) {
 }
 
 // An init that is interrupted anywhere can be repeated, and the node it makes then serves.
-Task<void> mint(Process* founder, std::string* token) {
+Task<void> mint(NodeProcess* founder, std::string* token) {
     auto minted =
         co_await founder->node->cluster().join_server().mint(60'000, founder->options.listen);
     if (minted) *token = minted->text;
 }
 
-Task<void> join(Process* process, std::string token) {
+Task<void> join(NodeProcess* process, std::string token) {
     auto made =
         co_await join_data_dir(process->world, &process->keys, process->options, std::move(token));
     if (!made) process->error = made.error();
 }
 
-Task<void> take_out(Process* at, base::NodeId node, std::string* refusal) {
+Task<void> take_out(NodeProcess* at, base::NodeId node, std::string* refusal) {
     auto removed = co_await at->node->cluster().keeper().remove(node);
     if (!removed) *refusal = removed.error().context;
 }
@@ -375,18 +375,18 @@ class GrowthTest : public NodeTest {
         options.listen = "10.0.0." + std::to_string(number) + ":7946";
         options.s3_address = options.admin_address = options.control_address = "";
         runtime::sim::Machine& machine = sim_.machine(options.name);
-        std::unique_ptr<Process>& process = joined_[options.name];
-        process = std::make_unique<Process>(&machine.boot());
+        std::unique_ptr<NodeProcess>& process = joined_[options.name];
+        process = std::make_unique<NodeProcess>(&machine.boot());
         process->options = options;
         ASSERT_TRUE(sim_.run_on(machine, join(process.get(), token)));
         ASSERT_FALSE(process->error) << process->error->context;
         machine.crash([&process] { process.reset(); });
-        process = std::make_unique<Process>(&machine.boot());
+        process = std::make_unique<NodeProcess>(&machine.boot());
         process->options = options;
         ASSERT_TRUE(sim_.run_on(machine, serve(process.get())));
         ASSERT_FALSE(process->error) << process->error->context;
     }
-    std::map<std::string, std::unique_ptr<Process>> joined_;
+    std::map<std::string, std::unique_ptr<NodeProcess>> joined_;
 };
 
 // The layout that gives it places is in the log and not yet applied: it looks empty, and is not.
@@ -409,7 +409,7 @@ TEST_F(GrowthTest, ANewcomerThatGetsPlacesWhileItIsRemovedIsToBeDrained) {
     EXPECT_EQ(refusal, "n4 has just got a place for objects: `hamster drain n4` first");
 }
 
-Task<void> hand_to(Process* at, base::NodeId node, std::string* refusal) {
+Task<void> hand_to(NodeProcess* at, base::NodeId node, std::string* refusal) {
     auto done = co_await at->node->cluster().keeper().transfer(node);
     *refusal = done ? "" : done.error().context;
 }
@@ -432,7 +432,7 @@ class DyingDiskTest : public GrowthTest {
         sim_.machine(machine).set_faults({.extra_latency = Micros(800), .slowdown = times});
     }
     // Null: none.
-    Process* leader() {
+    NodeProcess* leader() {
         if (meta::leads(process_->node->metadata())) return process_.get();
         for (const auto& [name, process] : joined_) {
             if (process && meta::leads(process->node->metadata())) return process.get();
@@ -511,7 +511,7 @@ TEST(NodeInit, CrashesAtEveryBoundary) {
         ASSERT_LT(boundary, 2000U);
         Simulator sim(boundary);
         auto& machine = sim.machine("a");
-        auto process = std::make_unique<Process>(&machine.boot());
+        auto process = std::make_unique<NodeProcess>(&machine.boot());
         machine.crash_at_io(boundary, [&] { machine.crash([&] { process.reset(); }); });
         const bool survived = sim.run_on(machine, init(process.get()));
         if (survived) {
@@ -519,7 +519,7 @@ TEST(NodeInit, CrashesAtEveryBoundary) {
             ASSERT_FALSE(process->error) << process->error->context;
             machine.crash([&] { process.reset(); });
         }
-        process = std::make_unique<Process>(&machine.boot());
+        process = std::make_unique<NodeProcess>(&machine.boot());
         ASSERT_TRUE(sim.run_on(machine, init(process.get())));
         // kAlreadyExists: the first one had done everything.
         if (process->error) {
@@ -527,7 +527,7 @@ TEST(NodeInit, CrashesAtEveryBoundary) {
             process->error.reset();
         }
         machine.crash([&] { process.reset(); });
-        process = std::make_unique<Process>(&machine.boot());
+        process = std::make_unique<NodeProcess>(&machine.boot());
         ASSERT_TRUE(sim.run_on(machine, serve(process.get())));
         ASSERT_FALSE(process->error) << process->error->context;
         machine.crash([&] { process.reset(); });

@@ -10,6 +10,7 @@
 #include "base/bytes.h"
 #include "base/log.h"
 #include "node/data_dir.h"
+#include "runtime/drives.h"
 
 namespace hamster::node {
 
@@ -18,6 +19,8 @@ using runtime::Task;
 namespace {
 
 constexpr runtime::Micros kFollowEvery = std::chrono::milliseconds(200);
+// One of several disks is looked at once a second while so much is free.
+constexpr std::uint64_t kPlentyBytes = 8ULL << 30U;
 // Both stores write some small files when they are opened.
 constexpr std::uint64_t kStartBytes = 512ULL << 10U;
 constexpr std::uint64_t kForStartsBytes = 8 * kStartBytes;
@@ -89,6 +92,9 @@ jobs::Step Reserve::follow(bool log_waits) {
         auto grown = co_await grow();
         one_change_.release(1);
         if (!grown) LOG_DEBUG("node", "the reserve does not grow: {}", grown.error().context);
+    } else if (const auto drive = control_->disk.drive_of("");
+               drive && drive->is_guarded() && free_bytes() > kPlentyBytes) {
+        co_return jobs::Next::idle().after(std::chrono::seconds(1));
     }
     co_return held_ < bytes_ ? jobs::Next::waits_for("free space") : jobs::Next::idle();
 }

@@ -92,7 +92,10 @@ Task<Result<void>> ServiceImpl::run() {
         if (is_stop_asked_) break;
         done = co_await serve_once();
         if (done || has_ended(done.error())) continue;
-        if (!set_->must_reopen()) co_return done;
+        // As for missing segments on all disks: only the operator can help.
+        const bool is_refused =
+            done.error().code == Code::kInvalid || done.error().code == Code::kUnsupported;
+        if (is_refused || !set_->must_reopen()) co_return done;
         LOG_WARN("node", "a disk has failed while the node started: {}", done.error().context);
         (void)co_await end_->sleep(&process_.control->clock, kOpenAgainAfter);
     }

@@ -122,6 +122,7 @@ def test_the_first_disk_goes_under_load_and_is_replaced(tmp_path: Path) -> None:
             empty(node.data_dir)
             wait_until(node, "d1", "state", "rebuilt")
         do(node, "health")
+        assert "no node" not in do(node, "config", "check", *node.flags)
         do(node, "backup-metadata", str(tmp_path / "backup"))
         assert not list(tmp_path.glob("*/checkpoints/backup"))
         node.kill()
@@ -144,7 +145,11 @@ def test_a_lone_node_grows_and_leaves_its_first_disk(tmp_path: Path) -> None:
                 do(node, "disk", "add", str(tmp_path / name))
             do(node, "disk", "drain", "d1", "-force")
             do(node, "disk", "remove", "d1")
-            wait_for(node.log, lambda: takes_connections(node) and "can be unmounted" in node.log(), every_s=0.02)
+            wait_for(
+                node.log,
+                lambda: takes_connections(node) and "can be unmounted" in node.log(),
+                every_s=0.02,
+            )
         assert not Path(node.data_dir, "cluster.secret").exists()
         node.kill()
         check(node.start())
@@ -187,6 +192,20 @@ def test_losing_the_fast_directory_loses_nothing(tmp_path: Path) -> None:
         check(node)
 
 
+def test_missing_segments_cost_their_disk_and_on_all_disks_the_start(tmp_path: Path) -> None:
+    with node_on(tmp_path, 3) as node:
+        fill(node.found())
+        assert node.stop() == 0
+        empty(node.data_dir + "/shards/segments")
+        check(node.start())
+        wait_until(node, "d1", "health", "failed")
+        assert "segments" in node.disks()["d1"]["reason"]
+        assert node.stop() == 0
+        for path in node.paths:
+            empty(path + "/shards/segments")
+        assert "-accept-lost-segments" in refusal(node)
+
+
 def test_a_backup_brings_back_metadata_that_all_disks_have_lost(tmp_path: Path) -> None:
     with node_on(tmp_path, 3) as node:
         fill(node.found())
@@ -205,11 +224,15 @@ def test_a_backup_brings_back_metadata_that_all_disks_have_lost(tmp_path: Path) 
 
 @pytest.mark.long
 def test_a_member_with_one_of_two_disks_gets_the_metadata_of_the_others(tmp_path: Path) -> None:
-    with node_on(tmp_path, 2) as n1, node_on(tmp_path, 2, "n2") as n2, node_on(tmp_path, 1, "n3") as n3:
+    with (
+        node_on(tmp_path, 2) as n1,
+        node_on(tmp_path, 2, "n2") as n2,
+        node_on(tmp_path, 1, "n3") as n3,
+    ):
         n1.found("-host", "h1")
         for node in n2, n3:
             node.start("-host", node.name, "-accept-less-redundancy", token=n1.token())
-        wait_for("n2 can stop", lambda: n1.verb("can-stop", "n2").returncode == 0)
+        wait_for("n2 can stop", lambda: n1.verb("can-stop", "-node", "n2").returncode == 0)
         fill(n3)
         n2.kill()
         empty(n2.data_dir)

@@ -14,6 +14,7 @@
 #include "cli/config/sources.h"
 #include "cli/config/warnings.h"
 #include "cli/control_client.h"
+#include "cli/disks/paths.h"
 #include "cli/ownership.h"
 #include "cli/serve_options.h"
 #include "cli/text/shown_text.h"
@@ -125,7 +126,11 @@ std::vector<std::string> warnings_of_check(const Args& args, const Terminal& ter
     const std::filesystem::path data_dir = args.at("data-dir");
     const bool is_made =
         args.was_given("init") || args.was_given("token") || args.was_given("peers");
-    if (!is_made && !std::filesystem::exists(data_dir / node::kFormatFile, error) && !error) {
+    const auto may_have_node = [&error](const std::filesystem::path& disk) {
+        return std::filesystem::exists(disk / node::kFormatFile, error) || error;
+    };
+    const auto disks = disk_options(args);
+    if (!is_made && disks && std::ranges::none_of(disks->paths, may_have_node)) {
         out.push_back(
             fmt::format("{} holds no node yet. A newly installed service makes one at its first "
                         "start; else `serve` needs `init` or `join` first",

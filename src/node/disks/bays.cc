@@ -342,8 +342,12 @@ Task<void> Bays::open_one(BayPtr bay) {
     if (reconciler_ != nullptr) co_await disk->reserve().make_room_to_start();
     auto opened = co_await disk->open_store(bays_.size(), metrics_);
     if (opened && bay->member.is_new) {
-        std::vector<base::DiskId> ready{id};
-        opened = co_await set_->note_ready(std::move(ready));
+        // Each record goes to all disks, so those that are made together share one.
+        made_.push_back(id);
+        co_await one_record_.acquire(1);
+        opened = co_await set_->note_ready(made_);
+        one_record_.release(1);
+        std::erase(made_, id);
     }
     if (!opened) {
         bay->open_error = opened.error();

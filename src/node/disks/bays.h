@@ -103,6 +103,8 @@ class Bays {
     std::uint32_t parity_ = 0;
     std::size_t shared_among_ = 0;
     runtime::Time started_;
+    std::vector<base::DiskId> made_;  // they have a store, and the set is to note that
+    runtime::Semaphore one_record_{1};
     runtime::Gate changes_;
     jobs::Group jobs_;
 };

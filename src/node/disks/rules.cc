@@ -47,14 +47,14 @@ bool share_file_system(const disks::Member& a, const disks::Member& b) {
 std::vector<proto::Disk> rows_of(std::span<const disks::Member> members, const Options& options) {
     std::vector<proto::Disk> rows;
     rows.reserve(members.size());
+    std::vector<std::pair<std::uint32_t, std::uint64_t>> systems;  // as share_file_system() has it
+    systems.reserve(members.size());
+    for (const disks::Member& member : members)
+        systems.emplace_back(member.shares_with, size_of_member(member));
     for (const disks::Member& member : members) {
-        const auto sharing = std::ranges::count_if(members, [&](const disks::Member& other) {
-            // One that is out of use still has its files there.
-            return other.drive ? share_file_system(member, other)
-                               : other.shares_with != 0 && other.shares_with == member.shares_with;
-        });
-        const std::uint64_t bytes = size_of_member(member) /
-                                    std::max<std::uint64_t>(1, static_cast<std::uint64_t>(sharing));
+        const auto& own = systems[rows.size()];
+        const auto sharing = own.first == 0 ? 1 : std::ranges::count(systems, own);
+        const std::uint64_t bytes = own.second / static_cast<std::uint64_t>(sharing);
         rows.push_back(row_of(member));
         rows.back().set_capacity_bytes(options.fit_to_disk ? shard_capacity_of(bytes) : bytes);
     }
@@ -71,6 +71,7 @@ std::vector<proto::Disk> news_among(std::vector<proto::Disk> seen, const proto::
     for (const proto::Disk& disk : seen) {
         if (disk.capacity_bytes() != 0) smallest = std::min(smallest, disk.capacity_bytes());
     }
+    const bool is_any_out = std::ranges::count(seen, 0U, &proto::Disk::capacity_bytes) > 0;
     std::vector<proto::Disk> news;
     if (smallest == UINT64_MAX) return news;
     for (proto::Disk& disk : seen) {
@@ -85,7 +86,12 @@ std::vector<proto::Disk> news_among(std::vector<proto::Disk> seen, const proto::
             continue;
         }
         if (disk.capacity_bytes() == 0) continue;
-        if (is_about(known->capacity_bytes(), disk.capacity_bytes())) {
+        // The share of one that is out of use does not go to the others on its file system.
+        const auto is_neighbour = [&](const proto::Disk& other) {
+            return other.shares_with() != 0 && other.device() == known->device();
+        };
+        if ((is_any_out && std::ranges::any_of(self.disks(), is_neighbour)) ||
+            is_about(known->capacity_bytes(), disk.capacity_bytes())) {
             disk.set_capacity_bytes(known->capacity_bytes());
         }
         disk.set_replaces(known->replaces());
@@ -99,17 +105,17 @@ std::vector<proto::Disk> news_among(std::vector<proto::Disk> seen, const proto::
 }
 
 std::string rebuild_waits_for(const Absence& absence, runtime::Micros rebuild_after) {
-    if (absence.parity == 0) return "the disk itself: there is no parity to rebuild it from";
+    if (absence.parity == 0) return "there is no parity to rebuild it from";
     if (absence.undecided > absence.parity) {
         return fmt::format(
-            "you: {} disks of this node are out together. Check the controller, the cables and the "
+            "{} disks of this node are out together. Check the controller, the cables and the "
             "mounts",
             absence.undecided);
     }
-    if (rebuild_after == runtime::Micros::max()) return "you: -rebuild-after is never";
+    if (rebuild_after == runtime::Micros::max()) return "-rebuild-after is never";
     if (absence.lasts >= rebuild_after) return {};
     return fmt::format(
-        "{} min more, in case the disk comes back (-rebuild-after)",
+        "it has {} min more to come back (-rebuild-after)",
         std::chrono::ceil<std::chrono::minutes>(rebuild_after - absence.lasts).count());
 }
 

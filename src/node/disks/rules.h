@@ -28,7 +28,7 @@ struct Absence {
     std::size_t undecided = 0;  // disks of the node that are out of use and ACTIVE, this one too
     std::uint32_t parity = 0;
 };
-// What the rebuilding of a disk that is out of use waits for, for people. Empty: for nothing.
+// Why a disk that is out of use is not given up, for people. Empty: it is to be.
 std::string rebuild_waits_for(const Absence& absence, runtime::Micros rebuild_after);
 
 }  // namespace hamster::node

@@ -32,10 +32,19 @@ TEST(DiskRules, OnlyNewsAreAnnounced) {
     EXPECT_EQ(news[0].capacity_bytes(), 500U);
 }
 
+TEST(DiskRules, NoShardsMoveBecauseANeighbourOnTheDeviceIsOut) {
+    proto::Node self;
+    for (const std::uint32_t number : {1U, 2U})
+        (*self.add_disks() = numbered_disk(number, 500)).set_shares_with(1);
+    EXPECT_EQ(
+        news_among({numbered_disk(1, 0), numbered_disk(2, 1000)}, self).at(0).capacity_bytes(),
+        500U);
+}
+
 TEST(DiskRules, ADiskIsGivenUpLateAndNotWithItsController) {
     using std::chrono::minutes;
     EXPECT_EQ(rebuild_waits_for({minutes(10), 2, 2}, minutes(10)), "");
-    EXPECT_TRUE(rebuild_waits_for({minutes(3), 1, 2}, minutes(10)).starts_with("7 min"));
+    EXPECT_TRUE(rebuild_waits_for({minutes(3), 1, 2}, minutes(10)).contains(" 7 min"));
     EXPECT_TRUE(rebuild_waits_for({minutes(99), 3, 2}, minutes(10)).contains("controller"));
     EXPECT_TRUE(rebuild_waits_for({minutes(99), 1, 0}, minutes(10)).contains("no parity"));
     EXPECT_TRUE(rebuild_waits_for({minutes(99), 1, 2}, runtime::Micros::max()).contains("never"));
