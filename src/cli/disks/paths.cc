@@ -32,8 +32,12 @@ Result<std::vector<std::string>> members_of_range(std::string_view range) {
     if (is_letter(first) && is_letter(last)) {
         for (char c = first[0]; c <= last[0]; ++c) members.emplace_back(1, c);
     }
-    const auto from = base::parse_u64(first);
-    const auto to = base::parse_u64(last);
+    const auto number_in = [](std::string_view end) {
+        while (end.size() > 1 && end.starts_with('0')) end.remove_prefix(1);
+        return base::parse_u64(end);
+    };
+    const auto from = number_in(first);
+    const auto to = number_in(last);
     if (from && to && *from <= *to) {
         if (*to - *from >= meta::kMaxDisks) return too_many_disks();
         for (std::uint64_t i = 0; i <= *to - *from; ++i) {
