@@ -143,6 +143,7 @@ def test_a_lone_node_grows_and_leaves_its_first_disk(tmp_path: Path) -> None:
         with under_load(node):
             for name in "bc":
                 do(node, "disk", "add", str(tmp_path / name))
+                do(node, "hold-level", "-off")
             do(node, "disk", "drain", "d1", "-force")
             do(node, "disk", "remove", "d1")
             wait_for(

@@ -115,13 +115,15 @@ int run_can_stop(const Args& args, Terminal& terminal) {
 runtime::Task<Result<std::uint32_t>> hold_on_all(const Offline* offline, bool is_held) {
     std::vector<std::string> paths = offline->labelled;
     if (paths.empty()) paths = {offline->disks.paths.front()};
-    std::uint32_t level = 0;
+    Result<std::uint32_t> level = 0;
     for (const std::string& path : paths) {
         auto drive = co_await offline->loops->drives().open(path, false);
         CO_TRY(drive);
         runtime::World world = runtime::world_on(offline->loops->control(), drive->get());
         auto held = co_await node::hold_level(&world, is_held);
-        CO_TRY_ASSIGN(level, held);
+        // A disk that was just added has no identity yet. It gets the hold with that.
+        if (!held && held.error().code != Code::kNotFound) co_return held;
+        if (held || path == paths.front()) level = std::move(held);
     }
     co_return level;
 }
