@@ -18,7 +18,7 @@ hamster_room(cluster
         transport/links.cc transport/port.cc transport/roster.cc transport/sightings.cc
         trust/root_keys.cc trust/rotation_keeper.cc trust/rotation_part.cc trust/rotation_policy.cc
         trust/secret_spare.cc trust/secrets.cc trust/trust.cc
-    COLD . BUT transport/|membership/witness.cc|layout/durability.cc|layout/disk_(facts|roles)|layout/layout_facts|layout/layout_policy|layout/outlook
+    COLD . BUT "transport/|membership/witness.cc|layout/durability.cc|layout/disk_(facts|roles)|layout/layout_facts|layout/layout_policy|layout/outlook"
     DEPS hamster_meta hamster_placement hamster_rpc hamster_objects)
 hamster_test(cluster
     SOURCES
