@@ -5,7 +5,8 @@
 
 namespace hamster::base {
 
-using DiskId = NodeId;  // random, never reused
+struct DiskTag;
+using DiskId = Id128<DiskTag>;  // random, never reused
 
 // The disk with which a node began has the bytes of the node's id. So the layouts, rows and
 // requests of releases with one disk for each node keep their meaning.

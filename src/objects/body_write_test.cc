@@ -62,7 +62,7 @@ Task<void> shards_on_nodes(SimCluster* cluster) {
         EXPECT_EQ(body->nodes.size(), width);
         const Shape shape = *shape_of(blob);
         for (std::uint32_t slot = 0; slot < width; ++slot) {
-            const SimNode* node = cluster->network.nodes.at(body->nodes[slot]);
+            const SimNode* node = cluster->network.nodes.at(base::node_of_first(body->nodes[slot]));
             const auto found = node->shards->find({*base::BlobId::from_bytes(body->blob->blob_id()),
                                                    base::Slot{static_cast<std::uint8_t>(slot)}});
             EXPECT_TRUE(found && *found);
@@ -122,7 +122,7 @@ Task<void> known_down(SimCluster* cluster) {
     const proto::Blob& blob = degraded->blob->geometry();
     EXPECT_EQ(std::popcount(blob.missing()), 1);
     EXPECT_EQ(degraded->nodes[static_cast<std::size_t>(std::countr_zero(blob.missing()))],
-              node_id(4));
+              base::first_disk_of(node_id(4)));
     auto small = co_await store_on(cluster->node(1), 2, 2'000);
     EXPECT_EQ(small->blob->geometry().missing(), 0U) << "three of the others";
     co_await commit(cluster, "degraded", std::move(*degraded));
@@ -596,7 +596,7 @@ Task<void> stray_abandon(SimCluster* cluster) {
     const StoredBody copy = *body;
     co_await commit(cluster, "key", std::move(*body));
     for (std::uint8_t slot = 0; slot < 3; ++slot) {
-        SimNode* const node = cluster->network.nodes.at(copy.nodes[slot]);
+        SimNode* const node = cluster->network.nodes.at(base::node_of_first(copy.nodes[slot]));
         const shards::ShardId shard{*base::BlobId::from_bytes(copy.blob->blob_id()),
                                     base::Slot{slot}};
         auto answer = co_await runtime::run_on(

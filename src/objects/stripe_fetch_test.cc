@@ -298,7 +298,7 @@ base::BlobId blob_of(const StoredBody& body) {
 // The shards of these slots go.
 Task<void> lose(SimCluster* cluster, const StoredBody* body, std::vector<std::size_t> slots) {
     for (const std::size_t slot : slots) {
-        SimNode* const node = cluster->network.nodes.at(body->nodes[slot]);
+        SimNode* const node = cluster->network.nodes.at(base::node_of_first(body->nodes[slot]));
         std::vector<shards::ShardId> ids;
         ids.push_back({blob_of(*body), base::Slot{static_cast<std::uint8_t>(slot)}});
         auto removed =
@@ -325,8 +325,8 @@ Task<void> lost_shards(SimCluster* cluster) {
         auto text = co_await get_on(cluster->node(reader), "key");
         EXPECT_EQ(text.error().code, Code::kCorrupt) << "all were asked: it is beyond repair";
     }
-    cluster->network.down.insert(body->nodes[1]);
-    SimNode* const reader = cluster->network.nodes.at(body->nodes[3]);
+    cluster->network.down.insert(base::node_of_first(body->nodes[1]));
+    SimNode* const reader = cluster->network.nodes.at(base::node_of_first(body->nodes[3]));
     auto text = co_await get_on(reader, "key");
     EXPECT_EQ(text.error().code, Code::kUnavailable) << "a node out of reach may have more";
 }

@@ -29,7 +29,7 @@ proto::Blob placed(std::uint32_t k, std::uint32_t m, std::uint64_t missing = 0) 
 proto::Blob unplaced(const DiskId& holder) {
     proto::Blob blob = placed(1, 0);
     blob.set_placed(false);
-    if (holder != kFounder) blob.set_holder(std::string(holder.view()));
+    if (holder != base::first_disk_of(kFounder)) blob.set_holder(std::string(holder.view()));
     return blob;
 }
 
