@@ -75,7 +75,8 @@ void Watch::start() {
                .is_chore = true,
                .every = interval_,
                .first_after = interval_,
-               .step = [this](jobs::Job*) { return look(); }});
+               .step = [this](jobs::Job*) { return look(); },
+               .is_of_disk = true});
 }
 
 // A slow disk gets a rest between two probes, too.

@@ -75,11 +75,11 @@ Task<bool> Reserve::make_room_for_log() {
 
 void Reserve::start(std::function<bool()> log_waits) {
     if (bytes_ == 0) return;
-    jobs_.add(
-        {.name = "reserve",
-         .is_chore = true,
-         .every = kFollowEvery,
-         .step = [this, waits = std::move(log_waits)](jobs::Job*) { return follow(waits()); }});
+    jobs_.add({.name = "reserve",
+               .is_chore = true,
+               .every = kFollowEvery,
+               .step = [this, waits = std::move(log_waits)](jobs::Job*) { return follow(waits()); },
+               .is_of_disk = true});
 }
 
 jobs::Step Reserve::follow(bool log_waits) {
