@@ -33,15 +33,34 @@ std::optional<placement::Usable> usable_on(const MemberRows& members, placement:
     return placement::usable_of(disks, profile, width);
 }
 
-ProfileInfo described(const MemberRows& members, placement::Profile profile,
-                      const std::optional<placement::Usable>& usable) {
+// The most disks that lie on one device.
+std::uint32_t most_on_one_device(const MemberRows& members) {
+    std::uint32_t most = 1;
+    for (const auto& [id, node] : members) {
+        std::map<std::uint32_t, std::uint32_t> counts;
+        for (const proto::Disk& disk : node.disks()) {
+            if (disk.shares_with() != 0) most = std::max(most, ++counts[disk.shares_with()]);
+        }
+    }
+    return most;
+}
+
+std::string survived_text(const MemberRows& members, placement::Profile profile) {
+    if (const std::uint32_t most = most_on_one_device(members); most > 1) {
+        return placement::losses_text({profile.k, profile.m / most}, "device");
+    }
     const bool has_several =
         std::ranges::any_of(members, [](const auto& one) { return one.second.disks_size() > 1; });
+    return placement::losses_text(profile, has_several ? "disk" : "node");
+}
+
+ProfileInfo described(const MemberRows& members, placement::Profile profile,
+                      const std::optional<placement::Usable>& usable) {
     if (!erasure::is_valid(profile)) return {.profile = placement::to_string(profile)};
     return {.profile = placement::to_string(profile),
             .usable_percent = usable ? usable->percent : placement::efficiency_percent(profile),
             .usable_bytes = usable ? std::optional(usable->bytes) : std::nullopt,
-            .survives = placement::losses_text(profile, has_several ? "disk" : "node")};
+            .survives = survived_text(members, profile)};
 }
 
 ReencodeStatus reencode_status(const proto::LayoutStatus& status) {
@@ -87,6 +106,11 @@ LayoutStatus layout_status(const proto::ClusterStatus& cluster) {
     if (layout.has_reencode()) out.reencode = reencode_status(status);
     if (out.tolerates && status.has_tolerated_disks())
         out.tolerates->disks = status.tolerated_disks();
+    // The leader knows how many shards each device really gets.
+    if (most_on_one_device(members) > 1 && cluster.durability().has_disks()) {
+        out.current.survives =
+            placement::losses_text({layout.k(), cluster.durability().disks().planned()}, "device");
+    }
     if (!usable) return out;
     const meta::DiskMap disks(rows_in_order(members));
     for (const auto& [id, bytes] : usable->unused) {

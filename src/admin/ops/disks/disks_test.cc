@@ -108,6 +108,20 @@ TEST_F(DisksOfAMember, ASharedDeviceIsSaidOnce) {
         shared_device_notes(disk_statuses(member)).at(0).ends_with("protect against nothing"));
 }
 
+TEST_F(DisksOfAMember, AProfilePromisesNothingOnOneDevice) {
+    proto::ClusterStatus cluster;
+    cluster.mutable_layout()->mutable_layout()->set_k(2);
+    cluster.mutable_layout()->mutable_layout()->set_m(1);
+    member.mutable_node()->set_host("a");
+    *cluster.add_members() = member;
+    EXPECT_EQ(layout_status(cluster).current.survives, "any 1 disk");
+    for (proto::Disk& disk : *cluster.mutable_members(0)->mutable_node()->mutable_disks())
+        disk.set_shares_with(1);
+    EXPECT_EQ(layout_status(cluster).current.survives, "no device");
+    cluster.mutable_durability()->mutable_disks()->set_planned(1);
+    EXPECT_EQ(layout_status(cluster).current.survives, "any 1 device");
+}
+
 TEST(DiskNames, MeanOneDiskOrNone) {
     MemberRows members;
     for (const char* const name : {"n1", "n2"}) {
