@@ -74,10 +74,12 @@ def first_fresh_seed() -> int:
 FIRST = setting("FIRST_SEED", first_fresh_seed())
 SEEDS = setting("SEEDS", 300)
 CLUSTER_SEEDS = setting("CLUSTER_SEEDS", 100)
+DISKS_SEEDS = setting("DISKS_SEEDS", 57)
 FORMING_SEEDS = setting("FORMING_SEEDS", 60)
 SITES_SEEDS = setting("SITES_SEEDS", 60)
 ASAN_SEEDS = setting("ASAN_SEEDS", 25)
 ASAN_CLUSTER_SEEDS = setting("ASAN_CLUSTER_SEEDS", 5)
+ASAN_DISKS_SEEDS = setting("ASAN_DISKS_SEEDS", 5)
 ASAN_FORMING_SEEDS = setting("ASAN_FORMING_SEEDS", 3)
 ASAN_SITES_SEEDS = setting("ASAN_SITES_SEEDS", 3)
 
@@ -98,14 +100,17 @@ SIM = [
     Step(SIMULATOR, RELEASE, build("release", "hamster-sim")),
     simulation("seeds that once failed", "--corpus tests/simulation/corpus"),
     simulation("cluster seeds that once failed", "--cluster --corpus tests/simulation/corpus"),
+    simulation("seeds of disks that once failed", "--disks --corpus tests/simulation/corpus"),
     simulation("forming seeds that once failed", "--forming --corpus tests/simulation/corpus"),
     simulation("seeds of two sites that once failed", "--sites --corpus tests/simulation/corpus"),
     simulation("planted bugs", "--planted all"),
     simulation("planted bugs of clusters", "--cluster --planted all --limit 10000"),
+    simulation("planted bugs of disks", "--disks --planted all --limit 200"),
     simulation("planted bugs of forming", "--forming --planted all --limit 200"),
     simulation("planted bugs of two sites", "--sites --planted all --limit 200"),
     simulation("fresh seeds", seeds(SEEDS)),
     simulation("fresh cluster seeds", f"--cluster {seeds(CLUSTER_SEEDS)}"),
+    simulation("fresh seeds of disks", f"--disks {seeds(DISKS_SEEDS)}"),
     simulation("fresh forming seeds", f"--forming {seeds(FORMING_SEEDS)}"),
     simulation("fresh seeds of two sites", f"--sites {seeds(SITES_SEEDS)}"),
 ]
@@ -123,6 +128,7 @@ ASAN = [
     Step("corpus under ASan", SANITIZERS, "scripts/fuzz 0", (ASAN_BINARIES,), "tests"),
     under_asan("seeds under ASan", seeds(ASAN_SEEDS)),
     under_asan("cluster seeds under ASan", f"--cluster {seeds(ASAN_CLUSTER_SEEDS)}"),
+    under_asan("seeds of disks under ASan", f"--disks {seeds(ASAN_DISKS_SEEDS)}"),
     under_asan("forming seeds under ASan", f"--forming {seeds(ASAN_FORMING_SEEDS)}"),
     under_asan("seeds of two sites under ASan", f"--sites {seeds(ASAN_SITES_SEEDS)}"),
 ]
@@ -140,6 +146,11 @@ SLOW_SIM = [
         "more cluster seeds",
         f"--cluster {seeds(setting('MORE_CLUSTER_SEEDS', 5000), after=CLUSTER_SEEDS)} "
         f"--within {setting('CLUSTER_SECONDS', 240)}",
+    ),
+    simulation(
+        "more seeds of disks",
+        f"--disks {seeds(setting('MORE_DISKS_SEEDS', 1000), after=DISKS_SEEDS)} "
+        f"--within {setting('DISKS_SECONDS', 240)}",
     ),
     simulation(
         "more forming seeds",

@@ -17,6 +17,7 @@
 #include "base/log.h"
 #include "campaign.h"
 #include "clusters/cluster_scenario.h"
+#include "disks/disks_scenario.h"
 #include "forming/forming_scenario.h"
 #include "planted.h"
 #include "sites/sites_scenario.h"
@@ -33,6 +34,7 @@ constexpr std::string_view kUsage =
     "       hamster-sim --planted all|NAME [--limit SEEDS] [--jobs J]\n"
     "       a seed with a planted bug: --seed N --planted NAME\n"
     "Each of them with --cluster: clusters of one to seven nodes.\n"
+    "With --disks: machines with several disks, alone and in clusters.\n"
     "With --forming: identical nodes that form a cluster by themselves.\n"
     "With --sites: two clusters, paired, or with replication or an import between them.\n";
 
@@ -47,6 +49,7 @@ struct Subject {
 constexpr Subject kOneNode{"", "", run_seed, expected_points, base::kPlantedBugs};
 constexpr std::array kOtherSubjects = {
     Subject{"--cluster", "cluster.txt", run_cluster_seed, expected_cluster_points, kClusterBugs},
+    Subject{"--disks", "disks.txt", run_disks_seed, expected_disks_points, kDisksBugs},
     Subject{"--forming", "forming.txt", run_forming_seed, expected_forming_points, kFormingBugs},
     Subject{"--sites", "sites.txt", run_sites_seed, expected_sites_points, kSitesBugs},
 };

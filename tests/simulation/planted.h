@@ -60,6 +60,12 @@ inline constexpr std::array kClusterBugs = {
     base::PlantedBug{base::Bug::kCursorAhead, "cursor-ahead"},
 };
 
+// Those that machines with several disks are to find.
+inline constexpr std::array kDisksBugs = {
+    base::PlantedBug{base::Bug::kStaleMirror, "stale-mirror"},
+    base::PlantedBug{base::Bug::kDownCounted, "down-counted"},
+};
+
 // Those that nodes are to find that form a cluster by themselves.
 inline constexpr std::array kFormingBugs = {
     base::PlantedBug{base::Bug::kFoundsUnasked, "founds-unasked"},

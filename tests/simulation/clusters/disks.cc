@@ -5,6 +5,7 @@
 
 #include "base/bytes.h"
 #include "base/encoding.h"
+#include "runtime/sim/volume.h"
 #include "shards/record.h"
 #include "shards/segment.h"
 
@@ -61,18 +62,24 @@ void add_slices(std::string_view content, shards::Lane lane, const std::string& 
     }
 }
 
-}  // namespace
-
-std::vector<LyingSlice> slices_on(const runtime::sim::Machine& machine) {
+template <class Files>
+std::vector<LyingSlice> slices_among(const Files& files) {
     std::vector<LyingSlice> out;
-    for (const std::string& name : machine.durable_names(std::string(kSegmentsDir))) {
+    for (const std::string& name : files.durable_names(std::string(kSegmentsDir))) {
         const auto parsed = shards::parse_segment_name(name);
         if (!parsed) continue;
-        const auto content = machine.durable_content(path_of(name));
+        const auto content = files.durable_content(path_of(name));
         if (content) add_slices(*content, parsed->lane, path_of(name), out);
     }
     return out;
 }
+
+}  // namespace
+
+std::vector<LyingSlice> slices_on(const runtime::sim::Machine& machine) {
+    return slices_among(machine);
+}
+std::vector<LyingSlice> slices_on(const runtime::sim::Volume& volume) { return slices_among(volume); }
 
 std::string metadata_file(const runtime::sim::Machine& machine) {
     const auto current = machine.durable_content("meta/current");

@@ -25,6 +25,7 @@ struct LyingSlice {
 // In the order of files and offsets. Also slices that the store has given up are found, as long as
 // their bytes are there.
 std::vector<LyingSlice> slices_on(const runtime::sim::Machine& machine);
+std::vector<LyingSlice> slices_on(const runtime::sim::Volume& volume);
 
 // The metadata store that is in use.
 std::string metadata_file(const runtime::sim::Machine& machine);

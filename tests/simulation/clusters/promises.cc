@@ -37,6 +37,12 @@ Result<Message> parsed(std::string_view bytes) {
 
 }  // namespace
 
+std::vector<base::NodeId> nodes_of_first(const std::vector<base::DiskId>& disks) {
+    std::vector<base::NodeId> nodes(disks.size());
+    std::ranges::transform(disks, nodes.begin(), base::node_of_first);
+    return nodes;
+}
+
 Result<std::vector<PromisedBlob>> promises_of(const meta::View& view) {
     TRY_ASSIGN(const auto trust, view.trust());
     const auto founder = trust ? base::NodeId::from_bytes(trust->founder()).value_or(base::NodeId{})
@@ -44,13 +50,14 @@ Result<std::vector<PromisedBlob>> promises_of(const meta::View& view) {
     std::vector<PromisedBlob> out;
     TRY(each_blob(view, meta::Table::kBlob,
                   [&](const base::BlobId& id, std::string_view bytes) -> Result<void> {
-                      PromisedBlob promised{id, {}, {}};
+                      PromisedBlob promised{id, {}, {}, {}};
                       TRY_ASSIGN(promised.blob, parsed<proto::Blob>(bytes));
                       TRY_ASSIGN(const auto places, view.places(base::partition_of(id)));
                       for (std::uint32_t i = 0; i < meta::width_of(promised.blob); ++i) {
-                          promised.slots.push_back(
+                          promised.disks.push_back(
                               meta::places_of(promised.blob, places,
                                               base::Slot{static_cast<std::uint8_t>(i)}, founder));
+                          promised.slots.push_back(nodes_of_first(promised.disks.back()));
                       }
                       out.push_back(std::move(promised));
                       return {};
@@ -70,6 +77,24 @@ int spare_shards(const PromisedBlob& promised, const Losses& losses) {
         if (!is_lost) ++good;
     }
     return good - static_cast<int>(promised.blob.k());
+}
+
+int failures_survived(const Givers& slots, std::uint32_t k) {
+    const auto reads_without = [&](const std::set<std::string>& gone) {
+        const auto is_left = [&gone](const auto& all) { return !std::ranges::includes(gone, all); };
+        return std::cmp_greater_equal(std::ranges::count_if(slots, is_left), k);
+    };
+    if (!reads_without({})) return -1;
+    std::set<std::string> all;
+    for (const auto& some : slots) all.insert(some.begin(), some.end());
+    int failures = 2;
+    for (const std::string& one : all) {
+        if (!reads_without({one})) return 0;
+        for (const std::string& other : all) {
+            if (!reads_without({one, other})) failures = 1;
+        }
+    }
+    return failures;
 }
 
 std::string below_floor(const meta::View& view) {

@@ -19,8 +19,12 @@ struct PromisedBlob {
     base::BlobId id;
     proto::Blob blob;
     // By slot: whom to ask, in order. Nobody: it is known to be missing.
-    std::vector<std::vector<base::NodeId>> slots;
+    std::vector<std::vector<base::DiskId>> disks;
+    std::vector<std::vector<base::NodeId>> slots;  // the same, where each node has one disk
 };
+
+// Where each node has one disk.
+std::vector<base::NodeId> nodes_of_first(const std::vector<base::DiskId>& disks);
 
 // Of all live blobs, those of uploads in progress among them, in id order.
 Result<std::vector<PromisedBlob>> promises_of(const meta::View& view);
@@ -34,6 +38,11 @@ struct Losses {
 // How many more shards of the blob may be lost before it cannot be read, if each shard that may lie
 // on a lost node is one; less than 0: it cannot be.
 int spare_shards(const PromisedBlob& promised, const Losses& losses);
+
+// By slot: the disks, nodes or zones that can give that shard.
+using Givers = std::vector<std::set<std::string>>;
+// How many of them may fail, whichever they are: 2 at most. -1: it cannot be read as it is.
+int failures_survived(const Givers& slots, std::uint32_t k);
 
 // Empty when every blob has one shard more than it takes to read it, if it has parity at all; or
 // the first that has not.

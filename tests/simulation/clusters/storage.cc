@@ -73,9 +73,10 @@ std::string presence(const meta::View& view, const base::NodeId& id) {
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         const auto places = view.places(partition);
         if (!places) continue;
-        slots += static_cast<std::size_t>(std::ranges::count(places->nodes, id));
-        sources += static_cast<std::size_t>(
-            std::ranges::count(places->sources, id, &meta::PartitionPlaces::Source::node));
+        slots +=
+            static_cast<std::size_t>(std::ranges::count(places->nodes, base::first_disk_of(id)));
+        sources += static_cast<std::size_t>(std::ranges::count(
+            places->sources, base::first_disk_of(id), &meta::PartitionPlaces::Source::node));
     }
     return fmt::format("node {} is a member with {} slots, source of {}, holder of {} blobs",
                        id.hex(), slots, sources, view.blobs_held(id).value_or(0));
@@ -148,7 +149,8 @@ bool any_partition(const meta::View& view, std::size_t copies,
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         const auto places = view.places(partition);
         if (!places || places->nodes.size() < copies) continue;
-        if (look(std::span(places->nodes).first(copies))) return true;
+        const std::vector<base::NodeId> nodes = nodes_of_first(places->nodes);
+        if (look(std::span(nodes).first(copies))) return true;
     }
     return false;
 }

@@ -39,28 +39,6 @@ Task<void> keep_outcome(Task<T> task, std::shared_ptr<std::optional<T>> outcome)
     *outcome = co_await std::move(task);
 }
 
-// By slot: the nodes or zones that can give that shard.
-using Givers = std::vector<std::set<std::string>>;
-
-// How many of them may fail, whichever they are: 2 at most. -1: it cannot be read as it is.
-int failures_survived(const Givers& slots, std::uint32_t k) {
-    const auto reads_without = [&](const std::set<std::string>& gone) {
-        const auto is_left = [&gone](const auto& all) { return !std::ranges::includes(gone, all); };
-        return std::cmp_greater_equal(std::ranges::count_if(slots, is_left), k);
-    };
-    if (!reads_without({})) return -1;
-    std::set<std::string> all;
-    for (const auto& some : slots) all.insert(some.begin(), some.end());
-    int failures = 2;
-    for (const std::string& one : all) {
-        if (!reads_without({one})) return 0;
-        for (const std::string& other : all) {
-            if (!reads_without({one, other})) failures = 1;
-        }
-    }
-    return failures;
-}
-
 class VerdictTrial {
   public:
     VerdictTrial(SimCluster* cluster, ClusterFaults* faults, ClusterStorage* storage,
