@@ -6,11 +6,13 @@
 #include "base/log.h"
 #include "cluster/membership/epoch.h"
 #include "cluster/membership/survey.h"
+#include "cluster/membership/witness_file.h"
 #include "disks/disk_set.h"
 #include "meta/recovery/rebuild_store.h"
 #include "node/aside.h"
 #include "node/recover.h"
 #include "node/waiting.h"
+#include "raft/vote.h"
 
 namespace hamster::node {
 
@@ -20,10 +22,10 @@ namespace {
 
 // Longer than the others remember a leader that was this node.
 constexpr runtime::Micros kHearOthersEvery = std::chrono::seconds(3);
-// So often all answer without a leader: then they need the vote of this node.
+// So often the others have no leader: then they need the vote of this node.
 constexpr int kRoundsWithoutLeader = 3;
 
-Task<Result<void>> go_on_alone(runtime::World* control, meta::GroupOptions group) {
+Task<Result<meta::InspectedGroup>> inspect_left(runtime::World* control, meta::GroupOptions group) {
     const std::string dir(kMetaDir);
     base::Metrics metrics;
     {
@@ -32,16 +34,41 @@ Task<Result<void>> go_on_alone(runtime::World* control, meta::GroupOptions group
         co_await files->log->stop();
     }
     base::Metrics again;
-    auto found = co_await meta::inspect_group(control, dir, group, &again);
-    CO_TRY(found);
-    const meta::PastState state{proto::Recovery::STORE, found->last.index, found->stamp_ms};
-    co_return co_await meta::write_verdict(control, dir, state, 0);
+    co_return co_await meta::inspect_group(control, dir, group, &again);
 }
 
-// True: the others have a leader. False: all of them are there, so the witness finds it out if this
-// node lacks entries.
+Task<Result<void>> go_on_alone(runtime::World* control, meta::GroupOptions group) {
+    auto found = co_await inspect_left(control, std::move(group));
+    CO_TRY(found);
+    const meta::PastState state{proto::Recovery::STORE, found->last.index, found->stamp_ms};
+    co_return co_await meta::write_verdict(control, std::string(kMetaDir), state, 0);
+}
+
+// As a node that was set back in time: until it has caught up, its vote counts only where all
+// voters agree (docs/adr/0060). The new term is stored here, so that the log keeps its end.
+Task<Result<void>> weaken_vote(runtime::World* control) {
+    runtime::Disk* const disk = &control->disk;
+    const std::string path = std::string(kMetaDir) + "/vote";
+    auto vote = co_await raft::load_vote(disk, path);
+    CO_TRY(vote);
+    const base::Term term{vote->value_or(raft::Vote{}).term.value + 1};
+    const raft::Vote weak{term, base::NodeId{}, term, base::NodeId{}};
+    auto stored = co_await raft::store_vote(disk, path, weak);
+    CO_TRY(stored);
+    auto epoch = co_await cluster::load_epoch(disk);
+    CO_TRY(epoch);
+    proto::Witnessed seen = co_await cluster::load_witnessed(disk, *epoch);
+    proto::Witnessed::Return& back = *seen.mutable_last_return();
+    if (back.is_over()) back.Clear();
+    back.set_term(term.value);
+    back.set_at_ms(control->clock.unix_ms());
+    co_return co_await cluster::store_witnessed(disk, std::move(seen));
+}
+
+// Whether the others have a leader. With `needs_all`, it says no only if all of them are there:
+// then the witness finds it out if this node lacks entries.
 Task<Result<bool>> hear_others(runtime::World* control, const Options* options, base::NodeId self,
-                               proto::Acquaintances known) {
+                               proto::Acquaintances known, bool needs_all) {
     auto credentials = co_await cluster::load_credentials(&control->disk);
     CO_TRY(credentials);
     auto epoch = co_await cluster::load_epoch(&control->disk);
@@ -62,7 +89,7 @@ Task<Result<bool>> hear_others(runtime::World* control, const Options* options, 
         ++rounds;
         for (const cluster::Surveyed& other : others) {
             if (other.has_gone_on || (other.health && other.health->has_leader())) co_return true;
-            if (!other.health) rounds = 0;
+            if (!other.health && needs_all) rounds = 0;
         }
     }
     co_return false;
@@ -78,13 +105,17 @@ Task<Result<void>> draw_consequences(runtime::World* control, const Options* opt
     if (*verdict || !*has_any) co_return Result<void>{};
     auto known = co_await cluster::load_acquaintances(disk);
     CO_TRY(known);
-    if (known->nodes_size() <= 1) {
-        meta::GroupOptions group = options->meta;
-        group.is_newcomer = identity->is_newcomer;
-        co_return co_await go_on_alone(control, std::move(group));
-    }
-    auto is_led = co_await hear_others(control, options, identity->node, *known);
+    meta::GroupOptions group = options->meta;
+    group.is_newcomer = identity->is_newcomer;
+    if (known->nodes_size() <= 1) co_return co_await go_on_alone(control, std::move(group));
+    // Others may wait here too, and answer nobody meanwhile. Only a node that could elect itself
+    // has to wait for them.
+    const auto found = co_await inspect_left(control, std::move(group));
+    const auto is_other = [identity](const base::NodeId& id) { return id != identity->node; };
+    const bool others_vote = found && std::ranges::any_of(found->members.voters, is_other);
+    auto is_led = co_await hear_others(control, options, identity->node, *known, !others_vote);
     CO_TRY(is_led);
+    if (!*is_led && others_vote) co_return co_await weaken_vote(control);
     if (!*is_led) co_return Result<void>{};
     auto rejoined = co_await rejoin(control);
     CO_TRY(rejoined);
