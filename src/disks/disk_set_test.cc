@@ -177,6 +177,19 @@ TEST(DiskSet, TheFirstDiskIsRemovedAndAddedAgain) {
     EXPECT_EQ(scene.member(4).path, path_of(1));
 }
 
+TEST(DiskSet, VolumesThatOverlapCountAsOneDevice) {
+    SetScene scene(1, 5);
+    std::uint32_t number = 0;
+    for (const char* key : {"sda", "sdc", "sda+sdb", "sdb+sdc", "sdaa"})
+        scene.volume(++number).device().key = key;
+    EXPECT_TRUE(scene.start().contains("same device"));
+    scene.options.allows_same_device = true;
+    ASSERT_EQ(scene.start(), "");
+    ASSERT_EQ(scene.run(scene.tend()), "");
+    for (std::uint32_t n = 1; n <= 5; ++n) EXPECT_EQ(scene.member(n).shares_with, n < 5 ? 1U : 0U);
+    EXPECT_EQ(scene.set->health(true).starts_without(), 0U);
+}
+
 TEST(DiskSet, SixtyDisksWithLongNamesFitAndIdleOnesRest) {
     SetScene scene(1, 60);
     for (std::string& path : scene.options.paths) {

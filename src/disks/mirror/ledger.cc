@@ -1,6 +1,7 @@
 #include "disks/mirror/ledger.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "base/log.h"
@@ -58,8 +59,28 @@ void describe(const runtime::Drive& drive, Entry* entry) {
     entry->set_is_elsewhere(false);
 }
 
+// The key of a volume on several disks names them all: "sda+sdb".
 bool share_device(const runtime::Device& a, const runtime::Device& b) {
-    return !a.key.empty() && a.key == b.key;
+    for (const auto one : std::views::split(a.key, '+')) {
+        for (const auto other : std::views::split(b.key, '+')) {
+            if (std::ranges::equal(one, other)) return true;
+        }
+    }
+    return false;
+}
+
+Seats on_device_of(const SeatPtr& seat, Seats among) {
+    Seats group{seat};
+    std::erase(among, seat);
+    for (std::size_t next = 0; next < group.size(); ++next) {
+        const runtime::Device& device = group[next]->drive->device();
+        std::erase_if(among, [&](const SeatPtr& one) {
+            const bool shares = share_device(device, one->drive->device());
+            if (shares) group.push_back(one);
+            return shares;
+        });
+    }
+    return group;
 }
 
 Seats Ledger::seats(Role least) const {
@@ -149,7 +170,9 @@ std::unexpected<Error> Ledger::give_up(std::string why) {
 }
 
 void Ledger::describe_seats(SetRecord* record) const {
-    const Seats working = seats();
+    Seats working = seats();
+    std::erase_if(working,
+                  [&](const SeatPtr& one) { return entry_with(*record, one->key) == nullptr; });
     const Numbers before(record->counted().begin(), record->counted().end());
     record->clear_counted();
     for (Entry& entry : *record->mutable_disks()) {
@@ -160,12 +183,8 @@ void Ledger::describe_seats(SetRecord* record) const {
         }
         if (!works) continue;
         describe(*seat->drive, &entry);
-        const auto other = std::ranges::find_if(working, [&](const SeatPtr& one) {
-            return one != seat && entry_with(*record, one->key) != nullptr &&
-                   share_device(one->drive->device(), seat->drive->device());
-        });
-        entry.set_shares_with(other == working.end() ? 0
-                                                     : std::min((*other)->number, seat->number));
+        const Numbers together = numbers_of(on_device_of(seat, working));
+        entry.set_shares_with(together.size() == 1 ? 0 : *together.begin());
     }
 }
 

@@ -21,6 +21,8 @@ bool suffices_to_start(const proto::SetRecord& record, const Numbers& disks);
 const Entry* entry_with(const proto::SetRecord& record, std::string_view key);
 void describe(const runtime::Drive& drive, Entry* entry);
 bool share_device(const runtime::Device& a, const runtime::Device& b);
+// `seat`, and those that share a device with it, also by way of others. They count as one device.
+Seats on_device_of(const SeatPtr& seat, Seats among);
 
 class Ledger {
   public:

@@ -66,9 +66,8 @@ SeatPtr choose_store(const Seats& seats, const Wishes& wishes) {
 std::vector<Seats> by_device(const Seats& seats) {
     std::vector<Seats> devices;
     for (const SeatPtr& seat : seats) {
-        const auto its = std::ranges::find_if(
-            devices, [&](const Seats& one) { return lie_together(one.front(), seat); });
-        (its == devices.end() ? devices.emplace_back() : *its).push_back(seat);
+        const auto has_it = [&](const Seats& one) { return std::ranges::contains(one, seat); };
+        if (std::ranges::none_of(devices, has_it)) devices.push_back(on_device_of(seat, seats));
     }
     std::ranges::stable_sort(devices, std::ranges::greater(),
                              [](const Seats& one) { return one.size(); });

@@ -123,7 +123,14 @@ std::set<SystemPath> disks_under(const MountLine& mount, const std::string& top)
     if (disks.empty() && mount.source.starts_with("/dev/")) {
         std::error_code error;
         const SystemPath node = std::filesystem::weakly_canonical(top + mount.source, error);
-        if (!error) add_whole_disks(top + "/sys/class/block/" + node.filename().string(), &disks);
+        if (error) return disks;
+        add_whole_disks(top + "/sys/class/block/" + node.filename().string(), &disks);
+        // The mount of a btrfs names only one of its devices.
+        for (const SystemPath& btrfs : entries_of(top + "/sys/fs/btrfs")) {
+            if (!std::filesystem::exists(btrfs / "devices" / node.filename(), error)) continue;
+            for (const SystemPath& one : entries_of(btrfs / "devices"))
+                add_whole_disks(one, &disks);
+        }
     }
     return disks;
 }

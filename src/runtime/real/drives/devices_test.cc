@@ -66,6 +66,15 @@ TEST_F(DeviceFacts, WhatFailsTogetherHasOneKey) {
     EXPECT_EQ(device_of("/x", "8:1", top_.path() + "/none").key, "8:1");
 }
 
+TEST_F(DeviceFacts, AVolumeOnSeveralDisksNamesThemAll) {
+    link("sys/block/dm-0/slaves/sda2", "sda/sda2");
+    EXPECT_EQ(of("/mnt/my disk", "253:0").key, "sda+sdb");
+    link("sys/fs/btrfs/id/devices/sda2", "sda/sda2");
+    EXPECT_EQ(of("/mnt/b", "0:40").key, "sdb");
+    link("sys/fs/btrfs/id/devices/sdb2", "sdb/sdb2");
+    EXPECT_EQ(of("/mnt/b", "0:40").key, "sda+sdb");
+}
+
 TEST_F(DeviceFacts, OnlyLocalMountsAreListed) {
     const std::vector<std::string> local{"/",       "/home",  "/mnt/b", "/mnt/my disk",
                                          "/tank/a", "/tank/b"};
