@@ -4,7 +4,7 @@
 #include <rocksdb/file_system.h>
 #include <rocksdb/sst_file_manager.h>
 #include <rocksdb/system_clock.h>
-#include <sys/uio.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <system_error>
@@ -86,7 +86,6 @@ struct ReadFile {
     }
 };
 
-// RocksDB's own does not show its descriptor, which is needed to try the page cache.
 class TableOnDrive final : public rocksdb::FSRandomAccessFile {
   public:
     TableOnDrive(WayToDrive way, std::shared_ptr<ReadFile> file)
@@ -116,13 +115,6 @@ class TableOnDrive final : public rocksdb::FSRandomAccessFile {
   private:
     IOStatus read_guarded(std::uint64_t offset, std::size_t bytes, char* space,
                           std::size_t* size) const {
-        if (way_.calls->may_try_cache()) {
-            const iovec whole{space, bytes};
-            const ssize_t n =
-                ::preadv2(file_->fd.get(), &whole, 1, static_cast<off_t>(offset), RWF_NOWAIT);
-            *size = bytes;
-            if (std::cmp_equal(n, bytes)) return IOStatus::OK();
-        }
         return way_.fetch(
             size, [file = file_, calls = way_.calls, offset, bytes, space](std::size_t* got) {
                 base::Buffer large;
@@ -301,6 +293,8 @@ class FilesOnDrive final : public rocksdb::FileSystem {
         auto lock = std::make_unique<LockOnDrive>();
         lock->held = way_.calls->own(std::make_shared<SystemLock>());
         IOStatus status = way_.run([held = lock->held, at = way_.anchored(path)] {
+            // RocksDB opens it under a mutex that all stores share. So wait for the device here.
+            (void)Fd(::open(at.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR));
             return held->files->LockFile(at, {}, &held->lock, nullptr);
         });
         *out = status.ok() ? lock.release() : nullptr;

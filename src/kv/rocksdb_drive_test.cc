@@ -1,4 +1,6 @@
 // RocksDB on a drive that hangs, is cut off, or loses its path.
+#include <fcntl.h>
+
 #include "kv/store.h"
 #include "runtime/testing/loops.h"
 #include "runtime/testing/stuck_drive.h"
@@ -85,6 +87,25 @@ TEST(RocksOnDrive, AStuckOneHoldsUpNoOtherAndIsNotDamaged) {
         EXPECT_FALSE(one.store->is_damaged());
         before.reset();
         one.store.reset();
+    });
+}
+
+TEST(RocksOnDrive, OneThatIsStuckAtItsLockHoldsUpNoOther) {
+    on_real_drives([](Loops* loops, std::string dir) -> Task<void> {
+        StoreOnDrive one;
+        StoreOnDrive other;
+        co_await one.open_drive(loops, dir + "/a");
+        co_await other.open_drive(loops, dir + "/b");
+        std::filesystem::create_directories(dir + "/a/kv");
+        // While this lease lasts, opening the file waits.
+        const real::Fd leased(::open((dir + "/a/kv/LOCK").c_str(), O_RDONLY | O_CREAT, 0600));
+        if (::fcntl(leased.get(), F_SETLEASE, F_RDLCK) != 0) co_return;
+        EXPECT_EQ(::fcntl(leased.get(), F_SETOWN, 0), 0);  // no signal
+        one.drive->guard(std::chrono::seconds(1));
+        const auto stuck = co_await one.open_store();
+        EXPECT_FALSE(stuck);
+        other.drive->guard(std::chrono::seconds(30));  // the kernel ends a lease after 45
+        real::expect_ok(co_await other.open_store());
     });
 }
 

@@ -10,6 +10,7 @@ import signal
 import struct
 import subprocess
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Self
 
@@ -115,6 +116,15 @@ class Disk:
         """All of them give EIO."""
         self._ask("fail", reads, writes)
         self._is_dead = reads and writes
+
+    @contextlib.contextmanager
+    def hanging(self) -> Iterator[None]:
+        """No read and no write ends meanwhile."""
+        self._server.send_signal(signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            self._server.send_signal(signal.SIGCONT)
 
     def exchange(self) -> None:
         """A new, empty disk takes its place."""

@@ -14,6 +14,7 @@ from faulty_disk import MIB, Disk, cut_power, needs_faulty_disks
 from hamster_process import DiskNode, hamster, wait_for
 from ledger import NOISE, Ledger
 from own_disk import own_disk
+from steady_load import PatientClient
 
 pytestmark = [needs_faulty_disks, pytest.mark.full, pytest.mark.long]
 
@@ -149,6 +150,37 @@ def fill(node: DiskNode, size: int, most: int) -> int:
         list(pool.map(work, range(4)))
     assert set(answers) <= {200, 503, 507}
     return answers.count(200) * size
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_a_device_that_hangs_for_reads_too_holds_up_no_client(tmp_path, stack, kind):
+    disk = stack.enter_context(Disk(tmp_path / "first", kind, 1024))
+    node = node_on(stack, tmp_path, "n1", [disk.path, *images(stack, tmp_path, [1, 1, 1])]).found()
+    fill(node, 4 * MIB, 50)
+    assert node.stop() == 0
+    cut_power([disk], [], random.Random())  # the file system forgets its own metadata too
+    node.start()
+    disk.make_cold()
+
+    def is_read(number: int) -> bool:
+        return PatientClient([node], 0).request("GET", f"/box/{number}")[2] == NOISE[: 4 * MIB]
+
+    with disk.hanging(), ThreadPoolExecutor(10) as pool:
+        assert all(pool.map(is_read, range(20, 30)))
+        assert PatientClient([node], 0).request("PUT", "/box/new", body=bytes(MIB))[0] == 200
+        wait_for(node.log, lambda: node.disks().get("d1", {}).get("health") == "failed")
+    wait_settled(node, "2+1")
+
+
+def test_a_node_starts_while_its_first_device_hangs_and_says_so(tmp_path, stack):
+    disk = stack.enter_context(Disk(tmp_path / "first", "ext4", 1024))
+    node = node_on(stack, tmp_path, "n1", [disk.path, *images(stack, tmp_path, [1, 1])]).found()
+    assert node.stop() == 0
+    disk.make_cold()
+    with disk.hanging():
+        node.start(wait=False)
+        wait_for(node.log, lambda: " ready: " in node.log(), PATIENCE_S)
+        assert "answer" in node.disks()["d1"]["reason"]
 
 
 def test_unequal_disks_hold_what_the_plan_says(tmp_path, stack):

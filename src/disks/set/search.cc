@@ -127,7 +127,8 @@ Task<Sight> Search::look_at(std::string path, bool create, Seats held) {
     if (std::ranges::contains(sight.names, kLabelFile)) {
         auto label = co_await read_label(disk, std::string(kLabelFile));
         if (label) sight.label = *label;
-        if (!label) sight.error = label.error();
+        const std::string cut = (*drive)->why_cut_off();
+        if (!label) sight.error = cut.empty() ? label.error() : Error{Code::kIo, cut};
     }
     const auto text = co_await runtime::read_file(disk, "hamster.format", base::kBlock);
     if (text && format_line(*text, "\nchecksum: ") ==

@@ -313,13 +313,11 @@ Task<Result<std::size_t>> read_at(FilePtr file, BlockingPool* pool, std::uint64_
     co_return have + more;
 }
 
+// The loop does not try the page cache. Even with RWF_NOWAIT the kernel reads ahead, and for that
+// it waits for the file system's own metadata: on a device that hangs, for ever.
 Task<Result<std::size_t>> read_guarded(FilePtr file, std::shared_ptr<DriveCalls> calls,
                                        std::uint64_t offset, MutableBytes out) {
-    if (calls->may_try_cache()) {
-        iovec whole{out.data(), out.size()};
-        const ssize_t n = ::preadv2(file->buffered.get(), &whole, 1, as_off(offset), RWF_NOWAIT);
-        if (std::cmp_equal(n, out.size())) co_return out.size();
-    }
+    if (out.empty()) co_return std::size_t{0};
     auto read = [file, calls, offset, out] {
         base::Buffer large;
         const MutableBytes own = call_memory(out.size(), &large);

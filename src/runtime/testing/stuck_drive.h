@@ -17,8 +17,10 @@ class StuckDrive {
             return true;
         };
         const auto stick_all = [&] {
-            for (int i = 0; i < kMoreThanThreads; ++i)
+            for (int i = 0; i < kMoreThanThreads; ++i) {
                 (void)calls_of(&drive)->call(stick, Micros(0));
+                calls_of(&drive)->post(stick);
+            }
         };
         stick_all();
         bool& is_low = has_made_way();  // such callers have threads of their own

@@ -76,10 +76,16 @@ void DriveCalls::watch(bool was_paused) {
         const std::lock_guard lock(mutex_);
         if (was_paused) progress_ = resumed_ = steady_now();
         const Micros stuck = waited_since(progress_);
-        is_late_ = stuck >= kCallIsLate;
         if (stuck < limit && waited_since(resumed_) / kLimitsOfOneCall < limit) return;
     }
     cut_off("it has not answered for " + std::to_string(limit.count() / 1'000'000) + " s");
+}
+
+LazyThreads& DriveCalls::threads(CallKind kind) {
+    if (kind.is_bulk) return bulk_;
+    // A thread that a compaction has started keeps its low priority: no request may get that one.
+    if (has_made_way()) return low_;
+    return kind.holds_caller ? holding_ : threads_;
 }
 
 void DriveCalls::begin(Work work, CallKind kind, std::move_only_function<void(bool)> answer) {
@@ -93,10 +99,9 @@ void DriveCalls::begin(Work work, CallKind kind, std::move_only_function<void(bo
         number = next_call_++;
         calls_[number].answer = std::move(answer);
     }
-    (kind.is_bulk ? bulk_ : threads())
-        .post([self = shared_from_this(), number, work = std::move(work), kind]() mutable {
-            self->perform(number, std::move(work), kind);
-        });
+    threads(kind).post([self = shared_from_this(), number, work = std::move(work), kind]() mutable {
+        self->perform(number, std::move(work), kind);
+    });
 }
 
 void DriveCalls::perform(std::uint64_t number, Work work, CallKind kind) {
@@ -133,7 +138,7 @@ Task<bool> DriveCalls::await(Work work, CallKind kind) {
 bool DriveCalls::wait(Work work, std::optional<Micros> patience) {
     std::promise<bool> promise;
     std::future<bool> ended = promise.get_future();
-    begin(std::move(work), {},
+    begin(std::move(work), {.holds_caller = true},
           [promise = std::move(promise)](bool has_ended) mutable { promise.set_value(has_ended); });
     if (patience && ended.wait_for(*patience) != std::future_status::ready) return false;
     return ended.get();
@@ -198,7 +203,7 @@ Result<DiskSpace> DriveCalls::space() {
         is_measuring_ = false;
     };
     if (age < kSpaceIsOld) {
-        begin(std::move(measure), {}, nullptr);
+        post(std::move(measure));
     } else {
         (void)wait(std::move(measure), kSpacePatience);
     }

@@ -26,6 +26,7 @@ namespace hamster::runtime::real {
 
 struct CallKind {
     bool is_bulk = false;        // no small call waits for a thread behind these
+    bool holds_caller = false;   // maybe a loop: it waits for no thread behind reads of shards
     bool is_progress = false;    // no cache can answer it: its end shows that the device works
     bool changes_space = false;  // its caller may ask for the free space next
 };
@@ -54,9 +55,6 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     [[nodiscard]] bool is_cut_off() const { return is_cut_off_; }
     // Whether calls must go through here.
     [[nodiscard]] bool is_needed() const { return is_guarded() || is_cut_off(); }
-    // Whether a loop may try the page cache. The kernel may read ahead then, and wait for that if
-    // the queue of the device is full.
-    [[nodiscard]] bool may_try_cache() const { return !is_cut_off_ && !is_late_; }
     [[nodiscard]] std::unexpected<Error> refusal() const;
 
     // Several times a second. `was_paused`: the process itself has not run since the last time.
@@ -80,6 +78,8 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
         if (!wait(std::move(work), patience)) return std::nullopt;
         return std::move(*result);
     }
+    // Nobody waits for it.
+    void post(Work work) { begin(std::move(work), {}, nullptr); }
     // For a call: runs `touch`, which must not block, unless the caller has left.
     template <class Touch>
     bool borrow(Touch touch) {
@@ -113,8 +113,7 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     void begin(Work work, CallKind kind, std::move_only_function<void(bool)> answer);
     void perform(std::uint64_t number, Work work, CallKind kind);
     void dispose(std::shared_ptr<void> thing);
-    // A thread that a compaction has started keeps its low priority: no request may get that one.
-    LazyThreads& threads() { return has_made_way() ? low_ : threads_; }
+    LazyThreads& threads(CallKind kind = {});
     void free_locks();
     void measure_space();
     [[nodiscard]] Micros waited_since(Time floor) const;  // under the mutex
@@ -127,7 +126,6 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     std::shared_ptr<Fd> directory_;
     std::atomic<std::int64_t> limit_us_{0};
     std::atomic<bool> is_cut_off_{false};
-    std::atomic<bool> is_late_{false};
     std::atomic<bool> is_measuring_{false};
     std::shared_mutex borrowed_;
     mutable std::mutex mutex_;  // guards what follows
@@ -142,6 +140,7 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     Result<DiskSpace> space_;
     Time measured_;
     LazyThreads threads_{"drive", kThreads};
+    LazyThreads holding_{"drive-call", 2 * kThreads};  // more than the drive's pool can occupy
     LazyThreads low_{"drive-low", kThreads};
     LazyThreads bulk_{"drive-bulk", kBulkThreads};
 };

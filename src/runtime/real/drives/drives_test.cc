@@ -50,10 +50,17 @@ TEST(RealDrives, AStuckOneIsCutOffAndHoldsUpNoOther) {
         auto drive = co_await guarded_drive(loops, dir);
         const auto other = (co_await loops->drives().open(dir, false)).value();
         expect_ok(drive->disk().lock("lock"));
+        expect_ok(co_await write_file(&drive->disk(), "cached", "text"));
+        expect_ok(co_await read_file(&drive->disk(), "cached", 4));
+        auto file = (co_await drive->disk().open("cached", Disk::Mode::kRead)).value();
         std::optional<StuckDrive> stuck(*drive);
         expect_ok(co_await write_file(&other->disk(), "other", "text"));
         expect_ok(drive->disk().space());
         drive->guard(std::chrono::milliseconds(50));
+        std::string text(4, '-');
+        const auto read = co_await file->read(0, into(&text));
+        EXPECT_FALSE(read) << "the loop itself has read";
+        file.reset();
         const auto written = co_await write_file(&drive->disk(), "late", "text");
         EXPECT_EQ(written.error().code, Code::kIo);
         EXPECT_NE(drive->why_cut_off(), "");
@@ -77,6 +84,14 @@ TEST(RealDrives, TheLoopsEndWhileACallIsStuck) {
                            WorkKind::kWaits);
     };
     run_main(*loops, leave(loops.get(), dir.path(), &stuck));
+}
+
+TEST(RealDrives, ACallerThatBlocksWaitsBehindNoOtherCalls) {
+    const auto calls = std::make_shared<DriveCalls>("path");
+    std::promise<void> end;
+    const auto over = end.get_future().share();
+    for (int i = 0; i < 100; ++i) calls->post([over] { over.wait(); });
+    EXPECT_EQ(calls->call([] { return 1; }, std::chrono::minutes(1)), 1);
 }
 
 TEST(RealDrives, ARequestGetsNoThreadOfLowPriority) {
