@@ -157,6 +157,17 @@ def test_a_lone_node_grows_and_leaves_its_first_disk(tmp_path: Path) -> None:
         assert list(node.disks()) == ["d2", "d3"]
 
 
+def test_verbs_reach_a_new_node_where_another_had_its_first_disk(tmp_path: Path) -> None:
+    with node_on(tmp_path, 3) as old, node_on(tmp_path, 1, "n2") as new:
+        assert old.found().stop() == new.found().stop() == 0
+        shutil.rmtree(old.data_dir)
+        old.start()
+        os.rename(new.data_dir, old.data_dir)
+        new.data_dir = old.data_dir
+        assert list(new.start().disks()) == ["d1"]
+        assert "n1/d2" in hamster("disk", "list", "-data-dir", old.paths[1]).stdout
+
+
 def test_one_of_two_disks_goes_on_and_then_asks_for_one_command(tmp_path: Path) -> None:
     with node_on(tmp_path, 2) as node:
         fill(node.found())
@@ -191,6 +202,21 @@ def test_losing_the_fast_directory_loses_nothing(tmp_path: Path) -> None:
             empty(str(fast))
             wait_for("the alarm", lambda: "fast_dir_failed" in node.verb("status", "-json").stdout)
         check(node)
+
+
+def test_segments_that_are_lost_with_their_index_are_restored(tmp_path: Path) -> None:
+    with node_on(tmp_path, 3) as node:
+        fill(node.found())
+        for number, flags in (1, ["-fast-dir", str(tmp_path / "fast")]), (2, []):
+            before = node.disks()[f"d{number}"]["stored_bytes"]
+            assert node.stop() == 0
+            for segment in Path(node.paths[number - 1]).glob("shards/segments/0*"):
+                segment.unlink()
+            node.start(*flags)
+            wait_for(
+                node.disks, lambda n=number, b=before: node.disks()[f"d{n}"]["stored_bytes"] >= b
+            )
+            check(node)
 
 
 def test_missing_segments_cost_their_disk_and_on_all_disks_the_start(tmp_path: Path) -> None:

@@ -65,6 +65,11 @@ std::string find_spare_address(const std::string& disk_path) {
     return {};
 }
 
+void claim_path(const std::string& disk_path) {
+    if (const auto path = runtime::real::unix_path(find_spare_address(disk_path)))
+        (void)::unlink(path->c_str());
+}
+
 void remove_spare_socket(const std::string& address) {
     const auto path = runtime::real::unix_path(address);
     if (path && !runtime::real::connect_unix(*path)) (void)::unlink(path->c_str());

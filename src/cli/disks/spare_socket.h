@@ -11,6 +11,8 @@ namespace hamster::cli {
 std::string make_spare_address(const std::string& disk_path);
 // For a verb. Empty: no node listens for this path.
 std::string find_spare_address(const std::string& disk_path);
+// For a node with one disk. Another node may still listen for this path, where it once had a disk.
+void claim_path(const std::string& disk_path);
 // Unless somebody listens there.
 void remove_spare_socket(const std::string& address);
 

@@ -141,6 +141,7 @@ void fit_to_process(node::Options* options) {
 void say_ready(const node::Options& options, Serving* serving, Terminal* terminal) {
     node::Node* const node = serving->running();
     const bool is_again = std::exchange(serving->has_served, true);
+    if (serving->spare_sockets.empty()) claim_path(options.disks.paths.front());
     if (serving->has_missed_signal || (is_again && serving->read_root)) serving->read_again();
     if (node->cluster().roster().is_removed(node->identity().node)) return;  // it stops soon
     const std::string scheme = options.tls_cert.empty() ? "http" : "https";
