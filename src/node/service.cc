@@ -35,6 +35,11 @@ class ServiceImpl final : public Service {
             keep_ports(true);
             end_->request();
         };
+        // That may take hours. A client that is refused can go to another node.
+        options_.on_waiting = [this, tell = options_.on_waiting](const std::string& why) {
+            keep_ports(false);
+            if (tell) tell(why);
+        };
         options_.on_superseded = [this] { end_->request(); };
         options_.on_damaged_index = [this] { rebuild_index(); };
         renew_end();

@@ -34,8 +34,10 @@ class ServiceTest : public ::testing::Test {
         runtime::World* const world = &machine_.boot();
         keys_ = std::make_unique<crypto::PredictableKeySource>(&world->random);
         gate_ = std::make_unique<runtime::Gate>();
+        const auto keep_ports = [this](bool keeps) { keeps_ports_ = keeps; };
         service_ = Service::make(
-            {world, {world}, &machine_.drives(), keys_.get()}, options_, {"", true}, [this] {
+            {world, {world}, &machine_.drives(), keys_.get(), keep_ports}, options_, {"", true},
+            [this] {
                 parities_.push_back(service_->node()->metadata().here().layout().value().m());
             });
         runtime::spawn(world->executor, *gate_, "service", serve());
@@ -71,6 +73,7 @@ class ServiceTest : public ::testing::Test {
     std::unique_ptr<crypto::PredictableKeySource> keys_;
     std::unique_ptr<runtime::Gate> gate_;
     std::unique_ptr<Service> service_;
+    bool keeps_ports_ = false;
     std::vector<std::uint32_t> parities_;  // each time that it became ready
 };
 
@@ -126,6 +129,21 @@ TEST_F(ServiceTest, ItWaitsWhileAllDisksAreGone) {
     for (const std::uint32_t number : {1U, 2U, 3U}) volume(number).revive();
     sim_.run_for(10s);
     EXPECT_EQ(health(3).state(), proto::DiskHealth::WORKS);
+}
+
+TEST_F(ServiceTest, ClientsAreNotKeptWaitingWhileIndexesAreRebuiltForLong) {
+    runtime::sim::Volume& fast = machine_.volume("/fast");
+    options_.disks.fast_dir = "/fast";
+    std::optional<bool> has_kept;
+    options_.on_waiting = [&](const std::string& why) {
+        if (why.contains("indexes")) has_kept = keeps_ports_;
+    };
+    start(3);
+    for (const std::uint32_t number : {1U, 2U, 3U})
+        volume(number).set_faults({.extra_latency = 1900ms});
+    fast.die();
+    for (int i = 0; i < 200 && !has_kept; ++i) sim_.run_for(10s);
+    EXPECT_EQ(has_kept, false);
 }
 
 TEST_F(ServiceTest, AFastDirectoryThatDiesIdleCostsNoDisk) {
