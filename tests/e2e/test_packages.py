@@ -155,6 +155,27 @@ def test_the_service_starts_without_the_first_of_several_disks(machine):
     machine.run("rmdir /mnt/disk1")  # nothing was written there
 
 
+def test_the_service_outlives_a_disk_at_its_usual_place_and_makes_no_store_there(machine):
+    def fstab(options):
+        line = f"first /var/lib/hamster tmpfs nofail,mode=700,uid=$(id -u hamster),{options}"
+        machine.run(f"echo {line} > /etc/fstab; systemctl daemon-reload")
+
+    mount = "mkdir /mnt/disk$n; mount -t tmpfs -o size=1g,mode=755 disk$n /mnt/disk$n"
+    machine.run(f"{INSTALL}; for n in 2 3 4; do {mount}; done; chown hamster: /mnt/disk*")
+    fstab("size=broken")
+    machine.run("if systemctl start hamster; then exit 1; fi; systemctl stop hamster")
+    journal_says(machine, "is not mounted")
+    fstab("size=1g")
+    machine.run("sed -i 's|^#disks|disks|' /etc/hamster/hamster.conf; systemctl start hamster")
+    store(machine)
+    machine.run("systemctl stop var-lib-hamster.mount || umount -l /var/lib/hamster")
+    assert is_stored(machine)
+    fstab("size=broken")
+    machine.run("systemctl restart hamster")
+    assert is_stored(machine)
+    assert machine.run("ls -A /var/lib/hamster") == ""
+
+
 def test_the_hardened_unit_can_do_all_that_a_node_may_need(machine, tmp_path):
     pair = f"-keyout {tmp_path}/key.pem -out {tmp_path}/cert.pem"
     subject = "-subj /CN=test -addext subjectAltName=IP:127.0.0.1"
