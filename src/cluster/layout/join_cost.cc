@@ -149,7 +149,8 @@ Outlook joined_by(const Outlook& before, const LayoutNode& newcomer) {
     return settle(std::move(layout), before.stored);
 }
 
-std::string profile_advice(const Outlook& now, const LayoutNode& newcomer) {
+std::string profile_advice(const Outlook& now, const LayoutNode& newcomer,
+                           const HasTime& has_time) {
     const auto profiles = placement::supported_profiles();
     for (std::size_t i = profiles.size(); i-- > 0;) {
         const Profile profile = profiles[i];
@@ -157,6 +158,7 @@ std::string profile_advice(const Outlook& now, const LayoutNode& newcomer) {
         if (!fits || profile == now.layout.pinned) continue;
         // The cluster may not have the level for the others.
         if (!now.layout.lists_disks() && !placement::is_on_node_ladder(profile)) continue;
+        if (now.layout.lists_disks() && !has_time()) break;  // a wide table can take a second
         LayoutFacts layout = now.layout;
         layout.pinned = profile;
         const Outlook then = joined_by(settle(std::move(layout), now.stored), newcomer);
@@ -221,7 +223,7 @@ std::string evenness_advice(const Outlook& now, const LayoutNode& newcomer,
 std::string advice_for(const Outlook& now, const Outlook& then, const LayoutNode& newcomer,
                        const HasTime& has_time) {
     if (now.nodes.size() > kMostNodesForAdvice) return {};
-    std::string advice = profile_advice(now, newcomer);
+    std::string advice = profile_advice(now, newcomer, has_time);
     const auto replaced = std::ranges::find(now.nodes, newcomer.replaces, &placement::Node::owner);
     if (Comparison(&now, &then).keeps_what_is_new()) {
         advice +=

@@ -13,12 +13,6 @@ void tell_log(const std::map<NodeId, proto::Node>& nodes) {
     for (const auto& [id, node] : nodes) base::name_node(id, node.name());
 }
 
-meta::DiskMap disks_among(const std::map<NodeId, proto::Node>& nodes) {
-    meta::DiskMap all;
-    for (const auto& [id, node] : nodes) all.add(node);
-    return all;
-}
-
 }  // namespace
 
 void Roster::know(const proto::Acquaintances& acquaintances) {
@@ -27,7 +21,6 @@ void Roster::know(const proto::Acquaintances& acquaintances) {
         if (id) nodes_.try_emplace(*id, node);
     }
     tell_log(nodes_);
-    disks_ = disks_among(nodes_);
 }
 
 Result<std::vector<NodeId>> Roster::read(const meta::View& view) {
@@ -46,7 +39,6 @@ Result<std::vector<NodeId>> Roster::read(const meta::View& view) {
         nodes_.erase(entry.id);
         if (removed_.insert(entry.id).second) gone.push_back(entry.id);
     }
-    disks_ = disks_among(nodes_);
     return gone;
 }
 

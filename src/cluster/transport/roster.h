@@ -9,7 +9,6 @@
 
 #include "base/ids.h"
 #include "base/result.h"
-#include "meta/schema/disks.h"
 #include "meta/view/view.h"
 #include "proto/cluster.pb.h"
 
@@ -28,13 +27,11 @@ class Roster {
     [[nodiscard]] const proto::Node* find_by_name(std::string_view name) const;
     [[nodiscard]] bool is_removed(const NodeId& id) const { return removed_.contains(id); }
     [[nodiscard]] const std::map<NodeId, proto::Node>& nodes() const { return nodes_; }
-    [[nodiscard]] const meta::DiskMap& disks() const { return disks_; }
     // For messages: the name, or the id of a node that has none here.
     [[nodiscard]] std::string name_of(const NodeId& id) const;
 
   private:
     std::map<NodeId, proto::Node> nodes_;
-    meta::DiskMap disks_;
     std::set<NodeId> removed_;
 };
 
