@@ -284,6 +284,28 @@ TEST(LostStore, AllVotersRebuildTheirOwnAlsoAfterASnapshot) {
     }
 }
 
+// With the rows of an old checkpoint it would not know who has joined, moved or was removed since.
+TEST(LostStore, ItComesAsFarAsTheOldOneWithoutALeader) {
+    for (std::uint64_t seed = 1; seed <= 2; ++seed) {
+        Trio trio(seed);
+        trio.has_several_disks = seed == 1;  // they keep the whole log. Else they grow later
+        ASSERT_NO_FATAL_FAILURE(trio.form(3));
+        trio.write("a", 100);
+        trio.has_several_disks = true;
+        trio.write("b", 100);
+        const base::LogIndex had = follower(trio).replica->driver().applied();
+        trio.write("c", 100);
+        for (Peer& peer : trio.peers) trio.crash(peer);
+        for (Peer& peer : trio.peers) {
+            peer.machine->remove_file(peer.store_file());
+            trio.boot(peer);
+            ASSERT_FALSE(peer.error) << peer.error->context;
+            EXPECT_GE(peer.replica->driver().applied().value, had.value);
+            trio.crash(peer);
+        }
+    }
+}
+
 Task<void> expect_recoverable(Peer* peer, base::LogIndex last) {
     GroupOptions options;
     options.wal_file_bytes = 16 * base::kBlock;

@@ -3,13 +3,51 @@
 #include <utility>
 
 #include "base/log.h"
+#include "meta/apply/apply.h"
 #include "meta/recovery/checkpoints.h"
 #include "meta/recovery/starting_points.h"
+#include "meta/replica/log_anchor.h"
 #include "raft/lost_log.h"
 
 namespace hamster::meta {
 
 using runtime::Task;
+
+namespace {
+
+// A member applies nothing before it hears a leader. With only the rows of a checkpoint it would
+// not know who has joined, moved or was removed since. All up to the anchor is committed.
+Task<Result<void>> apply_up_to_anchor(runtime::World* control, std::string store,
+                                      GroupOptions options, raft::Log* log, base::LogIndex has,
+                                      raft::Tail anchor) {
+    if (anchor.index <= has) co_return Result<void>{};
+    const bool is_of_this_log = co_await goes_on_from(log, anchor);
+    if (!is_of_this_log) co_return Result<void>{};
+    auto opened = co_await kv::open(control, std::move(store), options.store);
+    CO_TRY_ASSIGN(const std::unique_ptr<kv::Store> rows, opened);
+    Staging staging(*rows, options.level);
+    auto visit = [&staging](const proto::Entry& entry) -> Result<void> {
+        TRY(apply_entry(staging, entry));
+        return staging.write_if_large();
+    };
+    auto read = co_await log->read({has.value + 1}, {anchor.index.value + 1}, std::move(visit));
+    CO_TRY(read);
+    CO_TRY(staging.write());
+    co_return co_await rows->flush();
+}
+
+Task<Result<void>> make_store_anew(runtime::World* control, std::string dir, GroupOptions options,
+                                   raft::Log* log, StartingPoint origin, raft::Tail anchor) {
+    auto name = co_await make_store(control, dir, options, origin);
+    CO_TRY(name);
+    auto done = co_await apply_up_to_anchor(control, dir + "/" + *name, options, log,
+                                            origin.at.index, anchor);
+    CO_TRY(done);
+    const StoreDir place{*name, false};
+    co_return co_await use_store(&control->disk, dir, place);
+}
+
+}  // namespace
 
 Task<Result<bool>> replace_lost_store(runtime::World* control, std::string dir,
                                       GroupOptions options, base::Metrics* metrics) {
@@ -17,6 +55,9 @@ Task<Result<bool>> replace_lost_store(runtime::World* control, std::string dir,
     if (!has_log || !*has_log) co_return has_log;
     const std::vector<StartingPoint> origins = co_await spare_starting_points(control, options);
     const wal::Options wal_options{.file_bytes = options.wal_file_bytes};
+    const auto footing = co_await read_log_anchor(&control->disk, dir);
+    raft::Tail anchor;
+    if (footing) anchor = {{footing->index()}, {footing->term()}, footing->chain()};
     for (const StartingPoint& origin : origins) {
         std::optional<raft::Tail> base;
         if (origin.at.index.value > 0) base = origin.at;
@@ -26,14 +67,13 @@ Task<Result<bool>> replace_lost_store(runtime::World* control, std::string dir,
         const bool lacks_end = origin.at.index > (*log)->last_index();
         bool goes_on = (*log)->first_index().value == 1;
         if (base) goes_on = co_await goes_on_from(log->get(), *base);
+        Result<void> made;
+        if (goes_on)
+            made = co_await make_store_anew(control, dir, options, log->get(), origin, anchor);
         co_await (*log)->stop();
-        if (lacks_end) co_return false;
+        if (lacks_end || (!made && made.error().code == Code::kCorrupt)) co_return false;
         if (!goes_on) continue;
-        auto name = co_await make_store(control, dir, options, origin);
-        CO_TRY(name);
-        const StoreDir place{*name, false};
-        auto used = co_await use_store(&control->disk, dir, place);
-        CO_TRY(used);
+        CO_TRY(made);
         LOG_WARN("meta", "the metadata store is made anew from the log{}: nothing is lost",
                  base ? " and " + origin.path : "");
         co_return true;

@@ -8,7 +8,7 @@
 
 namespace hamster::meta {
 
-// False: the log does not go on from any checkpoint, and nothing was changed.
+// False: the log does not go on from any checkpoint, or is damaged.
 runtime::Task<Result<bool>> replace_lost_store(runtime::World* control, std::string dir,
                                                GroupOptions options, base::Metrics* metrics);
 

@@ -69,12 +69,14 @@ Task<Result<GroupFiles>> open_with_store(runtime::World* control, std::string di
     if (!opened && opened.error().code == Code::kCorrupt) *damage = opened.error();
     CO_TRY(opened);
     const raft::LogIndex at{opened->state.index()};
-    // Only the first store of a node begins empty. This one is lost, or is an image of a half-made
-    // one.
     const bool may_be_lost = are_vital(options.checkpoints);
-    if (may_be_lost && at.value == 0 && opened->place != StoreDir{}) {
-        *damage = Error{Code::kCorrupt, "the metadata store is lost"};
-        co_return std::unexpected(**damage);
+    if (may_be_lost && at.value == 0) {
+        // Only the first store of a node begins empty, and the anchor follows a flush.
+        const auto anchor = co_await read_log_anchor(&control->disk, dir);
+        if (anchor || opened->place != StoreDir{}) {
+            *damage = Error{Code::kCorrupt, "the metadata store is lost"};
+            co_return std::unexpected(**damage);
+        }
     }
     const bool was_alone = opened->members.is_lone_voter(options.self);
     opened = co_await open_log(control, dir, options, metrics, std::move(*opened));
