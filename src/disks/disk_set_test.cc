@@ -95,6 +95,48 @@ TEST(DiskSet, OneOfTwoAsksAndTheOtherOnesMetadataIsKept) {
     EXPECT_EQ(scene.volume(1).durable_content("set-aside-1/meta/vote"), "6");
 }
 
+TEST(DiskSet, MirrorsThatComeBackCountIfTheNodeHasNoOtherMetadata) {
+    UsedScene scene(1, 4);
+    scene.crash();
+    for (std::uint32_t n = 1; n <= 2; ++n) scene.volume(n).die();
+    scene.machine.boot();
+    SetOptions few = scene.options;
+    few.accepts_too_few = true;
+    ASSERT_EQ(scene.run(DiskSet::open(&scene.machine.world(), &scene.machine.drives(), few)), "");
+    scene.volume(2).revive();
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_TRUE(scene.set->may_be_stale());
+    ASSERT_EQ(scene.run(scene.work()), "");
+    scene.volume(1).revive();
+    EXPECT_EQ(scene.start(), "");
+}
+
+TEST(DiskSet, AnOldLabelDoesNotHideTheDisksThatCameLater) {
+    UsedScene scene(1, 1);
+    scene.machine.volume("/fast");
+    scene.options.fast_dir = "/fast";
+    ASSERT_EQ(scene.start(), "");
+    const auto alone = scene.volume(1).take_image();
+    for (std::uint32_t n = 2; n <= 3; ++n) ASSERT_EQ(scene.run(scene.add(n)), "");
+    ASSERT_EQ(scene.run(scene.work()), "");
+    scene.crash();
+    scene.volume(1).set_back(*alone);
+    EXPECT_EQ(scene.start(), "");
+}
+
+TEST(DiskSet, TheOldCommandLineOutlivesSeveralReplacements) {
+    UsedScene scene(1, 1);
+    for (std::uint32_t n = 1; n <= 2; ++n) {
+        ASSERT_EQ(scene.run(scene.add(n + 1)), "");
+        ASSERT_EQ(scene.run(scene.work()), "");
+        EXPECT_NE(scene.run(scene.set->remove(scene.member(n).id)), "");
+        ASSERT_EQ(scene.run(scene.reopen()), "");
+        ASSERT_EQ(scene.run(scene.set->remove(scene.member(n).id)), "");
+    }
+    scene.machine.unmount(path_of(2));
+    EXPECT_EQ(scene.start(), "");
+}
+
 TEST(DiskSet, TwinsStrangersAndASecondProcessAreRefused) {
     UsedScene other(2, 2);
     UsedScene scene(1, 3);

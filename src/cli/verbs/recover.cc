@@ -240,16 +240,27 @@ runtime::Task<int> go_on_without_disks(const Offline* offline, Wanted wanted, Te
                                                    "its disks, with -data-dir and -disks"});
     }
     if (!node::has_too_few_disks(opened.error())) co_return report_error(*terminal, opened.error());
+    const char* const left = offline->labelled.size() == 1 ? "this disk" : "these disks";
+    const std::string loss =
+        opened.error().context.contains("there is out of date")
+            ? fmt::format(
+                  "There is no current copy of the metadata on {}. A node alone loses its newer "
+                  "objects, or\n  all, unless you have a file of `hamster backup-metadata`. Bring "
+                  "the other disks back if you can",
+                  left)
+            : fmt::format(
+                  "If it had {} in use until it stopped, nothing is lost. If it has run without, "
+                  "what was changed\n  in that time is lost: then stop here, and bring the other "
+                  "disks back",
+                  left);
     const std::string question = fmt::format(
         "The node goes on with {}, and without its other disks.\n"
-        "- If it had {} in use until it stopped, nothing is lost. If it has run without, what was "
-        "changed\n  in that time is lost: then stop here, and bring the other disks back.\n"
+        "- {}.\n"
         "- A member of a cluster gets the metadata of the others.\n"
         "- A node alone keeps shards that it does not know, until `hamster recover -drop-unknown`. "
         "In a bucket\n  with object lock it removes nothing, until `hamster retention release "
         "BUCKET`.\n",
-        fmt::join(offline->labelled, ", "),
-        offline->labelled.size() == 1 ? "this disk" : "these disks");
+        fmt::join(offline->labelled, ", "), loss);
     if (!is_agreed(wanted, question, terminal)) co_return kExitFailed;
     wanted.options.disks = offline->disks;
     auto done = co_await node::accept_lost_disks(process, wanted.options);

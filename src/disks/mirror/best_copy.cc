@@ -67,10 +67,12 @@ Task<SeatPtr> best_log_file(Seats mirrors, std::string path) {
 
 Task<SeatPtr> best_small_file(Seats mirrors, std::string path, Tally tally) {
     const auto expected = tally.sums.find(sum_of(path));
+    SeatPtr readable;
     for (const SeatPtr& seat : mirrors) {
         const auto content =
             co_await wal::read_file_patiently(seat->disk(), path, kMostSmallFileBytes);
         if (!content) continue;
+        if (!readable) readable = seat;
         const std::uint64_t sum = sum_of(*content);
         const bool is_first = seat == mirrors.front();
         // The first one may be in the middle of a rename. The others may be out of date.
@@ -79,7 +81,7 @@ Task<SeatPtr> best_small_file(Seats mirrors, std::string path, Tally tally) {
         if (is_known && sum == expected->second) co_return seat;
         if ((is_first || !is_known) && base::without_sum(*content)) co_return seat;
     }
-    co_return mirrors.front();
+    co_return (readable && is_kept_for_people(path)) ? readable : mirrors.front();
 }
 
 }  // namespace

@@ -149,6 +149,57 @@ TEST(Mirrors, DamageIsMendedAndNeverSpreads) {
     }
 }
 
+TEST(Mirrors, TheScrubComparesSecretsOnAllDisks) {
+    for (std::uint32_t rotten = 2; rotten <= 3; ++rotten) {
+        UsedScene scene(1, 3);
+        scene.volume(rotten).flip_bit("cluster.secret", 2);
+        scene.volume(1).die();
+        EXPECT_EQ(scene.run(scene.reopen()), "");
+        EXPECT_EQ(scene.volume(rotten).durable_content("cluster.secret"), "1");
+    }
+}
+
+TEST(Mirrors, PastSecretsThatCannotBeReadAreKeptOnAllDisks) {
+    UsedScene scene(1, 3);
+    const std::string past = "cluster.secret.past";
+    ASSERT_EQ(scene.run(runtime::write_file(scene.disk(), past, "a")), "");
+    ASSERT_EQ(scene.run(scene.disk()->rename(past, past + ".unread")), "");
+    ASSERT_EQ(scene.run(scene.disk()->sync_dir("")), "");
+    EXPECT_EQ(scene.volume(3).durable_content(past + ".unread"), "a");
+}
+
+TEST(Mirrors, ADiskThatHasKeptItsBadSectorsCanBeLeft) {
+    for (const std::string dir : {"meta/damaged-log", "meta/damaged-store", "meta/set-aside-1"}) {
+        UsedScene scene(1, 1);
+        ASSERT_EQ(scene.run(scene.put(dir, "file", std::string(2 * base::kBlock, 'a'))), "");
+        ASSERT_EQ(scene.run(scene.disk()->sync_dir("meta")), "");
+        ASSERT_EQ(scene.run(runtime::write_file(scene.disk(), "node.crt.damaged", "a")), "");
+        ASSERT_TRUE(scene.volume(1).make_unreadable(dir + "/file", 0));
+        ASSERT_TRUE(scene.volume(1).make_unreadable("node.crt.damaged", 0));
+        ASSERT_EQ(scene.run(scene.add(2)), "");
+        ASSERT_EQ(scene.run(scene.work()), "");
+        ASSERT_EQ(scene.mirrors(), "12");
+        EXPECT_NE(scene.run(scene.set->remove(scene.member(1).id)), "");
+        ASSERT_EQ(scene.run(scene.reopen()), "");
+        ASSERT_EQ(scene.run(scene.set->remove(scene.member(1).id)), "");
+        EXPECT_TRUE(scene.volume(2).durable_content(dir + "/file") ==
+                    std::string(base::kBlock, '\0') + std::string(base::kBlock, 'a'));
+    }
+}
+
+// As when meta/ is a file system of its own, or comes from a backup.
+TEST(Mirrors, AnOldLogBesideACurrentLabelNeverWins) {
+    UsedScene scene(1, 2);
+    const std::string old_name = log_file(scene);
+    const std::string old = scene.volume(1).durable_content(old_name).value();
+    ASSERT_EQ(scene.run(scene.append(12)), "");
+    ASSERT_EQ(scene.run(runtime::write_file(&scene.member(1).drive->disk(), old_name, old)), "");
+    ASSERT_EQ(scene.run(scene.disk()->sync_dir("meta/log")), "");
+    scene.crash();
+    scene.volume(1).remove_file(log_file(scene));
+    EXPECT_EQ(scene.start(), "");
+}
+
 TEST(Mirrors, WithoutAnyNothingIsWrittenUntilOneIsBack) {
     UsedScene scene(1, 2);
     scene.volume(1).die();
@@ -212,6 +263,33 @@ TEST(StorePlace, ItMovesToTheFastDirectoryAndOutlivesIt) {
     scene.machine.mount_new("/fast");
     ASSERT_EQ(scene.start(), "");
     EXPECT_TRUE(scene.set->fast_drive());
+}
+
+TEST(StorePlace, ABadSectorInItDoesNotCostTheOnlyDisk) {
+    UsedScene scene(1, 1);
+    ASSERT_EQ(scene.run(scene.put("meta/store", "rows", "a")), "");
+    ASSERT_EQ(scene.run(scene.disk()->sync_dir("meta")), "");
+    ASSERT_TRUE(scene.volume(1).make_unreadable(kRows, 0));
+    scene.machine.volume("/fast");
+    scene.options.fast_dir = "/fast";
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_TRUE(scene.member(1).has_store);
+}
+
+TEST(StorePlace, OneThatIsNewerThanAllDisksIsGivenUp) {
+    UsedScene scene(1, 1);
+    const runtime::sim::Volume& fast = scene.machine.volume("/fast");
+    scene.options.fast_dir = "/fast";
+    ASSERT_EQ(scene.start(), "");
+    ASSERT_EQ(scene.run(scene.put("meta/store", "rows", "a")), "");
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_TRUE(fast.durable_content(kRows));
+    const auto image = scene.volume(1).take_image();
+    ASSERT_EQ(scene.run(scene.tend()), "");
+    scene.crash();
+    scene.volume(1).set_back(*image);
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_FALSE(fast.durable_content(kRows));
 }
 
 TEST(StorePlace, AFastDirectoryWaitsForTheLevel) {

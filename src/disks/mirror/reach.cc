@@ -25,7 +25,8 @@ constexpr std::string_view kOnAll[] = {"ca.crt",
                                        "spare"};
 constexpr std::string_view kOnMirrors[] = {"audit.unsent", "checkpoints", "cluster.witness",
                                            "meta"};
-constexpr std::string_view kEndings[] = {".damaged", ".restored", ".spare", ".other", ".past"};
+constexpr std::string_view kEndings[] = {".damaged", ".restored", ".unread",
+                                         ".spare",   ".other",    ".past"};
 
 std::string_view take_name(std::string_view* path) {
     const std::string_view name = path->substr(0, path->find('/'));
@@ -53,6 +54,11 @@ Reach reach_of(std::string_view path) {
         if (top.ends_with(ending)) top.remove_suffix(ending.size());
     }
     return std::ranges::contains(kOnAll, top) ? Reach::kAll : Reach::kOwn;
+}
+
+bool is_kept_for_people(std::string_view path) {
+    return path.contains("damaged") || path.contains("set-aside-") || path.ends_with(".unread") ||
+           path == "meta/log/flawed";
 }
 
 bool may_hold_stores(std::string_view dir) {

@@ -18,6 +18,8 @@ enum class Reach : std::uint8_t {
 inline constexpr std::string_view kPartSuffix = ".part";
 
 Reach reach_of(std::string_view path);
+// What the node has put aside, often for its bad sectors. It runs without these files.
+bool is_kept_for_people(std::string_view path);
 // Whether names in this directory can have Reach::kStore.
 bool may_hold_stores(std::string_view dir);
 

@@ -38,11 +38,21 @@ Task<Blamed<Standing>> standing_of(SeatPtr seat) {
         const auto tree = co_await list_tree(seat, reach);
         CO_TRY(tree);
         for (const std::string& path : tree->files) {
-            if (is_within(path, "meta/log") && is_log_file(path)) standing.has_log = true;
+            if (is_within(path, "meta/log") && is_log_file(path)) {
+                standing.has_log = true;
+                standing.newest_log_file = path;
+            }
             if (!is_part(path) && !path.ends_with(".tmp")) ++standing.files;
         }
     }
     co_return standing;
+}
+
+// The disks that have this file, the mirrors first.
+Seats holders_of(const Ledger& ledger, std::string_view path) {
+    Seats seats = ledger.seats(reach_of(path) == Reach::kAll ? Role::kIdentity : Role::kMirror);
+    std::ranges::stable_sort(seats, std::ranges::greater(), &Seat::role);
+    return seats;
 }
 
 Seats two_of(SeatPtr a, SeatPtr b) { return {std::move(a), std::move(b)}; }
@@ -60,7 +70,7 @@ Task<std::vector<Standing>> rank_mirrors(Seats seats) {
         if (standing) ranked.push_back(std::move(*standing));
     }
     std::ranges::stable_sort(ranked, std::ranges::greater(), [](const Standing& one) {
-        return std::tuple(one.tally.count + (one.has_log ? 1 : 0), one.has_log, one.files);
+        return std::tuple(one.tally.count + (one.has_log ? 1 : 0), one.newest_log_file, one.files);
     });
     co_return ranked;
 }
@@ -205,6 +215,7 @@ Task<Blamed<>> Resync::wipe_mirror(SeatPtr seat) {
 
 Task<Blamed<std::uint64_t>> Resync::catch_up_file(Seats mirrors, SeatPtr seat, std::string path) {
     Copying what{mirrors.front(), seat, path, &is_over_};
+    what.skips_bad_sectors = mirrors.size() == 1 && is_kept_for_people(path);
     // The entry is there before the first read, so that each later change is noted in it.
     const auto [entry, is_new] = seat->copied.try_emplace(path);
     if (!is_new) {
@@ -310,14 +321,14 @@ Task<Result<void>> Resync::scrub() {
         const bool pauses = !is_checkpoint(path);
         if (pauses && is_within(path, "checkpoints")) continue;
         const bool agree =
-            co_await copies_agree(ledger_->seats(Role::kMirror), path, UINT64_MAX, &is_over_);
+            co_await copies_agree(holders_of(*ledger_, path), path, UINT64_MAX, &is_over_);
         if (agree || is_over_) continue;
         if (pauses) co_await fan_->pause();
-        const Seats mirrors = ledger_->seats(Role::kMirror);
+        const Seats holders = holders_of(*ledger_, path);
         Blamed<> done;
-        if (!mirrors.empty()) done = co_await mend(mirrors, path, true);
+        if (!holders.empty()) done = co_await mend(holders, path, true);
         if (!pauses) co_await fan_->pause();
-        for (const SeatPtr& seat : mirrors) {  // unless the file was removed meanwhile
+        for (const SeatPtr& seat : holders) {  // unless the file was removed meanwhile
             if (done || seat == done.error().seat) continue;
             const std::uint64_t size = co_await size_on(seat, path);
             if (size > 0 && drop_culprit(done.error())) break;
@@ -333,7 +344,7 @@ Task<Blamed<>> Resync::copy_store(SeatPtr from, SeatPtr to) {
     if (!tree->dirs.empty()) tree->dirs.insert("meta");
     auto done = co_await make_dirs_on(to, tree->dirs);
     for (const std::string& path : tree->files) {
-        const Copying what{from, to, path, &is_over_};
+        const Copying what{from, to, path, &is_over_, is_kept_for_people(path)};
         if (done) done = co_await replace_copy(what);
     }
     if (done) done = co_await prune_tree(to, Tree(), std::move(*tree));

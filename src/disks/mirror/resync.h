@@ -13,6 +13,7 @@ struct Standing {
     SeatPtr seat;
     Tally tally;
     bool has_log = false;
+    std::string newest_log_file;
     std::size_t files = 0;
 };
 // The one that has come furthest first. Those that cannot be read are left out.

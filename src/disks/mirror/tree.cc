@@ -29,6 +29,19 @@ Task<Result<std::string>> read_chunk(File* file, std::uint64_t chunk, std::uint6
     co_return bytes;
 }
 
+Task<std::string> read_good_blocks(File* file, std::uint64_t chunk, std::uint64_t size) {
+    const std::uint64_t offset = chunk * kChunkBytes;
+    std::string bytes(std::min(kChunkBytes, size - offset), '\0');
+    for (std::size_t at = 0; at < bytes.size(); at += base::kBlock) {
+        const std::size_t count = std::min<std::size_t>(base::kBlock, bytes.size() - at);
+        const base::MutableBytes block =
+            std::as_writable_bytes(std::span(bytes).subspan(at, count));
+        const auto read = co_await file->read(offset + at, block);
+        if (!read) std::ranges::fill(block, std::byte{0});
+    }
+    co_return bytes;
+}
+
 Task<Result<void>> write_differences(File* file, std::uint64_t offset, std::string wanted,
                                      std::string old) {
     const auto is_right = [&](std::size_t at) {
@@ -61,6 +74,8 @@ Task<Blamed<>> copy_chunks(Copying what, std::string target, Disk::Mode mode,
         if (*what.is_over)
             co_return blame<void>(nullptr, fail(Code::kUnavailable, "the node stops"));
         auto read = co_await read_chunk(from.get(), chunk, size);
+        if (!read && what.skips_bad_sectors && what.from->works())
+            read = co_await read_good_blocks(from.get(), chunk, size);
         CO_TRY_ASSIGN(std::string wanted, blame(what.from, std::move(read)));
         Result<std::string> old;
         if (!is_new) old = co_await read_chunk(to.get(), chunk, size);

@@ -42,6 +42,7 @@ struct Copying {
     SeatPtr to;
     std::string path;
     const bool* is_over;
+    bool skips_bad_sectors = false;  // they become zeros
 };
 // A new file takes the place of the old one, atomically.
 runtime::Task<Blamed<>> replace_copy(Copying what);

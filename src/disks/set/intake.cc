@@ -288,7 +288,7 @@ Task<Result<std::string>> add_disk(SetParts* set, NewDisk disk) {
     co_return entry.key();
 }
 
-// Its key is the id of the set. Its label is written once: what lies there may be of any age.
+// Its key is the id of the set. What lies there may be of any age.
 Task<Result<void>> attach_fast_dir(SetParts* set) {
     const Sight sight = co_await set->search.look_at(set->options.fast_dir);
     auto done = co_await check_fast_dir(set, sight);

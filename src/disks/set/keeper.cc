@@ -60,7 +60,11 @@ Task<Result<void>> Keeper::place_store() {
             LOG_WARN("disks", "the metadata store does not move to {}: {}", next->drive->path(),
                      error.context);
             (void)co_await wipe_tree(next, Reach::kStore);
-            if (culprit && error.code != Code::kNoSpace && error.code != Code::kUnavailable) {
+            // On the last mirror a damaged store stays, and is rebuilt there.
+            const bool is_needed =
+                culprit == present && ledger_->seats(Role::kMirror) == Seats(1, present);
+            if (culprit && !is_needed && error.code != Code::kNoSpace &&
+                error.code != Code::kUnavailable) {
                 culprit->drive->cut_off(error.context);
                 continue;
             }
@@ -171,7 +175,16 @@ Task<Result<void>> Keeper::renew_record() {
         record->clear_named();
         record->add_named(sum_of(set_->options.paths.front()));
     };
-    co_return co_await ledger_->change(std::move(how));
+    auto done = co_await ledger_->change(std::move(how));
+    const SeatPtr fast = set_->fast;
+    if (!done || !fast) co_return done;
+    // Its record only tells a start whether the disks were set back without it.
+    proto::DiskLabel label;
+    label.set_key(fast->key);
+    *label.mutable_birth() = fast->birth;
+    *label.mutable_record() = ledger_->record();
+    (void)co_await write_label(fast->label.get(), std::move(label));
+    co_return done;
 }
 
 // An old copy is better than none, so it stays until there are enough current ones.

@@ -57,6 +57,20 @@ Result<const Sight*> most_named(const std::vector<Sight>& sights) {
     return best;
 }
 
+// Too few of its disks are there, or it names so few that all of them may be old images.
+bool may_have_later_disks(const Survey& found) {
+    constexpr int kMostParity = 3;
+    if (!found.record || found.has_moved) return false;
+    Numbers there;
+    for (const Sight& sight : found.sights) {
+        if (const Entry* const entry = identify(sight, *found.record, {}))
+            there.insert(entry->number());
+    }
+    const int count = found.record->disks_size();
+    return !suffices_to_start(*found.record, there) ||
+           (std::ssize(there) == count && count <= kMostParity);
+}
+
 }  // namespace
 
 std::string Sight::content() const {
@@ -219,8 +233,7 @@ Task<std::vector<SetRecord>> Search::hints_in(std::string place) {
     co_return hints;
 }
 
-// The named disk may be dead, unmounted, or an image from before the node had others.
-Task<Result<Survey>> Search::search_machine(std::vector<Sight> named) {
+Task<std::map<std::string, SetRecord>> Search::hints_on_machine() {
     std::vector<std::string> places = drives_->mount_points();
     places.resize(std::min(places.size(), kMostPlaces));
     places.push_back(folder_above(options_->paths.front()));
@@ -233,6 +246,12 @@ Task<Result<Survey>> Search::search_machine(std::vector<Sight> named) {
     for (const SetRecord& hint : std::views::join(lists)) {
         if (hint.number() > 0 && is_later(hint, hints[hint.set_id()])) hints[hint.set_id()] = hint;
     }
+    co_return hints;
+}
+
+// The named disk may be dead, unmounted, or an image from before the node had others.
+Task<Result<Survey>> Search::search_machine(std::vector<Sight> named) {
+    const auto hints = co_await hints_on_machine();
     Survey chosen;
     chosen.sights = named;
     const Sight& first = named.front();
@@ -258,12 +277,16 @@ Task<Result<Survey>> Search::survey(std::optional<SetRecord> known, Seats held) 
         if (sight.drive && sight.error && sight.error->code == Code::kUnsupported)
             co_return fail(*sight.error, sight.path);
     }
-    if (!known) {
-        CO_TRY_ASSIGN(const Sight* const best, most_named(named));
-        if (best == nullptr || !best->label) co_return co_await search_machine(std::move(named));
-        known = best->label->record();
-    }
-    co_return co_await follow(std::move(named), std::move(*known), std::move(held));
+    if (known) co_return co_await follow(std::move(named), std::move(*known), std::move(held));
+    CO_TRY_ASSIGN(const Sight* const best, most_named(named));
+    if (best == nullptr || !best->label) co_return co_await search_machine(std::move(named));
+    const SetRecord first = best->label->record();
+    Survey found = co_await follow(std::move(named), first, Seats());
+    if (!may_have_later_disks(found)) co_return found;
+    auto hints = co_await hints_on_machine();
+    SetRecord hint = std::move(hints[first.set_id()]);
+    if (!is_later(hint, found.record.value_or(first))) co_return found;
+    co_return co_await follow(std::move(found.sights), std::move(hint), Seats());
 }
 
 Task<std::vector<std::string>> locate_disks(runtime::Drives* drives, SetOptions options) {

@@ -57,6 +57,8 @@ class Search {
     [[nodiscard]] bool knows_a_named_path(const proto::SetRecord& record) const;
     runtime::Task<Survey> follow(std::vector<Sight> named, proto::SetRecord hint, Seats held);
     runtime::Task<std::vector<proto::SetRecord>> hints_in(std::string place);
+    // The newest one of each set, by its id.
+    runtime::Task<std::map<std::string, proto::SetRecord>> hints_on_machine();
     runtime::Task<Result<Survey>> search_machine(std::vector<Sight> named);
 
     runtime::Drives* drives_;

@@ -102,9 +102,55 @@ Result<std::map<std::string, const Sight*>> sights_by_key(SetParts* set,
     return found;
 }
 
+// A mirror gets each record before the next one is written. Else it was set back.
+bool is_current_mirror(const SetRecord& record, const Entry& entry, const proto::DiskLabel& label) {
+    return std::ranges::contains(record.mirrors(), entry.number()) &&
+           label.record().number() + 1 >= record.number();
+}
+
+Task<bool> surely_lacks_metadata(runtime::Disk* disk) {
+    const auto is_empty = [](const Result<std::vector<std::string>>& names) {
+        return names ? names->empty() : names.error().code == Code::kNotFound;
+    };
+    const auto log = co_await disk->list("meta/log");
+    const auto checkpoints = co_await disk->list("checkpoints");
+    co_return is_empty(log) && is_empty(checkpoints);
+}
+
+// Mirrors that `recover -lost-disks` has given up, and that are back while the node still has no
+// other metadata.
+Task<Numbers> returned_mirrors(std::vector<Sight> sights, SetRecord newest) {
+    Numbers returned;
+    if (newest.era() == 0) co_return returned;
+    SetRecord before;
+    bool has_mirror = false;
+    for (const Sight& sight : sights) {
+        const Entry* const entry = identify(sight, newest, {});
+        if (entry == nullptr || !sight.label) continue;
+        const proto::DiskLabel& label = *sight.label;
+        if (label.record().era() != newest.era()) {
+            if (is_later(label.record(), before)) before = label.record();
+        } else if (is_current_mirror(newest, *entry, label)) {
+            const bool lacks_it = co_await surely_lacks_metadata(&sight.drive->disk());
+            if (!lacks_it) co_return returned;
+            has_mirror = true;
+        }
+    }
+    for (const Sight& sight : sights) {
+        const Entry* const entry = identify(sight, newest, {});
+        if (!has_mirror || entry == nullptr || !sight.label) continue;
+        if (sight.label->record().era() == before.era() &&
+            is_current_mirror(before, *entry, *sight.label))
+            returned.insert(entry->number());
+    }
+    co_return returned;
+}
+
+// `returned`: if there are any, these are the mirrors.
 Task<Result<std::vector<Present>>> seat_labelled(SetParts* set, std::vector<Sight> sights,
-                                                 bool has_run) {
-    const SetRecord record = set->ledger.record();
+                                                 bool has_run, Numbers returned) {
+    SetRecord record = set->ledger.record();
+    for (const std::uint32_t number : returned) record.add_counted(number);  // nothing is set aside
     CO_TRY_ASSIGN(const auto found, sights_by_key(set, sights));
     std::vector<Present> present;
     for (const Entry& entry : record.disks()) {
@@ -122,9 +168,9 @@ Task<Result<std::vector<Present>>> seat_labelled(SetParts* set, std::vector<Sigh
             continue;
         }
         present.push_back({*seat, sight.label.value_or(proto::DiskLabel())});
-        // A mirror gets each record before the next one is written. Else it was set back.
-        const bool is_current = std::ranges::contains(record.mirrors(), entry.number()) &&
-                                present.back().label.record().number() + 1 >= record.number();
+        const bool is_current = returned.empty()
+                                    ? is_current_mirror(record, entry, present.back().label)
+                                    : returned.contains(entry.number());
         if (is_current) (*seat)->role = Role::kMirror;
         set->ledger.seat(*seat);
     }
@@ -151,7 +197,8 @@ std::unexpected<Error> too_few_disks(SetParts* set) {
 
 // The new era outranks whatever the absent disks have. They count again when they are back.
 Task<Result<void>> accept_what_is_left(SetParts* set) {
-    const auto ranked = co_await rank_mirrors(set->ledger.seats());
+    auto ranked = co_await rank_mirrors(set->ledger.seats());
+    std::ranges::stable_partition(ranked, &Standing::has_log);
     if (ranked.empty()) co_return fail(Code::kIo, "no disk of this node can be read");
     if (set->ledger.seats(Role::kMirror).empty()) ranked.front().seat->role = Role::kMirror;
     SetRecord record = set->ledger.record();
@@ -174,10 +221,31 @@ Task<void> believe_first_log(Ledger* ledger) {
         one.seat->role = &one == ranked.data() ? Role::kMirror : Role::kNone;
 }
 
+// All disks were restored from a backup or a snapshot, but the fast directory was not. Its store
+// names shards that they do not have.
+Task<bool> is_fast_store_ahead(SetParts* set) {
+    const SetRecord record = set->ledger.record();
+    const bool has_all = std::ssize(set->ledger.seats()) == record.disks_size();
+    if (!has_all || set->options.fast_dir.empty() || record.store_key() != record.set_id())
+        co_return false;
+    const Sight sight = co_await set->search.look_at(set->options.fast_dir);
+    if (!sight.label || !sight.is_of(record)) co_return false;
+    const SetRecord& its = sight.label->record();
+    co_return its.era() == record.era() && its.last_number() == record.last_number() &&
+        is_later(its, record);
+}
+
 // One disk that was copied to a new drive does not make the node a copy.
 Task<Result<void>> write_first_records(SetParts* set, std::vector<Present> present,
                                        bool has_moved) {
     const bool is_copy = 2 * std::ranges::count_if(present, was_copied) > std::ssize(present);
+    const bool drops_store = co_await is_fast_store_ahead(set);
+    if (drops_store) {
+        LOG_WARN(
+            "disks",
+            "the disks are older than {}, as after a restore: the metadata is made anew from them",
+            set->options.fast_dir);
+    }
     // A label forgets that it is a copy only together with a record that knows it.
     const auto swap_births = [&present] {
         for (Present& disk : present) disk.seat->birth.Swap(disk.label.mutable_birth());
@@ -188,6 +256,7 @@ Task<Result<void>> write_first_records(SetParts* set, std::vector<Present> prese
     CO_TRY(repeated);
     Ledger::Change how = [&](SetRecord* record) {
         if (is_copy) *record->mutable_birth() = new_birth(&set->process->random);
+        if (drops_store) record->clear_store_key();
         if (has_moved) {
             for (Entry& entry : *record->mutable_disks()) entry.set_is_elsewhere(true);
             if (is_copy && record->has_fast()) record->mutable_fast()->set_is_elsewhere(true);
@@ -206,21 +275,22 @@ Task<Result<void>> start_labelled(SetParts* set, Survey found, SetRecord newest)
     const bool has_run = ledger.has_labels();
     ledger.resume(newest);
     if (!found.node.is_zero()) set->node = found.node;
-    auto present = co_await seat_labelled(set, found.sights, has_run);
+    Numbers returned;
+    if (!has_run) returned = co_await returned_mirrors(found.sights, newest);
+    auto present = co_await seat_labelled(set, found.sights, has_run, returned);
     CO_TRY(present);
     // The start of another process would have left its record on one of any half of the disks.
     const Numbers there = numbers_of(ledger.seats());
     const bool are_enough = ledger.has_written(newest) ? suffices_to_write(newest, there)
                                                        : suffices_to_start(newest, there);
     Result<void> done;
-    if (!are_enough || ledger.seats(Role::kMirror).empty()) {
-        if (!set->options.accepts_too_few || has_run) co_return too_few_disks(set);
-        done = co_await accept_what_is_left(set);
-    }
+    const bool are_too_few = !are_enough || ledger.seats(Role::kMirror).empty();
+    if (are_too_few && (!set->options.accepts_too_few || has_run)) co_return too_few_disks(set);
+    if (are_too_few || !returned.empty()) done = co_await accept_what_is_left(set);
     if (base::planted(base::Bug::kStaleMirror)) co_await believe_first_log(&ledger);
     if (done) done = co_await write_first_records(set, std::move(*present), found.has_moved);
-    const bool lacks_store =
-        !set->working(newest.store_key()) && newest.store_key() != newest.set_id();
+    const std::string store = ledger.record().store_key();
+    const bool lacks_store = !set->working(store) && store != newest.set_id();
     if (done) done = co_await set->resync.level_mirrors(lacks_store);
     CO_TRY(done);
     for (const Sight& sight : found.sights) {
