@@ -35,6 +35,8 @@ class DiskControl {
     virtual ~DiskControl() = default;
 
     [[nodiscard]] virtual Sums sums() const = 0;
+    // Since the disk was last opened. Nullopt: it is not in use.
+    [[nodiscard]] virtual std::optional<shards::Stats> stats_of(base::DiskId disk) const = 0;
     // By number; also those that are out of use, and a single one. Of `repair` only `held` is set.
     [[nodiscard]] virtual std::vector<proto::DiskHealth> health() const = 0;
     // Nullopt: the node has only the disk with which it began, and no fast directory.

@@ -125,6 +125,7 @@ class Walker {
     runtime::Task<void> renew_sample();
     // As in ReconcileReport.
     [[nodiscard]] std::uint32_t unchecked_percent() const;
+    [[nodiscard]] std::uint64_t lost_slices() const { return lost_here_; }
 
   private:
     // Shards that are restored together. They share a view, their syncs, and the command that
@@ -267,6 +268,7 @@ class Walker {
     std::map<shards::ShardId, std::uint64_t> marks_;
     std::int64_t counted_beyond_ = 0;  // in the gauge
     std::uint64_t settled_here_ = 0;
+    std::uint64_t lost_here_ = 0;
     std::optional<Error> passed_by_;  // a partition that the last walk could not read
     base::Counter& settled_;
     base::Counter& lost_;

@@ -255,6 +255,7 @@ Task<bool> Walker::examine(const Job* job, Round* round) {
         found && !Repairer::is_present(*found, job->blob.shape) && !job->is_moving && !is_known;
     if (is_lost) {
         lost_.add();
+        ++lost_here_;
         wants_survey_ = true;  // there may be more
     }
     const Restored restored = co_await restore(job, round);

@@ -38,6 +38,11 @@ void Meters::corrupt_slice() {
     ++corrupt_;
 }
 
+void Meters::poisoned_segment() {
+    poisoned_.add();
+    ++failed_writes_;
+}
+
 void Meters::publish() {
     const Stats now = stats();
     const auto garbage = static_cast<std::int64_t>(now.disk_bytes - now.live_bytes);
@@ -62,6 +67,7 @@ Stats Meters::stats() const {
     stats.disk_bytes = disk_;
     stats.segments = segments_;
     stats.corrupt_slices = corrupt_;
+    stats.failed_writes = failed_writes_;
     return stats;
 }
 

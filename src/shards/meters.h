@@ -17,7 +17,7 @@ class Meters {
     void wrote(std::uint64_t bytes, std::uint64_t micros, std::uint64_t records);
     void wrote_unsynced(std::uint64_t bytes) { written_.add(bytes); }
     void corrupt_slice();
-    void poisoned_segment() { poisoned_.add(); }
+    void poisoned_segment();
     void opened_segment() { opened_.add(); }  // one that was closed
     void set_open_segments(std::size_t n) { open_gauge_.set(static_cast<std::int64_t>(n)); }
 
@@ -67,6 +67,7 @@ class Meters {
     std::atomic<std::uint64_t> disk_{0};
     std::atomic<std::uint64_t> segments_{0};
     std::atomic<std::uint64_t> corrupt_{0};
+    std::atomic<std::uint64_t> failed_writes_{0};
 };
 
 }  // namespace hamster::shards

@@ -71,6 +71,7 @@ struct Stats {
     std::uint64_t segments = 0;
     std::uint64_t corrupt_slices = 0;  // found since start
     bool is_index_damaged = false;     // the next start rebuilds it
+    std::uint64_t failed_writes = 0;   // since start
 };
 
 struct ShardInfo {

@@ -5,6 +5,7 @@
 #include "admin/ops/live/jobs.h"
 #include "admin/ops/status.h"
 #include "base/node_names.h"
+#include "meta/schema/disks.h"
 
 namespace hamster::admin {
 
@@ -18,42 +19,37 @@ std::string why_clients_fail(const Backend& node) {
 
 }  // namespace
 
-// The parts that count have registered these counters, with their help.
+// The part that counts has registered the counter, with its help.
 OwnConcerns::OwnConcerns(const Backend* node)
     : node_(node),
-      corrupt_slices_{&node->metrics->counter("hamster_shards_corrupt_slices_total", "")},
-      missing_slices_{&node->metrics->counter("hamster_lost_slices_total", "")},
-      failed_writes_{&node->metrics->counter("hamster_shards_poisoned_segments_total", "")},
-      wrong_stripes_{&node->metrics->counter("hamster_parity_contradictions_total", "")} {}
+      wrong_stripes_total_(&node->metrics->counter("hamster_parity_contradictions_total", "")) {}
 
-void OwnConcerns::look_for_disks_down(std::uint64_t uptime_s) {
-    const std::vector<proto::DiskHealth> disks = node_->disks->health();
-    for (const proto::DiskHealth& disk : disks) {
-        const bool is_undecided =
-            disk.state() == proto::DiskHealth::OPENING || disk.state() == proto::DiskHealth::HANGS;
-        if (disks.size() == 1 || is_undecided) continue;
-        if (!is_out_of_use(disk)) {
-            working_disks_.insert(disk.disk().number());
-        } else if (working_disks_.erase(disk.disk().number()) > 0) {
-            for (Fault* const fault : {&corrupt_slices_, &missing_slices_, &failed_writes_}) {
-                fault->recent.note_disk_down(uptime_s);
-            }
+void OwnConcerns::count_faults(std::uint64_t uptime_s) {
+    RecentFaults::Counts corrupt;
+    RecentFaults::Counts missing;
+    RecentFaults::Counts failed;
+    for (const proto::DiskHealth& one : node_->disks->health()) {
+        const std::uint32_t number = one.disk().number();
+        const base::DiskId id = meta::disk_id_of(one.disk());
+        if (const auto stats = node_->disks->stats_of(id)) {
+            corrupt[number] = stats->corrupt_slices;
+            missing[number] = node_->reconciler->report_of(id).lost_slices;
+            failed[number] = stats->failed_writes;
+        } else {
+            corrupt[number] = missing[number] = failed[number] = std::nullopt;
         }
     }
+    found_.set_corrupt_slices(corrupt_slices_.update(corrupt, uptime_s));
+    found_.set_missing_slices(missing_slices_.update(missing, uptime_s));
+    found_.set_failed_writes(failed_writes_.update(failed, uptime_s));
+    found_.set_wrong_stripes(wrong_stripes_.update(wrong_stripes_total_->value(), uptime_s));
 }
 
 void OwnConcerns::look() {
     const std::uint64_t uptime_s = node_->uptime_s();
-    look_for_disks_down(uptime_s);
-    const auto recent = [uptime_s](Fault& fault) {
-        return fault.recent.update(fault.total->value(), uptime_s);
-    };
+    count_faults(uptime_s);
     found_.set_not_ready(why_clients_fail(*node_));
     found_.set_other_cluster(node_->cluster->links().other_cluster());
-    found_.set_corrupt_slices(recent(corrupt_slices_));
-    found_.set_missing_slices(recent(missing_slices_));
-    found_.set_failed_writes(recent(failed_writes_));
-    found_.set_wrong_stripes(recent(wrong_stripes_));
     const Contradictions met = contradictions_of(*node_);
     found_.set_metadata_damage(metadata_damage_text(met));
     found_.set_contradictions(contradictions_text(met));

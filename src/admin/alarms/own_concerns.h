@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <set>
 
 #include "admin/alarms/recent_count.h"
 #include "base/metrics.h"
@@ -23,19 +22,14 @@ class OwnConcerns {
     [[nodiscard]] const proto::Concerns& found() const { return found_; }
 
   private:
-    struct Fault {
-        const base::Counter* total;
-        RecentFaults recent{};
-    };
-
-    void look_for_disks_down(std::uint64_t uptime_s);
+    void count_faults(std::uint64_t uptime_s);
 
     const Backend* node_;
-    std::set<std::uint32_t> working_disks_;  // their numbers
-    Fault corrupt_slices_;
-    Fault missing_slices_;
-    Fault failed_writes_;
-    Fault wrong_stripes_;
+    const base::Counter* wrong_stripes_total_;
+    RecentCount wrong_stripes_;
+    RecentFaults corrupt_slices_;
+    RecentFaults missing_slices_;
+    RecentFaults failed_writes_;
     std::uint64_t restored_blobs_ = 0;
     std::uint64_t repair_got_on_at_s_ = 0;  // uptime at which it last did, or had nothing to do
     proto::Concerns found_;

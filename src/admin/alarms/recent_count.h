@@ -4,6 +4,9 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
+#include <optional>
+#include <utility>
 
 namespace hamster::admin {
 
@@ -23,40 +26,32 @@ class RecentCount {
     std::uint64_t total_ = 0;
 };
 
-// A RecentCount of faults that leaves out the last throes of a disk: those of the half minute or
-// minute before it went down, and of the seconds after. That disk has its own alarm, which must end
-// with its replacement.
+// A RecentCount of the faults of the disks that are in use. A disk that is down has its own alarm,
+// which must end with its replacement. If it comes back, its faults count again.
 class RecentFaults {
   public:
-    std::uint64_t update(std::uint64_t total, std::uint64_t uptime_s) {
-        if (uptime_s < excuses_until_s_) excused_ = total - now_.counted;
-        if (uptime_s >= marked_at_s_ + kMarkEveryS) {
-            earlier_ = marked_;
-            marked_ = now_;
-            marked_at_s_ = uptime_s;
+    // By the number of each disk: its faults since it was last opened. Nullopt: it is down.
+    using Counts = std::map<std::uint32_t, std::optional<std::uint64_t>>;
+
+    std::uint64_t update(const Counts& counts, std::uint64_t uptime_s) {
+        std::erase_if(disks_, [&counts](const auto& disk) { return !counts.contains(disk.first); });
+        std::uint64_t sum = 0;
+        for (const auto& [number, count] : counts) {
+            OfDisk& disk = disks_[number];
+            const std::uint64_t before = std::exchange(disk.last, count.value_or(0));
+            if (disk.last < before) disk.of_earlier_openings += before;
+            if (count) sum += disk.recent.update(disk.of_earlier_openings + disk.last, uptime_s);
         }
-        now_.counted = total - excused_;
-        return now_.recent.update(now_.counted, uptime_s);
-    }
-    // Before the update() of this second.
-    void note_disk_down(std::uint64_t uptime_s) {
-        now_ = marked_ = earlier_;
-        excuses_until_s_ = uptime_s + kCallsEndWithinS;
+        return sum;
     }
 
   private:
-    static constexpr std::uint64_t kMarkEveryS = 30;
-    static constexpr std::uint64_t kCallsEndWithinS = 3;
-    struct Tally {
+    struct OfDisk {
         RecentCount recent;
-        std::uint64_t counted = 0;
+        std::uint64_t last = 0;
+        std::uint64_t of_earlier_openings = 0;
     };
-    Tally now_;
-    Tally marked_;
-    Tally earlier_;
-    std::uint64_t marked_at_s_ = 0;
-    std::uint64_t excused_ = 0;
-    std::uint64_t excuses_until_s_ = 0;
+    std::map<std::uint32_t, OfDisk> disks_;
 };
 
 }  // namespace hamster::admin

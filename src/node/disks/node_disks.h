@@ -29,6 +29,7 @@ class NodeDisks final : public admin::DiskControl {
     Bays& bays() { return *bays_; }
 
     [[nodiscard]] Sums sums() const override;
+    [[nodiscard]] std::optional<shards::Stats> stats_of(base::DiskId disk) const override;
     [[nodiscard]] std::vector<proto::DiskHealth> health() const override;
     [[nodiscard]] std::optional<proto::MirrorHealth> mirrors() const override;
     [[nodiscard]] std::vector<std::string> named_paths() const override {

@@ -18,6 +18,7 @@ void add_stats(const shards::Stats& one, shards::Stats* sum) {
     sum->disk_bytes += one.disk_bytes;
     sum->segments += one.segments;
     sum->corrupt_slices += one.corrupt_slices;
+    sum->failed_writes += one.failed_writes;
     sum->is_index_damaged = sum->is_index_damaged || one.is_index_damaged;
 }
 
@@ -78,6 +79,12 @@ admin::DiskControl::Sums NodeDisks::sums() const {
     const bool needs_two = cluster_->roster().nodes().size() == 1 && bays_->parity() > 0;
     sums.is_full = with_room < used.size() && with_room < (needs_two ? 2U : 1U);
     return sums;
+}
+
+std::optional<shards::Stats> NodeDisks::stats_of(base::DiskId disk) const {
+    const BayPtr bay = bays_->find(disk);
+    if (!bay || !bay->is_in_use()) return std::nullopt;
+    return bay->disk->store().stats();
 }
 
 std::optional<runtime::Micros> NodeDisks::out_for(const proto::Disk& row) const {

@@ -77,6 +77,7 @@ ReconcileReport DiskWork::report() {
     report.restored_blobs = restored.blobs;
     report.restored_bytes = restored.bytes;
     report.settled_slots = walk.settled;
+    report.lost_slices = walker.lost_slices();
     report.scrubbed_bytes = scrub.bytes;
     report.scrub_passes = scrub.passes;
     report.scrub_percent = scrub.percent;

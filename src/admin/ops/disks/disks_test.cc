@@ -144,17 +144,20 @@ TEST(DiskNames, MeanOneDiskOrNone) {
     EXPECT_FALSE(plain_path(std::string("/mnt\0/1", 7)));
 }
 
-TEST(RecentFaults, LeaveOutOnlyTheLastThroesOfADisk) {
+TEST(RecentFaults, LeaveOutOnlyADiskThatIsDownOrGone) {
     RecentFaults faults;
-    for (std::uint64_t second = 0; second < 100; ++second) EXPECT_EQ(faults.update(1, second), 1U);
-    EXPECT_EQ(faults.update(5, 100), 5U);
-    faults.note_disk_down(101);
-    EXPECT_EQ(faults.update(7, 101), 1U);
-    EXPECT_EQ(faults.update(8, 110), 2U);
+    EXPECT_EQ(faults.update({{1, 1}, {2, 10}}, 100), 11U);
+    EXPECT_EQ(faults.update({{1, 2}, {2, std::nullopt}}, 101), 2U);
+    EXPECT_EQ(faults.update({{1, 2}, {2, 20}}, 102), 32U);
+    EXPECT_EQ(faults.update({{1, 2}, {3, 0}}, 103), 2U);
+    EXPECT_EQ(faults.update({{1, 2}, {3, 0}}, 26ULL * 3600), 0U);
 }
 
 struct ToldDisks final : DiskControl {
     [[nodiscard]] Sums sums() const override { return {}; }
+    [[nodiscard]] std::optional<shards::Stats> stats_of(base::DiskId /*disk*/) const override {
+        return {};
+    }
     [[nodiscard]] std::vector<proto::DiskHealth> health() const override { return told; }
     [[nodiscard]] std::optional<proto::MirrorHealth> mirrors() const override { return {}; }
     [[nodiscard]] std::vector<std::string> named_paths() const override { return {"/unmounted/"}; }
