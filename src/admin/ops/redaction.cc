@@ -87,7 +87,10 @@ std::size_t start_of_program_output(std::string_view text) {
     while (path != std::string::npos && text.substr(path).starts_with("//")) {
         path = text.find('/', path + 2);
     }
-    const std::size_t at = text.find(kMark, path);
+    std::size_t at = text.find(kMark, path);
+    // "disk n1/d2 (/mnt/b) has failed: " is followed by the node's own words.
+    while (at != std::string::npos && text.substr(0, at).ends_with(") has"))
+        at = text.find(kMark, at + 1);
     return at == std::string::npos ? at : at + kMark.size();
 }
 

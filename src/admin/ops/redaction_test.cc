@@ -10,6 +10,15 @@
 namespace hamster::admin {
 namespace {
 
+TEST(Redaction, KeepsWhyADiskHasFailed) {
+    const std::string line = "disk n1/d2 (/mnt/b) has failed: Input/output error";
+    const NodeReport node{.log = {line, line + "; /bin/key failed: PRIVATE"}};
+    const auto report = redacted({.nodes = {node}});
+    ASSERT_TRUE(report);
+    EXPECT_EQ(report->nodes[0].log[0], line);
+    EXPECT_FALSE(report->nodes[0].log[1].contains("PRIVATE"));
+}
+
 TEST(Redaction, LeavesNoKeyAndNoSecret) {
     const std::string quote = "the key PRIVATE comes after PRIVATE";
     NodeStatus here{.node = "n1"};
