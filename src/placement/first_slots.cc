@@ -74,7 +74,50 @@ class SlotSpreader {
     std::uint32_t fixed_;
 };
 
+// Nullopt: too few of the later slots have known disks.
+std::optional<std::vector<DiskId>> with_lost_last(std::span<const DiskId> before,
+                                                  const Domains& hosts,
+                                                  const std::set<DiskId>& lost,
+                                                  std::uint32_t width) {
+    std::vector<DiskId> slots(before.begin(), before.end());
+    const auto first = std::span(slots).first(width);
+    const auto later = std::span(slots).subspan(width);
+    const auto crowd_of = [&](const DiskId& disk) {
+        const std::size_t host = hosts.of(disk);
+        return host == Domains::kUnknown ? UINT32_MAX : Domains::count(hosts.of(first), host);
+    };
+    for (DiskId& disk : first) {
+        if (!lost.contains(disk)) continue;
+        const auto best = std::ranges::min_element(later, {}, crowd_of);
+        if (best == later.end() || hosts.of(*best) == Domains::kUnknown) return std::nullopt;
+        std::swap(disk, *best);
+    }
+    return slots;
+}
+
 }  // namespace
+
+Table clear_first_slots(Table table, std::span<const Node> disks, const std::set<DiskId>& lost,
+                        std::uint32_t width) {
+    const auto is_lost = [&lost](const DiskId& disk) { return lost.contains(disk); };
+    std::vector<std::uint16_t> blocked;
+    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+        if (std::ranges::any_of(table.of(partition).first(width), is_lost))
+            blocked.push_back(partition);
+    }
+    const std::size_t all = base::partitions();
+    std::size_t clear = all - blocked.size();
+    if (clear * 16 >= all) return table;
+    const Domains hosts(disks, &Node::host);
+    for (const std::uint16_t partition : blocked) {
+        const auto slots = with_lost_last(table.of(partition), hosts, lost, width);
+        if (!slots) continue;
+        std::uint8_t slot = 0;
+        for (const DiskId& disk : *slots) table.set({partition, slot++}, disk);
+        if (++clear * 4 >= all) break;
+    }
+    return table;
+}
 
 Table spread_first_slots(Table table, const Table& previous, std::span<const Node> disks,
                          std::vector<Profile> profiles) {

@@ -83,6 +83,25 @@ Result<void> judge_lost_disk(const proto::ClusterStatus& status,
                 entry.name + " may still work: start its node, and wait until that has tried it");
 }
 
+// A disk that is out of use, and not given up yet, would get places of the one that works.
+Result<void> judge_disks_out_of_use(const proto::ClusterStatus& status, const LayoutRows& rows,
+                                    const DiskId& drained) {
+    std::string out;
+    for (const proto::ClusterStatus::Member& member : status.members()) {
+        for (const proto::DiskHealth& its : member.health().disks()) {
+            const DiskId id = meta::disk_id_of(its.disk());
+            if (is_in_use(its) || its.state() == proto::DiskHealth::OPENING) continue;
+            if (id == drained) return {};
+            const meta::DiskMap::Entry* entry = rows.disks.find(id);
+            if (entry != nullptr && !entry->is_leaving && rows.places->held.contains(id))
+                out = entry->name;
+        }
+    }
+    if (out.empty()) return {};
+    return fail(Code::kPrecondition,
+                out + " is out of use: bring it back, replace it or drain it first");
+}
+
 }  // namespace
 
 Task<Result<void>> DiskVerbs::propose(proto::Command command, meta::Group* through) {
@@ -105,6 +124,11 @@ Task<Result<DrainPlan>> DiskVerbs::drain(DiskId disk, bool agreed, meta::Group* 
     CO_TRY_ASSIGN(const LayoutRows rows, read);
     CO_TRY_ASSIGN(const auto entry, one_of_several(rows, disk));
     CO_TRY_ASSIGN(const DrainPlan plan, plan_disk_drain(rows, disk));
+    if (!entry.is_leaving && !entry.is_dead() && rows.places->held.contains(disk)) {
+        const auto status = co_await status_();
+        CO_TRY(status);
+        CO_TRY(judge_disks_out_of_use(*status, rows, disk));
+    }
     if (entry.disk.state() == proto::Disk::DRAINING || (plan.must_ask() && !agreed)) co_return plan;
     auto done = co_await propose(set_disk_state(entry.disk, proto::Disk::DRAINING), through);
     CO_TRY(done);

@@ -83,6 +83,28 @@ class DiskLayout : public LayoutTest {
             .hosts;
     }
 
+    // Its objects from the time as one machine put the first three slots on three hosts.
+    void grow_to_three_hosts() {
+        begin_with_objects({4});
+        admit(node_with_disks(2, 4));
+        admit(node_with_disks(3, 4));
+        EXPECT_EQ(course(), "6+3");
+        put();
+    }
+    // Partitions in which a new blob lies only on these nodes.
+    int partitions_on(const std::set<NodeId>& nodes) {
+        const LayoutRows now = rows();
+        const auto is_theirs = [&](const DiskId& disk) {
+            return nodes.contains(now.disks.node_of(disk));
+        };
+        int count = 0;
+        for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+            const auto first = now.places->table.of(partition).first(now.profile().width());
+            count += std::ranges::all_of(first, is_theirs) ? 1 : 0;
+        }
+        return count;
+    }
+
     void settle() {
         Command command;
         command.mutable_settle_slots();
@@ -347,6 +369,68 @@ TEST_F(DiskLayout, ADrainBelowTheWidthStoresObjectsAnewFirst) {
     done(change_disk(disk_of(1), proto::Disk::DRAINING));
     EXPECT_EQ(course(), "2+1 *");
     EXPECT_EQ(moved_, 0U);
+}
+
+TEST_F(DiskLayout, WhatADrainStoresAnewSurvivesAHostMeanwhile) {
+    begin({3, 3, 3});
+    done(set_profile("6+3"));
+    course();
+    put();
+    done(set_profile(""));
+    done(change_disk(disk_of(1), proto::Disk::DRAINING));
+    EXPECT_EQ(course(), "3+2 *");
+    EXPECT_EQ(hosts_survived({3, 2}), 1U);
+    EXPECT_EQ(hosts_survived({6, 3}), 1U);
+}
+
+TEST_F(DiskLayout, ObjectsCanBeStoredAnewWithoutLostHosts) {
+    grow_to_three_hosts();
+    for (std::uint32_t i = 1; i <= 4; ++i) states_[disk_of(3, i)] = DiskHealth::MISSING;
+    done(set_leaving(3));
+    EXPECT_EQ(course(), "2+2 *");
+    EXPECT_GE(partitions_on({n(1), n(2)}), base::partitions() / 16);
+    for (const std::uint64_t number : {2U, 3U}) {
+        Command command = remove_node(number);
+        command.mutable_remove_node()->set_lost(true);
+        done(command);
+    }
+    course();
+    EXPECT_GE(partitions_on({n(1)}), base::partitions() / 16);
+}
+
+TEST_F(DiskLayout, ARecoveryChoosesNoProfileThatFindsNoPlace) {
+    grow_to_three_hosts();
+    LayoutFacts now = facts();
+    for (LayoutNode& member : now.nodes) member.is_awaited = member.id != n(1);
+    EXPECT_TRUE(std::holds_alternative<std::monostate>(next_layout_step(now)));
+    now.profile = {2, 1};
+    const LayoutStep step = next_layout_step(now);
+    ASSERT_TRUE(std::holds_alternative<PutTable>(step));
+    EXPECT_EQ(std::get<PutTable>(step).profile, (Profile{1, 0}));
+}
+
+TEST_F(DiskLayout, ADrainBesideARebuiltDiskEndsAsPlanned) {
+    begin_with_objects({4, 4, 4});
+    kill(disk_of(2, 2));
+    course();
+    const DrainPlan plan = *plan_disk_drain(rows(), disk_of(2, 3));
+    done(change_disk(disk_of(2, 3), proto::Disk::DRAINING));
+    course();
+    EXPECT_EQ(rows().profile(), plan.to);
+    EXPECT_EQ(hosts_survived(rows().profile()), 1U);
+}
+
+TEST_F(DiskLayout, AReplacementCanBeCalledOff) {
+    begin_with_objects({3});
+    done(set_profile("2+1"));
+    unchecked_percent_ = 1;
+    done(put_disk(1, disk_row(1, 4), 2));
+    course();
+    const auto plan = plan_disk_drain(rows(), disk_of(1, 4));
+    EXPECT_TRUE(plan && !plan->must_ask());
+    done(change_disk(disk_of(1, 4), proto::Disk::DRAINING));
+    EXPECT_EQ(course(), "2+1");
+    EXPECT_EQ(slots(disk_of(1, 2)), base::partitions());
 }
 
 TEST_F(DiskLayout, DurabilityCountsDevicesAndMirrors) {

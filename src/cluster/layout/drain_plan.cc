@@ -94,6 +94,19 @@ Result<DrainPlan> plan_for(const LayoutRows& rows, DrainPlan plan, const std::st
     return plan;
 }
 
+// A disk that it was to replace stays.
+std::vector<placement::Node> disks_left_without(LayoutRows rows, const DiskId& disk) {
+    for (proto::Node& node : rows.nodes) {
+        for (proto::Disk& row : *node.mutable_disks()) {
+            if (meta::disk_id_of(row) == disk) row.set_state(proto::Disk::DRAINING);
+        }
+    }
+    rows.disks = meta::DiskMap(rows.nodes);
+    std::vector<placement::Node> left = rows.lasting_disks();
+    std::erase_if(left, [&disk](const placement::Node& other) { return other.id == disk; });
+    return left;
+}
+
 // Only a disk that is dead itself may go before a dead one is rebuilt.
 Result<void> judge_dead_disks(const LayoutRows& rows) {
     for (const auto& [id, other] : rows.disks.all()) {
@@ -128,8 +141,7 @@ Result<DrainPlan> plan_disk_drain(const LayoutRows& rows, const DiskId& disk) {
     DrainPlan plan;
     plan.is_leaving = entry.is_leaving;
     plan.nodes = rows.lasting();
-    std::vector<placement::Node> left = rows.lasting_disks();
-    std::erase_if(left, [&disk](const placement::Node& other) { return other.id == disk; });
+    std::vector<placement::Node> left = disks_left_without(rows, disk);
     if (!plan.is_leaving && std::ranges::count(left, entry.node, &placement::Node::owner) == 0) {
         return fail(
             Code::kPrecondition,

@@ -403,6 +403,8 @@ Task<void> removes_disks(Scene* scene) {
     EXPECT_TRUE(drained && drained->must_ask());
     const auto stays = co_await verbs.undrain(first);
     EXPECT_TRUE(stays);
+    drained = co_await verbs.drain(disk_of(1, 3), true);
+    EXPECT_TRUE(is_refused(drained, "n1/d2 is out of use"));
     drained = co_await verbs.drain(second, false);
     lost = co_await verbs.remove_lost(second, false);
     EXPECT_TRUE(lost && !lost->is_removed && lost->slots > 0);

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/partitions.h"
 #include "cluster/layout/disk_roles.h"
 #include "placement/first_slots.h"
 #include "placement/ladder.h"
@@ -40,6 +41,28 @@ template <class Predicate>
 Roles only(Roles disks, const Predicate& is_wanted) {
     std::erase_if(disks, [&is_wanted](const DiskRole* disk) { return !is_wanted(*disk); });
     return disks;
+}
+
+// Whether a write finds a partition with only these disks: as two of its copies, if need be.
+bool takes_writes(const placement::Table& table, const Roles& disks, Profile profile) {
+    std::set<DiskId> ids;
+    for (const DiskRole* disk : disks) ids.insert(disk->id);
+    const auto is_one = [&ids](const DiskId& disk) { return ids.contains(disk); };
+    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+        const auto copies = table.of(partition).first(placement::small_copies(profile).width());
+        if (std::ranges::count_if(copies, is_one) >= (profile.m == 0 ? 1 : 2)) return true;
+    }
+    return false;
+}
+
+// That one partition has; at least 1.
+std::size_t most_slots_without(const placement::Table& table, const std::set<DiskId>& lost) {
+    const auto is_left = [&lost](const DiskId& disk) { return !lost.contains(disk); };
+    std::ptrdiff_t most = 1;
+    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+        most = std::max(most, std::ranges::count_if(table.of(partition), is_left));
+    }
+    return static_cast<std::size_t>(most);
 }
 
 constexpr const char* kTooSmall =
@@ -81,6 +104,11 @@ class LayoutPolicy {
     // What messages call a holder.
     [[nodiscard]] std::string unit() const { return facts_.lists_disks() ? "disk" : "node"; }
     [[nodiscard]] LayoutStep change_profile(const Profile& profile, std::string_view why) const;
+    // To one in which the stored blobs can be stored anew on `disks`.
+    [[nodiscard]] LayoutStep narrow_profile(const Roles& disks, std::string_view why) const;
+    [[nodiscard]] placement::Table spread(placement::Table table, const Roles& disks,
+                                          Profile profile) const;
+    [[nodiscard]] bool keeps_parity_for_dead(const Roles& disks) const;
     // Blobs are wider than the disks are many.
     [[nodiscard]] bool is_too_few() const { return facts_.widest > holders_.size(); }
     [[nodiscard]] bool needs_no_layout() const;
@@ -226,11 +254,27 @@ Profile LayoutPolicy::profile_on(const Roles& disks, std::size_t slots) const {
     if (facts_.pinned && facts_.pinned->width() <= slots) return *facts_.pinned;
     const Profile now = facts_.profile;
     const Profile next = placement::automatic_profile(as_holders(disks), now, facts_.body_bytes);
-    // A dead disk is about to be replaced: it never lowers parity.
-    const bool has_dead = std::ranges::any_of(
-        disks_.all(), [](const DiskRole* disk) { return disk->is_dead && !disk->leaving; });
-    if (has_dead && now.width() <= slots && next.m < now.m) return now;
+    if (now.width() <= slots && next.m < now.m && keeps_parity_for_dead(disks)) return now;
     return next.width() <= slots ? next : placement::profile_for(slots);
+}
+
+// A dead disk is about to be replaced, so it never lowers parity. But neither does it hold up a
+// profile that other changes need to survive a host.
+bool LayoutPolicy::keeps_parity_for_dead(const Roles& disks) const {
+    const auto with_dead = as_holders(only(disks_.all(), [&disks](const DiskRole& disk) {
+        return (disk.is_dead && !disk.leaving) || std::ranges::count(disks, &disk) > 0;
+    }));
+    const Profile now = facts_.profile;
+    return placement::automatic_profile(with_dead, now, facts_.body_bytes).m >= now.m &&
+           placement::survival_of(with_dead, now) == placement::survival_of(as_holders(disks), now);
+}
+
+placement::Table LayoutPolicy::spread(placement::Table table, const Roles& disks,
+                                      Profile profile) const {
+    std::vector<Profile> used = facts_.stored;
+    used.insert(used.end(), {profile, placement::small_copies(profile)});
+    return placement::spread_first_slots(std::move(table), facts_.table, as_holders(disks),
+                                         std::move(used));
 }
 
 LayoutStep LayoutPolicy::next() const {
@@ -301,12 +345,7 @@ LayoutStep LayoutPolicy::change_table() const {
                     : placement::compute(&facts_.table, nodes, width);
     HAMSTER_ASSERT(next.has_value());
     if (!is_due(*next, nodes)) *next = facts_.table;
-    if (facts_.lists_disks()) {
-        std::vector<Profile> used = facts_.stored;
-        used.insert(used.end(), {profile, placement::small_copies(profile)});
-        *next =
-            placement::spread_first_slots(std::move(*next), facts_.table, nodes, std::move(used));
-    }
+    if (facts_.lists_disks()) *next = spread(std::move(*next), holders_, profile);
     if (*next == facts_.table && profile == facts_.profile && !is_first) return {};
     return PutTable{std::move(*next), profile,
                     fmt::format("{} on {} {}{}", placement::to_string(profile), nodes.size(),
@@ -328,14 +367,14 @@ LayoutStep LayoutPolicy::change_while_dead() const {
 // the places it has, and with what its number can bear; what is missing returns with new nodes.
 LayoutStep LayoutPolicy::change_while_too_few() const {
     if (!has_strangers()) {
-        return change_profile(wanted_profile(), "there are too few " + unit() + "s for wider ones");
+        return narrow_profile(holders_, "there are too few " + unit() + "s for wider ones");
     }
     const Roles all = all_with_places();
     if (all.size() < facts_.widest) {
         const Roles left =
             only(holders_, [](const DiskRole& disk) { return disk.ready && disk.has_places; });
         if (left.empty()) return {};
-        return change_profile(profile_on(left), "the other " + unit() + "s are gone for good");
+        return narrow_profile(left, "the other " + unit() + "s are gone for good");
     }
     auto table = placement::compute(&facts_.table, as_holders(all), facts_.widest);
     HAMSTER_ASSERT(table.has_value());
@@ -349,7 +388,11 @@ LayoutStep LayoutPolicy::change_while_awaiting() const {
     const Roles back = only(
         holders_, [](const DiskRole& disk) { return !disk.node->is_awaited && disk.has_places; });
     if (back.empty() || facts_.version == 0) return {};
-    const Profile profile = profile_on(back, facts_.table.width);
+    Profile profile = profile_on(back, facts_.table.width);
+    // One host may have only one of the first slots in each partition.
+    for (const Profile instead : {facts_.profile, Profile{1, 0}}) {
+        if (facts_.lists_disks() && !takes_writes(facts_.table, back, profile)) profile = instead;
+    }
     return change_profile(profile, "not all nodes are back since the recovery");
 }
 
@@ -357,6 +400,27 @@ LayoutStep LayoutPolicy::change_profile(const Profile& profile, std::string_view
     if (profile == facts_.profile) return {};
     return PutTable{facts_.table, profile,
                     fmt::format("new objects become {}: {}", placement::to_string(profile), why)};
+}
+
+// The narrower blobs get the first slots of the wide table. These must work, and be spread.
+LayoutStep LayoutPolicy::narrow_profile(const Roles& disks, std::string_view why) const {
+    if (!facts_.lists_disks()) return change_profile(profile_on(disks), why);
+    const Roles all = all_with_places();
+    std::set<DiskId> lost = disks_.placed();
+    for (const DiskRole* disk : all) {
+        if (disk->ready || std::ranges::count(holders_, disk) > 0) lost.erase(disk->id);
+    }
+    const Profile profile = profile_on(disks, most_slots_without(facts_.table, lost));
+    placement::Table table = facts_.table;
+    if (!lost.empty()) {
+        table = placement::clear_first_slots(std::move(table), as_holders(holders_), lost,
+                                             profile.width());
+    } else if (std::ranges::all_of(all, &DiskRole::ready)) {
+        table = spread(std::move(table), all, profile);
+    }
+    if (table == facts_.table) return change_profile(profile, why);
+    return PutTable{std::move(table), profile,
+                    fmt::format("slots are sorted for {}: {}", placement::to_string(profile), why)};
 }
 
 // A re-encoding that is under way follows the profile. Two begin by themselves: one that makes room

@@ -95,18 +95,21 @@ Result<Refusal> judge_takers(const Txn& txn, const std::set<DiskId>& takers,
 // others for these.
 Result<Refusal> judge_nodes(const Txn& txn, const placement::Table& table,
                             const std::vector<PartitionPlaces>& before) {
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
     std::set<DiskId> newcomers;
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         const auto nodes = table.of(partition);
         const auto& old = before[partition].nodes;
         for (std::size_t slot = 0; slot < nodes.size(); ++slot) {
-            if (slot >= old.size() || nodes[slot] != old[slot]) newcomers.insert(nodes[slot]);
+            if (slot < old.size() && nodes[slot] == old[slot]) continue;
+            const bool only_changes_slot =
+                level >= kHasDisksFrom && std::ranges::count(old, nodes[slot]) > 0;
+            if (!only_changes_slot) newcomers.insert(nodes[slot]);
         }
     }
     if (newcomers.contains(DiskId{})) {
         return refuse(Answer::INVALID_REQUEST, "the table has a slot of nobody");
     }
-    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
     if (level >= kHasDisksFrom) return judge_takers(txn, newcomers, before);
     for (const DiskId& node : newcomers) {
         TRY_ASSIGN(const bool is_member, txn.exists(node_row(base::node_of_first(node))));

@@ -94,7 +94,10 @@ Result<Refusal> judge_disk_going(const Txn& txn, std::span<const proto::Node> me
     if (layout.pinned().empty()) return std::nullopt;
     const auto profile = placement::parse_profile(layout.pinned());
     if (!profile) return Txn::contradiction(system_row("layout"));
-    if (count_staying_disks(members) > profile->width()) return std::nullopt;
+    proto::Node then = member;  // a disk that this one was to replace stays
+    listed_disk(&then, disk.disk_id())->set_state(proto::Disk::DRAINING);
+    const std::size_t of_others = count_staying_disks(members) - count_staying_disks({&member, 1});
+    if (of_others + count_staying_disks({&then, 1}) >= profile->width()) return std::nullopt;
     return refuse(Answer::PROFILE_IMPOSSIBLE,
                   "without " + disk_name(member, disk) +
                       " too few disks are left for the chosen profile " + layout.pinned());
