@@ -98,9 +98,11 @@ Task<Result<void>> lock_drive(std::shared_ptr<runtime::Drive> drive) {
     CO_TRY(file);
     auto locked = drive->disk().lock("lock");
     if (locked || locked.error().code != Code::kConflict) co_return locked;
-    co_return fail(Code::kConflict, fmt::format("another hamster process is already using {} (it "
-                                                "holds the lock), or a write still hangs there",
-                                                drive->path()));
+    co_return fail(
+        Code::kConflict,
+        fmt::format(
+            "a read or a write still hangs in {}, or another hamster process holds the lock there",
+            drive->path()));
 }
 
 Task<Result<SeatPtr>> open_seat(std::shared_ptr<runtime::Drive> drive, Entry entry,
