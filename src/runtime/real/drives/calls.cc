@@ -19,6 +19,9 @@ constexpr Micros kSpaceIsFresh = std::chrono::milliseconds(20);
 // a disk that hangs causes only once.
 constexpr Micros kSpaceIsOld = std::chrono::seconds(1);
 constexpr Micros kSpacePatience = std::chrono::milliseconds(2);
+// Nothing fills so much in this time, and each measuring wakes a thread.
+constexpr std::uint64_t kRoomyBytes = 16ULL << 30U;
+constexpr Micros kRoomLasts = std::chrono::seconds(2);
 
 }  // namespace
 
@@ -195,7 +198,8 @@ void DriveCalls::measure_space() {
 Result<DiskSpace> DriveCalls::space() {
     if (is_cut_off_) return refusal();
     std::unique_lock lock(mutex_);
-    const Micros age = steady_now() - measured_;
+    const bool is_roomy = space_ && space_->free_bytes >= kRoomyBytes;
+    const Micros age = steady_now() - measured_ - (is_roomy ? kRoomLasts : Micros(0));
     if (age < kSpaceIsFresh || is_measuring_.exchange(true)) return space_;
     lock.unlock();
     Work measure = [this] {
