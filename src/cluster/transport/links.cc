@@ -66,6 +66,17 @@ const proto::Node* heir_at(const Roster& roster, const rpc::Peers& peers, NodeId
     return nullptr;
 }
 
+// A request to such a node may wait for one disk while the others serve. So only a probe that gets
+// no answer shows that the node is down. Control loop.
+bool has_further_disks(const Roster& roster, NodeId id) {
+    const proto::Node* const node = roster.find(id);
+    return node != nullptr && node->disks_size() > 1;
+}
+
+Task<bool> ask_for_further_disks(const Roster* roster, NodeId id) {
+    co_return has_further_disks(*roster, id);
+}
+
 // Puts the name of the node into the error of a call that has not reached it.
 Task<Result<std::string>> naming(const Roster* roster, NodeId to, Task<Result<std::string>> call) {
     auto answer = co_await std::move(call);
@@ -245,7 +256,8 @@ Task<Result<std::string>> Links::call_objects(NodeId to, rpc::Method method, std
     auto answer = co_await naming(roster_, to, std::move(sent));
     const bool is_silent = !answer && answer.error().code == Code::kTimeout;
     const bool is_cut_off = !answer && !peers_->is_connected(to, rpc::Lane::kBulk);
-    note_up(to, !is_silent && !is_cut_off);
+    const bool is_of_disk = is_silent && method != kKeepBlobs && has_further_disks(*roster_, to);
+    if (is_cut_off || !is_of_disk) note_up(to, !is_silent && !is_cut_off);
     co_return answer;
 }
 
@@ -264,7 +276,13 @@ Task<Result<base::Parcel>> Links::await_body(std::shared_ptr<rpc::Connection> li
                                              Task<Result<base::Parcel>> call) {
     auto answer = co_await std::move(call);
     const bool is_silent = !answer && answer.error().code == Code::kTimeout;
-    if (is_silent || link->is_open()) note_up(link->peer(), !is_silent);
+    if (is_silent) {
+        auto asking = ask_for_further_disks(roster_, link->peer());
+        const bool is_of_disk = co_await runtime::run_on(control_->executor, std::move(asking));
+        if (!is_of_disk) note_up(link->peer(), false);
+    } else if (link->is_open()) {
+        note_up(link->peer(), true);
+    }
     co_return answer;
 }
 
