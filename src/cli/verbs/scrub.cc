@@ -1,7 +1,9 @@
 // scrub: the node that is asked reads and verifies all its shards.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 #include <string>
 
 #include "admin/ops/status.h"
@@ -31,17 +33,25 @@ std::string outcome_text(const admin::NodeStatus& status) {
     return text;
 }
 
-// Empty: all disks of the node that was asked are in use, or hold nothing.
+// Empty: all disks of the node that was asked are in use, or hold nothing. Its own alarms are newer
+// than what the leader says, and are there without a leader too.
 std::string unread_disks_in(const admin::Status& status) {
-    if (!status.cluster || !status.cluster->view) return {};
-    std::string names;
-    for (const admin::MemberStatus& member : status.cluster->view->members) {
-        if (member.node_id != status.here.node_id || !member.has_several_disks()) continue;
-        for (const admin::DiskStatus& disk : member.disks) {
-            if (disk.is_out() && !disk.is_empty()) names += (names.empty() ? "" : ", ") + disk.disk;
+    std::set<std::string> names;
+    const admin::Assessment assessment = status.assessment.value_or(admin::Assessment{});
+    for (const admin::Alarm& alarm : assessment.alarms) {
+        const bool is_here = alarm.subject.starts_with(status.here.node + "/");
+        if (is_here && alarm.name == "disk_down") names.insert(alarm.subject);
+    }
+    if (status.cluster && status.cluster->view) {
+        for (const admin::MemberStatus& member : status.cluster->view->members) {
+            if (member.node_id != status.here.node_id || !member.has_several_disks()) continue;
+            for (const admin::DiskStatus& disk : member.disks) {
+                if (disk.is_out() || disk.health == "opening") names.insert(disk.disk);
+                if (disk.is_empty()) names.erase(disk.disk);
+            }
         }
     }
-    return names;
+    return fmt::format("{}", fmt::join(names, ", "));
 }
 
 int run_scrub(const Args& args, Terminal& terminal) {

@@ -159,7 +159,7 @@ function Scrub({ status, member }: NodeProps) {
   const isDone = isAsked && status.scrub_passes >= asked.passes;
   const lost = status.shards_beyond_repair ?? 0;
   const out = disksOf(member)
-    .filter(isOut)
+    .filter((disk) => isOut(disk) || disk.health === "opening")
     .map(({ disk }) => disk);
   const waiting = Math.max(0, status.repair_damaged_shards - lost);
   return (
