@@ -65,10 +65,7 @@ bool ReconcileContext::is_stopping() const {
            (disk != nullptr && (disk_stop->is_requested() || disk->is_out()));
 }
 
-bool ReconcileContext::has_full_disk() const {
-    return std::ranges::any_of(node->disks.all(),
-                               [](const auto& one) { return one->shards->is_full(); });
-}
+bool ReconcileContext::has_full_disk() const { return node->disks.has_full(); }
 
 ReconcileContext::DiskCount ReconcileContext::count_disks() const {
     DiskCount count;

@@ -99,10 +99,8 @@ Task<void> Reconciler::remove_disk(base::DiskId disk) {
     co_await work->group.stop();
 }
 
-// Zero is the first disk. A node without an id has one disk, whatever it is called.
 DiskWorkPtr Reconciler::work_on(const base::DiskId& disk) const {
-    const base::DiskId& first = context_.node->disks.first();
-    return disks_.find(disk.is_zero() || first.is_zero() ? first : disk);
+    return disks_.find(context_.node->disks.named(disk));
 }
 
 Scrubber::Findings Reconciler::findings_on(base::DiskId disk) {

@@ -122,11 +122,11 @@ Task<Result<bool>> Reencoder::reencode_range(Cursor cursor, proto::Reencode want
 
 Task<bool> Reencoder::reencode_page(std::vector<meta::BlobEntry> blobs, proto::Reencode wanted) {
     for (auto next = blobs.begin(); next != blobs.end() && !context_->is_stopping();) {
-        std::uint16_t partition = 0;  // of the last one
+        base::BlobId last;
         std::vector<Task<bool>> tries;
         std::uint64_t bytes = 0;
         do {
-            partition = base::partition_of(next->id);
+            last = next->id;
             bytes += next->blob.size();
             tries.push_back(try_one(std::move(*next++), wanted));
         } while (next != blobs.end() && tries.size() < at_once_.value() &&
@@ -134,9 +134,14 @@ Task<bool> Reencoder::reencode_page(std::vector<meta::BlobEntry> blobs, proto::R
         const runtime::Time begun = context_->now();
         const std::vector<bool> go_on = co_await runtime::when_all(std::move(tries));
         at_once_.note(go_on.size(), context_->now() - begun);
+        const std::uint16_t partition = base::partition_of(last);
         // Most likely the next one would fail as well.
         if (std::ranges::find(go_on, false) != go_on.end()) {
-            if (!is_widening_) bookmark_.move_to(partition + 1U);
+            if (is_widening_) {
+                narrowed_after_ = last;
+            } else {
+                bookmark_.move_to(partition + 1U);
+            }
             co_return false;
         }
         pass_.note_partition(partition);

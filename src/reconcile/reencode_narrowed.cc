@@ -48,7 +48,7 @@ jobs::Step Reencoder::widen(proto::Layout layout) {
     co_return widened_;
 }
 
-// After a failure the next pass begins behind its page, so that it holds up no others.
+// After a failure the next pass begins behind that blob, so that it holds up no others.
 runtime::Task<Result<void>> Reencoder::widen_all(proto::Reencode wanted) {
     do {
         co_await resolve_contradictions();

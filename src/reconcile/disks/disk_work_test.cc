@@ -53,13 +53,13 @@ Task<void> wipe(SimCluster* cluster, std::size_t disk) {
     EXPECT_TRUE(removed.has_value());
 }
 
-Task<void> spoil(SimCluster* cluster, std::size_t disk, ShardId shard) {
+Task<void> spoil(SimCluster* cluster, std::size_t disk, ShardId shard, std::uint32_t stripe = 0) {
     shards::Store* const store = store_of(cluster->node(1), disk);
     for (int i = 0; i < 100; ++i) {
         cluster->volume(1, disk).set_faults({.bit_rot_ppm = 1'000'000});
-        (void)co_await store->read(shard, 0);
+        (void)co_await store->read(shard, stripe);
         cluster->volume(1, disk).set_faults({});
-        const auto read = co_await store->read(shard, 0);
+        const auto read = co_await store->read(shard, stripe);
         if (!read) co_return;
     }
     ADD_FAILURE() << "no damage was done";
@@ -308,6 +308,35 @@ TEST(SeveralDisks, WhatWasWrittenNarrowerIsWidened) {
     run_reconciling(scene, widened);
     scene.encrypts = true;
     run_reconciling(scene, widened);
+}
+
+// The first blob breaks off in the middle, and a disk that is out of use may have the rest.
+Task<void> widened_behind_damage(SimCluster* cluster) {
+    SimNode* const node = cluster->node(1);
+    co_await lay_on(cluster, 2, {2, 3, 4});
+    co_await take_out(cluster, 4);
+    co_await take_out(cluster, 5);
+    constexpr std::uint32_t kStripes = 20;  // too many for two blobs side by side
+    constexpr std::uint64_t kSize = std::uint64_t{kStripes} * shards::kSliceBytes;
+    for (std::uint64_t i = 0; i < 2; ++i) {
+        const auto body = co_await node->store(i, kSize, kSize);
+        std::vector<objects::StoredBody> bodies{*body};
+        const auto committed = co_await node->commit(std::to_string(i), std::move(bodies));
+        EXPECT_TRUE(committed.has_value());
+    }
+    EXPECT_EQ(narrowed_of(cluster), 2U);
+    const base::BlobId first = view_of(cluster).narrowed(std::nullopt, 1)->front().id;
+    for (std::size_t disk = 2; disk <= 3; ++disk) {
+        const std::vector<ShardId> held = held_by(cluster, disk);
+        const ShardId shard = *std::ranges::find(held, first, &ShardId::blob);
+        co_await spoil(cluster, disk, shard, kStripes / 2);
+    }
+    bring_back(cluster, 4);
+    for (int round = 0; round < 3; ++round) co_await reconcile_all(cluster);
+    EXPECT_EQ(narrowed_of(cluster), 1U);
+}
+TEST(SeveralDisks, ADamagedBlobKeepsNoOtherNarrow) {
+    run_reconciling(kLone, widened_behind_damage);
 }
 
 }  // namespace

@@ -57,8 +57,8 @@ std::string about_silent_disk(const meta::View& view, const base::DiskId& disk) 
             if (meta::disk_id_of(one) != disk) continue;
             return fmt::format(
                 "disk {0}/d{1} does not answer, and may have shards of this version. Bring it "
-                "back. If it is gone for good: `hamster disk remove {0}/d{1} -lost`; if its whole "
-                "node is: `hamster remove {0} -lost`",
+                "back. If it is gone for good, replace or drain it, then `hamster disk remove "
+                "{0}/d{1} -lost`. If its whole node is gone: `hamster remove {0} -lost`",
                 member.name(), one.number());
         }
     }
