@@ -193,8 +193,9 @@ def test_unequal_disks_hold_what_the_plan_says(tmp_path, stack):
     assert node.client().request("DELETE", "/box/0")[0] == 204
 
 
-@pytest.mark.parametrize("sizes_gib", [[2, 4, 6, 8, 4], [2, 2, 2, 2, 2], [2, 2, 2, 2, 2, 2]])
+@pytest.mark.parametrize("sizes_gib", [[2, 4, 6, 8, 4], [2, 2, 2, 2], [2, 2, 2, 2, 2, 2]])
 def test_a_new_disk_moves_little_more_than_its_share(tmp_path, stack, sizes_gib):
+    """None of these raises the parity: that stores all objects anew."""
     *paths, new = images(stack, tmp_path, sizes_gib)
     node = node_on(stack, tmp_path, "n1", paths).found()
     fill(node, MIB, 600)
