@@ -159,6 +159,12 @@ Result<std::optional<Row>> row_in(const kv::Snapshot& snapshot, ShardId id) {
     return as_row(snapshot.get(row_key(id)));
 }
 
+void Index::note_write(const Result<void>& written) const {
+    if (written || written.error().code != Code::kIo || !is_guarded()) return;
+    if (!drive_->why_cut_off().empty()) return;
+    drive_->cut_off("an index of shards cannot be written: " + written.error().context);
+}
+
 Result<std::optional<Row>> Index::get(ShardId id) const { return as_row(store_->get(row_key(id))); }
 
 Result<std::optional<Row>> Index::peek(ShardId id) const {
@@ -482,7 +488,9 @@ Result<std::vector<Hole>> Change::commit() {
         HAMSTER_ASSERT(static_cast<std::int64_t>(row.records) >= 0, id, segment->records);
         batch_->put(segment_key(kSegments, id), encode_segment_row(row));
     }
-    TRY(index_->store()->write(*batch_));
+    Result<void> written = index_->store()->write(*batch_);
+    index_->note_write(written);
+    TRY(written);
     for (const auto& [id, row] : overlay_) {
         if (const auto held = index_->find_held(id)) held->set(row);
     }

@@ -102,6 +102,8 @@ class Index {
     runtime::Task<void> await_room() const;
 
     [[nodiscard]] kv::Store* store() const { return store_.get(); }
+    // After kIo the store takes no write until it is opened again. So a guarded drive is cut off.
+    void note_write(const Result<void>& written) const;
     // The reads from here on may block.
     [[nodiscard]] Result<std::optional<Row>> get(ShardId id) const;
     [[nodiscard]] Result<std::vector<ShardInfo>> list(std::optional<ShardId> after,

@@ -47,6 +47,7 @@ std::vector<SegmentRef> Reclaimer::take_dead() {
 
 runtime::Task<Result<void>> Reclaimer::flush() {
     auto flushed = co_await core_->index->store()->flush();
+    core_->index->note_write(flushed);
     if (flushed && core_->tie != nullptr)
         flushed = co_await core_->tie->advance(core_->index.get());
     if (!flushed) LOG_WARN("shards", "index not flushed: {}", flushed.error().context);
