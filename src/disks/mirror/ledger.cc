@@ -163,7 +163,8 @@ Task<Result<void>> Ledger::settle() {
 
 std::unexpected<Error> Ledger::give_up(std::string why) {
     if (!failure_) {
-        LOG_ERROR("disks", "the metadata cannot be written: {}", why);
+        if (std::exchange(logged_, why) != why)
+            LOG_ERROR("disks", "the metadata cannot be written: {}", why);
         failure_ = Error{Code::kIo, std::move(why)};
     }
     return std::unexpected(*failure_);
@@ -238,6 +239,7 @@ Task<Result<void>> Ledger::write_to_all(SetRecord record) {
             "fewer than half of the node's disks take a write. Check cables, mounts and free "
             "space");
     }
+    logged_.clear();
     record_ = std::move(record);
     co_return Result<void>{};
 }

@@ -75,6 +75,7 @@ class Ledger {
     Seats seats_;
     Numbers believed_;  // the mirrors of the record, and of those that are being written
     std::optional<Error> failure_;
+    std::string logged_;  // since the last record: a node that waits for disks fails each second
     runtime::Semaphore one_change_{1};
 };
 

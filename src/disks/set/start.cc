@@ -270,6 +270,24 @@ Task<Result<void>> write_first_records(SetParts* set, std::vector<Present> prese
     co_return co_await set->ledger.change(std::move(how));
 }
 
+// A file system that has gone read-only shows its label, and fails only here.
+Task<Result<void>> write_to_enough(SetParts* set, std::vector<Present> present, bool has_moved,
+                                   bool may_accept) {
+    auto done = co_await write_first_records(set, present, has_moved);
+    const Ledger& ledger = set->ledger;
+    if (done || ledger.seats(Role::kMirror).empty() ||
+        suffices_to_write(ledger.record(), numbers_of(ledger.seats())))
+        co_return done;
+    for (const Present& disk : present) {
+        if (!disk.seat->works())
+            set->absences[disk.seat->key] = {disk.seat->drive->why_cut_off(), false};
+    }
+    if (!may_accept) co_return too_few_disks(set);
+    done = co_await accept_what_is_left(set);
+    CO_TRY(done);
+    co_return co_await write_first_records(set, std::move(present), has_moved);
+}
+
 Task<Result<void>> start_labelled(SetParts* set, Survey found, SetRecord newest) {
     Ledger& ledger = set->ledger;
     const bool has_run = ledger.has_labels();
@@ -288,7 +306,9 @@ Task<Result<void>> start_labelled(SetParts* set, Survey found, SetRecord newest)
     if (are_too_few && (!set->options.accepts_too_few || has_run)) co_return too_few_disks(set);
     if (are_too_few || !returned.empty()) done = co_await accept_what_is_left(set);
     if (base::planted(base::Bug::kStaleMirror)) co_await believe_first_log(&ledger);
-    if (done) done = co_await write_first_records(set, std::move(*present), found.has_moved);
+    const bool may_accept = set->options.accepts_too_few && !has_run;
+    if (done)
+        done = co_await write_to_enough(set, std::move(*present), found.has_moved, may_accept);
     const std::string store = ledger.record().store_key();
     const bool lacks_store = !set->working(store) && store != newest.set_id();
     if (done) done = co_await set->resync.level_mirrors(lacks_store);
