@@ -47,14 +47,16 @@ Task<Result<void>> make_sure_it_is_founded(meta::Group* group, Identity identity
     co_return Result<void>{};
 }
 
-Task<Result<void>> found_cluster(runtime::World* control, crypto::KeySource* keys,
-                                 meta::Group* group, Identity identity,
-                                 const crypto::SecretRing* secrets, proto::Node self) {
-    auto founded = co_await make_sure_it_is_founded(group, identity);
-    CO_TRY(founded);
-    auto trusted = co_await cluster::found_trust(control, keys, group, secrets, identity.cluster,
-                                                 std::move(self));
-    co_return trusted;
+// Or without its second one. Disks need their level at once; else it rises later, by itself.
+Task<Result<void>> make_sure_of_level(meta::Replica* group, std::uint32_t level) {
+    if (group->level() >= level) co_return Result<void>{};
+    proto::Command command;
+    command.mutable_raise_level()->set_level(level);
+    command.mutable_raise_level()->set_release(std::string(meta::release_of(level)));
+    auto proposed = co_await group->propose(std::move(command));
+    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    if (answer.status() != proto::Answer::OK) co_return fail(Code::kInvalid, answer.detail());
+    co_return Result<void>{};
 }
 
 // What `hamster encrypt` does, before the first object comes.
@@ -81,8 +83,13 @@ Task<Result<void>> found_meta(runtime::World* control, crypto::KeySource* keys, 
     auto opened =
         co_await meta::open_group(control, std::string(kMetaDir), options.meta, &info, &metrics);
     CO_TRY_ASSIGN(const std::unique_ptr<meta::Replica> group, opened);
-    auto founded =
-        co_await found_cluster(control, keys, group.get(), identity, secrets, std::move(self));
+    auto founded = co_await make_sure_it_is_founded(group.get(), identity);
+    if (founded && has_labels(options))
+        founded = co_await make_sure_of_level(group.get(), options.meta.level);
+    if (founded) {
+        founded = co_await cluster::found_trust(control, keys, group.get(), secrets,
+                                                identity.cluster, std::move(self));
+    }
     if (founded && options.key_wrappers.present != nullptr) {
         keys::KeyRing ring(group.get(), keys, secrets, options.key_wrappers, control);
         founded = co_await encrypt_from_the_start(group.get(), &ring);

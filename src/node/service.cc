@@ -19,6 +19,8 @@ using runtime::Task;
 namespace {
 
 constexpr runtime::Micros kOpenAgainAfter = std::chrono::seconds(1);
+// In a row, for I/O errors that no disk owns up to.
+constexpr int kMostFailedStarts = 3;
 
 class ServiceImpl final : public Service {
   public:
@@ -61,6 +63,7 @@ class ServiceImpl final : public Service {
     Task<Result<void>> serve_once();
     Task<void> wait_for_disks();
     Task<bool> make_room(base::DiskId disk);
+    void blame_place_of_store(const Error& error);
     void rebuild_index();
     void renew_end() {
         end_ = std::make_unique<runtime::Stop>();
@@ -91,16 +94,22 @@ Task<Result<void>> ServiceImpl::run() {
     if (done) done = co_await make_node();
     if (!done && !has_ended(done.error()))
         co_return std::unexpected(name_failed_disk(done.error()));
+    int failures = 0;
     for (bool is_again = false; !is_stop_asked_; is_again = true) {
         renew_end();
         if (set_->has_labels() && (is_again || set_->must_reopen())) co_await wait_for_disks();
         if (is_stop_asked_) break;
         done = co_await serve_once();
+        if (done) failures = 0;
         if (done || has_ended(done.error())) continue;
+        blame_place_of_store(done.error());
         // As for missing segments on all disks: only the operator can help.
         const bool is_refused =
             done.error().code == Code::kInvalid || done.error().code == Code::kUnsupported;
-        if (is_refused || !set_->must_reopen()) co_return done;
+        if (!set_->must_reopen()) ++failures;
+        const bool may_pass =
+            set_->has_labels() && done.error().code == Code::kIo && failures < kMostFailedStarts;
+        if (is_refused || (!set_->must_reopen() && !may_pass)) co_return done;
         LOG_WARN("node", "a disk has failed while the node started: {}", done.error().context);
         (void)co_await end_->sleep(&process_.control->clock, kOpenAgainAfter);
     }
@@ -217,6 +226,16 @@ Task<void> ServiceImpl::wait_for_disks() {
     }
     co_await sockets.stop();
     co_await server.stop();
+}
+
+// No watch runs yet while the node starts, and the store can lie elsewhere.
+void ServiceImpl::blame_place_of_store(const Error& error) {
+    if (error.code != Code::kIo || !set_->has_labels() || set_->must_reopen()) return;
+    const auto drive = set_->world()->disk.drive_of(fmt::format("{}/store", kMetaDir));
+    // RocksDB's errors are not counted.
+    if (drive && (drive->disk().errors() > 0 || error.context.contains("metadata store: "))) {
+        drive->cut_off(error.context);
+    }
 }
 
 // Once an hour at most: a disk may spoil each new index.
