@@ -49,7 +49,7 @@ void add_disk_health(const proto::DiskHealth& told, DiskStatus* out) {
     if (told.reason() != "it " + out->health) out->reason = told.reason();
     out->out_seconds = told.out_s();
     if (!told.rebuild_waits_for().empty())
-        out->waits_for = "the rebuild waits for " + told.rebuild_waits_for();
+        out->waits_for = "the rebuild waits: " + told.rebuild_waits_for();
     out->mirror = told.is_mirror();
     out->has_store = told.has_store();
     out->unnamed = told.is_unnamed();
