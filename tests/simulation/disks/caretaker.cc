@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/backend.h"
 #include "admin/ops/disks/disks.h"
 
 namespace hamster::simulation::racks {
@@ -76,7 +77,7 @@ std::string pursue_listed(Rack& rack, Bay& bay, const admin::DiskStatus& disk) {
     }
     const bool is_well = disk.state == "active" && disk.health == "ok" && !disk.full;
     if (bay.wish == Wish::kStay && is_well) return {};
-    return fmt::format("{} ({}) is {} and {}{}: {}{}", disk.disk, bay.serial, disk.state,
+    return fmt::format("{} ({}) is {} and {}{}: {} {}", disk.disk, bay.serial, disk.state,
                        disk.health, disk.full ? " and full" : "", disk.reason, disk.waits_for);
 }
 
@@ -95,6 +96,9 @@ std::string pursue_on(Rack& rack, Host& host, const admin::NodeDisks& node, std:
     }
     if (!left.empty()) return left;
     if (node.disks.size() != disks) return host.name() + " lists a disk that it does not have";
+    if (host.node() == nullptr || host.node()->backend().disks->health().size() != disks)
+        return host.name() + " has not let go of a disk that was removed";
+    for (Bay& bay : host.bays) bay.is_forgotten = bay.wish == Wish::kGone;
     const admin::MirrorStatus mirrors = node.mirrors.value_or(admin::MirrorStatus{});
     if (mirrors.survives >= std::min(m, disks - 1)) return {};
     return fmt::format("{} has {} of {} mirrors, and survives {}: {}", host.name(), mirrors.current,
@@ -153,7 +157,8 @@ std::string pursue_wishes(Rack& rack) {
     for (Host& host : rack.hosts) {
         const auto node = std::ranges::find(list->nodes, host.name(), &admin::NodeDisks::node);
         if (node == list->nodes.end() || !node->up) return host.name() + " is not up";
-        left += pursue_on(rack, host, *node, m);
+        const std::string own = pursue_on(rack, host, *node, m);
+        if (!own.empty()) left += (left.empty() ? "" : "; ") + own;
     }
     const std::string hindrance = list->layout.value_or(admin::LayoutStatus{}).hindrance;
     return hindrance.empty() ? left : left + "; the layout: " + hindrance;

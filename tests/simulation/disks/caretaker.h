@@ -1,5 +1,5 @@
-// The operator of --disks. It uses only the admin API, knows disks by their serial numbers, and
-// repeats a verb that got no answer. A disk that is no longer listed is destroyed at once.
+// The operator of --disks. It acts only through the admin API, knows disks by their serial numbers,
+// and repeats a verb that got no answer. A disk that is no longer listed is destroyed at once.
 #pragma once
 
 #include <cstddef>

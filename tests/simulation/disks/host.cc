@@ -126,14 +126,20 @@ node::Node* Host::node() const {
 bool Host::lacks_majority() const {
     int lead = 0;
     for (const Bay& bay : bays) {
-        if (bay.wish == Wish::kGone) continue;
-        if (bay.ailment != Ailment::kNone) {
+        if (bay.is_forgotten) continue;
+        if (bay.ailment != Ailment::kNone || bay.wish == Wish::kGone) {
             --lead;
         } else if (bay.wish == Wish::kStay || bay.wish == Wish::kBeReplaced) {
             ++lead;
         }
     }
     return lead <= 0;
+}
+
+bool Host::looks_new() const {
+    return is_lost() && std::ranges::none_of(options.disks.paths, [this](const std::string& path) {
+               return machine_->volume(path).was_written();
+           });
 }
 
 bool Host::is_lost() const {

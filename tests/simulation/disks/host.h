@@ -49,6 +49,7 @@ struct Bay {
     Wish wish = Wish::kStay;
     std::string id{};  // hex, once its node has listed it
     const Bay* replaces = nullptr;
+    bool is_forgotten = false;  // it is gone, and its node has had the time to stop counting it
 
     void fall_ill(Ailment what);
     // With its data, as it was.
@@ -92,6 +93,8 @@ class Host {
     [[nodiscard]] bool lacks_majority() const;
     // None of its disks is well.
     [[nodiscard]] bool is_lost() const;
+    // Nothing that can be read shows that it ever had a node: its command line would make one.
+    [[nodiscard]] bool looks_new() const;
     [[nodiscard]] bool has_written_to_mount_point() const;
 
     node::Options options;

@@ -18,6 +18,17 @@ namespace hamster::simulation::racks {
 
 namespace {
 
+// Of two machines, neither goes on without the other.
+std::size_t disks_to_spare(Rack& rack) {
+    std::size_t m = least_parity(rack);
+    if (rack.hosts.size() != 2) return m;
+    for (const Host& host : rack.hosts) {
+        m = std::min(
+            m, static_cast<std::size_t>(std::ranges::count(rack.bays(), &host, &Bay::host)) - 1);
+    }
+    return m;
+}
+
 class Ordeal {
   public:
     Ordeal(Rack* rack, Tenants* tenants, Change change)
@@ -25,7 +36,7 @@ class Ordeal {
           tenants_(*tenants),
           change_(change),
           disks_(rack->bays()),
-          m_(least_parity(*rack)),
+          m_(disks_to_spare(*rack)),
           focus_(*rack->any_of(disks_)->host) {}
 
     void tour();

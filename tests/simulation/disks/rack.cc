@@ -62,7 +62,6 @@ void Rack::strike(Bay& bay, Ailment ailment) {
     say(fmt::format("{} at {} is {}", bay.serial, bay.path, name));
     report.reached(fmt::format("disk.{}", name));
     bay.fall_ill(ailment);
-    if (bay.host->lacks_majority()) bay.host->was_crippled = true;
 }
 
 std::vector<Bay*> Rack::bays() {
@@ -118,13 +117,14 @@ void Rack::tend(Host& host) {
         report.violation("I27", host.name() + " has written to an empty mount point");
     }
     highest_applied = std::max(highest_applied, applied_by(host));
+    if (host.lacks_majority()) host.was_crippled = true;
     const bool may_overrule = host.lacks_majority() && !host.is_lost() && !is_beyond_promise;
     if (const HostProcess* const process = host.process()) {
         if (process->end) return note_end(host, *process->end);
         if (process->asks_for_command && may_overrule) host.power_off();
         return;
     }
-    if (!host.wants_up || sim.now() < host.boot_at) return;
+    if (!host.wants_up || sim.now() < host.boot_at || host.looks_new()) return;
     if (host.needs_command && may_overrule) {
         say(host.name() + " is told to do without its lost disks");
         return host.accept_lost_disks();

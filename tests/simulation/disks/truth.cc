@@ -12,6 +12,7 @@
 #include "clusters/disks.h"
 #include "clusters/promises.h"
 #include "erasure/stripe.h"
+#include "objects/shape.h"
 
 namespace hamster::simulation::racks {
 
@@ -125,8 +126,12 @@ std::string lack_of_shards(Rack& rack) {
     if (best == nullptr) return "nobody serves";
     if (std::string gap = redundancy_gap(best->node()->metadata().here()); !gap.empty()) return gap;
     const std::vector<PromisedBlob> blobs = live_blobs(rack);
+    const proto::Layout layout = layout_of(rack);
     for (const PromisedBlob& blob : blobs) {
-        if (blob.blob.is_narrowed()) return fmt::format("blob {} is narrow", blob.id.hex());
+        const auto wide = objects::sized_profile(blob.blob.size(), {layout.k(), layout.m()});
+        // The profile may have shrunk since, and no blob gives up parity.
+        if (blob.blob.is_narrowed() && blob.blob.k() < wide.k && blob.blob.m() <= wide.m)
+            return fmt::format("blob {} is narrow", blob.id.hex());
     }
     const Slices slices(rack);
     for (const PromisedBlob& blob : blobs) {
