@@ -84,7 +84,9 @@ void prefer_survivors(Candidates* all, std::span<const Node> disks, std::string 
     std::set<std::string_view> names;
     for (const Node& disk : disks) names.insert(disk.*domain);
     const auto current = std::ranges::find_if(*all, &Candidate::is_current);
-    const std::uint32_t has = current == all->end() ? 0 : current->survives.*count;
+    std::uint32_t has = current == all->end() ? 0 : current->survives.*count;
+    // It was chosen to survive one. Else a store would keep it for ever if two hosts join at once.
+    if (has > 1 && current->profile == kForTwoHosts) has = 1;
     const std::uint64_t least = names.size() == 2 && has == 0 ? most_bytes(*all) / 5 * 2 : 0;
     prefer(all, [=](const Candidate& one) {
         return one.survives.*count >= std::max(has, 1U) && one.bytes >= least;

@@ -47,6 +47,10 @@ TEST(Ladder, NodesWithOneDiskKeepTheirs) {
     }
 }
 
+TEST(Ladder, TwoHostsThatBecomeFourAtOnceGetAWideProfile) {
+    EXPECT_EQ(chosen(alike(4, 3), Profile{2, 2}), "8+3");
+}
+
 TEST(Ladder, AClusterSurvivesAHost) {
     EXPECT_EQ(chosen(alike(2, 12)), "2+2");
     EXPECT_EQ(chosen(alike(3, 4)), "6+3");
