@@ -31,7 +31,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kDeleteForgotten, 5},
         {Bug::kScanTrusted, 124},
     }};
-    constexpr std::array<std::pair<Bug, std::uint64_t>, 40> kClusters{{
+    constexpr std::array<std::pair<Bug, std::uint64_t>, 41> kClusters{{
         {Bug::kRaftVoteLost, 1119},     {Bug::kRaftAckBeforeSync, 3},
         {Bug::kRaftStaleReads, 525},    {Bug::kRaftKeepConflict, 82},
         {Bug::kRaftVoteForShorter, 31}, {Bug::kPreconditionTooEarly, 31},
@@ -52,6 +52,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kWellIgnoresLinks, 69},   {Bug::kDownCounted, 111},
         {Bug::kChangeUnsent, 41},       {Bug::kLocksUncompared, 118},
         {Bug::kCoverUnseen, 2},         {Bug::kUnlockFollows, 18},
+        {Bug::kStaleMirror, 3},
     }};
     const auto seed_in = [bug](const auto& seeds) {
         const auto found =
