@@ -101,6 +101,16 @@ std::uint32_t groups_to_spare(const Tree& tree, const std::set<GroupIndex>& grou
     return may_go(std::move(slots), spare);
 }
 
+// A node may have had several disks before: removing an empty one must not cost parity or room.
+Profile profile_on_single_disks(std::span<const Node> disks, std::optional<Profile> current) {
+    const Profile usual = profile_for(disks.size());
+    if (!current || is_on_node_ladder(*current) || current->width() > disks.size()) return usual;
+    const Survival has = survival_of(disks, *current);
+    const Survival would = survival_of(disks, usual);
+    const bool is_better = std::tie(current->m, current->k) > std::tie(usual.m, usual.k);
+    return is_better && has.hosts >= would.hosts && has.zones >= would.zones ? *current : usual;
+}
+
 }  // namespace
 
 bool has_node_with_several(std::span<const Node> disks) {
@@ -114,7 +124,7 @@ bool has_node_with_several(std::span<const Node> disks) {
 Profile automatic_profile(std::span<const Node> disks, std::optional<Profile> current,
                           std::uint64_t stored_bytes) {
     const std::vector<Node> holders = sized_holders(disks);
-    if (!has_node_with_several(holders)) return profile_for(holders.size());
+    if (!has_node_with_several(holders)) return profile_on_single_disks(holders, current);
     Candidates all = candidates_on(holders, current);
     HAMSTER_ASSERT(!all.empty(), holders.size());
     // A store that fills up does not give up what it survives.

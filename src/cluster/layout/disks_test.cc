@@ -273,6 +273,23 @@ TEST_F(DiskLayout, ADeadDiskIsRebuiltAndKeepsTheParity) {
     EXPECT_NEAR(slots(disk_of(1)), had, 10);
 }
 
+TEST_F(DiskLayout, TheProfileStaysWhenEachNodeHasOneDiskLeft) {
+    begin_with_objects({2, 0, 0, 0, 0, 0, 0, 0, 0});
+    kill(disk_of(1, 2));
+    EXPECT_EQ(course(), "6+3");
+    done(drop_disk(disk_of(1, 2)));
+    course();
+    EXPECT_EQ(rows().profile(), (Profile{6, 3}));
+}
+
+TEST_F(DiskLayout, AWiderProfileIsSaidToWaitForADeadDisk) {
+    begin_with_objects({5, 4, 3});
+    kill(disk_of(3, 2));
+    done(set_profile("8+3"));
+    EXPECT_EQ(course(), "");
+    EXPECT_THAT(layout_hindrance(facts()), HasSubstr("stored as 6+3, not as the chosen 8+3"));
+}
+
 TEST_F(DiskLayout, TwoOfSixDieAndAreReplaced) {
     begin_with_objects({6});
     kill(disk_of(1));

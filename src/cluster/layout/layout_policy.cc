@@ -488,7 +488,14 @@ std::string LayoutPolicy::hindrance() const {
     if (is_awaiting()) return "no shards move until all nodes are back since the recovery";
     for (const DiskRole* disk : only(holders_, std::mem_fn(&DiskRole::awaits_rebuild))) {
         const std::string why = disks_.why_not_rebuilt(*disk, holders_);
-        if (!why.empty()) return disk->name + " is dead, and " + why;
+        if (why.empty()) continue;
+        std::string text = disk->name + " is dead, and " + why;
+        if (facts_.pinned && facts_.pinned->width() > facts_.table.width) {
+            text += fmt::format(". Until then, new objects are stored as {}, not as the chosen {}",
+                                placement::to_string(facts_.profile),
+                                placement::to_string(*facts_.pinned));
+        }
+        return text;
     }
     if (!too_small_.empty()) return too_small_.front()->name + " is too small; " + kTooSmall;
     if (!is_too_few()) return {};
