@@ -53,6 +53,23 @@ std::string disk_table(const std::vector<admin::DiskStatus>& disks) {
     return out;
 }
 
+// A start needs more than half of the disks, and a dead one counts until it is removed.
+std::string start_warning(const std::string& node, const std::vector<admin::DiskStatus>& disks,
+                          const admin::MirrorStatus& mirrors) {
+    if (mirrors.starts_without >= mirrors.survives) return {};
+    std::string out = fmt::format("If {} loses {}, its next start asks for one command", node,
+                                  base::count_text(mirrors.starts_without + 1, "more disk"));
+    std::vector<std::string> commands;
+    for (const admin::DiskStatus& disk : disks) {
+        if (disk.state == "rebuilt") commands.push_back("`hamster disk remove " + disk.disk + "`");
+    }
+    if (commands.empty()) return out + "\n";
+    if ((disks.size() - commands.size()) / 2 == disks.size() / 2)
+        commands = {"`hamster disk replace`"};
+    return out + fmt::format(", `hamster recover -lost-disks`.\nTo avoid that: {}\n",
+                             fmt::join(commands, ", "));
+}
+
 std::string mirror_lines(const admin::NodeDisks& node) {
     if (!node.up)
         return fmt::format("{} is down: its disks are shown as they were seen last\n", node.node);
@@ -66,10 +83,7 @@ std::string mirror_lines(const admin::NodeDisks& node) {
         joined_remarks({fmt::format("{} has its metadata on {}", node.node, fmt::join(names, ", ")),
                         mirrors.trouble}) +
         "\n";
-    if (mirrors.starts_without < mirrors.survives) {
-        out += fmt::format("If {} loses {}, its next start asks for one command\n", node.node,
-                           base::count_text(mirrors.starts_without + 1, "more disk"));
-    }
+    out += start_warning(node.node, node.disks, mirrors);
     if (!mirrors.fast_dir.empty()) {
         out +=
             joined_remarks({fmt::format("{} {} the fast directory {}", node.node,
@@ -136,12 +150,16 @@ std::string free_paths_text(const admin::FreePaths& found) {
 
 std::string disks_in_status_text(const admin::LeaderView& cluster) {
     std::vector<admin::DiskStatus> disks;
+    std::string below;
     for (const admin::MemberStatus& member : cluster.members) {
+        if (member.mirrors &&
+            std::ranges::count(member.disks, "rebuilt", &admin::DiskStatus::state) > 0)
+            below += start_warning(member.node, member.disks, *member.mirrors);
         if (member.has_several_disks())
             disks.insert(disks.end(), member.disks.begin(), member.disks.end());
     }
     if (disks.empty()) return {};
-    if (disks.size() <= kMostQuietDisksInStatus) return disk_table(disks);
+    if (disks.size() <= kMostQuietDisksInStatus) return disk_table(disks) + below;
     const std::size_t all = disks.size();
     const auto well = std::ranges::count(disks, "ok", &admin::DiskStatus::health);
     std::erase_if(disks, [](const admin::DiskStatus& disk) {
@@ -149,7 +167,7 @@ std::string disks_in_status_text(const admin::LeaderView& cluster) {
                !disk.full && disk.waits_for.empty();
     });
     return (disks.empty() ? "" : disk_table(disks)) +
-           fmt::format("{} of {} disks are ok; `hamster disk list` shows all\n", well, all);
+           fmt::format("{} of {} disks are ok; `hamster disk list` shows all\n", well, all) + below;
 }
 
 std::string down_disks_text(const admin::MemberStatus& member) {
@@ -158,6 +176,15 @@ std::string down_disks_text(const admin::MemberStatus& member) {
         if (disk.is_out() && member.has_several_disks()) names.push_back(disk.disk);
     }
     return fmt::format("{}", fmt::join(names, ", "));
+}
+
+std::vector<std::string> unread_disks(const std::vector<admin::DiskStatus>& disks) {
+    std::vector<std::string> names;
+    for (const admin::DiskStatus& disk : disks) {
+        const bool is_unread = disk.is_out() || disk.health == "opening";
+        if (is_unread && !disk.is_empty() && disks.size() > 1) names.push_back(disk.disk);
+    }
+    return names;
 }
 
 std::string added_disk_text(const admin::AddedDisk& added) {

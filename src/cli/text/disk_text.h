@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "admin/ops/cluster_status.h"
 #include "admin/ops/disks/disks.h"
@@ -16,6 +17,8 @@ std::string disks_in_status_text(const admin::LeaderView& cluster);
 
 // "n1/d2, n1/d3". Empty: no disk of this member is down, or it has only one.
 std::string down_disks_text(const admin::MemberStatus& member);
+// Those of a node's several disks that may hold shards, and that a scrub cannot read now.
+std::vector<std::string> unread_disks(const std::vector<admin::DiskStatus>& disks);
 // What is under way on a disk, and what that waits for. Empty: nothing.
 std::string disk_work_text(const admin::DiskStatus& disk);
 std::string added_disk_text(const admin::AddedDisk& added);

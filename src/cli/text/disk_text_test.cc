@@ -37,6 +37,25 @@ TEST(DiskText, OfManyDisksTheStatusShowsThoseInTrouble) {
               "59 of 60 disks are ok; `hamster disk list` shows all\n");
 }
 
+TEST(DiskText, TheStatusSaysThatARebuiltDiskCountsAtAStart) {
+    for (const int count : {3, 4}) {
+        admin::LeaderView view = machine_with(count);
+        view.members[0].mirrors.emplace().survives = 1;
+        view.members[0].disks[1].state = "rebuilt";
+        EXPECT_TRUE(disks_in_status_text(view).ends_with(
+            count == 4 ? "`hamster disk remove n1/d2`\n" : "`hamster disk replace`\n"));
+        view.members[0].mirrors->starts_without = 1;
+        EXPECT_FALSE(disks_in_status_text(view).contains("next start"));
+    }
+}
+
+TEST(DiskText, AScrubHasNotReadADiskThatOpens) {
+    std::vector<admin::DiskStatus> disks = machine_with(3).members[0].disks;
+    disks[0].health = disks[1].health = "opening";
+    disks[0].state = "drained";
+    EXPECT_EQ(unread_disks(disks), std::vector<std::string>{"n1/d2"});
+}
+
 TEST(DiskText, AMachineAloneSaysWhatItsDisksSurvive) {
     admin::LeaderView view = machine_with(12);
     view.durability.emplace().counts.emplace().disks = {{{}, {}, {1, 1024}, {2, 1024}}, 3};

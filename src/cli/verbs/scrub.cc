@@ -9,6 +9,7 @@
 #include "admin/ops/status.h"
 #include "cli/control_client.h"
 #include "cli/progress.h"
+#include "cli/text/disk_text.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -34,8 +35,8 @@ std::string outcome_text(const admin::NodeStatus& status) {
 }
 
 // Empty: all disks of the node that was asked are in use, or hold nothing. Its own alarms are newer
-// than what the leader says, and are there without a leader too.
-std::string unread_disks_in(const admin::Status& status) {
+// than what the leader says, and are there without a leader too. A disk that opens has no alarm.
+std::string unread_disks_in(const Args& args, const admin::Status& status) {
     std::set<std::string> names;
     const admin::Assessment assessment = status.assessment.value_or(admin::Assessment{});
     for (const admin::Alarm& alarm : assessment.alarms) {
@@ -49,6 +50,11 @@ std::string unread_disks_in(const admin::Status& status) {
                 if (disk.is_out() || disk.health == "opening") names.insert(disk.disk);
                 if (disk.is_empty()) names.erase(disk.disk);
             }
+        }
+    } else if (const auto own = ask(args, admin::list_disks)) {
+        for (const admin::NodeDisks& node : own->nodes) {
+            if (node.node != status.here.node) continue;
+            for (const std::string& name : unread_disks(node.disks)) names.insert(name);
         }
     }
     return fmt::format("{}", fmt::join(names, ", "));
@@ -68,8 +74,10 @@ int run_scrub(const Args& args, Terminal& terminal) {
             TRY_ASSIGN(const auto status, ask(args, admin::get_status));
             if (status.here.uptime_seconds < seen_uptime) return status.here;
             seen_uptime = status.here.uptime_seconds;
-            unread = unread_disks_in(status);
-            if (status.here.scrub_passes >= begun->scrub_passes) return status.here;
+            if (status.here.scrub_passes >= begun->scrub_passes) {
+                unread = unread_disks_in(args, status);
+                return status.here;
+            }
             const std::string& damage = status.here.contradictions.detail;
             if (damage.starts_with("the shard index is damaged")) return status.here;
             line.show(fmt::format("{} %", status.here.scrub_percent));
