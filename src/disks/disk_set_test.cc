@@ -219,6 +219,41 @@ TEST(DiskSet, TheFirstDiskIsRemovedAndAddedAgain) {
     EXPECT_EQ(scene.member(4).path, path_of(1));
 }
 
+// A simulated drive leads into no other mount. Here the root leads into /other, which hangs.
+struct WithHungMount : runtime::Drives {
+    explicit WithHungMount(SetScene* of) : scene(of) {}
+    Task<Result<std::shared_ptr<runtime::Drive>>> open(std::string path, bool create) override {
+        if (path == "/") co_return root;
+        co_return co_await scene->machine.drives().open(path, create);
+    }
+    std::vector<std::string> mount_points() override { return {"/other"}; }
+    Task<Result<void>> search() {
+        runtime::sim::Volume& other = scene->machine.volume("/other");
+        auto opened = co_await open("/other", false);
+        CO_TRY_ASSIGN(root, opened);
+        other.hang();
+        runtime::Clock& clock = scene->machine.world().clock;
+        const runtime::Time begun = clock.now();
+        (void)co_await locate_disks(this, scene->options);
+        took = clock.now() - begun;
+        co_return Result<void>{};
+    }
+    SetScene* scene;
+    std::shared_ptr<runtime::Drive> root;
+    runtime::Micros took{};
+};
+
+TEST(DiskSet, AnotherMountThatHangsIsWaitedForOnlyIfDisksAreMissing) {
+    for (std::uint32_t i = 0; i < 6; ++i) {
+        UsedScene scene(1, 1 + i % 3);
+        const bool are_missing = i >= 3;
+        for (std::uint32_t n = 1; are_missing && n <= 2; ++n) scene.volume(n).die();
+        WithHungMount drives(&scene);
+        ASSERT_EQ(scene.run(drives.search()), "");
+        EXPECT_EQ(drives.took > 4s, are_missing) << i;
+    }
+}
+
 TEST(DiskSet, VolumesThatOverlapCountAsOneDevice) {
     SetScene scene(1, 5);
     std::uint32_t number = 0;

@@ -159,6 +159,31 @@ TEST(Mirrors, TheScrubComparesSecretsOnAllDisks) {
     }
 }
 
+TEST(Mirrors, AStartMendsTheSecretOfTheLastOne) {
+    for (const bool is_readable : {true, false}) {
+        UsedScene scene(1, 3);
+        scene.crash();
+        scene.volume(1).die();
+        if (is_readable) scene.volume(2).flip_bit("cluster.secret", 2);
+        if (!is_readable) scene.volume(2).make_unreadable("cluster.secret", 0);
+        EXPECT_EQ(scene.start(), "");
+        EXPECT_EQ(scene.volume(3).durable_content("cluster.secret"), "1");
+    }
+}
+
+TEST(Mirrors, ANewOneNeedsOnlyOneWholeCheckpoint) {
+    UsedScene scene(1, 3);
+    ASSERT_EQ(scene.run(scene.put("checkpoints", "1.checkpoint", base::with_sum("old"))), "");
+    ASSERT_TRUE(scene.volume(1).make_unreadable("checkpoints/1.checkpoint", 0));
+    scene.volume(2).die();
+    ASSERT_EQ(scene.run(scene.work()), "");
+    EXPECT_EQ(scene.mirrors(), "1");
+    ASSERT_EQ(scene.run(scene.put("checkpoints", "2.checkpoint", base::with_sum("new"))), "");
+    scene.sim.run_for(1min);
+    ASSERT_EQ(scene.run(scene.work()), "");
+    EXPECT_EQ(scene.mirrors(), "13");
+}
+
 TEST(Mirrors, PastSecretsThatCannotBeReadAreKeptOnAllDisks) {
     UsedScene scene(1, 3);
     const std::string past = "cluster.secret.past";

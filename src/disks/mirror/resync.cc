@@ -57,6 +57,38 @@ Seats holders_of(const Ledger& ledger, std::string_view path) {
 
 Seats two_of(SeatPtr a, SeatPtr b) { return {std::move(a), std::move(b)}; }
 
+// The other disks may be out of date: a copy counts only if it has the sum that the tally knows.
+Task<void> mend_identity(SeatPtr mirror, Seats disks, Tally tally, const bool* is_over) {
+    const auto tree = co_await list_tree(mirror, Reach::kAll);
+    if (!tree) co_return;
+    std::erase(disks, mirror);
+    disks.insert(disks.begin(), mirror);
+    for (const std::string& path : tree->files) {
+        if (!tally.sums.contains(sum_of(path)) || is_kept_for_people(path)) continue;
+        const SeatPtr best = co_await best_copy(disks, path, tally, CheckpointCheck());
+        if (best == mirror) continue;
+        const Copying what{best, mirror, path, is_over};
+        const auto copied = co_await replace_copy(what);
+        LOG_WARN(
+            "disks", "{}/{} is damaged: {}. Check the disk", mirror->drive->path(), path,
+            copied ? "it is restored from " + best->drive->path() : copied.error().error.context);
+    }
+}
+
+// The log is kept from the oldest checkpoint on, so each of them can make the store.
+Task<bool> is_spare_checkpoint(SeatPtr seat, std::string path, CheckpointCheck is_whole) {
+    if (!is_checkpoint(path) || !is_whole) co_return false;
+    const auto names = co_await seat->disk()->list("checkpoints");
+    if (!names) co_return false;
+    for (const std::string& name : *names) {
+        const std::string other = path_in("checkpoints", name);
+        if (other == path || !is_checkpoint(other)) continue;
+        const bool is_good = co_await is_whole(seat->disk(), other);
+        if (is_good) co_return true;
+    }
+    co_return false;
+}
+
 }  // namespace
 
 // Mirrors with the same tally differ only in what was not acknowledged, or in what one has lost.
@@ -121,6 +153,8 @@ Task<Blamed<>> Resync::level_once(bool is_thorough) {
         done = co_await write_tally(mirrors.front()->label.get(), tally);
         CO_TRY(blame(mirrors.front(), done));
     }
+    if (mirrors.size() == 1)
+        co_await mend_identity(mirrors.front(), ledger_->seats(), tally, &is_over_);
     auto levelled = co_await level_tree(mirrors, Reach::kAll, is_thorough);
     if (levelled) levelled = co_await level_tree(mirrors, Reach::kMirrors, is_thorough);
     CO_TRY(levelled);
@@ -231,6 +265,11 @@ Task<Blamed<std::uint64_t>> Resync::catch_up_file(Seats mirrors, SeatPtr seat, s
     const bool has_it = co_await copies_agree(two_of(what.from, seat), path, UINT64_MAX, &is_over_);
     if (!has_it) {
         auto copied = co_await replace_copy(what);
+        if (!copied && mirrors.size() == 1 && copied.error().seat == what.from &&
+            copied.error().error.code != Code::kNotFound) {
+            what.skips_bad_sectors = co_await is_spare_checkpoint(what.from, path, is_whole_);
+            if (what.skips_bad_sectors) copied = co_await replace_copy(what);
+        }
         CO_TRY(copied);
     }
     co_return co_await size_on(seat, path);

@@ -6,6 +6,7 @@
 #include <ranges>
 #include <utility>
 
+#include "base/log.h"
 #include "disks/mirror/label_file.h"
 #include "disks/mirror/reach.h"
 
@@ -17,6 +18,8 @@ using runtime::Task;
 namespace {
 
 constexpr std::size_t kMostPlaces = 256;  // mount points, and directories in each
+// For a mount that probably has nothing to do with this node.
+constexpr runtime::Micros kBriefLook = std::chrono::seconds(3);
 
 std::string_view format_line(std::string_view text, std::string_view start) {
     const std::size_t at = text.find(start);
@@ -57,18 +60,35 @@ Result<const Sight*> most_named(const std::vector<Sight>& sights) {
     return best;
 }
 
-// Too few of its disks are there, or it names so few that all of them may be old images.
-bool may_have_later_disks(const Survey& found) {
-    constexpr int kMostParity = 3;
-    if (!found.record || found.has_moved) return false;
+Numbers disks_among(const std::vector<Sight>& sights, const SetRecord& record) {
     Numbers there;
-    for (const Sight& sight : found.sights) {
-        if (const Entry* const entry = identify(sight, *found.record, {}))
-            there.insert(entry->number());
+    for (const Sight& sight : sights) {
+        if (const Entry* const entry = identify(sight, record, {})) there.insert(entry->number());
     }
-    const int count = found.record->disks_size();
-    return !suffices_to_start(*found.record, there) ||
-           (std::ssize(there) == count && count <= kMostParity);
+    return there;
+}
+
+// It names so few disks that all of them may be old images.
+bool may_have_later_disks(const SetRecord& record, const Numbers& there) {
+    constexpr int kMostParity = 3;
+    return std::ssize(there) == record.disks_size() && record.disks_size() <= kMostParity;
+}
+
+bool is_given_up(const runtime::Drive& drive, const std::string& place) {
+    const std::string why = drive.why_cut_off();
+    if (!why.empty())
+        LOG_WARN("disks", "{} is not searched for disks of this node: {}", place, why);
+    return !why.empty();
+}
+
+// Drives::open() would wait for much longer, so the first call goes through the root directory.
+Task<bool> answers_soon(runtime::Drives* drives, std::string place) {
+    if (!place.starts_with('/') || place == "/") co_return true;
+    const auto root = co_await drives->open("/", false);
+    if (!root) co_return true;
+    (*root)->guard(kBriefLook);
+    (void)co_await (*root)->disk().list(place.substr(1));
+    co_return !is_given_up(**root, place);
 }
 
 }  // namespace
@@ -207,14 +227,18 @@ Task<Survey> Search::follow(std::vector<Sight> named, SetRecord hint, Seats held
     }
 }
 
-Task<std::vector<SetRecord>> Search::hints_in(std::string place) {
+Task<std::vector<SetRecord>> Search::hints_in(std::string place, bool is_brief) {
     std::vector<SetRecord> hints;
-    const auto drive = co_await drives_->open(std::move(place), false);
+    if (is_brief) {
+        const bool answers = co_await answers_soon(drives_, place);
+        if (!answers) co_return hints;
+    }
+    const auto drive = co_await drives_->open(place, false);
     if (!drive) co_return hints;
-    (*drive)->guard(options_->hang_limit);
+    (*drive)->guard(is_brief ? kBriefLook : options_->hang_limit);
     runtime::Disk* const disk = &(*drive)->disk();
     auto dirs = co_await disk->list("");
-    if (!dirs) co_return hints;
+    if (is_given_up(**drive, place) || !dirs) co_return hints;
     dirs->resize(std::min(dirs->size(), kMostPlaces));
     dirs->insert(dirs->begin(), "");
     // Deeper, if it is laid out like the first disk.
@@ -226,6 +250,7 @@ Task<std::vector<SetRecord>> Search::hints_in(std::string place) {
     for (const std::string& dir : *dirs) {
         // Another user of the machine must not lead the node to a store of theirs.
         const auto inode = co_await disk->inode(path_in(dir, kLabelFile));
+        if (is_given_up(**drive, place)) break;
         if (!inode || inode->is_foreign) continue;
         const auto label = co_await read_label(disk, path_in(dir, kLabelFile));
         if (label && knows_a_named_path(label->record())) hints.push_back(label->record());
@@ -233,13 +258,14 @@ Task<std::vector<SetRecord>> Search::hints_in(std::string place) {
     co_return hints;
 }
 
-Task<std::map<std::string, SetRecord>> Search::hints_on_machine() {
+Task<std::map<std::string, SetRecord>> Search::hints_on_machine(bool is_brief) {
     std::vector<std::string> places = drives_->mount_points();
     places.resize(std::min(places.size(), kMostPlaces));
     places.push_back(folder_above(options_->paths.front()));
     std::vector<Task<std::vector<SetRecord>>> tasks;
     for (const std::string& place : places) {
-        if (!std::ranges::contains(options_->paths, place)) tasks.push_back(hints_in(place));
+        if (!std::ranges::contains(options_->paths, place))
+            tasks.push_back(hints_in(place, is_brief));
     }
     const auto lists = co_await runtime::when_all(std::move(tasks));
     std::map<std::string, SetRecord> hints;
@@ -251,11 +277,11 @@ Task<std::map<std::string, SetRecord>> Search::hints_on_machine() {
 
 // The named disk may be dead, unmounted, or an image from before the node had others.
 Task<Result<Survey>> Search::search_machine(std::vector<Sight> named) {
-    const auto hints = co_await hints_on_machine();
     Survey chosen;
     chosen.sights = named;
     const Sight& first = named.front();
     const bool has_node = std::ranges::contains(first.names, "hamster.format");
+    const auto hints = co_await hints_on_machine(has_node && !first.error);
     for (const auto& [id, hint] : hints) {
         Survey found = co_await follow(named, hint, Seats());
         if (!found.record || found.has_moved || (has_node && first.node != found.node)) continue;
@@ -282,8 +308,11 @@ Task<Result<Survey>> Search::survey(std::optional<SetRecord> known, Seats held) 
     if (best == nullptr || !best->label) co_return co_await search_machine(std::move(named));
     const SetRecord first = best->label->record();
     Survey found = co_await follow(std::move(named), first, Seats());
-    if (!may_have_later_disks(found)) co_return found;
-    auto hints = co_await hints_on_machine();
+    if (!found.record || found.has_moved) co_return found;
+    const Numbers there = disks_among(found.sights, *found.record);
+    const bool can_start = suffices_to_start(*found.record, there);
+    if (can_start && !may_have_later_disks(*found.record, there)) co_return found;
+    auto hints = co_await hints_on_machine(can_start);
     SetRecord hint = std::move(hints[first.set_id()]);
     if (!is_later(hint, found.record.value_or(first))) co_return found;
     co_return co_await follow(std::move(found.sights), std::move(hint), Seats());

@@ -56,9 +56,9 @@ class Search {
   private:
     [[nodiscard]] bool knows_a_named_path(const proto::SetRecord& record) const;
     runtime::Task<Survey> follow(std::vector<Sight> named, proto::SetRecord hint, Seats held);
-    runtime::Task<std::vector<proto::SetRecord>> hints_in(std::string place);
-    // The newest one of each set, by its id.
-    runtime::Task<std::map<std::string, proto::SetRecord>> hints_on_machine();
+    runtime::Task<std::vector<proto::SetRecord>> hints_in(std::string place, bool is_brief);
+    // The newest one of each set, by its id. `is_brief`: the node can start without any.
+    runtime::Task<std::map<std::string, proto::SetRecord>> hints_on_machine(bool is_brief);
     runtime::Task<Result<Survey>> search_machine(std::vector<Sight> named);
 
     runtime::Drives* drives_;
