@@ -40,20 +40,21 @@ proto::Disk row_of(const disks::Member& member) {
 // Equal partitions of one device look the same. They then count for less than they hold.
 bool share_file_system(const disks::Member& a, const disks::Member& b) {
     if (a.number == b.number) return true;
-    return a.shares_with != 0 && a.shares_with == b.shares_with &&
+    return a.shares_with != 0 && a.shares_with == b.shares_with && a.device.key == b.device.key &&
            size_of_member(a) == size_of_member(b);
 }
 
 std::vector<proto::Disk> rows_of(std::span<const disks::Member> members, const Options& options) {
     std::vector<proto::Disk> rows;
     rows.reserve(members.size());
-    std::vector<std::pair<std::uint32_t, std::uint64_t>> systems;  // as share_file_system() has it
+    // As share_file_system() has it.
+    std::vector<std::pair<std::string_view, std::uint64_t>> systems;
     systems.reserve(members.size());
     for (const disks::Member& member : members)
-        systems.emplace_back(member.shares_with, size_of_member(member));
+        systems.emplace_back(member.device.key, size_of_member(member));
     for (const disks::Member& member : members) {
         const auto& own = systems[rows.size()];
-        const auto sharing = own.first == 0 ? 1 : std::ranges::count(systems, own);
+        const auto sharing = member.shares_with == 0 ? 1 : std::ranges::count(systems, own);
         const std::uint64_t bytes = own.second / static_cast<std::uint64_t>(sharing);
         rows.push_back(row_of(member));
         rows.back().set_capacity_bytes(options.fit_to_disk ? shard_capacity_of(bytes) : bytes);

@@ -41,6 +41,17 @@ TEST(DiskRules, NoShardsMoveBecauseANeighbourOnTheDeviceIsOut) {
         500U);
 }
 
+TEST(DiskRules, VolumesThatOverlapHaveTheirOwnRoom) {
+    disks::Member a;
+    a.number = a.shares_with = 1;
+    a.device.key = "sda+sdb";
+    disks::Member b = a;
+    b.number = 2;
+    EXPECT_TRUE(share_file_system(a, b));
+    b.device.key = "sdb+sdc";
+    EXPECT_FALSE(share_file_system(a, b));
+}
+
 TEST(DiskRules, ADiskIsGivenUpLateAndNotWithItsController) {
     using std::chrono::minutes;
     EXPECT_EQ(rebuild_waits_for({minutes(10), 2, 2}, minutes(10)), "");
