@@ -101,6 +101,7 @@ def test_a_dead_disk_is_replaced(tmp_path: Path, mount: Mount, open_console: Ope
 
         console.link("Replace disk").click()
         expect(console.dialog).to_contain_text(f"take it out: {node.paths[2]}, /dev/loop")
+        expect(console.dialog).to_contain_text(f"chown --reference {node.paths[0]}/hamster.format")
         new = mount(5)
         console.dialog.get_by_role("radio", name=new, exact=True).check()
         console.look("disks-replace")

@@ -1,6 +1,7 @@
 """One node on several disks, as its operator meets it. Most disks here are directories."""
 
 import contextlib
+import json
 import os
 import shutil
 import socket
@@ -134,6 +135,16 @@ def test_the_first_disk_goes_under_load_and_is_replaced(tmp_path: Path) -> None:
         node.kill()
         shutil.rmtree(node.paths[1])
         check(node.start())
+
+
+def test_a_disk_that_was_just_replaced_is_added_again(tmp_path: Path) -> None:
+    with node_on(tmp_path, 4) as node:
+        fill(node.found())
+        do(node, "disk", "replace", "d4", str(tmp_path / "new"))
+        assert "n1/d6" in do(node, "disk", "add", node.paths[3])
+        check(node)
+        member = json.loads(node.verb("status", "-json").stdout)["cluster"]["members"][0]
+        assert member["capacity_bytes"] == sum(disk["capacity_bytes"] for disk in member["disks"])
 
 
 def test_a_lone_node_grows_and_leaves_its_first_disk(tmp_path: Path) -> None:

@@ -5,7 +5,7 @@ import shutil
 import subprocess
 
 import pytest
-from hamster_process import BINARY, environment
+from hamster_process import BINARY, DiskNode, environment
 from ports import free_port
 
 from cluster import Node, hamster, wait_for
@@ -147,6 +147,27 @@ def test_root_does_not_break_the_directory_of_another_user(node, tmp_path):
     assert f"chown -R {SERVICE}:{SERVICE} {node.data_dir}" in run.stderr
     assert f"on the host, run `chown -R {SERVICE}:{SERVICE}`" in run.stderr
     assert everything_in(node.data_dir) == before
+
+
+@as_root
+def test_disks_that_belong_to_root_are_explained(tmp_path):
+    for folder in (tmp_path, *list(tmp_path.parents)[:-2]):
+        folder.chmod(folder.stat().st_mode | 0o011)
+    binary = shutil.copy(BINARY, tmp_path)
+    paths = [str(tmp_path / name) for name in "abc"]
+    for path in paths:
+        os.mkdir(path, 0o755)
+    with DiskNode(tmp_path, "n1", paths[:2]) as node:
+        flags = [*node.flags, "-s3", f"127.0.0.1:{node.port}", "-listen", node.listen]
+        flags += ["-init", "-admin", "none", "-data-dir", node.data_dir]
+        become = ["setpriv", f"--reuid={SERVICE}", f"--regid={SERVICE}", "--clear-groups"]
+        node.spawn([*become, binary, "serve", *flags])
+        assert node.wait_end() == 1 and "Is its disk mounted?" in node.log()
+        for path in node.paths:
+            os.chown(path, SERVICE, SERVICE)
+        node.spawn([*become, binary, "serve", *flags])
+        node.wait_ready()
+        assert f"may not write to {paths[2]}" in node.verb("disk", "add", paths[2]).stderr
 
 
 @as_root

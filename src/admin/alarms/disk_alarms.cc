@@ -15,8 +15,10 @@ std::string disk_down_text(const DiskStatus& disk) {
                                   : disk.health == "missing" ? "is missing"
                                                              : "has failed";
     const std::string fate = fate_text(disk);
+    // The reason would ask for the replacement that is under way.
+    const bool is_dealt_with = disk.health == "missing" && !disk.replaced_by.empty();
     return fmt::format("disk {} {}{}{}", whereabouts_text(disk), what,
-                       disk.reason.empty() ? "" : ": " + disk.reason,
+                       disk.reason.empty() || is_dealt_with ? "" : ": " + disk.reason,
                        fate.empty() ? "" : "; " + fate);
 }
 

@@ -137,6 +137,9 @@ MemberStatus member_status(const proto::ClusterStatus::Member& member, const std
                      .seconds_since_join = (now_ms - std::min(now_ms, node.joined_ms())) / 1000};
     add_health(member.health(), now_ms, &out);
     out.disks = disk_statuses(member);
+    // The node's own figure is that of the disks with which it began.
+    if (!node.disks().empty()) out.capacity_bytes = 0;
+    for (const proto::Disk& disk : node.disks()) out.capacity_bytes += disk.capacity_bytes();
     if (out.is_down()) out.mirrors.reset();
     // A replaced member is named only until it has left the cluster.
     const auto replaced = base::NodeId::from_bytes(node.replaces());

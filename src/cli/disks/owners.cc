@@ -1,6 +1,9 @@
 #include "cli/disks/owners.h"
 
+#include <fmt/format.h>
+
 #include <atomic>
+#include <filesystem>
 #include <memory>
 #include <utility>
 
@@ -38,6 +41,15 @@ Task<Result<void>> check_on_own_thread(runtime::real::Loops* loops, std::string 
     co_return check->is_done ? check->verdict : Result<void>{};
 }
 
+// A mount point without its disk is empty, and belongs to root.
+Result<void> check_mount_point(const std::string& path) {
+    auto owned = check_ownership(path);
+    std::error_code ignored;
+    if (owned || !std::filesystem::is_empty(path, ignored)) return owned;
+    return fail(owned.error().code, fmt::format("{} is empty. Is its disk mounted? If it is: {}",
+                                                path, owned.error().context));
+}
+
 }  // namespace
 
 Task<Result<std::vector<std::string>>> check_owners(runtime::real::Loops* loops,
@@ -47,7 +59,7 @@ Task<Result<std::vector<std::string>>> check_owners(runtime::real::Loops* loops,
     if (found.empty()) {
         if (!options.fast_dir.empty()) options.paths.push_back(options.fast_dir);
         for (const std::string& path : options.paths) {
-            CO_TRY(check_ownership(path));
+            CO_TRY(options.paths.size() > 1 ? check_mount_point(path) : check_ownership(path));
         }
         co_return found;
     }

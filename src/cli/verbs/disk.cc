@@ -30,10 +30,10 @@ std::string path_for_node(const Args& args, const std::string& typed) {
     return std::filesystem::absolute(typed, ignored).lexically_normal().string();
 }
 
-// Only with its dot is "./n1/d3" a path.
+// "n1/d3" is a name; "./n1/d3" and "n1/d3/" are paths.
 std::string disk_in(const Args& args) {
     const std::string typed = args.operands().empty() ? "" : args.operands()[0];
-    return typed.starts_with('.') ? path_for_node(args, typed) : typed;
+    return typed.starts_with('.') || typed.ends_with('/') ? path_for_node(args, typed) : typed;
 }
 
 // Null: it is not listed.

@@ -95,6 +95,12 @@ void SetParts::note_absence(const Entry& entry, const std::vector<Sight>& sights
 
 Task<Result<void>> lock_drive(std::shared_ptr<runtime::Drive> drive) {
     const auto file = co_await drive->disk().open("lock", runtime::Disk::Mode::kCreate);
+    if (!file && file.error().context.ends_with("Permission denied")) {
+        co_return fail(
+            Code::kDenied,
+            fmt::format("the node's user may not write to {}. Give it to that user with `chown -R`",
+                        drive->path()));
+    }
     CO_TRY(file);
     auto locked = drive->disk().lock("lock");
     if (locked || locked.error().code != Code::kConflict) co_return locked;

@@ -115,6 +115,8 @@ const Entry* identify(const Sight& sight, const SetRecord& record, base::NodeId 
 }
 
 std::string why_no_disk(const Sight& sight, const SetRecord& record) {
+    if (sight.error && sight.error->context.ends_with("Permission denied"))
+        return sight.error->context + ". Give it to the node's user with `chown -R`";
     if (sight.error) return sight.error->context;
     if (sight.content().empty()) {
         return "it is empty. Is its disk mounted? A new disk needs `hamster disk add` or `hamster "

@@ -165,6 +165,15 @@ Task<Result<proto::Disk>> NodeDisks::add(NewDisk disk) {
             fmt::format("a node has {} disks at most: replace one, or start another node",
                         meta::kMaxDisks));
     }
+    // Until keep_rows() has let go of a removed disk, the set would take it back as what it was.
+    const auto is_removed = [&self](const auto& bay) {
+        return was_removed(*self, row_of(bay.second->member));
+    };
+    const runtime::Time late = control_->clock.now() + std::chrono::seconds(5);
+    while (!self->disks().empty() && std::ranges::any_of(bays_->all(), is_removed) &&
+           !set_->must_reopen() && control_->clock.now() < late) {
+        co_await control_->clock.sleep(std::chrono::milliseconds(20));
+    }
     disks::NewDisk wanted;
     wanted.path = std::move(disk.path);
     wanted.replaces = disk.replaces.value_or(base::DiskId{});

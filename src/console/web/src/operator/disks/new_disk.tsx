@@ -64,12 +64,15 @@ function suggestedPath({ member, old }: NewDiskProps): string {
 function Preparation(props: NewDiskProps) {
   const { member, old } = props;
   const path = suggestedPath(props);
+  // The node may run as any user, and owns this file.
+  const home = dataDirOf(member);
+  const owner = home ? ["--reference", `${home}/hamster.format`] : ["hamster:"];
   const commands = [
     ["lsblk", "-o", "NAME,SIZE,SERIAL,MOUNTPOINT"],
     ["mkfs.ext4", "-m", "0", "/dev/NEW"],
     ["mkdir", "-p", path],
     ["mount", "/dev/NEW", path],
-    ["chown", "hamster:", path],
+    ["chown", ...owner, path],
   ];
   return (
     <ol class="operator-steps">
