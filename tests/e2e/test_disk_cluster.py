@@ -29,7 +29,10 @@ def test_three_hosts_lose_a_disk_and_then_a_host(tmp_path: Path) -> None:
         fill(n2)
 
         empty(n2.paths[2])
-        wait_for("it is missed", lambda: "n2/d3 is out of use" in n1.verb("can-stop", "-host", "n3").stdout)
+        wait_for(
+            "it is missed",
+            lambda: "n2/d3 is out of use" in n1.verb("can-stop", "-host", "n3").stdout,
+        )
         do(n3, "disk", "drain", "n2/d3")
         wait_until_it_can_stop(n1, "n3")
         do(n3, "disk", "remove", "n2/d3")

@@ -1,11 +1,13 @@
 """Data directories that an earlier release wrote open whole, also those that a header in Latin-1 had
 stopped: its release could not start on them again."""
 import os
+import shutil
 import sys
 import tarfile
 
 import pytest
 from cluster import Cluster, Node, wait_for
+from hamster_process import DiskNode
 from import_command import importing, job_of, s3_of
 from ports import fixed_ports
 
@@ -154,3 +156,16 @@ def test_what_was_imported_at_level_12_is_mirrored_if_its_source_is_known(tmp_pa
 @pytest.mark.parametrize("archive", ARCHIVES)
 def test_it_opens_whole(archive, tmp_path, own_ports):
     open_whole(archive, tmp_path)
+
+
+@pytest.mark.parametrize("lost", [None, "d1"])
+@pytest.mark.parametrize("archive", sorted(os.listdir(os.path.join(RELEASED, "disks"))))
+def test_the_disks_of_a_node_open_whole(archive, lost, tmp_path):
+    with Sparse.open(os.path.join(RELEASED, "disks", archive)) as packed:
+        packed.extractall(tmp_path)
+    with DiskNode(tmp_path, "n1", sorted(map(str, tmp_path.iterdir()))) as node:
+        if lost:
+            shutil.rmtree(tmp_path / lost)
+        node.start("-listen", node.listen)
+        contents.check(node.client(60))
+        contents.check_records(node.client(60))

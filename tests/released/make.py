@@ -1,9 +1,11 @@
 """Makes the archives that tests/e2e/test_released_data.py opens: data directories of a lone node and of
-three, written by the binary of a release, and stopped by a header in Latin-1 at the end.
+three, written by the binary of a release, and stopped by a header in Latin-1 at the end; and the four disks
+of one node.
 
 usage: HAMSTER=path/to/the/hamster/of/that/release python3 tests/released/make.py COMMIT
 """
 import os
+import pathlib
 import shutil
 import subprocess
 import sys
@@ -18,6 +20,7 @@ import key_contents  # noqa: E402
 import site_contents  # noqa: E402
 import transfer_contents  # noqa: E402
 from cluster import Cluster, Node  # noqa: E402
+from hamster_process import DiskNode  # noqa: E402
 
 # Of the members: they are in the metadata, so the test uses them again.
 LISTEN_PORTS = [11946, 11956, 11966]
@@ -41,7 +44,7 @@ class FixedCluster(Cluster):
 def pack(home: str, names: list[str], archive: str) -> None:
     """Log files and segments are mostly holes."""
     for name in names:
-        os.remove(os.path.join(home, name, "admin.sock"))
+        pathlib.Path(home, name, "admin.sock").unlink(missing_ok=True)
         os.remove(os.path.join(home, name, "disk.birth"))  # else it would unpack as a copy
     tar = ["tar", "-C", home, "--sparse", "--hole-detection=raw", "--owner=0", "--group=0", "-cf", "-"]
     with open(archive, "wb") as out:
@@ -82,11 +85,21 @@ def make(size: int, archive: str) -> None:
         shutil.rmtree(home)
 
 
+def make_disks(archive: str) -> None:
+    names = ["d1", "d2", "d3", "d4"]
+    with tempfile.TemporaryDirectory(prefix="hamster-released-") as home:
+        with DiskNode(home, "n1", [os.path.join(home, name) for name in names]) as node:
+            contents.fill(node.found().client(60))
+            contents.fill_records(node.client(60))
+        pack(home, names, archive)
+
+
 def main() -> None:
     if len(sys.argv) != 2:
         sys.exit(__doc__)
     make(1, os.path.join(HERE, f"{sys.argv[1]}-one.tar.xz"))
     make(3, os.path.join(HERE, f"{sys.argv[1]}-three.tar.xz"))
+    make_disks(os.path.join(HERE, "disks", f"{sys.argv[1]}.tar.xz"))
 
 
 main()

@@ -79,7 +79,9 @@ std::vector<LyingSlice> slices_among(const Files& files) {
 std::vector<LyingSlice> slices_on(const runtime::sim::Machine& machine) {
     return slices_among(machine);
 }
-std::vector<LyingSlice> slices_on(const runtime::sim::Volume& volume) { return slices_among(volume); }
+std::vector<LyingSlice> slices_on(const runtime::sim::Volume& volume) {
+    return slices_among(volume);
+}
 
 std::string metadata_file(const runtime::sim::Machine& machine) {
     const auto current = machine.durable_content("meta/current");
