@@ -176,8 +176,8 @@ void BodyWrite::drop(std::size_t slot, Error error) {
     Lane& lane = lanes_[slot];
     if (!lane.is_live()) return;
     context_->dropped_holders->add();
-    LOG_WARN("objects", "blob {} goes on without slot {} on disk {}: {}", target_.blob.hex(), slot,
-             target_.disks[slot].hex(), error.context);
+    LOG_WARN("objects", "blob {} goes on without slot {} on {}: {}", target_.blob.hex(), slot,
+             context_->client->describe(target_.disks[slot]), error.context);
     context_->health->note_failure(target_.disks[slot], error.code);
     lane.failed = std::move(error);
     if (lane.is_dropped) *lane.is_dropped = true;
