@@ -124,7 +124,7 @@ def check_health(scene):
     scene.until_panel_shows("Waiting events", 0)
     scene.until_panel_shows("Lag of replication", 0)
     scene.until_panel_shows("Data by the node failures that it survives", 0, 0, size, 0)
-    scene.until_panel_shows("More failures that all readable objects survive", 1, 0, 0)
+    scene.until_panel_shows("More failures that all readable objects survive", 1, 1, 0, 0)
     for node in scene.nodes:
         metrics = fetch(f"http://127.0.0.1:{node.admin_port}/metrics")
         assert promtool("check", "metrics", given=metrics) == ""
@@ -142,7 +142,7 @@ def check_dead_node(scene, node):
     scene.until(scene.prometheus.alerts, [("firing", f"hamster: node_down {node.name}")])
     scene.until_panel_shows("State", 1)
     scene.until_panel_shows("Nodes", 2, 1)
-    scene.until_panel_shows("More failures that all readable objects survive", 0, 0, 0)
+    scene.until_panel_shows("More failures that all readable objects survive", 0, 0, 0, 0)
     scene.until(scene.panels_without_data, set())
     # The leader can need longer to raise node_down than the shortened rules wait. Until then
     # nothing hides the other signs of this fault.

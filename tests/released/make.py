@@ -91,6 +91,8 @@ def make_disks(archive: str) -> None:
         with DiskNode(home, "n1", [os.path.join(home, name) for name in names]) as node:
             contents.fill(node.found().client(60))
             contents.fill_records(node.client(60))
+            headers = {"content-disposition": contents.LATIN1}
+            node.client(60).request("PUT", f"/{contents.BUCKET}/latin1", headers=headers, body=b"x")
         pack(home, names, archive)
 
 
