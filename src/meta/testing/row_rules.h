@@ -68,17 +68,7 @@ class RowRules {
                 buckets_.insert(row);
                 return;
             case Table::kBucketSetting:
-                if (has_acls(parse<proto::BucketSetting>(value, "setting"))) {
-                    have_acls_.insert(row.substr(0, 16));
-                }
-                set_up_.insert(row.substr(0, row.size() - sizeof(std::uint32_t)));
-                if (row.back() == proto::BucketSetting::kLifecycle)
-                    expire_.insert(row.substr(0, 16));
-                if (row.back() == proto::BucketSetting::kAuditReads)
-                    record_reads_.insert(row.substr(0, 16));
-                if (row.back() == proto::BucketSetting::kPolicy)
-                    have_policies_.insert(row.substr(0, 16));
-                return;
+                return take_setting(row, value);
             case Table::kVersion:
                 return take_version(row, parse<proto::Version>(value, "version"));
             case Table::kCurrent:
@@ -146,6 +136,16 @@ class RowRules {
             default:
                 return;
         }
+    }
+    void take_setting(const std::string& row, const std::string& value) {
+        if (has_acls(parse<proto::BucketSetting>(value, "setting"))) {
+            have_acls_.insert(row.substr(0, 16));
+        }
+        set_up_.insert(row.substr(0, row.size() - sizeof(std::uint32_t)));
+        if (row.back() == proto::BucketSetting::kLifecycle) expire_.insert(row.substr(0, 16));
+        if (row.back() == proto::BucketSetting::kAuditReads)
+            record_reads_.insert(row.substr(0, 16));
+        if (row.back() == proto::BucketSetting::kPolicy) have_policies_.insert(row.substr(0, 16));
     }
     void take_sign_in(const std::string& row, const proto::SignIn& sign_in) {
         if (sign_in.sealed_secret().empty()) return;

@@ -66,14 +66,15 @@ std::string pursue_listed(Rack& rack, Bay& bay, const admin::DiskStatus& disk) {
     } else if (bay.wish == Wish::kDrain || bay.wish == Wish::kBeRebuilt) {
         // Also too early: that must be refused.
         if (disk.is_empty() || rack.chance(10)) {
-            (void)rack.ask(asked, "POST /v1/disks/remove", naming(bay));
+            [[maybe_unused]] const auto said =
+                rack.ask(asked, "POST /v1/disks/remove", naming(bay));
         }
     } else if (bay.wish == Wish::kStay && disk.state.starts_with("drain")) {
         if (rack.ask(asked, "POST /v1/disks/undrain", naming(bay)))
             rack.report.reached("undrained");
     }
     if (bay.ailment == Ailment::kNone && disk.health == "degraded") {
-        (void)rack.ask(*bay.host, "POST /v1/disk/accept", naming(bay));
+        [[maybe_unused]] const auto said = rack.ask(*bay.host, "POST /v1/disk/accept", naming(bay));
     }
     const bool is_well = disk.state == "active" && disk.health == "ok" && !disk.full;
     if (bay.wish == Wish::kStay && is_well) return {};
