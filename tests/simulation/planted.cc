@@ -19,7 +19,7 @@ base::Bug simulation::what_is_planted() { return planted_bug; }
 std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
     using base::Bug;
     constexpr std::array<std::pair<Bug, std::uint64_t>, 11> kAlone{{
-        {Bug::kWalRetrySync, 484},
+        {Bug::kWalRetrySync, 92},
         {Bug::kWalTruncateOnDamage, 2635},
         {Bug::kWalStaleRecord, 17},
         {Bug::kShardNoAddress, 546},
@@ -50,8 +50,8 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kReaderJoinsLate, 20},    {Bug::kEventLostAtNewLeader, 25},
         {Bug::kLastShardRemoved, 10},   {Bug::kStopIgnoresLinks, 69},
         {Bug::kWellIgnoresLinks, 69},   {Bug::kDownCounted, 111},
-        {Bug::kChangeUnsent, 41},       {Bug::kLocksUncompared, 118},
-        {Bug::kCoverUnseen, 2},         {Bug::kUnlockFollows, 18},
+        {Bug::kChangeUnsent, 41},       {Bug::kLocksUncompared, 79},
+        {Bug::kCoverUnseen, 2},         {Bug::kUnlockFollows, 15},
         {Bug::kStaleMirror, 3},
     }};
     const auto seed_in = [bug](const auto& seeds) {

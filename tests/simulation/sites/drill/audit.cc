@@ -159,7 +159,11 @@ Task<void> judge_restore(Drill* drill) {
     co_await look(drill);
     const Expiry& rule = drill->plan->expiries[0];
     for (const std::string& key : stage->plan.keys) {
-        const Seen* const then = drill->at_moment.current(key);
+        const Seen* then = drill->at_moment.current(key);
+        // Each site expires by itself, and a promoted one goes back to what it had.
+        if (then == nullptr && may_end(rule, key) && drill->first == drill->second_at_moment) {
+            then = drill->of_second_at_moment.current(key);
+        }
         const Seen* const now = drill->of_first.current(key);
         const bool is_same =
             now == nullptr

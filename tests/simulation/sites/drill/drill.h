@@ -44,6 +44,8 @@ struct Drill {
     // For a restore: both sites were equal then.
     std::string moment;
     Picture at_moment;
+    const Site* second_at_moment = nullptr;
+    Picture of_second_at_moment = {};
 };
 
 // The answer of an admin operation. A refusal has only the defaults.

@@ -113,6 +113,8 @@ Task<void> begin_afresh(Drill* drill) {
     const auto offset_ms = static_cast<std::uint64_t>(*first->nodes[0]->clock_offset_ms());
     drill->moment = base::iso8601(stage->sim.harness().clock.unix_ms() + offset_ms);
     drill->at_moment = drill->of_first;
+    drill->second_at_moment = drill->second();
+    drill->of_second_at_moment = drill->of_second;
     co_await stage->rest(50, 50);
 }
 
