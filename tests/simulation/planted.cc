@@ -32,13 +32,13 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kScanTrusted, 124},
     }};
     constexpr std::array<std::pair<Bug, std::uint64_t>, 41> kClusters{{
-        {Bug::kRaftVoteLost, 1119},     {Bug::kRaftAckBeforeSync, 3},
-        {Bug::kRaftStaleReads, 525},    {Bug::kRaftKeepConflict, 82},
-        {Bug::kRaftVoteForShorter, 31}, {Bug::kPreconditionTooEarly, 31},
+        {Bug::kRaftVoteLost, 135},      {Bug::kRaftAckBeforeSync, 3},
+        {Bug::kRaftStaleReads, 229},    {Bug::kRaftKeepConflict, 82},
+        {Bug::kRaftVoteForShorter, 42}, {Bug::kPreconditionTooEarly, 31},
         {Bug::kShardAckBeforeSync, 7},  {Bug::kAckBelowFloor, 7},
         {Bug::kLayoutFenceIgnored, 18}, {Bug::kSettleUnfetched, 6},
         {Bug::kParityWrong, 4},         {Bug::kRepairUnverified, 25},
-        {Bug::kReadWrongSlot, 100},     {Bug::kReplaceBeforeSync, 7},
+        {Bug::kReadWrongSlot, 18},      {Bug::kReplaceBeforeSync, 6},
         {Bug::kLevelTooEarly, 12},      {Bug::kNullMixUp, 56},
         {Bug::kBypassCompliance, 276},  {Bug::kExpireLocked, 148},
         {Bug::kStragglerLost, 33},      {Bug::kBodyKeyReused, 56},
