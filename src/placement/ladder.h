@@ -15,7 +15,8 @@ namespace hamster::placement {
 // Whether two of the disks that may hold belong to one node.
 bool has_node_with_several(std::span<const Node> disks);
 
-// At least one disk may hold. While each node has one disk, it is profile_for() their number.
+// At least one disk may hold. While each node has one disk, it is profile_for() their number,
+// unless `current` is a profile for several disks that still fits and is better.
 // `current` stays as long as it fits and no other survives more, or is wider and holds more. A
 // profile in which the `stored_bytes` of objects find no room is chosen only if they find none in
 // any.

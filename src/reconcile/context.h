@@ -97,7 +97,7 @@ struct DiskContext : ReconcileContext {
     [[nodiscard]] bool is_here(const base::DiskId& id) const {
         return disk->id.is_zero() || (id.is_zero() ? node->disks.first() : id) == disk->id;
     }
-    // Work for all disks of the node passes this one by for now.
+    // While this is true, work for all disks of the node skips this one.
     [[nodiscard]] bool holds_up_others() const { return has_several_disks() && disk->hangs(); }
     // Whether the metadata counts on a shard that lies here. Else it is left over: from a write
     // that never ended, of a deleted blob, or it has moved. Nobody reads or repairs it, and the
