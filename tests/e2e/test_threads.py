@@ -1,9 +1,10 @@
-"""Three nodes that were built with ThreadSanitizer do many things at once, and it reports nothing.
+"""Nodes that were built with ThreadSanitizer do many things at once, and it reports nothing.
 
 $HAMSTER must name such a binary. A node has one I/O loop for each core of the machine.
 """
 
 import collections
+import contextlib
 import http.client
 import os
 import re
@@ -19,9 +20,10 @@ import pytest
 from bodies import MIB, content
 from console_client import Console
 from every_kind import ask
-from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY
+from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, DiskNode
 from stand_ins import certificate
 from steady_load import PatientClient, SteadyClient
+from test_disks import empty
 from test_encryption import own_key
 
 from cluster import Cluster, Node, wait_for
@@ -163,6 +165,26 @@ class Load:
         wait_for(lambda: f"more than {before}: {self.progress()}", has_gone_on, LIMIT_S)
 
 
+@contextlib.contextmanager
+def under_load(nodes: list[Node]) -> Iterator[Load]:
+    ask(PatientClient(nodes, 0), "PUT", "/load")
+    load = Load(nodes)
+    for thread in load.threads:
+        thread.start()
+    try:
+        load.go_on()
+        yield load
+        load.go_on()
+    finally:
+        for thread in load.threads:
+            thread.stopping.set()
+    for thread in load.threads:
+        thread.finish()
+    assert all(
+        load.answered[kind] for kind in ("verb", "console", "/metrics", "/readyz", "/healthz")
+    )
+
+
 def is_within_rocksdb(report: str) -> bool:
     """Both threads are RocksDB's own, and neither was in our code. Such stacks may have only frames
     of the standard library, so no line of tsan.supp could tell them from ours."""
@@ -178,7 +200,7 @@ def is_within_rocksdb(report: str) -> bool:
 
 
 @pytest.fixture
-def cluster(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Cluster]:
+def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
     """Whatever the test says: a report in a log of a node fails it."""
     helps = {"TSAN_OPTIONS": "help=1"}
     run = subprocess.run([BINARY, "version"], env=helps, capture_output=True, text=True, check=True)
@@ -186,19 +208,23 @@ def cluster(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Cluster
     assert (os.cpu_count() or 1) > 1, "with one core a node has one I/O loop"
     options = f"suppressions={SUPPRESSIONS} second_deadlock_stack=1 atexit_sleep_ms=0 exitcode=0"
     monkeypatch.setenv("TSAN_OPTIONS", options)
-    try:
-        with SecureCluster(tmp_path) as made:
-            yield made
-    finally:
-        logs = {log.name: log.read_text(errors="replace") for log in tmp_path.glob("*.log")}
-        reports = [
-            f"{name}: {report}"
-            for name, text in logs.items()
-            for report in REPORT.findall(text)
-            if not is_within_rocksdb(report)
-        ]
-        if reports:
-            pytest.fail("\n\n".join(reports), pytrace=False)
+    yield tmp_path
+    logs = {log.name: log.read_text(errors="replace") for log in tmp_path.glob("*.log")}
+    assert logs
+    reports = [
+        f"{name}: {report}"
+        for name, text in logs.items()
+        for report in REPORT.findall(text)
+        if not is_within_rocksdb(report)
+    ]
+    if reports:
+        pytest.fail("\n\n".join(reports), pytrace=False)
+
+
+@pytest.fixture
+def cluster(home: Path) -> Iterator[Cluster]:
+    with SecureCluster(home) as made:
+        yield made
 
 
 def succeed(node: Node, *words: str) -> None:
@@ -210,12 +236,7 @@ def test_no_thread_races_with_another(cluster: Cluster) -> None:
     cluster.wait_profile("2+1", LIMIT_S)
     first = cluster.nodes[0]
     succeed(first, "encrypt")
-    ask(PatientClient(cluster.nodes, 0), "PUT", "/load")
-    load = Load(cluster.nodes)
-    for thread in load.threads:
-        thread.start()
-    try:
-        load.go_on()
+    with under_load(cluster.nodes) as load:
         succeed(first, "user", "create", "ann")
         succeed(first, "scrub")
         for node in cluster.nodes:
@@ -229,15 +250,6 @@ def test_no_thread_races_with_another(cluster: Cluster) -> None:
 
         succeed(leader, "rotate-key")
         assert own_key(leader)["version"] == 2
-        load.go_on()
-    finally:
-        for thread in load.threads:
-            thread.stopping.set()
-    for thread in load.threads:
-        thread.finish()
-    assert all(
-        load.answered[kind] for kind in ("verb", "console", "/metrics", "/readyz", "/healthz")
-    )
 
     cluster.wait_redundant(LIMIT_S)
     for client in load.clients:
@@ -245,4 +257,25 @@ def test_no_thread_races_with_another(cluster: Cluster) -> None:
     head = ask(leader.client(LIMIT_S), "HEAD", "/load/copy")[0]
     assert head["x-amz-server-side-encryption"] == "AES256"
     for node in cluster.nodes:
+        assert node.stop() == 0
+
+
+def test_no_thread_races_while_disks_come_and_go(home: Path) -> None:
+    with DiskNode(home, "n1", [str(home / f"disk{n}") for n in range(1, 5)]) as node:
+        node.init(*node.flags).start("-rebuild-after", "2s", wait=False)
+        node.wait_ready(LIMIT_S)
+        with under_load([node]) as load:
+            succeed(node, "disk", "add", str(home / "disk5"))
+            load.go_on()
+            succeed(node, "disk", "drain", "d2", "-force")
+            succeed(node, "disk", "remove", "d2")
+            load.go_on()
+            empty(node.data_dir)  # the metadata store must move too
+            wait_for(
+                lambda: f"d1 is rebuilt: {node.disks()}",
+                lambda: node.disks().get("d1", {}).get("state") == "rebuilt",
+                LIMIT_S,
+            )
+        for client in load.clients:
+            client.check_all(node)
         assert node.stop() == 0
