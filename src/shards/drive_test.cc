@@ -2,6 +2,9 @@
 #include <algorithm>
 
 #include "runtime/sync.h"
+#include "runtime/testing/loops.h"
+#include "runtime/testing/stuck_drive.h"
+#include "shards/reader.h"
 #include "shards/share.h"
 #include "shards/testing/store_scene.h"
 
@@ -168,6 +171,63 @@ TEST_F(StoreOnDrive, FilesAreClosedForFurtherStores) {
     EXPECT_TRUE(metrics->render().contains("\nhamster_shards_open_segments 6\n"));
     expect_there(0, 100);
     EXPECT_LE(60 * share_of({}, 60).memtable_bytes, 64U << 20U);
+}
+
+runtime::Task<void> read_from_real_drive(runtime::Drives* drives, std::string path,
+                                         SlicePlace place) {
+    using runtime::real::expect_ok;
+    const auto drive = (co_await drives->open(std::move(path), false)).value();
+    drive->guard(std::chrono::hours(1));
+    const OpenFile file = (co_await drive->disk().open("f", runtime::Disk::Mode::kCreate)).value();
+    const auto segment = std::make_shared<Segment>(0, place.lane, 0, nullptr);
+    const auto read = [&] { return read_record(file, segment, place, ShardId{}, 0); };
+
+    const bool is_small = place.lane == Lane::kSmall;
+    std::vector<std::byte> record(is_small ? kHeaderBytes + place.length
+                                           : large_span(place.length));
+    const auto payload = std::span(record).subspan(is_small ? kHeaderBytes : 0, place.length);
+    for (std::size_t i = 0; i < payload.size(); ++i) payload[i] = static_cast<std::byte>(i % 251);
+    Header header;
+    header.offset = place.offset;
+    header.length = place.length;
+    header.payload_hash = hash_payload(payload);
+    encode_header(header, &record[is_small ? 0 : record.size() - kHeaderBytes]);
+    const std::vector<base::Bytes> pieces{base::Bytes(record)};
+    expect_ok(co_await file->write(place.offset, pieces));
+
+    const auto calls = runtime::real::calls_of(drive.get());
+    const std::uint64_t made = calls->calls_made();
+    const std::uint64_t borrows = calls->borrows();
+    const SliceRead whole = (co_await read()).value();
+    EXPECT_TRUE(whole.payload_ok && std::ranges::equal(whole.payload.bytes(), payload));
+    EXPECT_EQ(calls->calls_made() - made, 1U);
+    EXPECT_EQ(calls->borrows() - borrows, 0U);
+
+    payload.back() ^= std::byte{1};
+    expect_ok(co_await file->write(place.offset, pieces));
+    const SliceRead changed = (co_await read()).value();
+    EXPECT_TRUE(changed.header_ok && !changed.payload_ok);
+
+    expect_ok(co_await file->truncate(place.offset + record.size() - 1));
+    const SliceRead cut = (co_await read()).value();
+    EXPECT_FALSE(cut.header_ok || cut.payload_ok);
+
+    const runtime::real::StuckDrive stuck(*drive);
+    drive->guard(std::chrono::milliseconds(1));
+    const auto hung = co_await read();
+    EXPECT_FALSE(hung.has_value()) << "the loop itself has read";
+}
+
+TEST(RecordOnRealDrive, IsVerifiedWithOneCallAndNoCopy) {
+    for (const Lane lane : {Lane::kSmall, Lane::kLarge}) {
+        for (const std::uint32_t length : {1U, 4090U, kSliceBytes}) {
+            const runtime::real::TempDir dir;
+            const auto loops = runtime::real::make_loops("");
+            const SlicePlace place{.offset = kSegmentStart, .length = length, .lane = lane};
+            runtime::real::run_main(*loops,
+                                    read_from_real_drive(&loops->drives(), dir.path(), place));
+        }
+    }
 }
 
 }  // namespace

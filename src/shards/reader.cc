@@ -1,10 +1,9 @@
 #include "shards/reader.h"
 
-#include <cstring>
-
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
+#include "runtime/framed_read.h"
 
 namespace hamster::shards {
 
@@ -38,18 +37,16 @@ SlicePlace locate_home(const Row& row) {
 runtime::Task<Result<SliceRead>> read_record(OpenFile file, std::shared_ptr<const Segment> segment,
                                              SlicePlace place, ShardId id, std::uint32_t stripe) {
     const bool small = place.lane == Lane::kSmall;
-    const std::size_t span =
-        small ? kHeaderBytes + std::size_t{place.length} : large_span(place.length);
+    const runtime::Framing framing{
+        .offset = place.offset,
+        .head_bytes = small ? kHeaderBytes : 0,
+        .payload_bytes = place.length,
+        .tail_bytes = small ? 0 : large_span(place.length) - place.length};
     SliceRead out;
-    base::Buffer buffer(span);
-    buffer.resize(span);
-    auto got = co_await file->read(place.offset, buffer.writable());
-    CO_TRY_ASSIGN(const std::size_t size, got);
-    if (size < span) co_return out;
-    auto header =
-        decode_header(buffer.bytes().subspan(small ? 0 : span - kHeaderBytes, kHeaderBytes));
-    if (small) std::memmove(buffer.data(), buffer.data() + kHeaderBytes, place.length);
-    buffer.resize(place.length);
+    auto got = co_await runtime::read_framed(file.get(), framing);
+    CO_TRY_ASSIGN(std::optional<runtime::Framed> read, got);
+    if (!read) co_return out;
+    auto header = decode_header(base::Bytes(read->frame).last(kHeaderBytes));
     if (header) {
         out.header = *header;
         out.header_ok = header->kind == place.kind && header->segment == place.segment &&
@@ -59,9 +56,9 @@ runtime::Task<Result<SliceRead>> read_record(OpenFile file, std::shared_ptr<cons
         if (base::planted(base::Bug::kShardNoAddress)) {
             out.header_ok = header->kind == place.kind && header->length == place.length;
         }
-        out.payload_ok = out.header_ok && hash_payload(buffer.bytes()) == header->payload_hash;
+        out.payload_ok = out.header_ok && read->hash == header->payload_hash;
     }
-    out.payload = std::move(buffer);
+    out.payload = std::move(read->payload);
     co_return out;
 }
 

@@ -5,6 +5,7 @@
 #include <sys/uio.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <climits>
 #include <optional>
@@ -12,6 +13,8 @@
 
 #include "base/assert.h"
 #include "base/encoding.h"
+#include "base/hash.h"
+#include "runtime/framed_read.h"
 #include "runtime/real/text_file.h"
 
 namespace hamster::runtime::real {
@@ -328,7 +331,35 @@ Task<Result<std::size_t>> read_guarded(FilePtr file, std::shared_ptr<DriveCalls>
     co_return co_await DriveCalls::run(calls, std::move(read), {});
 }
 
-class RealFile final : public File {
+// In one system call, each byte to where it stays. A whole slice then lies in a huge page.
+// nullopt: it failed or came short.
+std::optional<Framed> read_apart(const OpenFile& file, Framing framing) {
+    const DiskTraffic::Operation counted(file.traffic.get(), framing.bytes());
+    Framed out;
+    out.payload = base::Buffer(framing.payload_bytes);
+    out.payload.resize(framing.payload_bytes);
+    out.frame.resize(framing.head_bytes + framing.tail_bytes);
+    const std::array parts{iovec{out.frame.data(), framing.head_bytes},
+                           iovec{out.payload.data(), framing.payload_bytes},
+                           iovec{out.frame.data() + framing.head_bytes, framing.tail_bytes}};
+    const ssize_t n = ::preadv(file.buffered.get(), parts.data(), static_cast<int>(parts.size()),
+                               as_off(framing.offset));
+    if (std::cmp_not_equal(n, framing.bytes())) return std::nullopt;
+    out.hash = base::xxh3_64(out.payload.bytes());
+    return out;
+}
+
+// Blocks. It takes its memory only now, so that calls which wait for a stuck drive hold none.
+FramedRead read_framed_now(const OpenFile& file, Framing framing) {
+    if (auto read = read_apart(file, framing)) return read;
+    base::Buffer all(framing.bytes());
+    all.resize(framing.bytes());
+    TRY_ASSIGN(const std::size_t size, file.read(framing.offset, all.writable()));
+    all.resize(size);
+    return unframe(std::move(all), framing);
+}
+
+class RealFile final : public FramingFile {
   public:
     RealFile(FilePtr file, Runner runner, std::shared_ptr<Drive> drive)
         : drive_(std::move(drive)), file_(std::move(file)), runner_(std::move(runner)) {}
@@ -336,6 +367,10 @@ class RealFile final : public File {
     Task<Result<std::size_t>> read(std::uint64_t offset, MutableBytes out) override {
         if (runner_.is_guarded()) return read_guarded(file_, runner_.calls, offset, out);
         return read_at(file_, runner_.pool, offset, out);
+    }
+    Task<FramedRead> read_framed(Framing framing) override {
+        if (!runner_.is_guarded()) return read_and_unframe(this, framing);
+        return runner_.run([file = file_, framing] { return read_framed_now(*file, framing); });
     }
     Task<Result<void>> write_durable(std::uint64_t offset, std::vector<Bytes> pieces) override {
         auto how = [file = file_, offset](const Pieces& all) {

@@ -85,6 +85,7 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     bool borrow(Touch touch) {
         const std::shared_lock lock(borrowed_);
         if (is_cut_off_) return false;
+        ++borrows_;
         touch();
         return true;
     }
@@ -101,6 +102,9 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     void close();
     // As it was a moment ago, and after the last call that changes it.
     Result<DiskSpace> space();
+    // So far. Each call changes threads twice, and each borrow is a copy.
+    [[nodiscard]] std::uint64_t calls_made() const { return next_call_; }
+    [[nodiscard]] std::uint64_t borrows() const { return borrows_; }
 
   private:
     struct Call {
@@ -127,11 +131,12 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     std::atomic<std::int64_t> limit_us_{0};
     std::atomic<bool> is_cut_off_{false};
     std::atomic<bool> is_measuring_{false};
+    std::atomic<std::uint64_t> next_call_{0};
+    std::atomic<std::uint64_t> borrows_{0};
     std::shared_mutex borrowed_;
     mutable std::mutex mutex_;  // guards what follows
     std::string why_;
     std::map<std::uint64_t, Call> calls_;
-    std::uint64_t next_call_ = 0;
     Time progress_;
     Time resumed_;  // after a pause of the process
     std::vector<Fd> locks_;

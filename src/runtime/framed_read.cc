@@ -1,0 +1,38 @@
+#include "runtime/framed_read.h"
+
+#include <cstring>
+#include <utility>
+
+#include "base/hash.h"
+
+namespace hamster::runtime {
+
+Task<FramedRead> read_framed(File* file, Framing framing) {
+    if (auto* const able = dynamic_cast<FramingFile*>(file)) return able->read_framed(framing);
+    return read_and_unframe(file, framing);
+}
+
+Task<FramedRead> read_and_unframe(File* file, Framing framing) {
+    base::Buffer all(framing.bytes());
+    all.resize(framing.bytes());
+    auto got = co_await file->read(framing.offset, all.writable());
+    CO_TRY_ASSIGN(const std::size_t size, got);
+    all.resize(size);
+    co_return unframe(std::move(all), framing);
+}
+
+std::optional<Framed> unframe(base::Buffer all, Framing framing) {
+    if (all.size() < framing.bytes()) return std::nullopt;
+    const Bytes head = all.bytes().first(framing.head_bytes);
+    const Bytes tail = all.bytes().last(framing.tail_bytes);
+    Framed out;
+    out.frame.assign(head.begin(), head.end());
+    out.frame.insert(out.frame.end(), tail.begin(), tail.end());
+    if (!head.empty()) std::memmove(all.data(), all.data() + head.size(), framing.payload_bytes);
+    all.resize(framing.payload_bytes);
+    out.hash = base::xxh3_64(all.bytes());
+    out.payload = std::move(all);
+    return out;
+}
+
+}  // namespace hamster::runtime
