@@ -195,6 +195,69 @@ Task<void> hang_a_disk(SimCluster* cluster) {
 TEST(SeveralDisks, ALocalDiskThatHangsHoldsUpNothing) { run(1, 6, hang_a_disk); }
 TEST(SeveralDisks, ARemoteDiskThatHangsHoldsUpNothing) { run(2, 3, hang_a_disk); }
 
+constexpr std::size_t kManyDisks = 16;
+
+SliceAddress slice_on(SimCluster* cluster, std::size_t number, std::size_t blob) {
+    SliceAddress address;
+    address.shard.blob = base::BlobId::from_bytes(fmt::format("{:8}{:8}", number, blob)).value();
+    address.disk = cluster->node(1)->objects->client().as_sent(disk_id(2, number));
+    return address;
+}
+
+// These two: from node 1 to a disk of node 2.
+Task<bool> send_slice(SimCluster* cluster, std::size_t number, std::size_t blob) {
+    const SliceWrite write{slice_on(cluster, number, blob), shards::kSliceBytes, true};
+    const std::string slice(shards::kSliceBytes, 'x');
+    base::Parcel request = encode_write(write, base::Buffer::copy_of(base::as_bytes(slice)));
+    const auto written = co_await cluster->node(1)->objects->client().write_remote(
+        disk_id(2, number), std::move(request), nullptr);
+    co_return written.has_value();
+}
+
+Task<bool> fetch_slice(SimCluster* cluster, std::size_t number) {
+    const auto read = co_await cluster->node(1)->objects->client().read_remote(
+        disk_id(2, number), slice_on(cluster, number, 0), shards::kSliceBytes);
+    co_return read.has_value();
+}
+
+Task<bool> use_the_last_disk(SimCluster* cluster) {
+    co_await cluster->sleep_ms(500);
+    const auto served = cluster->node(2)->objects->memory().served();
+    Lease other_readers(served);
+    EXPECT_TRUE(other_readers.grow_to(served->limit() - served->used()));
+    runtime::Clock& clock = cluster->node(1)->world->clock;
+    const runtime::Time begun = clock.now();
+    std::vector<Task<bool>> requests;
+    for (std::size_t blob = 1; blob <= 4; ++blob) {
+        requests.push_back(send_slice(cluster, kManyDisks, blob));
+        requests.push_back(fetch_slice(cluster, kManyDisks));
+    }
+    const auto done = co_await runtime::when_all(std::move(requests));
+    EXPECT_EQ(std::ranges::count(done, false), 0);
+    EXPECT_LT(clock.now() - begun, std::chrono::seconds(1));
+    for (std::size_t number = 2; number < kManyDisks; ++number) cluster->volume(2, number).unhang();
+    co_return true;
+}
+
+Task<void> hang_many_disks(SimCluster* cluster) {
+    co_await cluster->lay_disks(4, 2, cluster->all_disks());
+    co_await cluster->sleep_ms(1500);
+    for (std::size_t number = 2; number <= kManyDisks; ++number)
+        co_await send_slice(cluster, number, 0);
+    std::vector<Task<bool>> requests;
+    for (std::size_t number = 2; number < kManyDisks; ++number) {
+        cluster->volume(2, number).hang();
+        for (std::size_t blob = 1; blob <= 8; ++blob) {
+            requests.push_back(send_slice(cluster, number, blob));
+            requests.push_back(fetch_slice(cluster, number));
+        }
+    }
+    requests.push_back(use_the_last_disk(cluster));
+    const auto done = co_await runtime::when_all(std::move(requests));
+    EXPECT_EQ(std::ranges::count(done, false), 0) << "they were only slow";
+}
+TEST(SeveralDisks, ManyThatHangHoldUpNoOtherOfTheirNode) { run(2, kManyDisks, hang_many_disks); }
+
 // In the middle of its body, it waits until a disk of the last node can be closed.
 class PausingSource final : public BodySource {
   public:

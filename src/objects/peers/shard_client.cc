@@ -34,6 +34,40 @@ runtime::Semaphore* window_of(Windows* windows, const WindowKey& key) {
     return &windows->try_emplace(key, key.bytes).first->second;
 }
 
+// So much of a node's window is kept for each of its disks: a slice with its request. Bytes.
+constexpr std::size_t kKeptWindowBytes = shards::kSliceBytes + 1024;
+// For so many at most, which is half of the window. If fewer hang, the others go on.
+constexpr std::size_t kMostDisksKeptFor = 16;
+
+// What one request holds of the windows of a node with several disks.
+struct WindowSeat {
+    runtime::Semaphore* all = nullptr;
+    runtime::Semaphore* kept = nullptr;  // null: there was room without it
+
+    void release(std::size_t weight) const {
+        if (all != nullptr) all->release(weight);
+        if (kept != nullptr) kept->release(std::min(weight, kKeptWindowBytes));
+    }
+};
+
+// Takes `wanted.bytes` of the node's window.
+Task<WindowSeat> take_window_seat(Windows* windows, const DiskOwners* owners, WindowKey wanted) {
+    const auto [node, disk, what, weight] = wanted;
+    WindowSeat seat{window_of(windows, {node, base::DiskId{}, what, kWindowBytes})};
+    // One at a time, or a slice that finds room would overtake one that waits.
+    runtime::Semaphore* const door = window_of(windows, {node, disk, what, 1});
+    co_await door->acquire(1);
+    const std::size_t room = seat.all->available();
+    if (room < weight + kMostDisksKeptFor * kKeptWindowBytes &&
+        room < weight + owners->in_use(node).size() * kKeptWindowBytes) {
+        seat.kept = window_of(windows, {node, disk, what, kKeptWindowBytes});
+        co_await seat.kept->acquire(std::min(weight, kKeptWindowBytes));
+    }
+    co_await seat.all->acquire(weight);
+    door->release(1);
+    co_return seat;
+}
+
 }  // namespace
 
 ShardClient::ShardClient(const LocalNode* node, LocalShards* local, LoopStates* loops,
@@ -71,12 +105,11 @@ Task<Result<base::Parcel>> ShardClient::ask(base::DiskId disk, RemoteMethod what
     runtime::Semaphore* const own =
         window_of(&loop->windows,
                   {node, disk, what, has_several ? std::min(share, kDiskWindowBytes) : share});
-    runtime::Semaphore* const all =
-        has_several ? window_of(&loop->windows, {node, base::DiskId{}, what, kWindowBytes})
-                    : nullptr;
     weight = std::clamp(weight, kLeastRequest, kLeastWindowBytes);
     co_await own->acquire(weight);
-    if (all != nullptr) co_await all->acquire(weight);
+    const WindowKey wanted{node, disk, what, weight};
+    WindowSeat seat;
+    if (has_several) seat = co_await take_window_seat(&loop->windows, &node_->owners, wanted);
     Result<base::Parcel> answer;
     if (cancelled && cancelled->load()) {
         answer = unwanted();
@@ -87,7 +120,7 @@ Task<Result<base::Parcel>> ShardClient::ask(base::DiskId disk, RemoteMethod what
         auto whole = co_await runtime::run_on(node_->control->executor, std::move(task));
         answer = base::as_parcel(std::move(whole));
     }
-    if (all != nullptr) all->release(weight);
+    seat.release(weight);
     own->release(weight);
     co_return answer;
 }
@@ -96,19 +129,20 @@ Task<Result<std::string>> ShardClient::ask_here(base::DiskId disk, RemoteMethod 
                                                 std::string payload, std::size_t weight,
                                                 Cancelled cancelled) {
     const base::NodeId node = node_->node_of(disk);
-    runtime::Semaphore* const own = node_->owners.has_several(node)
-                                        ? window_of(&windows_, {node, disk, what, kDiskWindowBytes})
-                                        : nullptr;
-    runtime::Semaphore* const all =
-        window_of(&windows_, {node, base::DiskId{}, what, kWindowBytes});
-    if (own != nullptr) co_await own->acquire(weight);
-    co_await all->acquire(weight);
+    const bool has_several = node_->owners.has_several(node);
+    runtime::Semaphore* const own =
+        has_several ? window_of(&windows_, {node, disk, what, kDiskWindowBytes})
+                    : window_of(&windows_, {node, base::DiskId{}, what, kWindowBytes});
+    co_await own->acquire(weight);
+    const WindowKey wanted{node, disk, what, weight};
+    WindowSeat seat;
+    if (has_several) seat = co_await take_window_seat(&windows_, &node_->owners, wanted);
     Result<std::string> answer = unwanted();
     if (!cancelled || !cancelled->load()) {
         answer = co_await node_->options.remote->call(node, what, std::move(payload));
     }
-    all->release(weight);
-    if (own != nullptr) own->release(weight);
+    seat.release(weight);
+    own->release(weight);
     co_return answer;
 }
 

@@ -14,6 +14,9 @@ using runtime::Task;
 
 namespace {
 
+// Disks that hang can hold all memory for served slices. Each disk may read so many beyond it.
+constexpr std::uint64_t kSlicesBeyondServed = 8;
+
 template <class Answer = std::string>
 Task<Result<Answer>> refuse(Error error) {
     co_return std::unexpected(std::move(error));
@@ -88,7 +91,13 @@ Task<Result<base::Parcel>> ShardServer::serve_read(std::string payload) {
         CO_TRY(turn);
     }
     Lease lease(memory_->served());
-    auto room = co_await memory_->grow(&lease, shards::kSliceBytes);
+    Result<void> room;
+    if (!node_->disks.has_several()) {
+        room = co_await memory_->grow(&lease, shards::kSliceBytes);
+    } else if (!lease.grow_to(shards::kSliceBytes)) {
+        share.shrink_to(0);  // or those who wait would keep it from each other
+        room = co_await memory_->grow(&share, disk->served->limit() / kSlicesBeyondServed);
+    }
     CO_TRY(room);
     auto read = co_await local_->read(disk->id, address.shard, address.stripe);
     for (std::uint8_t i = 0; i < meta::kMaxSlots && !read; ++i) {
