@@ -3,7 +3,7 @@ hamster_room(runtime
         asio_impl.cc beast_impl.cc framed_read.cc lent_stream.cc stop.cc sync.cc task.cc waiter.cc world.cc
         real/cgroup.cc real/descriptors.cc real/disk.cc real/file.cc real/local_process.cc real/loops.cc
         real/drives/calls.cc real/drives/devices.cc real/drives/drives.cc real/drives/threads.cc
-        real/network.cc real/node_tls.cc real/strays.cc
+        real/drives/deputy.cc real/network.cc real/node_tls.cc real/strays.cc
         real/os.cc real/pem_files.cc real/pool.cc real/priority.cc real/program.cc real/resolver.cc
         real/socket.cc real/supervisor.cc real/text_file.cc real/tls.cc real/tls_context.cc real/unix_socket.cc
     DEPS hamster_base ext_cares ext_openssl)

@@ -1,10 +1,12 @@
 """Nodes on real file systems, each on a device of its own, which die, lose power and fill."""
 
 import contextlib
+import ctypes
 import itertools
 import json
 import os
 import random
+import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -169,6 +171,30 @@ def test_a_device_that_hangs_for_reads_too_holds_up_no_client(tmp_path, stack, k
         assert all(pool.map(is_read, range(20, 30)))
         assert PatientClient([node], 0).request("PUT", "/box/new", body=bytes(MIB))[0] == 200
         wait_for(node.log, lambda: node.disks().get("d1", {}).get("health") == "failed")
+    wait_settled(node, "2+1")
+
+
+def hold_control_loop(node: DiskNode, seconds: int) -> None:
+    """As a read of a store that is too large for its cache would. Other threads go on."""
+    seize, interrupt, detach = 0x4206, 0x4207, 17
+    ptrace, main_thread = ctypes.CDLL(None).ptrace, node.process.pid
+    for request in seize, interrupt:
+        assert ptrace(request, main_thread, None, None) == 0
+    os.waitpid(main_thread, 0)
+    time.sleep(seconds)
+    assert ptrace(detach, main_thread, None, None) == 0
+
+
+def test_the_disk_of_the_store_gets_the_short_limit_though_it_holds_the_loop(tmp_path, stack):
+    disk = stack.enter_context(Disk(tmp_path / "first", "ext4", 1024))
+    node = node_on(stack, tmp_path, "n1", [disk.path, *images(stack, tmp_path, [1, 1, 1])]).found()
+    wait_settled(node, "2+1")
+    with disk.hanging():
+        time.sleep(2)  # a probe gets stuck
+        hold_control_loop(node, 22)  # the long limit would give another reason
+        wait_for(node.log, lambda: "is out of use: " in node.log())
+        assert "is out of use: it hangs" in node.log(), node.log()
+        assert PatientClient([node], 0).request("GET", "/")[0] == 200
     wait_settled(node, "2+1")
 
 

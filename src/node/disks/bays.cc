@@ -178,6 +178,7 @@ void Bays::watch_fast_dir() {
 
 void Bays::end() {
     jobs_.end();
+    deputy_->give({});
     if (set_ != nullptr) set_->interrupt();
     for (const BayPtr& bay : in_use()) bay->disk->watch().end();
 }
@@ -225,6 +226,7 @@ jobs::Step Bays::look() {
     if (!set_->has_labels()) co_return jobs::Next::idle().after(std::chrono::seconds(1));
     take_out_the_failed();
     follow_set();
+    instruct_deputy();
     ask_for_reopening();
     for (const auto& [number, bay] : bays_) {
         if (bay->state != Bay::State::kOut || now() < bay->retry_at || jobs_.is_ending()) continue;
@@ -258,6 +260,23 @@ void Bays::take_out_the_failed() {
         std::string why = holds_up ? "it hangs" : bay->disk->watch().failure();
         if (!why.empty()) set_->take_out(bay->member.id, std::move(why));
     }
+}
+
+// The same rule, for when this loop waits in a read of the metadata store.
+void Bays::instruct_deputy() {
+    if (jobs_.is_ending()) return;
+    runtime::Deputy::Orders orders;
+    orders.limit = options_->disks.hangs_after / kMirrorHangsAfterPart;
+    const std::vector<BayPtr> used = in_use();
+    orders.needed = used.size() - std::min<std::size_t>(used.size(), std::max(parity_, 1U));
+    for (const BayPtr& bay : used) {
+        if (bay->member.has_store) {
+            orders.suspect = bay->disk->drive();
+        } else {
+            orders.others.push_back(bay->disk->drive());
+        }
+    }
+    deputy_->give(orders);
 }
 
 void Bays::ask_for_reopening() {

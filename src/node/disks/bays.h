@@ -8,6 +8,7 @@
 #include <string>
 
 #include "node/disks/open_disk.h"
+#include "runtime/deputy.h"
 
 namespace hamster::objects {
 class DataPath;
@@ -76,6 +77,7 @@ class Bays {
     jobs::Step look();
     jobs::Step tend_mirrors();
     void take_out_the_failed();
+    void instruct_deputy();
     void ask_for_reopening();
     void share_out();
     void watch_fast_dir();
@@ -100,6 +102,7 @@ class Bays {
     std::shared_ptr<runtime::Drive> fast_;  // these three: null without a fast directory
     std::unique_ptr<runtime::World> fast_world_;
     std::unique_ptr<disks::Watch> fast_watch_;
+    std::unique_ptr<runtime::Deputy> deputy_ = runtime::Deputy::make();
     std::uint32_t parity_ = 0;
     std::size_t shared_among_ = 0;
     runtime::Time started_;

@@ -2,6 +2,7 @@
 
 #include <sys/resource.h>
 
+#include "runtime/deputy.h"
 #include "runtime/testing/loops.h"
 #include "runtime/testing/stuck_drive.h"
 
@@ -69,6 +70,37 @@ TEST(RealDrives, AStuckOneIsCutOffAndHoldsUpNoOther) {
         stuck.reset();
         while (!other->disk().lock("lock")) co_await loops->control().clock.sleep(Micros(1000));
         EXPECT_FALSE(std::filesystem::exists(dir + "/late.tmp"));
+    });
+}
+
+TEST(RealDrives, TheDeputyFreesALoopOnlyIfEnoughOtherDrivesWork) {
+    with_drives([](Loops* loops, std::string dir) -> Task<void> {
+        constexpr Micros kLimit = std::chrono::milliseconds(20);
+        const auto suspect = co_await guarded_drive(loops, dir + "/a");
+        const auto well = co_await guarded_drive(loops, dir + "/b");
+        const auto late = co_await guarded_drive(loops, dir + "/c");
+        const auto hold_loop = [&](Micros patience) {
+            EXPECT_FALSE(calls_of(suspect.get())->call([] { return 1; }, patience));
+        };
+        const auto deputy = Deputy::make();
+        deputy->give({suspect.get(), {well.get()}, 1, kLimit});
+        co_await loops->control().clock.sleep(10 * kLimit);
+        EXPECT_EQ(suspect->why_cut_off(), "") << "it is not stuck";
+
+        deputy->give({});
+        const StuckDrive stuck(*suspect);
+        std::optional<StuckDrive> also(*late);
+        hold_loop(10 * kLimit);
+        EXPECT_EQ(suspect->why_cut_off(), "") << "there are no orders";
+
+        deputy->give({suspect.get(), {well.get(), late.get()}, 2, kLimit});
+        hold_loop(10 * kLimit);
+        EXPECT_EQ(suspect->why_cut_off(), "") << "it may be the controller";
+
+        also.reset();
+        hold_loop(std::chrono::minutes(2));
+        EXPECT_EQ(suspect->why_cut_off(), "it hangs");
+        EXPECT_EQ(late->why_cut_off(), "");
     });
 }
 
