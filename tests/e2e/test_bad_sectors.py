@@ -145,6 +145,10 @@ def test_a_cluster_restores_what_a_member_cannot_read(tmp_path):
         cluster.disks[0].make_unreadable(newest(victim, "cluster.acquaintances"), 0)
         victim.start().verb("scrub")
         wait_for(victim.log, lambda: "data_damaged" in other.verb("status", "-json").stdout)
+        wait_for(
+            victim.log, lambda: "is degraded" in victim.verb("can-stop", "-node", other.name).stdout
+        )
+        assert victim.verb("accept-disk").returncode == 0
         wait_for(victim.log, lambda: victim.verb("can-stop", "-node", other.name).returncode == 0)
         cluster.wait_redundant()
         assert other.stop() == 0
