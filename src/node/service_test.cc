@@ -113,6 +113,20 @@ TEST_F(ServiceTest, AMirrorThatHangsGoesSoonerThanAnotherDisk) {
     EXPECT_EQ(gate_->count(), 0U);
 }
 
+TEST_F(ServiceTest, EqualPartitionsOfADeviceHaveTheirOwnRoom) {
+    constexpr std::uint64_t kBytes = 64ULL << 30U;
+    options_.disks.allows_same_device = true;
+    for (const std::uint32_t number : {1U, 2U, 3U}) {
+        volume(number).set_faults({.capacity_bytes = kBytes});
+        volume(number).device().key = "sda";
+        volume(number).device().file_system = number == 1 ? "8:1" : "8:2";
+    }
+    start(3);
+    EXPECT_EQ(health(1).disk().capacity_bytes(), kBytes);
+    EXPECT_EQ(health(2).disk().capacity_bytes(), kBytes / 2);
+    EXPECT_EQ(backend().disks->sums().space.value().total_bytes, 2 * kBytes);
+}
+
 TEST_F(ServiceTest, DisksThatVanishTogetherAreNotRebuilt) {
     start(4);
     for (const std::uint32_t number : {3U, 4U}) volume(number).die();

@@ -4,11 +4,15 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "runtime/world.h"
 
 namespace hamster::runtime {
+
+// Begins the Device::name of a ZFS pool whose disks cannot be found out. Other nodes read it too.
+inline constexpr std::string_view kUnseenPool = "zfs:";
 
 // What a directory lies on. A text is empty if it is not known.
 struct Device {
@@ -18,6 +22,8 @@ struct Device {
     std::string model;
     bool is_rotational = false;
     bool is_system = false;  // it has the root file system
+    // Equal for directories that share their free space, such as two datasets of a ZFS pool.
+    std::string file_system = {};
 };
 
 // One directory, from its opening until it fails. Its files keep it alive. Destroying it never

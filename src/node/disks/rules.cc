@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "meta/schema/disks.h"
@@ -17,6 +18,12 @@ constexpr std::uint64_t kCapacityChangesByPart = 10;
 std::uint64_t size_of_member(const disks::Member& member) {
     if (!member.drive) return 0;
     return member.drive->disk().space().value_or(runtime::DiskSpace{}).total_bytes;
+}
+
+// Directories of one file system that differ in size have quotas of their own.
+using SpaceKey = std::tuple<std::string_view, std::string_view, std::uint64_t>;
+SpaceKey space_key_of(const disks::Member& member) {
+    return {member.device.key, member.device.file_system, size_of_member(member)};
 }
 
 bool is_about(std::uint64_t known, std::uint64_t now) {
@@ -37,25 +44,23 @@ proto::Disk row_of(const disks::Member& member) {
     return row;
 }
 
-// Equal partitions of one device look the same. They then count for less than they hold.
 bool share_file_system(const disks::Member& a, const disks::Member& b) {
     if (a.number == b.number) return true;
-    return a.shares_with != 0 && a.shares_with == b.shares_with && a.device.key == b.device.key &&
-           size_of_member(a) == size_of_member(b);
+    return a.shares_with != 0 && a.shares_with == b.shares_with &&
+           space_key_of(a) == space_key_of(b);
 }
 
 std::vector<proto::Disk> rows_of(std::span<const disks::Member> members, const Options& options) {
     std::vector<proto::Disk> rows;
     rows.reserve(members.size());
-    // As share_file_system() has it.
-    std::vector<std::pair<std::string_view, std::uint64_t>> systems;
+    std::vector<SpaceKey> systems;
     systems.reserve(members.size());
-    for (const disks::Member& member : members)
-        systems.emplace_back(member.device.key, size_of_member(member));
+    for (const disks::Member& member : members) systems.push_back(space_key_of(member));
     for (const disks::Member& member : members) {
         const auto& own = systems[rows.size()];
         const auto sharing = member.shares_with == 0 ? 1 : std::ranges::count(systems, own);
-        const std::uint64_t bytes = own.second / static_cast<std::uint64_t>(sharing);
+        const std::uint64_t bytes =
+            std::get<std::uint64_t>(own) / static_cast<std::uint64_t>(sharing);
         rows.push_back(row_of(member));
         rows.back().set_capacity_bytes(options.fit_to_disk ? shard_capacity_of(bytes) : bytes);
     }

@@ -117,7 +117,25 @@ std::string serial_of(const SystemPath& disk, const std::string& top) {
     return serial;
 }
 
+std::string zfs_pool_of(const MountLine& mount) {
+    return mount.source.substr(0, mount.source.find('/'));
+}
+
+// /sys does not list the members of a pool, but udev has read their labels.
+std::set<SystemPath> disks_of_zfs_pool(const std::string& pool, const std::string& top) {
+    std::set<SystemPath> disks;
+    for (const SystemPath& block : entries_of(top + "/sys/dev/block")) {
+        std::ifstream known(top + "/run/udev/data/b" + block.filename().string());
+        std::set<std::string> lines;
+        for (std::string line; std::getline(known, line);) lines.insert(line);
+        if (lines.contains("E:ID_FS_TYPE=zfs_member") && lines.contains("E:ID_FS_LABEL=" + pool))
+            add_whole_disks(block, &disks);
+    }
+    return disks;
+}
+
 std::set<SystemPath> disks_under(const MountLine& mount, const std::string& top) {
+    if (mount.type == "zfs") return disks_of_zfs_pool(zfs_pool_of(mount), top);
     std::set<SystemPath> disks;
     if (!mount.number.empty()) add_whole_disks(top + "/sys/dev/block/" + mount.number, &disks);
     if (disks.empty() && mount.source.starts_with("/dev/")) {
@@ -135,11 +153,15 @@ std::set<SystemPath> disks_under(const MountLine& mount, const std::string& top)
     return disks;
 }
 
+// The mounts of all subvolumes of a btrfs have one number.
+std::string file_system_of(const MountLine& mount) {
+    return mount.type == "zfs" ? "zfs:" + zfs_pool_of(mount) : mount.number;
+}
+
 std::string failure_key(const MountLine& mount, const std::set<SystemPath>& disks) {
-    if (mount.type == "zfs") return "zfs:" + mount.source.substr(0, mount.source.find('/'));
     std::string key;
     for (const SystemPath& disk : disks) key += (key.empty() ? "" : "+") + disk.filename().string();
-    return key.empty() ? mount.number : key;
+    return key.empty() ? file_system_of(mount) : key;
 }
 
 }  // namespace
@@ -152,7 +174,10 @@ Device device_of(const std::string& path, const std::string& number, const std::
     Device device;
     device.key = failure_key(mount, disks);
     device.is_system = device.key == failure_key(root, disks_under(root, top));
+    device.file_system = file_system_of(mount);
     device.name = printable_fact(mount.source);
+    if (mount.type == "zfs" && disks.empty())
+        device.name = printable_fact(std::string(kUnseenPool) + zfs_pool_of(mount));
     device.is_rotational = std::ranges::any_of(
         disks, [](const SystemPath& disk) { return read_fact(disk / "queue/rotational") == "1"; });
     if (disks.size() == 1) {

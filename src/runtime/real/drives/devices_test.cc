@@ -75,6 +75,25 @@ TEST_F(DeviceFacts, AVolumeOnSeveralDisksNamesThemAll) {
     EXPECT_EQ(of("/mnt/b", "0:40").key, "sda+sdb");
 }
 
+TEST_F(DeviceFacts, WhatSharesItsSpaceHasOneFileSystem) {
+    EXPECT_NE(of("/x", "8:1").file_system, of("/home", "8:2").file_system);
+    EXPECT_EQ(of("/mnt/b", "0:40").file_system, of("/mnt/b/subvolume", "0:41").file_system);
+    EXPECT_EQ(of("/tank/a", "0:50").file_system, of("/tank/b", "0:51").file_system);
+}
+
+TEST_F(DeviceFacts, TheDisksOfAZfsPoolAreThoseThatUdevKnows) {
+    put("run/udev/data/b8:1", "E:ID_FS_LABEL=tank\nE:ID_FS_TYPE=ext4\n");
+    put("run/udev/data/b8:2", "E:ID_FS_LABEL=tank2\nE:ID_FS_TYPE=zfs_member\n");
+    EXPECT_EQ(of("/tank/a", "0:50").name, "zfs:tank");
+    const std::string member = "E:ID_FS_LABEL=tank\nE:ID_FS_TYPE=zfs_member\n";
+    put("run/udev/data/b253:0", member);
+    EXPECT_EQ(of("/tank/a", "0:50").key, "sdb");
+    EXPECT_EQ(of("/tank/a", "0:50").serial, "ZA1234");
+    put("run/udev/data/b8:2", member);
+    EXPECT_EQ(of("/tank/a", "0:50").key, "sda+sdb");
+    EXPECT_EQ(of("/tank/a", "0:50").name, "tank/a");
+}
+
 TEST_F(DeviceFacts, OnlyLocalMountsAreListed) {
     const std::vector<std::string> local{"/",       "/home",  "/mnt/b", "/mnt/my disk",
                                          "/tank/a", "/tank/b"};
