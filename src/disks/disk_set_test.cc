@@ -254,6 +254,44 @@ TEST(DiskSet, AnotherMountThatHangsIsWaitedForOnlyIfDisksAreMissing) {
     }
 }
 
+// The named disks become images from before three others were added.
+void grow_and_set_back(SetScene& scene, std::uint32_t named) {
+    std::vector<std::shared_ptr<const runtime::sim::DiskImage>> images;
+    for (std::uint32_t n = 1; n <= named; ++n) images.push_back(scene.volume(n).take_image());
+    for (std::uint32_t n = 1; n <= 3; ++n) ASSERT_EQ(scene.run(scene.add(named + n)), "");
+    scene.set->want_mirrors(4);
+    ASSERT_EQ(scene.run(scene.work()), "");
+    scene.crash();
+    for (std::uint32_t n = 1; n <= named; ++n) scene.volume(n).set_back(*images[n - 1]);
+}
+
+TEST(DiskSet, OldImagesDoNotWinOverLaterDisksThatAreSlow) {
+    for (std::uint32_t named = 1; named <= 3; ++named) {
+        UsedScene scene(1, named);
+        grow_and_set_back(scene, named);
+        for (std::uint32_t n = 1; n <= 3; ++n)
+            scene.volume(named + n).set_faults({.extra_latency = 4s});
+        EXPECT_EQ(scene.start(), "") << named;
+    }
+}
+
+TEST(DiskSet, OldImagesDoNotWinBecauseADiskOfTheirTimeIsDead) {
+    UsedScene scene(1, 3);
+    grow_and_set_back(scene, 3);
+    scene.volume(3).die();
+    EXPECT_EQ(scene.start(), "");
+}
+
+TEST(DiskSet, AnotherMountThatHangsForEverOnlyDelaysTheStartOfFewDisks) {
+    for (std::uint32_t disks = 1; disks <= 4; ++disks) {
+        UsedScene scene(1, disks);
+        scene.machine.volume("/other").hang();
+        const auto begun = scene.sim.now();
+        EXPECT_EQ(scene.start(), "");
+        EXPECT_EQ(scene.sim.now() - begun > 3s, disks < 4) << disks;
+    }
+}
+
 TEST(DiskSet, VolumesThatOverlapCountAsOneDevice) {
     SetScene scene(1, 5);
     std::uint32_t number = 0;

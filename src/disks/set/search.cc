@@ -18,7 +18,7 @@ using runtime::Task;
 namespace {
 
 constexpr std::size_t kMostPlaces = 256;  // mount points, and directories in each
-// For a mount that probably has nothing to do with this node.
+// Of a hasty search, for a mount that probably has nothing to do with this node.
 constexpr runtime::Micros kBriefLook = std::chrono::seconds(3);
 
 std::string_view format_line(std::string_view text, std::string_view start) {
@@ -68,10 +68,24 @@ Numbers disks_among(const std::vector<Sight>& sights, const SetRecord& record) {
     return there;
 }
 
-// It names so few disks that all of them may be old images.
-bool may_have_later_disks(const SetRecord& record, const Numbers& there) {
+// They are so few that all of them may be old images.
+bool may_have_later_disks(const Numbers& there) {
     constexpr int kMostParity = 3;
-    return std::ssize(there) == record.disks_size() && record.disks_size() <= kMostParity;
+    return std::ssize(there) <= kMostParity;
+}
+
+// The mount points of the paths that are dead or hang: they have been waited for already.
+std::set<std::string> failed_mounts(const std::vector<Sight>& sights,
+                                    const std::vector<std::string>& points) {
+    std::set<std::string> failed;
+    for (const Sight& sight : sights) {
+        if (!sight.error || (sight.error->code != Code::kTimeout && sight.error->code != Code::kIo))
+            continue;
+        std::string point = sight.path;
+        while (point != "/" && !std::ranges::contains(points, point)) point = folder_above(point);
+        if (point != "/") failed.insert(point);
+    }
+    return failed;
 }
 
 bool is_given_up(const runtime::Drive& drive, const std::string& place) {
@@ -236,6 +250,8 @@ Task<std::vector<SetRecord>> Search::hints_in(std::string place, bool is_brief) 
         if (!answers) co_return hints;
     }
     const auto drive = co_await drives_->open(place, false);
+    if (!drive && drive.error().code == Code::kTimeout)
+        LOG_WARN("disks", "{} is not searched for disks of this node: it hangs", place);
     if (!drive) co_return hints;
     (*drive)->guard(is_brief ? kBriefLook : options_->hang_limit);
     runtime::Disk* const disk = &(*drive)->disk();
@@ -260,14 +276,17 @@ Task<std::vector<SetRecord>> Search::hints_in(std::string place, bool is_brief) 
     co_return hints;
 }
 
-Task<std::map<std::string, SetRecord>> Search::hints_on_machine(bool is_brief) {
+Task<std::map<std::string, SetRecord>> Search::hints_on_machine(const std::vector<Sight>* enough) {
+    const bool is_brief = is_hasty_ && enough != nullptr;
     std::vector<std::string> places = drives_->mount_points();
+    std::set<std::string> seen;
+    if (enough != nullptr) seen = failed_mounts(*enough, places);
+    seen.insert(options_->paths.begin(), options_->paths.end());
     places.resize(std::min(places.size(), kMostPlaces));
     places.push_back(folder_above(options_->paths.front()));
     std::vector<Task<std::vector<SetRecord>>> tasks;
     for (const std::string& place : places) {
-        if (!std::ranges::contains(options_->paths, place))
-            tasks.push_back(hints_in(place, is_brief));
+        if (!seen.contains(place)) tasks.push_back(hints_in(place, is_brief));
     }
     const auto lists = co_await runtime::when_all(std::move(tasks));
     std::map<std::string, SetRecord> hints;
@@ -283,7 +302,7 @@ Task<Result<Survey>> Search::search_machine(std::vector<Sight> named) {
     chosen.sights = named;
     const Sight& first = named.front();
     const bool has_node = std::ranges::contains(first.names, "hamster.format");
-    const auto hints = co_await hints_on_machine(has_node && !first.error);
+    const auto hints = co_await hints_on_machine(has_node && !first.error ? &named : nullptr);
     for (const auto& [id, hint] : hints) {
         Survey found = co_await follow(named, hint, Seats());
         if (!found.record || found.has_moved || (has_node && first.node != found.node)) continue;
@@ -313,15 +332,15 @@ Task<Result<Survey>> Search::survey(std::optional<SetRecord> known, Seats held) 
     if (!found.record || found.has_moved) co_return found;
     const Numbers there = disks_among(found.sights, *found.record);
     const bool can_start = suffices_to_start(*found.record, there);
-    if (can_start && !may_have_later_disks(*found.record, there)) co_return found;
-    auto hints = co_await hints_on_machine(can_start);
+    if (can_start && !may_have_later_disks(there)) co_return found;
+    auto hints = co_await hints_on_machine(can_start ? &found.sights : nullptr);
     SetRecord hint = std::move(hints[first.set_id()]);
     if (!is_later(hint, found.record.value_or(first))) co_return found;
     co_return co_await follow(std::move(found.sights), std::move(hint), Seats());
 }
 
 Task<std::vector<std::string>> locate_disks(runtime::Drives* drives, SetOptions options) {
-    Search search(drives, &options);
+    Search search(drives, &options, true);
     const auto surveyed = co_await search.survey(std::nullopt);
     const Survey found = surveyed.value_or(Survey());
     std::vector<std::string> paths;

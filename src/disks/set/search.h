@@ -42,8 +42,9 @@ std::string why_no_disk(const Sight& sight, const proto::SetRecord& record);
 
 class Search {
   public:
-    Search(runtime::Drives* drives, const SetOptions* options)
-        : drives_(drives), options_(options) {}
+    // `is_hasty`: it may miss slow disks, and so take an old image for the node. Never for a start.
+    Search(runtime::Drives* drives, const SetOptions* options, bool is_hasty = false)
+        : drives_(drives), options_(options), is_hasty_(is_hasty) {}
 
     // `held`: drives that this process has locked. They are not opened again.
     runtime::Task<Sight> look_at(std::string path, bool create = false, Seats held = {});
@@ -57,12 +58,15 @@ class Search {
     [[nodiscard]] bool knows_a_named_path(const proto::SetRecord& record) const;
     runtime::Task<Survey> follow(std::vector<Sight> named, proto::SetRecord hint, Seats held);
     runtime::Task<std::vector<proto::SetRecord>> hints_in(std::string place, bool is_brief);
-    // The newest one of each set, by its id. `is_brief`: the node can start without any.
-    runtime::Task<std::map<std::string, proto::SetRecord>> hints_on_machine(bool is_brief);
+    // The newest one of each set, by its id. `enough`: what was seen, if the node can start with
+    // it.
+    runtime::Task<std::map<std::string, proto::SetRecord>> hints_on_machine(
+        const std::vector<Sight>* enough);
     runtime::Task<Result<Survey>> search_machine(std::vector<Sight> named);
 
     runtime::Drives* drives_;
     const SetOptions* options_;
+    bool is_hasty_;
 };
 
 }  // namespace hamster::disks
