@@ -171,6 +171,37 @@ TEST(Mirrors, AStartMendsTheSecretOfTheLastOne) {
     }
 }
 
+TEST(Mirrors, ASecretThatAllOfThemHaveLostComesFromAnotherDisk) {
+    for (int i = 0; i < 4; ++i) {
+        UsedScene scene(1, 3);
+        for (const std::uint32_t n : {1U, 2U}) scene.volume(n).remove_file("cluster.secret");
+        if (i % 2 == 0) scene.volume(1).die();
+        ASSERT_EQ(i < 2 ? scene.start() : scene.run(scene.reopen()), "") << i;
+        ASSERT_EQ(scene.run(scene.tend()), "");
+        for (const std::uint32_t n : {2U, 3U})
+            EXPECT_EQ(scene.volume(n).durable_content("cluster.secret"), "1") << i;
+    }
+}
+
+TEST(Mirrors, ASecretThatWasRemovedOrRenamedDoesNotComeBack) {
+    const std::string other = "cluster.secret.other";
+    for (const bool is_renamed : {false, true}) {
+        UsedScene scene(1, 3);
+        ASSERT_EQ(scene.run(runtime::write_file(scene.disk(), other, "a")), "");
+        scene.volume(3).die();
+        // Only the removal reaches the tally.
+        runtime::Disk* const disk = is_renamed ? &scene.member(2).drive->disk() : scene.disk();
+        ASSERT_EQ(scene.run(is_renamed ? disk->rename(other, "cluster.secret.past")
+                                       : disk->remove(other)),
+                  "");
+        ASSERT_EQ(scene.run(disk->sync_dir("")), "");
+        scene.volume(1).die();
+        scene.volume(3).revive();
+        ASSERT_EQ(scene.start(), "");
+        EXPECT_FALSE(scene.volume(2).durable_content(other)) << is_renamed;
+    }
+}
+
 TEST(Mirrors, ANewOneNeedsOnlyOneWholeCheckpoint) {
     UsedScene scene(1, 3);
     ASSERT_EQ(scene.run(scene.put("checkpoints", "1.checkpoint", base::with_sum("old"))), "");

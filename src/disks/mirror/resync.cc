@@ -75,6 +75,57 @@ Task<void> mend_identity(SeatPtr mirror, Seats disks, Tally tally, const bool* i
     }
 }
 
+// The files of Reach::kAll on this disk, with their sums. Without those that cannot be read.
+Task<std::map<std::string, std::uint64_t>> identity_sums(SeatPtr seat,
+                                                         std::set<std::string> except) {
+    std::map<std::string, std::uint64_t> sums;
+    const auto tree = co_await list_tree(seat, Reach::kAll);
+    if (!tree) co_return sums;
+    for (const std::string& path : tree->files) {
+        if (except.contains(path) || is_part(path) || path.ends_with(".tmp")) continue;
+        const auto content = co_await runtime::read_file(seat->disk(), path, kMostSmallFileBytes);
+        if (content) sums[path] = sum_of(*content);
+    }
+    co_return sums;
+}
+
+bool is_as_tallied(const Tally& tally, const std::string& path, std::uint64_t sum) {
+    const auto known = tally.sums.find(sum_of(path));
+    return known != tally.sums.end() && known->second == sum;
+}
+
+// A failure is not passed over: what the first mirror lacks is then removed from all disks.
+Task<Blamed<>> restore_identity(SeatPtr mirror, Seats disks, Tally tally, const bool* is_over) {
+    auto has = co_await list_tree(mirror, Reach::kAll);
+    CO_TRY(has);
+    std::erase(disks, mirror);
+    for (const SeatPtr& seat : disks) {
+        const auto others = co_await identity_sums(seat, has->files);
+        for (const auto& [path, sum] : others) {
+            if (!is_as_tallied(tally, path, sum)) continue;
+            // The power may have failed between a rename and its tally.
+            const auto own = co_await identity_sums(mirror, std::set<std::string>());
+            const auto is_renamed = [&](const auto& file) {
+                return file.second == sum && !is_as_tallied(tally, file.first, sum);
+            };
+            if (std::ranges::any_of(own, is_renamed)) continue;
+            Result<void> made;
+            if (path.contains('/')) made = co_await mirror->disk()->make_dir(parent_of(path));
+            CO_TRY(blame(mirror, made));
+            const Copying what{seat, mirror, path, is_over};
+            auto copied = co_await replace_copy(what);
+            if (!copied && copied.error().seat == seat) continue;
+            CO_TRY(copied);
+            has->files.insert(path);
+            LOG_WARN("disks",
+                     "{}/{} is missing: it is restored from {}. Unless the node has crashed, check "
+                     "the disk",
+                     mirror->drive->path(), path, seat->drive->path());
+        }
+    }
+    co_return Blamed<>{};
+}
+
 // The log is kept from the oldest checkpoint on, so each of them can make the store.
 Task<bool> is_spare_checkpoint(SeatPtr seat, std::string path, CheckpointCheck is_whole) {
     if (!is_checkpoint(path) || !is_whole) co_return false;
@@ -153,6 +204,8 @@ Task<Blamed<>> Resync::level_once(bool is_thorough) {
         done = co_await write_tally(mirrors.front()->label.get(), tally);
         CO_TRY(blame(mirrors.front(), done));
     }
+    auto restored = co_await restore_identity(mirrors.front(), ledger_->seats(), tally, &is_over_);
+    CO_TRY(restored);
     if (mirrors.size() == 1)
         co_await mend_identity(mirrors.front(), ledger_->seats(), tally, &is_over_);
     auto levelled = co_await level_tree(mirrors, Reach::kAll, is_thorough);
@@ -353,6 +406,12 @@ Task<Result<void>> Resync::scrub() {
         for (const Reach reach : {Reach::kAll, Reach::kMirrors}) {
             auto tree = co_await list_tree(seat, reach);
             if (tree) paths.merge(tree->files);
+        }
+    }
+    for (const SeatPtr& seat : ledger_->seats(Role::kIdentity)) {  // what all mirrors have lost
+        const auto others = co_await identity_sums(seat, paths);
+        for (const auto& [path, sum] : others) {
+            if (is_as_tallied(fan_->tally(), path, sum)) paths.insert(path);
         }
     }
     for (const std::string& path : paths) {
