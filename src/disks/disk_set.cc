@@ -49,6 +49,9 @@ class DiskSetImpl final : public DiskSet {
     void want_mirrors(std::uint32_t count) override { keeper_.want_mirrors(count); }
     void avoid(std::vector<base::DiskId> disks) override;
     Task<void> tend() override;
+    std::string take_unreadable_checkpoint() override {
+        return set_.resync.take_unreadable_checkpoint();
+    }
     void interrupt() override { set_.resync.set_interrupted(true); }
     [[nodiscard]] bool must_reopen() const override;
     Task<Result<void>> reopen() override;

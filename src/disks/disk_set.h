@@ -115,6 +115,9 @@ class DiskSet {
     // Makes and drops mirrors, and compares them once a day. About once a second while the metadata
     // is open. Mostly it does no I/O, but it may take minutes: give it a job of its own.
     virtual runtime::Task<void> tend() = 0;
+    // The path of one that has kept a mirror from being made since the last call; empty: none.
+    // Only a new checkpoint helps.
+    virtual std::string take_unreadable_checkpoint() = 0;
     // Makes long copies end soon, until reopen(). Before the job of tend() is stopped.
     virtual void interrupt() = 0;
 

@@ -127,6 +127,22 @@ TEST_F(ServiceTest, EqualPartitionsOfADeviceHaveTheirOwnRoom) {
     EXPECT_EQ(backend().disks->sums().space.value().total_bytes, 2 * kBytes);
 }
 
+TEST_F(ServiceTest, TheLastMirrorReplacesCheckpointsThatItCannotRead) {
+    const auto usual_ms = std::exchange(options_.meta.checkpoints.after_ms, 1);
+    start(3);
+    crash();
+    options_.meta.checkpoints.after_ms = usual_ms;
+    start(3);
+    ASSERT_FALSE(health(3).is_mirror());
+    const auto names = volume(1).durable_names("checkpoints");
+    ASSERT_FALSE(names.empty());
+    for (const std::string& name : names) volume(1).make_unreadable("checkpoints/" + name, 0);
+    volume(2).die();
+    sim_.run_for(60s);
+    EXPECT_TRUE(health(3).is_mirror());
+    EXPECT_GT(volume(3).durable_names("checkpoints"), names);
+}
+
 TEST_F(ServiceTest, DisksThatVanishTogetherAreNotRebuilt) {
     start(4);
     for (const std::uint32_t number : {3U, 4U}) volume(number).die();

@@ -321,6 +321,7 @@ Task<Blamed<std::uint64_t>> Resync::catch_up_file(Seats mirrors, SeatPtr seat, s
         if (!copied && mirrors.size() == 1 && copied.error().seat == what.from &&
             copied.error().error.code != Code::kNotFound) {
             what.skips_bad_sectors = co_await is_spare_checkpoint(what.from, path, is_whole_);
+            if (!what.skips_bad_sectors && is_checkpoint(path)) unreadable_checkpoint_ = path;
             if (what.skips_bad_sectors) copied = co_await replace_copy(what);
         }
         CO_TRY(copied);

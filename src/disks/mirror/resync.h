@@ -2,6 +2,8 @@
 // node writes, and those that have rotted. Control loop. docs/internals/mirrors.md
 #pragma once
 
+#include <utility>
+
 #include "disks/mirror/best_copy.h"
 #include "disks/mirror/fan_out.h"
 #include "disks/mirror/tree.h"
@@ -36,6 +38,9 @@ class Resync {
     // While the store is closed. `to` has none.
     runtime::Task<Blamed<>> copy_store(SeatPtr from, SeatPtr to);
 
+    // As DiskSet's.
+    std::string take_unreadable_checkpoint() { return std::exchange(unreadable_checkpoint_, {}); }
+
     void set_interrupted(bool is_over) { is_over_ = is_over; }
     [[nodiscard]] bool is_interrupted() const { return is_over_; }
 
@@ -54,6 +59,7 @@ class Resync {
     Ledger* ledger_;
     FanOut* fan_;
     CheckpointCheck is_whole_;
+    std::string unreadable_checkpoint_;
     bool is_over_ = false;
 };
 

@@ -97,7 +97,7 @@ bool Checkpoints::is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
     if (making_ || now < not_before_) return false;
     // The log of an older release, or one that was given up: nothing is safe until there is one.
     if (kept_.empty() && !has_whole_log_) return true;
-    if (!unusable_.empty()) return true;
+    if (!unusable_.empty() || !unreadable_.empty()) return true;
     if (since_ms_ == 0) since_ms_ = stamp_ms;
     if (stamp_ms >= since_ms_ + options_.after_ms) return true;
     // Only a newer checkpoint lets the log go, which must not eat up the reserve.
@@ -148,6 +148,9 @@ Task<Result<void>> Checkpoints::write(OutgoingSnapshot from, const std::atomic<b
     CO_TRY(synced);
     since_ms_ = made.stamp_ms;
     std::erase_if(kept_, [&made](const Checkpoint& kept) { return kept.path == made.path; });
+    const auto is_unreadable = [this](const Checkpoint& kept) { return kept.path == unreadable_; };
+    if (std::erase_if(kept_, is_unreadable) > 0) unusable_.push_back(unreadable_);
+    unreadable_.clear();
     std::erase(unusable_, made.path);
     kept_.insert(kept_.begin(), made);
     co_await keep(kCheckpointsKept);

@@ -50,6 +50,8 @@ class Checkpoints {
     // Whether it is time for another one. `metadata_bytes` is asked only when it matters.
     [[nodiscard]] bool is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
                               const std::function<std::uint64_t()>& metadata_bytes);
+    // Makes another one due. The error may pass, so this one and its log stay until then.
+    void note_unreadable(const std::string& path) { unreadable_ = path; }
     // Of the newest one; 0: there is none.
     [[nodiscard]] base::LogIndex newest() const {
         return kept_.empty() ? base::LogIndex{} : kept_.front().at.index;
@@ -87,6 +89,7 @@ class Checkpoints {
     CheckpointOptions options_;
     std::vector<Checkpoint> kept_;       // the newest first
     std::vector<std::string> unusable_;  // paths; they stay until there is a new one
+    std::string unreadable_;             // a path; empty: none
     bool has_whole_log_ = false;         // from entry 1 on, and it stays
     bool is_log_too_long_ = false;       // since make_room()
     std::optional<raft::Tail> making_;

@@ -35,6 +35,11 @@ bool Checkpointer::can_rebuild_store(std::uint64_t stamp_ms) {
     return false;
 }
 
+void Checkpointer::replace_checkpoint(const std::string& path, std::uint64_t stamp_ms) {
+    if (checkpoints_) checkpoints_->note_unreadable(path);
+    maybe_checkpoint(stamp_ms);
+}
+
 Task<void> Checkpointer::note_new_rows() {
     if (checkpoints_) co_await checkpoints_->forget();
 }

@@ -34,7 +34,8 @@ class Checkpointer {
     runtime::Task<void> make_room();
     // A snapshot takes the place of the store.
     runtime::Task<void> note_new_rows();
-    // These two as Replica's.
+    // These three as Replica's.
+    void replace_checkpoint(const std::string& path, std::uint64_t stamp_ms);
     bool can_rebuild_store(std::uint64_t stamp_ms);
     runtime::Task<Result<CheckpointInfo>> back_up(std::string path);
 

@@ -88,6 +88,8 @@ class Replica : public Group {
     // Whether the log and the checkpoints of this node alone have all that the store has. If not,
     // and checkpoints are vital, it begins one.
     virtual bool can_rebuild_store() { return false; }
+    // This one cannot be read. It stays until a new one is written.
+    virtual void replace_checkpoint(const std::string& /*path*/) {}
     // From here on nobody waits for a leader: who has none is answered at once. Nor does a snapshot
     // wait for space on the disk. Before stop().
     virtual void end_waiting() = 0;

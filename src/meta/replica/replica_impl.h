@@ -42,6 +42,9 @@ class ReplicaImpl final : public Replica {
     runtime::Task<Result<CheckpointInfo>> back_up(std::string path) override {
         return checkpointer_.back_up(std::move(path));
     }
+    void replace_checkpoint(const std::string& path) override {
+        checkpointer_.replace_checkpoint(path, clock_.last_stamp());
+    }
     bool can_rebuild_store() override {
         return checkpointer_.can_rebuild_store(clock_.last_stamp());
     }

@@ -242,6 +242,8 @@ jobs::Step Bays::tend_mirrors() {
     share_out();
     (void)metadata_->can_rebuild_store();  // or it begins a checkpoint
     co_await set_->tend();
+    const std::string unreadable = set_->take_unreadable_checkpoint();
+    if (!unreadable.empty()) metadata_->replace_checkpoint(unreadable);
     co_return jobs::Next::idle();
 }
 
