@@ -143,6 +143,22 @@ TEST_F(ServiceTest, TheLastMirrorReplacesCheckpointsThatItCannotRead) {
     EXPECT_GT(volume(3).durable_names("checkpoints"), names);
 }
 
+TEST_F(ServiceTest, OnlyALastingReturnGivesADiskItsTimeAnew) {
+    start(4);
+    for (const auto back_for : {70s, 6s}) {
+        ASSERT_EQ(state(4), proto::Disk::ACTIVE);
+        volume(4).die();
+        sim_.run_for(14s);
+        ASSERT_EQ(state(4), proto::Disk::ACTIVE);
+        volume(4).revive();
+        sim_.run_for(back_for);
+        ASSERT_EQ(health(4).state(), proto::DiskHealth::WORKS);
+    }
+    volume(4).die();
+    sim_.run_for(10s);
+    EXPECT_EQ(state(4), proto::Disk::DEAD);
+}
+
 TEST_F(ServiceTest, DisksThatVanishTogetherAreNotRebuilt) {
     start(4);
     for (const std::uint32_t number : {3U, 4U}) volume(number).die();

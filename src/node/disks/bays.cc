@@ -22,6 +22,8 @@ constexpr Micros kLookAtBayEvery = std::chrono::milliseconds(10);
 constexpr int kMirrorHangsAfterPart = 5;
 // Times DiskOptions::retry_after: an hour. A disk that works for so long is forgiven.
 constexpr int kLongestRetry = 360;
+// Times DiskOptions::hangs_after: a minute. A dead disk that opens has failed again by then.
+constexpr int kLastingReturn = 3;
 
 Micros pause_after_failures(const Options& options, std::uint32_t failures) {
     const jobs::Backoff backoff{options.disks.retry_after,
@@ -321,6 +323,8 @@ void Bays::follow_set() {
         const auto member = member_in(*bay);
         if (member != members.end() && member->drive.get() == bay->disk->drive()) continue;
         if (now() - bay->since >= kLongestRetry * options_->disks.retry_after) bay->failures = 0;
+        if (now() - bay->since >= kLastingReturn * options_->disks.hangs_after)
+            bay->out_since.reset();
         bay->since = now();
         bay->state = Bay::State::kClosing;
         if (member != members.end()) note_out(bay.get());
@@ -403,6 +407,7 @@ void Bays::start_one(const BayPtr& bay) {
 }
 
 void Bays::note_out(Bay* bay) {
+    if (!bay->out_since) bay->out_since = now();
     bay->retry_at = now() + pause_after_failures(*options_, ++bay->failures);
     LOG_ERROR("disks", "disk {} is out of use: {}. `hamster disk list` says what follows",
               bay->text(), bay->member.why_out);

@@ -23,6 +23,8 @@ struct Bay {
     State state = State::kOut;
     std::shared_ptr<OpenDisk> disk;  // null while kOut and kTried
     runtime::Time since;             // in use, or not
+    // For -rebuild-after. It stays through a return that does not last.
+    std::optional<runtime::Time> out_since;
     runtime::Time retry_at;
     std::uint32_t failures = 0;  // how often it has gone out of use lately
     std::optional<Error> open_error;

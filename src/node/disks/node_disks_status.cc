@@ -90,7 +90,7 @@ std::optional<shards::Stats> NodeDisks::stats_of(base::DiskId disk) const {
 std::optional<runtime::Micros> NodeDisks::out_for(const proto::Disk& row) const {
     const BayPtr bay = bays_->find(meta::disk_id_of(row));
     if (bay && !bay->is_out()) return std::nullopt;
-    return control_->clock.now() - (bay ? bay->since : made_);
+    return control_->clock.now() - (bay ? bay->out_since.value_or(bay->since) : made_);
 }
 
 std::string NodeDisks::why_not_rebuilt(runtime::Micros lasts) const {
