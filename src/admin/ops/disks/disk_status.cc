@@ -8,6 +8,7 @@
 
 #include "base/node_names.h"
 #include "meta/schema/disks.h"
+#include "runtime/drives.h"
 
 namespace hamster::admin {
 
@@ -251,6 +252,18 @@ std::vector<std::string> shared_device_notes(const std::vector<DiskStatus>& disk
                         fmt::join(disk.same_device_as, ", "),
                         disk.device.empty() ? "" : " (" + disk.device + ")",
                         are_all ? "protect against nothing" : "do not protect each other"));
+    }
+    std::vector<std::string> unseen;
+    for (const DiskStatus& disk : disks) {
+        if (disk.device.starts_with(runtime::kUnseenPool) &&
+            disk.same_device_as.size() + 1 < disks.size())
+            unseen.push_back(disk.disk);
+    }
+    if (!unseen.empty()) {
+        notes.push_back(fmt::format(
+            "not checked: which devices ZFS uses for {}. What survives holds only if no pool "
+            "shares a device with another disk. Let the node read /run/udev, and restart it",
+            fmt::join(unseen, ", ")));
     }
     return notes;
 }

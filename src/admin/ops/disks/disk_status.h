@@ -129,7 +129,7 @@ std::vector<DiskStatus> with_places(std::vector<DiskStatus> own,
 std::string whereabouts_text(const DiskStatus& disk);
 // What becomes of the shards of a disk that is down or leaves. Empty: nothing is known.
 std::string fate_text(const DiskStatus& disk);
-// One for each device that several of these disks lie on.
+// One for each device that several of these disks lie on, and one if that is not known.
 std::vector<std::string> shared_device_notes(const std::vector<DiskStatus>& disks);
 
 }  // namespace hamster::admin

@@ -108,6 +108,14 @@ TEST_F(DisksOfAMember, ASharedDeviceIsSaidOnce) {
         shared_device_notes(disk_statuses(member)).at(0).ends_with("protect against nothing"));
 }
 
+TEST_F(DisksOfAMember, APoolOnUnknownDevicesIsSaidToBeUnchecked) {
+    std::vector<DiskStatus> disks = disk_statuses(member);
+    disks.at(0).device = "zfs:tank";
+    EXPECT_TRUE(shared_device_notes(disks).at(0).starts_with("not checked"));
+    disks.resize(1);
+    EXPECT_TRUE(shared_device_notes(disks).empty());
+}
+
 TEST_F(DisksOfAMember, AProfilePromisesNothingOnOneDevice) {
     proto::ClusterStatus cluster;
     cluster.mutable_layout()->mutable_layout()->set_k(2);
