@@ -1,6 +1,7 @@
 // Unreadable sectors and cut files cost the shards that they hit, and an error that passes none.
 #include <vector>
 
+#include "base/log.h"
 #include "shards/reclaim.h"
 #include "shards/record.h"
 #include "shards/recovery.h"
@@ -116,6 +117,22 @@ TEST_P(Damage, EachStartNamesTheShardsOfACutLargeSegment) {
         EXPECT_EQ(node.store->take_damaged(100), std::vector{shard(5)});
         node.free_what_can_be();
         EXPECT_EQ(node.unreadable(), std::vector{shard(5)});
+    }
+}
+
+TEST(CutSegment, OneFromASmallerFileSystemIsNotTakenForIt) {
+    static bool has_warned = false;
+    for (const bool is_cut : {false, true}) {
+        Node node(Known::kNone);
+        node.options().small_segment_bytes *= 2;
+        if (is_cut) node.machine.cut_file(kSmall, kUsed / 2);
+        has_warned = false;
+        base::set_log_sink([](base::LogLevel, std::string_view, std::string_view message) {
+            has_warned = has_warned || message.contains("may be cut short");
+        });
+        EXPECT_TRUE(is_ok(node.restart()));
+        base::set_log_sink(nullptr);
+        EXPECT_EQ(has_warned, is_cut);
     }
 }
 

@@ -449,9 +449,10 @@ runtime::Task<Result<void>> Recovery::replay_all() {
     }
     for (const auto& [id, segment] : core_->table.all()) {
         if (segment->lane != Lane::kSmall || segment->sealed) continue;
-        warn_if_short(*segment);
+        const bool has_more = segment->disk > segment->end;
         auto done = co_await replay(segment, segment->end, size_[id]);
         CO_TRY(done);
+        if (has_more) warn_if_short(*segment);
     }
     co_return Result<void>();
 }
@@ -461,7 +462,9 @@ void Recovery::warn_if_short(const Segment& segment) const {
     const auto state = states_.find(segment.id);
     const std::uint64_t made =
         state == states_.end() ? core_->options.small_segment_bytes : state->second.disk;
-    if (rebuild_ || segment.disk >= made || segment.disk <= segment.end) return;
+    if (rebuild_ || segment.disk >= made) return;
+    // It may have been made on a smaller file system. No record lies behind an unused end.
+    if (state == states_.end() && segment.disk > segment.end + kMaxSpan) return;
     LOG_WARN("shards", "{} may be cut short: it has {} of {} bytes",
              segment_path(core_->segments_dir, segment.id, segment.lane), segment.disk, made);
 }
