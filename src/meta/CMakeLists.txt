@@ -50,7 +50,8 @@ hamster_test(meta
         feed/feed_test.cc feed/targets_test.cc
         recovery/backup_state_test.cc recovery/checkpoint_test.cc recovery/damage_test.cc
         transfer/site_versions_test.cc
-        recovery/rebuild_store_test.cc recovery/sole_voter_test.cc
+        recovery/rebuild_store_test.cc recovery/restore_older_test.cc recovery/sole_voter_test.cc
+        recovery/starting_points_test.cc
         replica/blob_census_test.cc replica/proposal_test.cc replica/replica_test.cc
         replica/stamp_clock_test.cc replica/store_state_test.cc
         replica/row_check_test.cc replica/time_note_test.cc
