@@ -260,7 +260,10 @@ Task<Blamed<>> Resync::mend(Seats mirrors, std::string path, bool is_open) {
         const Copying what{best, seat, path, &is_over_};
         const bool is_large =
             is_log_file(path) || is_checkpoint(path) || size > kMostSmallFileBytes;
-        auto copying = is_open || (is_large && size > 0) ? patch_copy(what) : replace_copy(what);
+        // A patch makes no file. Those of the identity are written under another name.
+        const bool is_lost = size == 0 && reach_of(path) == Reach::kAll && !path.ends_with(".tmp");
+        auto copying =
+            (is_open && !is_lost) || (is_large && size > 0) ? patch_copy(what) : replace_copy(what);
         auto copied = co_await std::move(copying);
         CO_TRY(copied);
         LOG_WARN(
