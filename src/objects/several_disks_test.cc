@@ -150,6 +150,34 @@ Task<void> ask_a_disk_that_is_out(SimCluster* cluster) {
 }
 TEST(SeveralDisks, ADiskThatIsOutIsDownAndNotEmpty) { run(2, 2, ask_a_disk_that_is_out); }
 
+Task<void> write_after_a_failure(SimCluster* cluster) {
+    co_await cluster->lay_disks(4, 2, cluster->all_disks());
+    const base::DiskId disk = disk_id(cluster->nodes.size(), 2);
+    std::uint64_t size = kLong;
+    for (const Code code : {Code::kIo, Code::kUnavailable, Code::kNoSpace}) {
+        for (const auto& node : cluster->nodes) node->objects->health().note_failure(disk, code);
+        if (code == Code::kNoSpace) co_await cluster->sleep_ms(3500);
+        const proto::Blob blob = co_await put(cluster, ++size);
+        EXPECT_EQ(geometry_of(blob), (Profile{4, 2}));
+        EXPECT_EQ(blob.missing(), 0U);
+    }
+}
+TEST(SeveralDisks, ADiskThatIsBackGetsItsShards) {
+    run(1, 6, write_after_a_failure);
+    run(2, 3, write_after_a_failure);
+}
+
+TEST(SeveralDisks, ADiskThatHangsNoMoreIsNotStuck) {
+    AvoidedDisks avoided;
+    const base::DiskId disk = disk_id(2, 2);
+    avoided.add_stuck(disk, {});
+    avoided.set_hangs(disk, false);
+    EXPECT_TRUE(avoided.has(disk, {})) << "its node may not have noticed yet";
+    avoided.set_hangs(disk, true);
+    avoided.set_hangs(disk, false);
+    EXPECT_FALSE(avoided.has(disk, {}));
+}
+
 Task<bool> write_and_read(SimCluster* cluster, std::uint64_t size) {
     co_await expect_read(cluster->node(1), kLong);
     co_await put(cluster, size);

@@ -10,6 +10,21 @@ namespace hamster::objects {
 
 using runtime::Task;
 
+namespace {
+
+// A disk that failed a moment ago may be back. To leave it out would cost the body a shard for
+// sure.
+Target with_doubtful_disks(Target target, const PeerHealth& health) {
+    for (std::size_t slot = 0; slot < target.disks.size(); ++slot) {
+        if (!target.has(slot) && health.is_worth_a_try(target.disks[slot])) {
+            target.missing &= ~(1ULL << slot);
+        }
+    }
+    return target;
+}
+
+}  // namespace
+
 TargetChooser::TargetChooser(const LocalNode* node, LayoutSource* layout, const PeerHealth* health)
     : node_(node), layout_(layout), health_(health) {
     node->control->random.fill(seed_);
@@ -61,7 +76,7 @@ Result<Target> TargetChooser::choose_from(const LayoutTable& table, std::uint64_
     }
     const Chooser first{draw, [this](base::DiskId disk) { return health_->takes_shards(disk); }};
     auto target = choose(table, size, first);
-    if (target) return std::move(*target);
+    if (target) return with_doubtful_disks(std::move(*target), *health_);
     const Chooser second{draw, [this](base::DiskId disk) {
                              const LocalDiskPtr own = node_->disks.find(disk);
                              return own ? !own->shards->is_full()

@@ -24,7 +24,10 @@ class AvoidedDisks {
     // A node that stops says so each second.
     static constexpr runtime::Micros kStopping = std::chrono::seconds(5);
 
-    void add_stuck(const base::DiskId& disk, runtime::Time now) { add(disk, now + kStuck, {}); }
+    void add_stuck(const base::DiskId& disk, runtime::Time now) {
+        const std::lock_guard lock(mutex_);
+        disks_[disk].stuck_until = now + kStuck;
+    }
     void add_gone(const base::DiskId& disk, runtime::Time now) { add(disk, now + kGone, {}); }
     void add_failing(const base::DiskId& disk, runtime::Time now) {
         add(disk, now + kFailing, {}, now + kFailing);
@@ -35,7 +38,9 @@ class AvoidedDisks {
     // What its node has said last. It counts until it says the opposite.
     void set_hangs(const base::DiskId& disk, bool hangs) {
         const std::lock_guard lock(mutex_);
-        disks_[disk].hangs = hangs;
+        Avoided& it = disks_[disk];
+        if (it.hangs && !hangs) it.stuck_until = {};
+        it.hangs = hangs;
     }
     void set_stops(const base::NodeId& node, bool stops, runtime::Time now) {
         const std::lock_guard lock(mutex_);
@@ -48,7 +53,10 @@ class AvoidedDisks {
     }
     [[nodiscard]] bool has(const base::DiskId& disk, runtime::Time now) const {
         const Avoided it = find(disk);
-        return it.hangs || now < it.until;
+        return it.hangs || now < std::max(it.until, it.stuck_until);
+    }
+    [[nodiscard]] bool is_stuck(const base::DiskId& disk, runtime::Time now) const {
+        return now < find(disk).stuck_until;
     }
     [[nodiscard]] bool hangs(const base::DiskId& disk) const { return find(disk).hangs; }
     [[nodiscard]] bool is_full(const base::DiskId& disk, runtime::Time now) const {
@@ -62,6 +70,7 @@ class AvoidedDisks {
   private:
     struct Avoided {
         runtime::Time until{};
+        runtime::Time stuck_until{};
         runtime::Time full_until{};
         runtime::Time failing_until{};
         bool hangs = false;

@@ -29,6 +29,13 @@ Error PeerHealth::why_left_out(const base::DiskId& disk) const {
     return {Code::kUnavailable, "the node is down or stuck, or its disk fails"};
 }
 
+bool PeerHealth::is_worth_a_try(const base::DiskId& disk) const {
+    if (hangs(disk) || is_degraded(disk)) return false;
+    if (const LocalDiskPtr own = node_->disks.find(disk)) return !own->shards->is_full();
+    return node_->is_disk_up(disk) && has_space(disk) && !avoided_.is_stuck(disk, node_->now()) &&
+           !stops(node_->node_of(disk));
+}
+
 bool PeerHealth::has_space(const base::DiskId& disk) const {
     const LocalDiskPtr own = node_->disks.find(disk);
     if (own != nullptr && own->shards->is_full()) return false;

@@ -30,6 +30,8 @@ class PeerHealth {
     [[nodiscard]] bool takes_shards(const base::DiskId& disk) const;
     // Why it is not.
     [[nodiscard]] Error why_left_out(const base::DiskId& disk) const;
+    // Whether it may take one all the same, and would hold up no body if it did not.
+    [[nodiscard]] bool is_worth_a_try(const base::DiskId& disk) const;
     [[nodiscard]] bool has_space(const base::DiskId& disk) const;
     // Whether it has space and works.
     [[nodiscard]] bool has_good_disk(const base::DiskId& disk) const;

@@ -97,7 +97,6 @@ void demand_whole(Rack& rack, Tenants& tenants) {
             tenants.stop();
             const std::size_t promised = rack.bays().size() > 1 ? 1 : 0;
             if (least_parity(rack) < promised) return "there are blobs without parity";
-            if (is_a_disk_avoided(rack)) return "writes avoid a disk";
             return lack_of_shards(rack);
         },
         kWholeWithin);

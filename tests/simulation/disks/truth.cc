@@ -9,11 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "admin/backend.h"
 #include "clusters/disks.h"
 #include "clusters/promises.h"
 #include "erasure/stripe.h"
-#include "meta/schema/disks.h"
 #include "objects/shape.h"
 
 namespace hamster::simulation::racks {
@@ -121,20 +119,6 @@ std::size_t least_parity(Rack& rack) {
     std::uint32_t least = layout_of(rack).m();
     for (const PromisedBlob& blob : live_blobs(rack)) least = std::min(least, blob.blob.m());
     return least;
-}
-
-bool is_a_disk_avoided(Rack& rack) {
-    for (const Host& host : rack.hosts) {
-        if (host.node() == nullptr) return true;
-        const auto& health = host.node()->backend().data_path->health();
-        const auto rows = host.node()->metadata().here().nodes();
-        for (const proto::Node& row : rows.value_or(std::vector<proto::Node>{})) {
-            for (const proto::Disk& disk : meta::disks_of(row)) {
-                if (!health.takes_shards(meta::disk_id_of(disk))) return true;
-            }
-        }
-    }
-    return false;
 }
 
 std::string lack_of_shards(Rack& rack) {

@@ -12,9 +12,6 @@ namespace hamster::simulation::racks {
 // Empty: every blob has its full width, and each shard is durable on the disk of its slot.
 std::string lack_of_shards(Rack& rack);
 
-// For seconds after its last error a disk gets no shards, so new blobs still lack one.
-bool is_a_disk_avoided(Rack& rack);
-
 // By the rows: the layout, and the least `m` of the layout and the blobs.
 proto::Layout layout_of(Rack& rack);
 std::size_t least_parity(Rack& rack);
