@@ -5,12 +5,15 @@ import contextlib
 import hashlib
 import os
 import re
+import select
+import socket
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 from bodies import content
-from hamster_process import DiskNode, wait_for
+from hamster_process import DiskNode, hamster, wait_for
 from own_disk import can_make_disks, frozen, own_disk
 from test_disks import BODIES, check, do, empty, fill, node_on, wait_until
 
@@ -94,6 +97,48 @@ def test_a_scrub_without_a_leader_names_the_disk_that_it_has_not_read(tmp_path: 
         wait_for("no leader", lambda: not n1.members())
         run = n1.verb("scrub")
         assert run.returncode == 1 and "disks are down: n1/d4" in run.stderr, run.stdout
+
+
+def relay(client: socket.socket, node: DiskNode) -> bytes:
+    """Passes one connection on to the control socket. Returns what the client has sent."""
+    sent = b""
+    with client, socket.socket(socket.AF_UNIX) as server, contextlib.chdir(node.data_dir):
+        server.connect("admin.sock")
+        while True:
+            source = select.select([client, server], [], [])[0][0]
+            if not (data := source.recv(65536)):
+                return sent
+            (server if source is client else client).sendall(data)
+            sent += data if source is client else b""
+
+
+@pytest.mark.long
+def test_a_scrub_reads_a_disk_that_opens_just_after_its_pass(tmp_path: Path) -> None:
+    with (
+        node_on(tmp_path, 3) as node,
+        socket.socket(socket.AF_UNIX) as door,
+        ThreadPoolExecutor() as pool,
+    ):
+        fill(node.found())
+        assert node.stop() == 0
+        os.rename(node.paths[2], tmp_path / "away")
+        node.start()
+        wait_for("the pass of the start", lambda: node.status()["scrub_passes"] == 1)
+        with contextlib.chdir(tmp_path):
+            door.bind("admin.sock")
+        door.listen()
+        run = pool.submit(hamster, "scrub", "-data-dir", str(tmp_path), limit_s=120)
+        door.settimeout(60)
+        while b"/v1/scrub" not in relay(door.accept()[0], node):
+            pass
+        wait_for("the pass", lambda: node.status()["scrub_passes"] == 2)
+        os.rename(tmp_path / "away", node.paths[2])
+        wait_until(node, "d3", "health", "ok")
+        while not run.done():
+            if select.select([door], [], [], 0.1)[0]:
+                relay(door.accept()[0], node)
+        assert "Everything was read" in run.result().stdout, run.result().stderr
+        assert node.status()["scrub_passes"] == 3
 
 
 def fills_last_disk(through: DiskNode, node: DiskNode) -> bool:

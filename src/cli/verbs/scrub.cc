@@ -34,9 +34,21 @@ std::string outcome_text(const admin::NodeStatus& status) {
     return text;
 }
 
-// Empty: all disks of the node that was asked are in use, or hold nothing. Its own alarms are newer
-// than what the leader says, and are there without a leader too. A disk that opens has no alarm.
-std::string unread_disks_in(const Args& args, const admin::Status& status) {
+// Empty: all disks of the node that was asked are in use, or hold nothing. Its own list is newer
+// than what the leader says, and is there without a leader too. Older nodes have no such list, and
+// not everybody may read it.
+Result<std::string> unread_disks_in(const Args& args, const admin::Status& status) {
+    const auto own = ask(args, admin::list_disks);
+    if (own) {
+        for (const admin::NodeDisks& node : own->nodes) {
+            if (node.node != status.here.node) continue;
+            return fmt::format("{}", fmt::join(unread_disks(node.disks), ", "));
+        }
+    } else if (const Code code = own.error().code;
+               code == Code::kUnavailable || code == Code::kTimeout || code == Code::kClosed ||
+               (code == Code::kDenied && status.cluster && !status.cluster->view)) {
+        return std::unexpected(own.error());
+    }
     std::set<std::string> names;
     const admin::Assessment assessment = status.assessment.value_or(admin::Assessment{});
     for (const admin::Alarm& alarm : assessment.alarms) {
@@ -51,17 +63,23 @@ std::string unread_disks_in(const Args& args, const admin::Status& status) {
                 if (disk.is_empty()) names.erase(disk.disk);
             }
         }
-    } else if (const auto own = ask(args, admin::list_disks)) {
-        for (const admin::NodeDisks& node : own->nodes) {
-            if (node.node != status.here.node) continue;
-            for (const std::string& name : unread_disks(node.disks)) names.insert(name);
-        }
     }
     return fmt::format("{}", fmt::join(names, ", "));
 }
 
+bool are_all_disks_in_use(const Args& args) {
+    const auto status = ask(args, admin::get_status);
+    if (!status) return false;
+    const auto unread = unread_disks_in(args, *status);
+    return unread && unread->empty();
+}
+
 int run_scrub(const Args& args, Terminal& terminal) {
-    const auto begun = ask(args, admin::start_scrub);
+    // A pass takes in the disks that come into use before it ends. So it is complete only if all
+    // were seen in use before its end.
+    bool were_all_in_use = !args.is_on("no-wait") && are_all_disks_in_use(args);
+    bool may_miss_disks = !were_all_in_use;
+    auto begun = ask(args, admin::start_scrub);
     if (!begun) return report_failure(terminal, begun.error());
     if (args.is_on("no-wait")) {
         return show(args, terminal, begun->as_sent,
@@ -75,9 +93,15 @@ int run_scrub(const Args& args, Terminal& terminal) {
             if (status.here.uptime_seconds < seen_uptime) return status.here;
             seen_uptime = status.here.uptime_seconds;
             if (status.here.scrub_passes >= begun->scrub_passes) {
-                unread = unread_disks_in(args, status);
-                return status.here;
+                TRY_ASSIGN(unread, unread_disks_in(args, status));
+                if (!unread.empty() || !may_miss_disks) return status.here;
+                line.show("a disk may have come into use too late: the scrub begins again");
+                TRY_ASSIGN(*begun, ask(args, admin::start_scrub));
+                may_miss_disks = false;
+                return std::nullopt;
             }
+            if (were_all_in_use) may_miss_disks = false;
+            if (may_miss_disks) were_all_in_use = are_all_disks_in_use(args);
             const std::string& damage = status.here.contradictions.detail;
             if (damage.starts_with("the shard index is damaged")) return status.here;
             line.show(fmt::format("{} %", status.here.scrub_percent));
