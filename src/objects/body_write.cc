@@ -214,8 +214,8 @@ Error BodyWrite::too_few() const {
     const bool are_full = std::ranges::all_of(lanes_, [](const Lane& lane) {
         return !lane.failed || lane.failed->code == Code::kNoSpace;
     });
-    if (are_full) return {Code::kNoSpace, "the disks of too many nodes are full"};
-    std::string why = "too few nodes take the body";
+    if (are_full) return {Code::kNoSpace, "too many disks are full"};
+    std::string why = "too few disks take the body";
     for (std::size_t slot = 0; slot < lanes_.size(); ++slot) {
         if (!lanes_[slot].failed) continue;
         why += "; " + context_->client->describe(target_.disks[slot]) + ": " +

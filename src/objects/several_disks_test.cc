@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "objects/filled_disk.h"
 #include "objects/testing/sim_cluster.h"
 
 namespace hamster::objects::several_disks_test {
@@ -338,6 +339,24 @@ Task<void> fill_disks(SimCluster* cluster) {
     EXPECT_EQ(body.error().code, Code::kNoSpace);
 }
 TEST(SeveralDisks, BodiesGoAroundFullDisks) { run(1, 4, fill_disks); }
+
+Task<void> fill_disks_under_bodies(SimCluster* cluster) {
+    co_await cluster->lay_disks(2, 1, cluster->all_disks());
+    for (std::size_t number = 2; number <= 3; ++number) {
+        runtime::sim::Volume& volume = cluster->volume(1, number);
+        volume.set_faults({.capacity_bytes = volume.allocated_bytes()});
+        Result<StoredBody> body;
+        for (int i = 0; i < 6 && body; ++i)
+            body = co_await cluster->node(1)->store(1, kLong, kLong);
+        EXPECT_EQ(body ? "" : body.error().context,
+                  number == 2 ? kDiskFilledUnderBody : "too many disks are full");
+        body = co_await cluster->node(1)->store(1, kLong, kLong);
+        EXPECT_EQ(body.has_value(), number == 2);
+    }
+}
+TEST(SeveralDisks, ABodyThatFillsADiskIsToldWhetherToComeAgain) {
+    run(1, 3, fill_disks_under_bodies);
+}
 
 TEST(SeveralDisks, GoldenBytesOfRequests) {
     base::DiskId disk;

@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "base/planted.h"
 #include "objects/body_hash.h"
+#include "objects/filled_disk.h"
 #include "objects/sealed_body.h"
 
 namespace hamster::objects {
@@ -101,7 +102,7 @@ Task<Result<StoredBody>> WritePath::store_as_it_is(BodySource* source,
     if (stored || stored.error().code != Code::kNoSpace) co_return stored;
     const auto table = layout_->cached();
     if (table == nullptr || context_.health->lacks_space(*table)) co_return stored;
-    co_return fail(Code::kUnavailable, stored.error().context + ", and others have space");
+    co_return fail(Code::kUnavailable, std::string(kDiskFilledUnderBody));
 }
 
 Task<Result<StoredBody>> WritePath::store_sealed(BodySource* source,

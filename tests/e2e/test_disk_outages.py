@@ -141,6 +141,14 @@ def test_a_scrub_reads_a_disk_that_opens_just_after_its_pass(tmp_path: Path) -> 
         assert node.status()["scrub_passes"] == 3
 
 
+@pytest.mark.long
+def test_a_profile_that_waits_for_a_disk_says_so(tmp_path: Path) -> None:
+    with node_on(tmp_path, 2) as n1, node_on(tmp_path, 1, "n2") as n2:
+        assert "New objects are stored as 1+1" in do(n1.found(), "set-profile", "1+1")
+        do(n2, "join", "-token", n1.token(), "-listen", n2.listen, "-accept-less-redundancy")
+        assert "not in use yet: new objects are still stored as 1+1" in do(n1, "set-profile", "2+1")
+
+
 def fills_last_disk(through: DiskNode, node: DiskNode) -> bool:
     fill(through)
     return bool(node.disks()["d5"]["stored_bytes"])

@@ -49,7 +49,8 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/guides/recover-cluster.md#most-voters-are-down"},
     {AlarmId::kShardsBeyondRepair, "shards_beyond_repair", kCritical,
      "Some objects are damaged and cannot be read.",
-     "Start the nodes that are down, and erase no disk. List the objects with `hamster objects "
+     "Bring back the nodes or disks that are down, and erase no disk. List the objects with "
+     "`hamster objects "
      "-lost`. Put them back from a copy, or accept the loss.",
      "docs/guides/lost-objects.md#shards-are-beyond-repair"},
     {AlarmId::kObjectsUnreadable, "objects_unreadable", kCritical,
@@ -121,7 +122,8 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/guides/snapshots.md#one-node"},
     {AlarmId::kObjectsAtRisk, "objects_at_risk", kWarning,
      "If one more node or disk fails, they cannot be read.",
-     "Stop no other node, and erase no disk. Start the nodes that are down, and replace disks that "
+     "Stop no other node, and erase no disk. Bring back the nodes or disks that are down, and "
+     "replace disks that "
      "are lost; missing shards are restored by themselves. `hamster objects -at-risk` lists the "
      "objects.",
      "docs/guides/recover-node.md#one-node-is-down-or-lost"},

@@ -572,14 +572,22 @@ TEST(Assessment, TheSentenceNamesTheCause) {
     EXPECT_TRUE(there.assessed().summary.contains("cannot be read now, while n3 is down"));
 }
 
+TEST(Assessment, AdviceOnObjectsFitsALoneNodeWithDisks) {
+    for (const AlarmId id :
+         {AlarmId::kShardsBeyondRepair, AlarmId::kObjectsUnreadable, AlarmId::kObjectsAtRisk}) {
+        EXPECT_TRUE(alarm_kinds()[static_cast<std::size_t>(id)].action.contains("nodes or disks"));
+    }
+}
+
 TEST(Assessment, NothingIsWellWhileObjectsAreCountedAsUnreadable) {
     Scene scene;
     scene.counts.worst_case = true;
     scene.counts.unreadable.objects = 184;
     EXPECT_EQ(scene.assessed().verdict, "critical");
     scene.n3.slots_owed = 10;
-    EXPECT_EQ(scene.assessed().summary,
-              "UNKNOWN: shards are moving, and up to 184 objects may not be readable now.");
+    EXPECT_EQ(
+        scene.assessed().summary,
+        "UNKNOWN: shards are moving, and up to 184 objects or parts may not be readable now.");
 }
 
 TEST(Alarms, OnlyCountsEndThoseThatFollowFromCounts) {

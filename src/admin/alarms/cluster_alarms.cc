@@ -214,15 +214,20 @@ bool is_believed(const LeaderView& cluster, const DurabilityCounts& counts) {
            std::ranges::any_of(cluster.members, has_lost_shards);
 }
 
+std::string objects_or_parts(const StoredAmount& amount) {
+    return base::count_text(amount.objects, "object") +
+           (amount.objects == 1 ? " or part" : " or parts");
+}
+
 void raise_for_durability(const LeaderView& cluster, const DurabilityCounts& counts,
                           Alarms* alarms) {
     if (!is_believed(cluster, counts)) return;
     const auto raise = [&](AlarmId id, const StoredAmount& amount, std::string_view predicate) {
         if (amount.objects == 0) return;
-        alarms->raise(id, "",
-                      fmt::format("{}{} ({}) {}", counts.worst_case ? "up to " : "",
-                                  base::count_text(amount.objects, "object"),
-                                  base::bytes_text(amount.bytes), predicate));
+        alarms->raise(
+            id, "",
+            fmt::format("{}{} ({}) {}", counts.worst_case ? "up to " : "", objects_or_parts(amount),
+                        base::bytes_text(amount.bytes), predicate));
     };
     raise(AlarmId::kObjectsUnreadable, counts.unreadable,
           "cannot be read now" + who_is_down_text(cluster));
@@ -377,7 +382,7 @@ std::string why_risk_is_unknown(const LeaderView& cluster) {
         }
         if (counts->unreadable.objects == 0 || is_believed(cluster, *counts)) return {};
         return fmt::format("shards are moving, and up to {} may not be readable now",
-                           base::count_text(counts->unreadable.objects, "object"));
+                           objects_or_parts(counts->unreadable));
     }
     std::string why = cluster.durability->unknown.value_or("");
     if (why.starts_with(hamster::cluster::kCountHasFailed)) return why;

@@ -61,7 +61,8 @@ TEST(DiskText, AMachineAloneSaysWhatItsDisksSurvive) {
     view.durability.emplace().counts.emplace().disks = {{{}, {}, {1, 1024}, {2, 1024}}, 3};
     EXPECT_EQ(durability_text(view),
               "SURVIVES THE LOSS OF  NO MORE  1 MORE  2 OR MORE             PLANNED\n"
-              "disks                 -        -       2.0 KiB in 3 objects  3\n");
+              "disks                 -        -       2.0 KiB in 3 objects  3\n"
+              "Each version and each part of a multipart upload counts as an object here\n");
 }
 
 TEST(DiskText, BodiesThatAreNarrowerByTheirSizeAreNotOlder) {

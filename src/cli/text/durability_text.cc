@@ -84,6 +84,9 @@ std::string durability_text(const admin::LeaderView& cluster) {
         out += fmt::format("Cannot be read now: {}{}\n", counts.worst_case ? "up to " : "",
                            amount_text(counts.unreadable));
     }
+    if (out.contains("object")) {
+        out += "Each version and each part of a multipart upload counts as an object here\n";
+    }
     if (counts.worst_case && !has_one_disk) {
         out +=
             "This is the worst case: shards that are moving or being restored may be there "

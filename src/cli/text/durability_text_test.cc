@@ -28,7 +28,8 @@ TEST(DurabilityText, OneRowForEachKindOfFailure) {
               "hosts                 10 B in 1 object       2.0 KiB in 30 objects  -               "
               "       1\n"
               "zones                 2.0 KiB in 31 objects  -                      -               "
-              "       0\n");
+              "       0\n"
+              "Each version and each part of a multipart upload counts as an object here\n");
     for (admin::MemberStatus& member : view.members) member.zone.clear();
     EXPECT_FALSE(durability_text(view).contains("zones"));
 }
@@ -41,7 +42,9 @@ TEST(DurabilityText, ALoneNodeTellsOnlyWhatItCannotRead) {
     counts.unreadable = {2, 100};
     counts.worst_case = true;
     view.durability = admin::DurabilityStatus{.counts = counts};
-    EXPECT_EQ(durability_text(view), "Cannot be read now: up to 100 B in 2 objects\n");
+    EXPECT_EQ(durability_text(view),
+              "Cannot be read now: up to 100 B in 2 objects\n"
+              "Each version and each part of a multipart upload counts as an object here\n");
 }
 
 TEST(DurabilityText, WithoutCountsNoNumberIsMadeUp) {

@@ -2,8 +2,10 @@
 // What costs redundancy or gives up data is done only after a question.
 #include <fmt/format.h>
 
+#include <chrono>
 #include <ostream>
 #include <string>
+#include <thread>
 
 #include "admin/ops/status.h"
 #include "base/letters.h"
@@ -115,15 +117,43 @@ int run_optimize(const Args& args, Terminal& terminal) {
                           "stored as " + now->profile.value_or(""));
 }
 
+// Empty: new objects have this profile. The leader takes a second or two, if nothing hinders it.
+std::string why_profile_waits(const Args& args, const std::string& profile) {
+    constexpr int kLooks = 20;
+    for (int look = 1;; ++look) {
+        const auto status = ask(args, admin::get_status);
+        if (!status || !status->cluster || !status->cluster->view ||
+            !status->cluster->view->layout) {
+            return profile + " is chosen. `hamster status` shows whether it is in use yet.";
+        }
+        const admin::LayoutStatus& layout = *status->cluster->view->layout;
+        if (layout.current.profile == profile) return {};
+        if (look == kLooks) {
+            return fmt::format(
+                "{} is chosen, but not in use yet: new objects are still stored as {}.\nWaiting: "
+                "{}.",
+                profile, layout.current.profile,
+                layout.hindrance.empty() ? "`hamster jobs` shows what the layout waits for"
+                                         : layout.hindrance);
+        }
+        std::this_thread::sleep_for(std::chrono::milliseconds(250));
+    }
+}
+
 int run_set_profile(const Args& args, Terminal& terminal) {
-    const auto text_of = [](const admin::NewProfile& now) {
-        return fmt::format(
-            "New objects are stored as {}: {} % of the capacity is usable; they survive "
-            "the loss of {}.\nOlder ones stay as they are until `hamster optimize`.",
-            now.info.profile, now.info.usable_percent.value_or(0), now.info.survives.value_or("?"));
-    };
-    return ask_and_show(args, terminal, admin::set_profile,
-                        {.profile = base::lower_case(args.operands()[0])}, text_of);
+    const auto now =
+        ask(args, admin::set_profile, {.profile = base::lower_case(args.operands()[0])});
+    if (!now) return report_failure(terminal, now.error());
+    const admin::ProfileInfo& info = now->info;
+    if (const std::string waits = why_profile_waits(args, info.profile); !waits.empty()) {
+        if (args.is_on("json")) terminal.err << waits << "\n";
+        return show(args, terminal, now->as_sent, waits);
+    }
+    return show(
+        args, terminal, now->as_sent,
+        fmt::format("New objects are stored as {}: {} % of the capacity is usable; they survive "
+                    "the loss of {}.\nOlder ones stay as they are until `hamster optimize`.",
+                    info.profile, info.usable_percent.value_or(0), info.survives.value_or("?")));
 }
 
 // ---- remove ---------------------------------------------------------------------------------

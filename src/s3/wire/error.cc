@@ -6,6 +6,7 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "objects/body_memory.h"
+#include "objects/filled_disk.h"
 #include "raft/driver/leaderless.h"
 
 namespace hamster::s3 {
@@ -205,6 +206,13 @@ S3Error from_error(const Error& error) {
         case Code::kUnavailable:  // the client is told no more than this; who runs the node is
             LOG_WARN("s3", "service unavailable: {}", error.context);
             if (error.context == objects::kNoBodyMemory) return plain(kSlowDown);
+            if (error.context.contains(objects::kDiskFilledUnderBody)) {
+                return {kServiceUnavailable,
+                        "A disk became full during this upload. Other disks have space: please "
+                        "send it again.",
+                        {},
+                        {}};
+            }
             if (error.context.contains(raft::kLeaderOutOfReach)) {  // another node may help
                 return {kServiceUnavailable,
                         "This node reaches most voters of its cluster, but not the leader. Please "
