@@ -14,6 +14,7 @@ add_executable(hamster-sim
     clusters/last_shards.cc clusters/lost_watch.cc
     forming/fleet.cc forming/forming_plan.cc forming/forming_scenario.cc forming/outcome.cc forming/peer.cc forming/troubles.cc forming/writers.cc
     metadata_damage.cc
+    lone/faults.cc lone/life.cc lone/run.cc lone/space.cc
     disks/caretaker.cc disks/demands.cc disks/disks_scenario.cc disks/host.cc disks/ordeal.cc disks/rack.cc disks/rack_plan.cc disks/tenants.cc disks/truth.cc
     sites/author.cc sites/inspector.cc sites/outages.cc sites/sites_plan.cc sites/sites_scenario.cc sites/stage.cc sites/steward.cc
     sites/drill/audit.cc sites/drill/disasters.cc sites/drill/drill.cc sites/drill/errands.cc sites/drill/model.cc sites/drill/picture.cc sites/drill/remedies.cc sites/drill/reports.cc sites/drill/rounds.cc)
