@@ -500,6 +500,9 @@ constexpr LevelRow kLevelRows[] = {
     {15, "Disk.State", "ACTIVE DRAINING DEAD"},
     {15, "Node", "disks last_disk_number"},
     {15, "Reencode", "raises_parity"},
+
+    {16, "ClusterSettings",
+     "cors_origins allows_public_policies drops_first_slash has_folders_as_buckets"},
 };
 
 }  // namespace
