@@ -79,6 +79,7 @@ void Reconciler::add_disk(objects::LocalDiskPtr disk) {
     const auto work = std::make_shared<DiskWork>(&shared_, std::move(disk), findings_on(id));
     if (has_doubted_) work->walker.doubt_all();
     if (is_scrub_asked_) work->scrubber.begin_now();
+    ++disks_since_scrub_;
     disks_.add(work);
     ++shared_.sharing.disks;
     work->walk_job = work->start(repair_.walk_job(work.get()));
@@ -123,6 +124,7 @@ void Reconciler::count_scrub_pass() {
     const std::vector<DiskWorkPtr> disks = disks_.all();
     if (disks.empty() || !std::ranges::all_of(disks, &DiskWork::is_scrubbed)) return;
     ++scrub_passes_;
+    disks_since_scrub_ = 0;
     is_scrub_asked_ = false;
     for (const DiskWorkPtr& disk : disks) disk->is_scrubbed = false;
 }
@@ -228,6 +230,7 @@ ReconcileReport Reconciler::report() {
     }
     if (!disks.empty()) report.scrub_percent /= static_cast<std::uint32_t>(disks.size());
     report.scrub_passes = scrub_passes_;
+    report.disks_since_scrub = disks_since_scrub_;
     report.degraded_blobs = repair_.degraded_blobs();
     report.restored_blobs = repairer_.restored().blobs;
     report.restored_bytes = repairer_.restored().bytes;

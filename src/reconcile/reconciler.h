@@ -105,7 +105,8 @@ class Reconciler : public objects::Repair {
     RestoreRate rate_{context_.now(), 0};
     ReconcileReport of_former_disks_;  // what was done on them
     std::uint64_t scrub_passes_ = 0;   // over all disks
-    bool is_scrub_asked_ = false;      // the present one
+    std::uint32_t disks_since_scrub_ = 0;
+    bool is_scrub_asked_ = false;  // the present one
     bool has_doubted_ = false;
     base::Gauge& missing_gauge_;
     base::Gauge& moving_gauge_;

@@ -66,6 +66,7 @@ NodeStatus
 NodeStatus RepairStatus
   scrub_passes: Scrubs that the node has finished since its start.
   scrub_percent: How far the current scrub is.
+  disks_since_scrub: Disks that came into use after the last scrub ended. It may not have read them.
 Scrub
   scrub_passes: What the status will say when this scrub is over.
 Contradictions

@@ -67,18 +67,7 @@ Result<std::string> unread_disks_in(const Args& args, const admin::Status& statu
     return fmt::format("{}", fmt::join(names, ", "));
 }
 
-bool are_all_disks_in_use(const Args& args) {
-    const auto status = ask(args, admin::get_status);
-    if (!status) return false;
-    const auto unread = unread_disks_in(args, *status);
-    return unread && unread->empty();
-}
-
 int run_scrub(const Args& args, Terminal& terminal) {
-    // A pass takes in the disks that come into use before it ends. So it is complete only if all
-    // were seen in use before its end.
-    bool were_all_in_use = !args.is_on("no-wait") && are_all_disks_in_use(args);
-    bool may_miss_disks = !were_all_in_use;
     auto begun = ask(args, admin::start_scrub);
     if (!begun) return report_failure(terminal, begun.error());
     if (args.is_on("no-wait")) {
@@ -94,14 +83,14 @@ int run_scrub(const Args& args, Terminal& terminal) {
             seen_uptime = status.here.uptime_seconds;
             if (status.here.scrub_passes >= begun->scrub_passes) {
                 TRY_ASSIGN(unread, unread_disks_in(args, status));
-                if (!unread.empty() || !may_miss_disks) return status.here;
-                line.show("a disk may have come into use too late: the scrub begins again");
+                if (!unread.empty()) return status.here;
+                // All are in use. Only a later status knows of each one that has just come.
+                TRY_ASSIGN(const auto later, ask(args, admin::get_status));
+                if (later.here.disks_since_scrub == 0) return later.here;
+                line.show("a disk came into use too late: the scrub begins again");
                 TRY_ASSIGN(*begun, ask(args, admin::start_scrub));
-                may_miss_disks = false;
                 return std::nullopt;
             }
-            if (were_all_in_use) may_miss_disks = false;
-            if (may_miss_disks) were_all_in_use = are_all_disks_in_use(args);
             const std::string& damage = status.here.contradictions.detail;
             if (damage.starts_with("the shard index is damaged")) return status.here;
             line.show(fmt::format("{} %", status.here.scrub_percent));

@@ -271,10 +271,19 @@ Task<void> scrubbed(SimCluster* cluster) {
         const std::uint64_t passes = reconciler.scrub_now();
         co_await cluster->sleep_ms(10'000);
         EXPECT_EQ(reconciler.report().scrub_passes, passes);
+        EXPECT_EQ(reconciler.report().disks_since_scrub, 0U);
         EXPECT_EQ(reconciler.report().scrub_damaged, spoilt.size());
         EXPECT_EQ(reconciler.report_of(disk_id(1, 4)).restored_blobs, spoilt.size());
     }
     EXPECT_EQ(std::ranges::count(reconciler.list(), "scrub", &jobs::Status::name), 1);
+
+    // A disk that is away while the pass ends, and back before anybody looks.
+    const std::uint64_t passes = reconciler.scrub_now();
+    co_await take_out(cluster, 4);
+    co_await cluster->sleep_ms(10'000);
+    bring_back(cluster, 4);
+    EXPECT_EQ(reconciler.report().scrub_passes, passes);
+    EXPECT_EQ(reconciler.report().disks_since_scrub, 1U);
 }
 TEST(SeveralDisks, TheScrubReadsAllOfThem) {
     ReconcileScene scene = kRunning;

@@ -2022,6 +2022,7 @@ export const t = {
       "It must be mounted where the node can see it, be empty, and be a device of its own. The user that runs Hamster must own it, and no other user may write to it. A container needs it as a volume.",
     notRebuilt: (why: string) => `Not rebuilt yet: ${why}`,
     notScrubbed: (disks: string) => `Not read, because out of use: ${disks}. The rest was read.`,
+    scrubAgain: "A disk came into use after this scrub, and may be unread. Scrub again.",
     of: (node: string) => `Disks of ${node}`,
     oneMachine:
       "All disks are in one machine. Against its loss, keep backups or add two more nodes.",

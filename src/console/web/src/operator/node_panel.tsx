@@ -162,11 +162,16 @@ function Scrub({ status, member }: NodeProps) {
     .filter((disk) => isOut(disk) || disk.health === "opening")
     .map(({ disk }) => disk);
   const waiting = Math.max(0, status.repair_damaged_shards - lost);
+  const late = status.disks_since_scrub;
+  const read = late > 0 ? t.disks.scrubAgain : t.operator.allRead;
   return (
     <>
       {isDone && (
-        <Notice alert tone={lost > 0 ? "danger" : waiting + out.length > 0 ? "warning" : "ok"}>
-          {out.length > 0 ? t.disks.notScrubbed(formatList(out)) : t.operator.allRead}{" "}
+        <Notice
+          alert
+          tone={lost > 0 ? "danger" : waiting + out.length + late > 0 ? "warning" : "ok"}
+        >
+          {out.length > 0 && late === 0 ? t.disks.notScrubbed(formatList(out)) : read}{" "}
           {t.operator.scrubbed(status.scrub_damaged_shards, waiting, lost)}
         </Notice>
       )}
