@@ -1,0 +1,116 @@
+// What a store is to have, as a file or variables say it: docs/reference/declaration.md. Things
+// refer to each other by name. An empty optional is "not named": that stays as it is in the store.
+// A list that is named is meant whole, but for the lists of Declaration and the keys of a user.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "proto/records.pb.h"
+
+namespace hamster::transfer {
+
+struct DeclarationFault {
+    std::uint32_t line = 0;  // from 1; here and below, 0: it comes from no file
+    std::string text{};      // it holds no secret
+};
+
+struct DeclaredSecret {
+    std::string reference{};  // "env:NAME" or "file:PATH"; empty: the value itself was given
+    std::string value{};
+};
+
+struct DeclaredCluster {
+    std::uint32_t line = 0;
+    proto::ClusterSettings settings{};
+    std::map<int, std::uint32_t> named{};  // the numbers of its fields that count, and their lines
+    std::optional<bool> encrypts_all{};
+    std::optional<proto::Quota> root_quota{};
+};
+
+struct DeclaredMasterKey {
+    std::uint32_t line = 0;
+    std::string name{};
+    std::optional<bool> disabled{};
+};
+
+struct DeclaredKey {
+    std::uint32_t line = 0;
+    std::string access_key_id{};
+    std::optional<DeclaredSecret> secret{};  // a new key needs it
+    std::optional<std::string> name{};
+    std::optional<bool> is_inactive{};
+    std::optional<std::uint64_t> expires_ms{};  // 0: never
+    std::optional<std::string> policy{};        // empty: none
+};
+
+struct DeclaredEntity {
+    std::uint32_t line = 0;
+    // Its kind and name always count. `groups` has names, `attached` has names of policies or ARNs,
+    // and `versions` has one, with only the document. It has no id, date or sealed secret.
+    proto::Entity entity{};
+    std::map<int, std::uint32_t> named{};  // as in DeclaredCluster
+    // These three of a user.
+    std::optional<bool> disabled{};
+    std::optional<proto::Quota> quota{};
+    std::vector<DeclaredKey> keys{};
+    std::optional<DeclaredSecret> client_secret{};  // of the `sign_in` of a provider
+};
+
+struct DeclaredSetting {
+    std::uint32_t line = 0;
+    // Empty: the bucket is to have no row of this kind. Where the store has the id of a user, in
+    // Acl and Replicas, this has the name. It lacks what apply sets, and Lifecycle.day_ms.
+    proto::BucketSetting value{};
+};
+
+struct DeclaredBucket {
+    std::uint32_t line = 0;
+    std::string name{};
+    std::optional<std::string> owner{};  // the name of a user, or "root"
+    std::optional<std::string> region{};
+    std::optional<proto::Versioning> versioning{};
+    std::optional<proto::ObjectLock> lock{};  // without a mode: no default retention
+    std::optional<proto::Quota> quota{};
+    // Public folders are a policy here, with the PublicAccess that allows it.
+    std::map<proto::BucketSetting::SettingCase, DeclaredSetting> settings{};
+};
+
+// These two as the requests of the admin API have them, whose handlers check the values.
+struct DeclaredWebhook {
+    std::uint32_t line = 0;
+    std::string name{};
+    std::optional<DeclaredSecret> url{};
+    std::optional<std::string> dialect{};
+    std::optional<DeclaredSecret> token{};
+    std::optional<DeclaredSecret> signing_secret{};
+    std::optional<std::string> ca{};
+};
+struct DeclaredRemote {
+    std::uint32_t line = 0;
+    std::string name{};
+    std::optional<std::string> url{};
+    std::optional<std::string> access_key_id{};
+    std::optional<DeclaredSecret> secret_access_key{};
+    std::optional<DeclaredSecret> session_token{};
+    std::optional<std::string> region{};
+    std::optional<std::string> ca{};
+    std::optional<bool> virtual_hosted{};
+    std::optional<std::uint64_t> bytes_per_second{};
+    std::optional<std::vector<std::string>> accept{};
+};
+
+// No list has a name twice.
+struct Declaration {
+    DeclaredCluster cluster{};
+    std::vector<DeclaredMasterKey> master_keys{};
+    std::vector<DeclaredEntity> entities{};
+    std::vector<DeclaredBucket> buckets{};
+    std::vector<DeclaredWebhook> webhooks{};
+    std::vector<DeclaredRemote> remotes{};
+};
+
+}  // namespace hamster::transfer
