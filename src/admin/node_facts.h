@@ -28,6 +28,7 @@ struct NodeFacts {
     std::string s3_address;
     std::string admin_address;
     bool allows_weak_keys = false;
+    bool is_for_development = false;
     runtime::Time started;
     std::string store_damage;  // what is known to be damaged in the metadata store; may be empty
     // After a recovery: shards that the metadata does not know are not collected.

@@ -435,6 +435,7 @@ void NodeImpl::complete_backend(std::string name) {
     facts.system = options_.system;
     facts.settings = options_.settings;
     facts.allows_weak_keys = options_.allows_weak_root;
+    facts.is_for_development = options_.is_for_development;
     facts.s3_address = options_.s3_address;
     facts.admin_address = options_.admin_address;
     facts.keeps_unknown_shards = options_.reconcile.keeps_unknown_shards;

@@ -68,6 +68,7 @@ struct Options {
     admin::RootCredential root;
     bool is_isolated = false;          // a test of a clone: cluster/membership/copy_guard.h
     bool allows_weak_root = false;     // a well-known key pair, for tests
+    bool is_for_development = false;   // raises an alarm
     crypto::KeyWrappers key_wrappers;  // of master keys that are protected outside of the cluster
     std::optional<admin::RootCredential> second_root;      // accepted as well
     std::uint32_t seeker_rounds = cluster::kSeekerRounds;  // fewer where nothing is secret

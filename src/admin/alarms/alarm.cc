@@ -313,6 +313,12 @@ constexpr AlarmKind kAlarmKinds[] = {
     {AlarmId::kBackupOutdated, "backup_outdated", kWarning,
      "The cluster is in order, but this backup alone does not restore everything.",
      "Make a new one: `hamster backup-metadata FILE`.", "docs/guides/backups.md#copy-the-metadata"},
+    {AlarmId::kDevelopment, "development", kWarning,
+     "It takes key pairs that everybody knows, a console without TLS, and disks that fail "
+     "together.",
+     "For development and tests, do nothing. For data that matters, use the regular image, or "
+     "start without -development.",
+     "docs/reference/alarms.md#development"},
     {AlarmId::kNodeWasSetBack, "node_was_set_back", kInfo,
      "It counts again. If several nodes were set back, what only they had is lost.",
      "If there were several, run `hamster objects -lost`. If nobody restored a snapshot, check the "

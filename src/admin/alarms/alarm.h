@@ -87,6 +87,7 @@ enum class AlarmId : std::uint8_t {
     kBucketsHeld,
     kRecoveryUnfinished,
     kBackupOutdated,
+    kDevelopment,
     kNodeWasSetBack,
     kObjectsWithoutRedundancy,
 };

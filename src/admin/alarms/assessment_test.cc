@@ -208,6 +208,7 @@ const Case kCasesOfNodes[] = {
      [](Scene& s, bool is) {
          if (is) s.other.mutable_set_back()->set_state(proto::SetBack::CAUGHT_UP);
      }},
+    {"development:n3", [](Scene& s, bool is) { s.concerns().set_is_for_development(is); }},
     {"recovery_unfinished:n3",
      [](Scene& s, bool is) { s.concerns().set_recovered_to(is ? "noon" : ""); }},
 };

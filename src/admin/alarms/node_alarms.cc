@@ -176,6 +176,7 @@ void NodeJudge::judge_service() const {
     if (!vitals_.not_ready.empty()) {
         raise(AlarmId::kNotReady, "is not ready, clients get 503 there: " + vitals_.not_ready);
     }
+    if (vitals_.development) raise(AlarmId::kDevelopment, "is set up for development only");
     quote(AlarmId::kAuditStreamFailing, member_.audit_stream_error);
     for (const std::string& job : vitals_.stalled_jobs) quote(AlarmId::kJobStalled, job);
     const std::uint64_t off_ms = std::max(vitals_.clock_ahead_ms, vitals_.clock_behind_ms);

@@ -50,6 +50,7 @@ void OwnConcerns::look() {
     count_faults(uptime_s);
     found_.set_not_ready(why_clients_fail(*node_));
     found_.set_other_cluster(node_->cluster->links().other_cluster());
+    found_.set_is_for_development(node_->facts.is_for_development);
     const Contradictions met = contradictions_of(*node_);
     found_.set_metadata_damage(metadata_damage_text(met));
     found_.set_contradictions(contradictions_text(met));

@@ -101,6 +101,7 @@ MemberVitals
   contradictions: What it has found in the metadata that does not fit together.
   recovered_to: The time that an unfinished recovery went back to.
   other_cluster: What it has noticed of another cluster.
+  development: It runs with `-development`.
   corrupt_slices: Damaged slices found in the last 24 hours.
   missing_slices: Slices found missing in the last 24 hours.
   failed_writes: Writes to its disk that failed in the last 24 hours.

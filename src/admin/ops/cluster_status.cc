@@ -93,6 +93,7 @@ MemberVitals vitals_in(const proto::Health& health, std::uint64_t now_ms) {
                      .contradictions = concerns.contradictions(),
                      .recovered_to = concerns.recovered_to(),
                      .other_cluster = concerns.other_cluster(),
+                     .development = concerns.is_for_development(),
                      .corrupt_slices = concerns.corrupt_slices(),
                      .missing_slices = concerns.missing_slices(),
                      .failed_writes = concerns.failed_writes(),

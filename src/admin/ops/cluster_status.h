@@ -64,6 +64,7 @@ struct MemberVitals {
     std::string contradictions{};
     std::string recovered_to{};
     std::string other_cluster{};
+    bool development = false;
     // These four: in the last 24 hours.
     std::uint64_t corrupt_slices = 0;
     std::uint64_t missing_slices = 0;
@@ -94,6 +95,7 @@ struct MemberVitals {
                 {"contradictions", &contradictions},
                 {"recovered_to", &recovered_to},
                 {"other_cluster", &other_cluster},
+                {"development", &development},
                 {"corrupt_slices", &corrupt_slices},
                 {"missing_slices", &missing_slices},
                 {"failed_writes", &failed_writes},
