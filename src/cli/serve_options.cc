@@ -267,6 +267,7 @@ Result<node::Options> serve_options(const Args& args, const Terminal& terminal) 
     if (pairs.size() > 1) options.second_root = pairs.back();
     options.is_isolated = args.is_on("isolated");
     options.allows_weak_root = args.is_on("allow-weak-keys");
+    options.is_for_development = args.is_on("development");
     if (const std::string region = args.value("region").value_or(""); !region.empty()) {
         options.s3.region = region;
         options.s3.takes_any_region = false;

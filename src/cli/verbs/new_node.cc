@@ -269,6 +269,10 @@ constexpr Flag kServeFlags[] = {
     heading("Tests and emergencies",
             {"allow-weak-keys", "",
              "for tests only: take a key pair of root that is short or well known", ""}),
+    {"development", "",
+     "for development and CI: -allow-weak-keys, -same-device and -console-allow-http, with an "
+     "alarm. Without a key pair, root is minioadmin, minioadmin",
+     ""},
     {"isolated", "",
      "to test a backup or a clone: send nothing out, and talk only to isolated nodes. It lasts "
      "until "
