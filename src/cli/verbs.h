@@ -42,6 +42,7 @@ std::span<const Verb> bench_verbs();
 std::span<const Verb> config_verbs();
 std::span<const Verb> encrypt_verbs();
 std::span<const Verb> events_verbs();
+std::span<const Verb> export_verbs();
 std::span<const Verb> health_verbs();
 std::span<const Verb> import_verbs();
 std::span<const Verb> kms_verbs();
