@@ -33,6 +33,7 @@ std::span<const Flag> serve_flags();
 
 std::span<const Verb> about_verbs();
 std::span<const Verb> access_verbs();
+std::span<const Verb> apply_verbs();
 std::span<const Verb> audit_verbs();
 std::span<const Verb> audit_reads_verbs();
 std::span<const Verb> audit_export_verbs();

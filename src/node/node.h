@@ -43,6 +43,8 @@ namespace hamster::node {
 
 std::string_view version();  // of this binary
 
+struct Declared;
+
 struct Options {
     // What the node says about itself. Where it is empty or nullopt, what was said before stands.
     std::string name;                  // unique in the cluster; at first: the start of the node id
@@ -73,6 +75,8 @@ struct Options {
     std::optional<admin::RootCredential> second_root;      // accepted as well
     std::uint32_t seeker_rounds = cluster::kSeekerRounds;  // fewer where nothing is secret
     iam::Fetch fetch;                                      // asks OpenID providers for their keys
+    // The store is made to match them, in this order, before the node is ready: declared.h.
+    std::vector<std::shared_ptr<const Declared>> declared;
     s3::Settings s3;
     console::Options console;
     limit::Options limit;
