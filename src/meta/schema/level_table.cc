@@ -503,6 +503,9 @@ constexpr LevelRow kLevelRows[] = {
 
     {16, "ClusterSettings",
      "cors_origins allows_public_policies drops_first_slash has_folders_as_buckets"},
+    {16, "Entity", "token_rules"},
+    {16, "KeySession", "given_by given"},
+    {16, "TokenRule", "audience claim policies"},
 };
 
 }  // namespace
