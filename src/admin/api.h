@@ -16,16 +16,20 @@
 namespace hamster::admin {
 
 struct Backend;
+struct Operation;
 
 class Api {
   public:
     // Both outlive it.
     Api(Backend* node, const s3::Settings* settings) : node_(node) { context_.settings = settings; }
 
-    // `path`: as in the table. `via`: "signature" or "console", a literal. `query` outlives the
-    // task.
+    // `path`: as in the table. `via`: such as "signature" or "console", a literal. `query` outlives
+    // the task.
     runtime::Task<HttpAnswer> call(const s3::VerifiedQuery* query, std::string path,
                                    std::string body, std::string_view via);
+    // Only the first step of call(): status 200, or its refusal, which is logged in the same way.
+    runtime::Task<HttpAnswer> admit(const s3::VerifiedQuery* query, const Operation* operation,
+                                    std::string_view via);
     // The admin actions that the caller has.
     runtime::Task<Result<std::vector<std::string>>> actions_of(const s3::VerifiedQuery* query);
 

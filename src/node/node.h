@@ -65,6 +65,7 @@ struct Options {
     std::string s3_address = "127.0.0.1:9000";  // empty: no S3 here
     std::string admin_address;                  // empty: no admin endpoint
     std::string control_address;                // unix:/path; empty: no control API
+    bool serves_mc_admin = true;                // MinIO's admin API, at the address of S3
     std::string tls_cert;                       // both or none
     std::string tls_key;
     admin::RootCredential root;

@@ -91,6 +91,9 @@ class Authenticator {
     // A signed request to the admin API, whose whole body has been read. The body is no form.
     runtime::Task<S3Result<VerifiedQuery>> verify_call(RequestHead head, std::string body,
                                                        std::string request_id);
+    // The head of a request to MinIO's admin API: version 4, in its header, for any region. The
+    // caller must hold the body against x-amz-content-sha256. `head` outlives the task.
+    runtime::Task<S3Result<VerifiedSession>> verify_head(RequestHead* head);
 
     // Whether the key behind a long request could still sign one. `signer` outlives the task.
     runtime::Task<Result<bool>> still_holds(const Identity* signer);
@@ -114,7 +117,8 @@ class Authenticator {
     struct Proof {
         Identity identity = {};
         Signing signing = {};
-        ChunkSeed seed = {};  // version 4 only; more than its scope only for a body in chunks
+        ChunkSeed seed = {};        // version 4 only; more than its scope only for a body in chunks
+        Credential* key = nullptr;  // set by verify_head(), to get the secret and the token
     };
     // Moves what the first three hold into `out`.
     static S3Result<> complete(RequestHead& head, Address& address, Proof& proof,

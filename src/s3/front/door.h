@@ -1,6 +1,6 @@
-// A door puts another protocol in front of the S3 server: that of the console. The server keeps
-// the connections, the limits and the logs. The door decides what each request is, and may have it
-// run as an operation of S3 or IAM, which only the authenticator can prepare.
+// A door puts another protocol in front of the S3 server: the console's, or MinIO's admin API. The
+// server keeps the connections, the limits and the logs. The door decides what each request is, and
+// may have it run as an operation of S3 or IAM, which only the authenticator can prepare.
 #pragma once
 
 #include <cstddef>

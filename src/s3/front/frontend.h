@@ -41,7 +41,8 @@ struct ServerOptions {
     runtime::Micros linger = std::chrono::seconds(30);
 
     BucketTraffic* traffic = nullptr;  // of the whole node; null: nothing is counted by bucket
-    Door* door = nullptr;  // of this loop; it gets every request. Null: they are S3's own
+    Door* door = nullptr;         // of this loop; it gets every request. Null: they are S3's own
+    Door* minio_admin = nullptr;  // of this loop, for MinIO's admin API. Null: that is off
     // Whether the cluster can do without this node. Empty: it cannot.
     std::function<runtime::Task<bool>()> may_stop = {};
 };

@@ -237,7 +237,8 @@ Reply Session::answer_ready_check() const {
 runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead* head,
                                                 HttpBody* http) {
     if (frontend_->options.door != nullptr) {
-        auto reply = co_await perform_at_door(exchange, std::move(*head), http);
+        auto reply =
+            co_await perform_at_door(frontend_->options.door, exchange, std::move(*head), http);
         co_return reply;
     }
     if (is_ready_check(*head, frontend_->context->settings->domain)) {

@@ -67,7 +67,8 @@ class Session {
     runtime::Task<bool> serve(RequestHead* head);
     runtime::Task<S3Result<Reply>> perform(Exchange* exchange, RequestHead* head, HttpBody* http);
     [[nodiscard]] Reply answer_ready_check() const;
-    runtime::Task<Reply> perform_at_door(Exchange* exchange, RequestHead head, HttpBody* http);
+    runtime::Task<Reply> perform_at_door(Door* door, Exchange* exchange, RequestHead head,
+                                         HttpBody* http);
     runtime::Task<S3Result<Reply>> perform_form(Exchange* exchange, RequestHead head,
                                                 Address address, HttpBody* http);
     runtime::Task<Reply> perform_query(Exchange* exchange, RequestHead head, HttpBody* http);

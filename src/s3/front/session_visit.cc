@@ -57,11 +57,11 @@ class Session::Visitor final : public Visit {
     HttpBody* http_;
 };
 
-runtime::Task<Reply> Session::perform_at_door(Exchange* exchange, RequestHead head,
+runtime::Task<Reply> Session::perform_at_door(Door* door, Exchange* exchange, RequestHead head,
                                               HttpBody* http) {
     exchange->is_of_door = true;
     Visitor visitor(this, exchange, http);
-    Reply reply = co_await frontend_->options.door->answer(std::move(head), &visitor);
+    Reply reply = co_await door->answer(std::move(head), &visitor);
     if (exchange->is_head() && !reply.is_head) {
         reply.is_head = true;
         reply.head_length = reply.stream ? reply.stream_length : reply.body.size();
