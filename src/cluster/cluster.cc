@@ -152,6 +152,7 @@ Result<void> Cluster::open(proto::Node self, const std::string& listen, Host hos
                       [guard](NodeId, const std::string&) { return answer_confirm_move(guard); });
         jobs_.add(guard->chore());
     }
+    if (host.is_like_minio) join_server_->pass_on_like_minio();
     links_.set_mark(host.seeker_mark);
     homecoming_.watch(
         [this, call = host.on_superseded] {

@@ -40,6 +40,7 @@ struct Host {
     // the others are told that. Empty: they do not.
     std::function<std::string(std::vector<NodeKeys>)> compare_keys;
     std::function<void(std::string)> on_key_difference;
+    bool is_like_minio = false;  // nodes that join inherit it: node::Identity
 };
 
 }  // namespace hamster::cluster

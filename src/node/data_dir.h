@@ -64,6 +64,8 @@ struct Identity {
     // The highest level that its cluster may have: a release that does not know it cannot use the
     // directory.
     std::uint32_t format = meta::kFirstLevel;
+    // `hamster server` has made the store, in 0.17.0 or later: MinIO's variables count there.
+    bool is_like_minio = false;
     bool operator==(const Identity&) const = default;
 };
 

@@ -540,6 +540,7 @@ cluster::Host NodeImpl::as_host() {
     host.on_known = [this](base::LogIndex index) { return saved_flags_.note_known(index); };
     host.on_superseded = options_.on_superseded;
     host.level = options_.meta.level;
+    host.is_like_minio = identity_.is_like_minio;
     host.root_marks = [this] { return root_.for_members(secrets_.get()); };
     host.seeker_mark = [this](const base::ClusterId& cluster, const base::NodeId& sought) {
         return root_.for_seeker(cluster, sought);

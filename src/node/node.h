@@ -62,6 +62,8 @@ struct Options {
     bool accepts_less = true;          // a joiner: also if the cluster then survives less
     cluster::PeerList peers;           // with whom it forms a cluster: form.h
     std::vector<std::string> buckets;  // are made if they are missing
+    bool founds_like_minio = false;    // a store that it makes: Identity::is_like_minio
+    Result<void> may_found;            // an error: why it makes none
     std::string s3_address = "127.0.0.1:9000";  // empty: no S3 here
     std::string admin_address;                  // empty: no admin endpoint
     std::string control_address;                // unix:/path; empty: no control API

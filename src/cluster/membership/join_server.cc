@@ -314,6 +314,7 @@ Task<Result<proto::JoinReply>> JoinServer::admit(meta::View view, proto::JoinReq
     CO_TRY_ASSIGN(const proto::Level level, after.level());
     reply.mutable_acquaintances()->set_level(level.level());
     *reply.mutable_acquaintances()->mutable_epoch() = epoch_->steps();
+    reply.mutable_acquaintances()->set_is_like_minio(is_like_minio_);
     if (copy_guard_ != nullptr) {
         reply.mutable_acquaintances()->set_provenance(
             std::to_underlying(copy_guard_->provenance()));

@@ -44,6 +44,7 @@ class JoinServer {
     void answer_peers(AnswerPeer answer) { answer_peer_ = std::move(answer); }
     // Whoever joins a copy is a part of that copy.
     void pass_on(const CopyGuard* guard) { copy_guard_ = guard; }
+    void pass_on_like_minio() { is_like_minio_ = true; }
     // Talks to one newcomer: reads its request, answers, closes.
     runtime::Task<void> serve(rpc::StreamPtr stream);
 
@@ -63,6 +64,7 @@ class JoinServer {
     const proto::Epoch* epoch_;
     AnswerPeer answer_peer_;
     const CopyGuard* copy_guard_ = nullptr;
+    bool is_like_minio_ = false;
     runtime::Semaphore turn_{1};  // newcomers that mind: each is weighed with those before it
 };
 

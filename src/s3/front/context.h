@@ -29,13 +29,14 @@ namespace hamster::s3 {
 struct Settings {
     std::string region = "us-east-1";  // that answers name
     bool takes_any_region = true;      // else clients must name `region`
-    std::string domain;  // virtual-hosted style under this name, besides localhost; empty: none
+    std::string domain;  // virtual-hosted style under these names, between commas, and localhost
     bool signature_v2 = true;
     bool access_log = false;
     bool allows_plain_keys = false;  // encryption keys of clients over HTTP without TLS
     // In lifecycle rules that are set here; 0: 24 h. Shorter for tests only.
     std::uint64_t lifecycle_day_ms = 0;
     std::vector<access::AddressRange> proxies = {};  // whose X-Forwarded-For is believed
+    std::string console_url = {};                    // where browsers reach it; empty: not known
 };
 
 class AuditSink;
