@@ -192,6 +192,10 @@ Settings
   max-retention: The longest retention, such as `90d` or `10y`, or `off`.
   feed-size: How much the feed keeps, such as `256MiB`.
   feed-age: How long the feed keeps a record, such as `90d`.
+  cors-origins: The origins whose pages may use buckets without CORS rules, with commas, or `off`.
+  allow-public-policies [on|off]: Whether new buckets accept a public policy.
+  drop-first-slash [on|off]: Whether `/a` in a request means the key `a`.
+  folders-as-buckets [on|off]: Whether empty folders in the data directory become buckets.
   longer_default_retention: Buckets whose default is longer than `max-retention`. New versions get
     the limit there.
 SettingRequest

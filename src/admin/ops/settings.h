@@ -17,6 +17,10 @@ inline constexpr std::string_view kBlockSetting = "block-public-access";
 inline constexpr std::string_view kRetentionSetting = "max-retention";
 inline constexpr std::string_view kFeedSizeSetting = "feed-size";
 inline constexpr std::string_view kFeedAgeSetting = "feed-age";
+inline constexpr std::string_view kCorsSetting = "cors-origins";
+inline constexpr std::string_view kPublicPoliciesSetting = "allow-public-policies";
+inline constexpr std::string_view kFirstSlashSetting = "drop-first-slash";
+inline constexpr std::string_view kFoldersSetting = "folders-as-buckets";
 
 // The buckets whose default retention is longer than the limit. New versions get the limit there.
 struct LongerDefaults {
@@ -28,23 +32,35 @@ struct LongerDefaults {
 
 struct Settings {
     std::string ownership;
-    std::string block_public_access;  // on or off
-    std::string max_retention;        // 90d, 10y or off
-    std::string feed_size{};          // 256MiB
-    std::string feed_age{};           // 90d
+    std::string block_public_access;      // on or off
+    std::string max_retention;            // 90d, 10y or off
+    std::string feed_size{};              // 256MiB
+    std::string feed_age{};               // 90d
+    std::string cors_origins{};           // with commas, or off
+    std::string allow_public_policies{};  // these three: on or off
+    std::string drop_first_slash{};
+    std::string folders_as_buckets{};
     std::optional<LongerDefaults> longer_defaults{};
     Fields fields() {
-        return {
-            {kOwnershipSetting, &ownership},     {kBlockSetting, &block_public_access},
-            {kRetentionSetting, &max_retention}, {kFeedSizeSetting, &feed_size},
-            {kFeedAgeSetting, &feed_age},        {"longer_default_retention", &longer_defaults}};
+        return {{kOwnershipSetting, &ownership},
+                {kBlockSetting, &block_public_access},
+                {kRetentionSetting, &max_retention},
+                {kFeedSizeSetting, &feed_size},
+                {kFeedAgeSetting, &feed_age},
+                {kCorsSetting, &cors_origins},
+                {kPublicPoliciesSetting, &allow_public_policies},
+                {kFirstSlashSetting, &drop_first_slash},
+                {kFoldersSetting, &folders_as_buckets},
+                {"longer_default_retention", &longer_defaults}};
     }
 };
 runtime::Task<Result<Settings>> get_settings(Call* node, Nothing request);
 
 struct SettingRequest {
     static constexpr std::string_view kNames[] = {
-        kOwnershipSetting, kBlockSetting, kRetentionSetting, kFeedSizeSetting, kFeedAgeSetting};
+        kOwnershipSetting,      kBlockSetting,      kRetentionSetting,
+        kFeedSizeSetting,       kFeedAgeSetting,    kCorsSetting,
+        kPublicPoliciesSetting, kFirstSlashSetting, kFoldersSetting};
     std::string name{};
     std::string value{};
     bool agreed = false;  // records may leave the feed at once

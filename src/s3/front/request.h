@@ -123,6 +123,8 @@ class VerifiedRequest {
         copy.document_ = document;
         return copy;
     }
+    // The same request for the keys without their first slashes (s3/front/first_slash.h).
+    [[nodiscard]] VerifiedRequest without_first_slashes() const;
 
   private:
     friend class Authenticator;
