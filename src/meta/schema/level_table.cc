@@ -501,6 +501,8 @@ constexpr LevelRow kLevelRows[] = {
     {15, "Node", "disks last_disk_number"},
     {15, "Reencode", "raises_parity"},
 
+    {16, "ChangeAccess", "first_key"},
+    {16, "Credential", "description"},
     {16, "ClusterSettings",
      "cors_origins allows_public_policies drops_first_slash has_folders_as_buckets"},
     {16, "Entity", "token_rules"},
