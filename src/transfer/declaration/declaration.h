@@ -42,6 +42,7 @@ struct DeclaredKey {
     std::string access_key_id{};
     std::optional<DeclaredSecret> secret{};  // a new key needs it
     std::optional<std::string> name{};
+    std::optional<std::string> description{};
     std::optional<bool> is_inactive{};
     std::optional<std::uint64_t> expires_ms{};  // 0: never
     std::optional<std::string> policy{};        // empty: none
@@ -75,7 +76,8 @@ struct DeclaredBucket {
     std::optional<proto::Versioning> versioning{};
     std::optional<proto::ObjectLock> lock{};  // without a mode: no default retention
     std::optional<proto::Quota> quota{};
-    // Public folders are a policy here, with the PublicAccess that allows it.
+    // Each ends with a slash; an empty one is the whole bucket. See public_folders.h.
+    std::optional<std::vector<std::string>> public_folders{};
     std::map<proto::BucketSetting::SettingCase, DeclaredSetting> settings{};
 };
 

@@ -28,6 +28,10 @@ DeclarationFile read_declaration(std::string_view bytes, const ReferenceReader& 
 // Of a secret with a reference it writes only that.
 std::string declaration_text(const Declaration& declaration);
 
+// Whether a file would say the same of both. They may differ in how a client wrote them, and in
+// what apply has set. Either may be empty.
+bool is_written_alike(const proto::BucketSetting& a, const proto::BucketSetting& b);
+
 // A JSON schema, for editors.
 std::string declaration_schema();
 

@@ -1,17 +1,18 @@
-// Folders of a bucket whose objects everybody may read, as a statement of its policy.
+// Folders of a bucket whose objects everybody may read. Each is one statement of its policy, the
+// same that the console writes. Pure.
 #pragma once
 
-#include <cstdint>
-#include <string>
-#include <vector>
-
+#include "base/result.h"
+#include "proto/description.pb.h"
 #include "transfer/declaration/declaration.h"
 
 namespace hamster::transfer {
 
-// Adds the statement to the declared policy. If the bucket does not name its PublicAccess, it gets
-// one that allows public policies. A folder ends with a slash; an empty one is the whole bucket.
-void declare_public_folders(DeclaredBucket* bucket, const std::vector<std::string>& folders,
-                            std::uint32_t line);
+// Turns `public_folders` into a policy and a PublicAccess among `settings`. Where the bucket does
+// not name these, the rest of them stays as in `now`. kInvalid: more would be public than it says.
+Result<void> fold_public_folders(DeclaredBucket* bucket, const proto::DescribedBucket& now);
+
+// The other way, as far as folding gives the same policy again.
+void unfold_public_folders(DeclaredBucket* bucket);
 
 }  // namespace hamster::transfer
