@@ -3,11 +3,13 @@
 #include "meta/apply/due.h"
 #include "meta/feed/targets.h"
 #include "meta/schema/keyspace.h"
+#include "meta/schema/level.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/retention_limit.h"
 #include "meta/transfer/links.h"
 #include "meta/transfer/withheld.h"
+#include "meta/view/slashed_keys.h"
 
 namespace hamster::meta {
 
@@ -70,6 +72,15 @@ Result<std::optional<Answer>> judge_retention(const Txn& txn, const proto::Reten
     return refuse(Answer::INVALID_REQUEST, *why);
 }
 
+Result<std::optional<Answer>> judge_new_key(const Txn& txn, std::string_view key) {
+    if (!key.starts_with('/')) return std::nullopt;
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    if (level < kLikeMinioFrom) return std::nullopt;  // older releases do not read the row
+    TRY_ASSIGN(const auto settings, load_cluster_settings(txn));
+    if (!settings.drops_first_slash()) return std::nullopt;
+    return refuse(Answer::INVALID_REQUEST, std::string(kSlashedKeyRefusal));
+}
+
 Answered apply_set_cluster_settings(Txn& txn, const proto::SetClusterSettings& command) {
     if (command.settings().has_max_retention() && !is_valid(command.settings().max_retention())) {
         return refuse(Answer::INVALID_REQUEST, "malformed limit of retention");
@@ -79,6 +90,14 @@ Answered apply_set_cluster_settings(Txn& txn, const proto::SetClusterSettings& c
         TRY_ASSIGN(const auto now, txn.get(row));
         if (now.value_or("") != command.instead_of().SerializeAsString()) {
             return refuse(Answer::SETTING_CHANGED, "the settings have just been changed");
+        }
+    }
+    if (command.settings().drops_first_slash()) {
+        TRY_ASSIGN(const auto before, load_cluster_settings(txn));
+        if (!before.drops_first_slash()) {
+            TRY_ASSIGN(const auto rows, txn.rows_before());
+            TRY_ASSIGN(const auto why, why_slashes_stay(*rows));
+            if (why) return refuse(Answer::INVALID_REQUEST, *why);
         }
     }
     txn.put(row, command.settings());

@@ -122,6 +122,8 @@ Result<proto::ClusterSettings> load_cluster_settings(const Txn& txn);
 // The refusal of a retention that is longer than the cluster allows. An absent one reads no row.
 Result<std::optional<proto::Answer>> judge_retention(const Txn& txn,
                                                      const proto::Retention& wanted);
+// The refusal of a key that no request could name. Only one with a first slash reads a row.
+Result<std::optional<proto::Answer>> judge_new_key(const Txn& txn, std::string_view key);
 Answered apply_set_cluster_settings(Txn& txn, const proto::SetClusterSettings& command);
 // Judges a condition against the version it is about; nullopt: it holds.
 std::optional<proto::Answer> judge(const proto::Precondition& condition,

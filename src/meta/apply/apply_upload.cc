@@ -143,6 +143,8 @@ Answered apply_create_upload(Txn& txn, const proto::CreateUpload& command) {
     if (running || finished) return refuse(Answer::INVALID_REQUEST, "the upload id is taken");
     TRY_ASSIGN(const auto too_long, judge_retention(txn, upload.retention()));
     if (too_long) return *too_long;
+    TRY_ASSIGN(const auto unreachable, judge_new_key(txn, upload.key()));
+    if (unreachable) return *unreachable;
     upload.set_initiated_ms(txn.stamp_ms());
     TRY(watch_key(txn, *bucket, upload));
     txn.put(upload_row(*bucket, upload.key(), *id), upload);

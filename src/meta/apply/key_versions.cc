@@ -251,6 +251,8 @@ Result<void> KeyVersions::show(const std::optional<proto::Version>& newest) {
 }
 
 Answered KeyVersions::add(proto::Version version) {
+    TRY_ASSIGN(const auto unreachable, judge_new_key(*txn_, *key_));
+    if (unreachable) return *unreachable;
     version.clear_delete_marker();
     clear_history(&version);
     if (!version.has_retention()) {
@@ -328,6 +330,8 @@ Answered KeyVersions::hide(const std::string& owner, bool is_of_lifecycle) {
         TRY(tell_uploads());
         return answer;
     }
+    TRY_ASSIGN(const auto unreachable, judge_new_key(*txn_, *key_));
+    if (unreachable) return *unreachable;
     proto::Version marker;
     marker.set_delete_marker(true);
     marker.set_owner(owner);

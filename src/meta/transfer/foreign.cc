@@ -314,6 +314,8 @@ Answered place_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
         (!id.empty() || version.delete_marker())) {
         return refuse(Answer::INVALID_BUCKET_STATE, "the bucket has no versioning");
     }
+    TRY_ASSIGN(const auto unreachable, judge_new_key(txn, at.key));
+    if (unreachable) return *unreachable;
     TRY_ASSIGN(const auto refusal, judge_namesake(txn, at, foreign, version.size()));
     if (refusal) return *refusal;
     TRY_ASSIGN(const auto place, free_place(txn, at, foreign));
