@@ -123,7 +123,7 @@ class VerifiedRequest {
         copy.document_ = document;
         return copy;
     }
-    // The same request for the keys without their first slashes (s3/front/first_slash.h).
+    // The same request for the keys without their first slashes (s3/minio/first_slash.h).
     [[nodiscard]] VerifiedRequest without_first_slashes() const;
 
   private:
