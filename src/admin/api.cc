@@ -89,6 +89,23 @@ Task<HttpAnswer> Api::call(const s3::VerifiedQuery* query, std::string path, std
     co_return answer;
 }
 
+Task<HttpAnswer> Api::admit(const s3::VerifiedQuery* query, const Operation* operation,
+                            std::string_view via) {
+    context_.world = node_->control;
+    context_.trace = node_->trace;
+    SignedEntrance entrance(this, query, via);
+    const auto admitted = co_await entrance.admit(operation);
+    if (admitted) co_return HttpAnswer();
+    if (operation->has(kChanges)) {
+        const auto record =
+            entrance.change(*operation, "").record(std::unexpected(admitted.error()));
+        if (record) record->write();
+    }
+    HttpAnswer answer = error_answer(admitted.error());
+    answer.reason = entrance.reason();
+    co_return answer;
+}
+
 Task<Result<std::vector<std::string>>> Api::actions_of(const s3::VerifiedQuery* query) {
     context_.world = node_->control;
     auto confirmed = co_await confirm(query);

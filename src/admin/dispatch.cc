@@ -48,11 +48,6 @@ int status_of(Code code) {
     }
 }
 
-HttpAnswer error_answer(const Error& error) {
-    return failure_answer(iam::is_access_denied(error) ? 403 : status_of(error.code),
-                          {std::string(code_of(error)), base::with_node_names(error.context)});
-}
-
 // A GET may have what is added to get past a cache, but nothing that looks like a filter: a script
 // would take the whole list for what it has asked for.
 Result<void> check_url_parameters(const HttpRequest& request) {
@@ -89,6 +84,11 @@ Task<Result<std::string>> perform_change(Backend* node, const Operation* operati
 
 HttpAnswer failure_answer(int status, Failure failure) {
     return json_answer(status, boost::json::serialize(to_json(std::move(failure))));
+}
+
+HttpAnswer error_answer(const Error& error) {
+    return failure_answer(iam::is_access_denied(error) ? 403 : status_of(error.code),
+                          {std::string(code_of(error)), base::with_node_names(error.context)});
 }
 
 Task<HttpAnswer> dispatch(Backend* node, Entrance* entrance, HttpRequest request) {

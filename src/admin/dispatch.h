@@ -28,6 +28,7 @@ class Entrance {
 };
 
 HttpAnswer failure_answer(int status, Failure failure);
+HttpAnswer error_answer(const Error& error);
 
 // `node` and `entrance` outlive the task.
 runtime::Task<HttpAnswer> dispatch(Backend* node, Entrance* entrance, HttpRequest request);

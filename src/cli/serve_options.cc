@@ -189,6 +189,14 @@ Result<limit::Options> limit_options(std::string_view text) {
     return options;
 }
 
+// Who has switched our admin API off does not get another one by an upgrade.
+Result<bool> serves_mc_admin(const Args& args) {
+    const std::string said = args.value("mc-admin").value_or("");
+    if (said.empty()) return args.value("console") != "none";
+    if (said == "on" || said == "off") return said == "on";
+    return fail(Code::kInvalid, "-mc-admin must be on or off");
+}
+
 Result<int> shed_status(std::string_view text) {
     if (text == "503") return 503;
     if (text == "429") return 429;
@@ -276,6 +284,7 @@ Result<node::Options> serve_options(const Args& args, const Terminal& terminal) 
     options.s3.signature_v2 = !args.is_on("no-signature-v2");
     options.s3.allows_plain_keys = args.is_on("allow-sse-c-http");
     options.s3.access_log = args.is_on("access-log");
+    TRY_ASSIGN(options.serves_mc_admin, serves_mc_admin(args));
     TRY_ASSIGN(options.s3.proxies, trusted_proxies(args.value("trusted-proxy").value_or("")));
     TRY_ASSIGN(options.limit, limit_options(args.value("request-limit").value_or("auto")));
     TRY_ASSIGN(options.shed_status, shed_status(args.value("shed-status").value_or("503")));

@@ -4,23 +4,16 @@
 #pragma once
 
 #include <boost/json/value.hpp>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "admin/operation.h"
 #include "iam/fault.h"
-#include "iam/keys.h"
-#include "s3/front/door.h"
-
-namespace hamster::admin {
-class Api;
-}
+#include "mcadmin/door.h"
 
 namespace hamster::mcadmin {
-
-class KeyQueue;
 
 inline constexpr std::string_view kVia = "mc-admin";  // in logs and records
 
@@ -28,14 +21,7 @@ inline constexpr iam::FaultCode kInvalidArgument{"XMinioAdminInvalidArgument", 4
 inline constexpr iam::FaultCode kBadBody{"XMinioAdminConfigBadJSON", 400};
 inline constexpr iam::FaultCode kNotFound{"XMinioAdminNotFound", 404};
 inline constexpr iam::FaultCode kConflict{"XMinioAdminConflict", 409};
-
-// What the doors of all loops share. It outlives them.
-struct Shared {
-    runtime::World* control = nullptr;
-    admin::Api* api = nullptr;      // control loop
-    KeyQueue* key_queue = nullptr;  // the same
-    iam::KeyMaker keys = {};
-};
+inline constexpr iam::FaultCode kUnavailable{"ServiceUnavailable", 503};
 
 // A fault goes out as MinIO's JSON, with its code, status and message.
 using Answered = runtime::Task<iam::Outcome<s3::Reply>>;
@@ -46,21 +32,20 @@ iam::Outcome<boost::json::object> object_in(std::string_view text);
 
 // All pointers outlive the handler.
 struct Call {
-    using Parameters = std::vector<std::pair<std::string, std::string>>;
-
-    const Shared* shared = nullptr;
+    Shared* shared = nullptr;
     s3::Context* context = nullptr;
     s3::Visit* visit = nullptr;
     const s3::RequestHead* head = nullptr;
     const s3::VerifiedSession* signer = nullptr;
-    std::string body = {};  // as it was sent
+    std::string body = {};                                 // as it was sent
+    mutable std::optional<crypto::BoxKey> body_key = {};   // it serves for the reply, too
+    mutable const admin::Operation* last_asked = nullptr;  // for the record of a refusal
 
     [[nodiscard]] const s3::Identity& who() const { return signer->identity(); }
     // Of the URL. Empty: it is missing.
     [[nodiscard]] std::string param(std::string_view name) const;
-    // This request as the authorizer takes it, with these parameters in place of its own.
-    [[nodiscard]] s3::VerifiedQuery query(const Parameters& parameters = {},
-                                          std::string_view method = "POST") const;
+    // This request as the authorizer takes it, without its parameters.
+    [[nodiscard]] s3::VerifiedQuery query(std::string_view method = "POST") const;
 
     // AccessDenied, unless the caller may ask for this operation. It comes before open_body().
     runtime::Task<iam::Outcome<>> admit(const admin::Operation* operation) const;
@@ -81,8 +66,6 @@ struct Call {
         CO_TRY_ASSIGN(Answer answer, admin::from_json<Answer>(*json));
         co_return answer;
     }
-    // Runs an operation of IAM; one parameter is Action. Its XML, or IAM's own fault.
-    runtime::Task<iam::Outcome<std::string>> ask_iam(Parameters parameters) const;
 };
 
 }  // namespace hamster::mcadmin

@@ -19,5 +19,8 @@ struct Route {
 const Route* find_route(std::string_view method, std::string_view name);
 
 std::span<const Route> identity_routes();
+std::span<const Route> quota_routes();
+std::span<const Route> server_routes();
+std::span<const Route> webhook_routes();
 
 }  // namespace hamster::mcadmin

@@ -6,7 +6,7 @@ hamster_room(node
         disks/bays.cc disks/control_sockets.cc disks/node_disks.cc disks/node_disks_status.cc disks/open_disk.cc
         disks/open_set.cc disks/rules.cc disks/stale.cc
     COLD .
-    DEPS hamster_console)
+    DEPS hamster_console hamster_mcadmin)
 set_source_files_properties(version.cc PROPERTIES
     COMPILE_DEFINITIONS "HAMSTER_VERSION=\"${PROJECT_VERSION}\"")
 hamster_test(node

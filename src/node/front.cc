@@ -11,8 +11,9 @@ using runtime::Task;
 
 namespace {
 
-s3::ServerOptions with_door(s3::ServerOptions options, s3::Door* door) {
+s3::ServerOptions with_doors(s3::ServerOptions options, s3::Door* door, s3::Door* minio_admin) {
     options.door = door;
+    options.minio_admin = minio_admin;
     return options;
 }
 
@@ -22,7 +23,7 @@ Front::Front(runtime::World* world, objects::Service* objects, const s3::Setting
              base::Metrics* metrics, keys::KeyRing* keys, const admin::HealthChecks* checks,
              const admin::RootPairs* root, meta::Group* metadata,
              const admin::Identities* identities, iam::Fetch fetch,
-             const s3::ServerOptions& options, const console::Site* site)
+             const s3::ServerOptions& options, const console::Site* site, mcadmin::Shared* mc_admin)
     : world_(world),
       context_{world,
                metadata,
@@ -36,7 +37,10 @@ Front::Front(runtime::World* world, objects::Service* objects, const s3::Setting
       credentials_(root, metadata, identities),
       iam_(&context_, identities->key_maker(), std::move(fetch)),
       door_(site != nullptr ? std::make_unique<console::Door>(site, &context_) : nullptr),
-      server_(&context_, &credentials_, s3::run_operation, with_door(options, door_.get())) {
+      mc_door_(mc_admin != nullptr ? std::make_unique<mcadmin::Door>(mc_admin, &context_)
+                                   : nullptr),
+      server_(&context_, &credentials_, s3::run_operation,
+              with_doors(options, door_.get(), mc_door_.get())) {
     context_.queries = &iam_;
     context_.is_of_console = site != nullptr;
 }

@@ -11,6 +11,7 @@
 #include "base/result.h"
 #include "console/door.h"
 #include "iam/service.h"
+#include "mcadmin/door.h"
 #include "objects/service.h"
 #include "runtime/world.h"
 #include "s3/front/context.h"
@@ -22,11 +23,12 @@ namespace hamster::node {
 class Front {
   public:
     // All pointers must outlive the front; `world` is that of its loop. With `site` it serves the
-    // console instead of S3.
+    // console instead of S3. Without `mc_admin`, MinIO's admin API is off.
     Front(runtime::World* world, objects::Service* objects, const s3::Settings* settings,
           base::Metrics* metrics, keys::KeyRing* keys, const admin::HealthChecks* checks,
           const admin::RootPairs* root, meta::Group* metadata, const admin::Identities* identities,
-          iam::Fetch fetch, const s3::ServerOptions& options, const console::Site* site = nullptr);
+          iam::Fetch fetch, const s3::ServerOptions& options, const console::Site* site,
+          mcadmin::Shared* mc_admin);
 
     // Before open(). `sink` outlives the front.
     void audit_to(s3::AuditSink* sink) { context_.audit = sink; }
@@ -57,6 +59,7 @@ class Front {
     iam::Service iam_;
     std::unique_ptr<transfer::SiteDesk> site_desk_;
     std::unique_ptr<console::Door> door_;
+    std::unique_ptr<mcadmin::Door> mc_door_;
     s3::Server server_;
     std::unique_ptr<runtime::Listener> listener_;
 };

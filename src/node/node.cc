@@ -175,6 +175,7 @@ class NodeImpl final : public Node {
     std::unique_ptr<admin::Control> control_api_;
     std::unique_ptr<admin::HttpServer> admin_server_;
     std::unique_ptr<ControlSockets> control_server_;
+    std::unique_ptr<mcadmin::Shared> mc_admin_;
     std::vector<std::unique_ptr<Front>> fronts_;
     // The chores of the parts above, in the order in which they stop.
     jobs::Group socket_chores_{&runner_, "node"};
@@ -569,6 +570,8 @@ Task<Result<void>> NodeImpl::open_fronts() {
     constexpr std::string_view kWhere = "the S3 address (-s3) cannot be used";
     auto free = control_->network.check_free(options_.s3_address);
     if (!free) co_return fail(std::move(free).error(), kWhere);
+    if (options_.serves_mc_admin)
+        mc_admin_ = std::make_unique<mcadmin::Shared>(&backend_, &options_.s3);
     const s3::ServerOptions server = server_options(false);
     for (runtime::World* world : io_) {
         auto front = make_front(world, server, nullptr);
@@ -608,9 +611,9 @@ s3::ServerOptions NodeImpl::server_options(bool is_of_console) {
 
 std::unique_ptr<Front> NodeImpl::make_front(runtime::World* world, const s3::ServerOptions& server,
                                             const console::Site* site) {
-    auto front = std::make_unique<Front>(world, data_path_.get(), &options_.s3, &metrics_,
-                                         ring_.get(), checks_.get(), root_.pairs(), group_.get(),
-                                         identities_.get(), options_.fetch, server, site);
+    auto front = std::make_unique<Front>(
+        world, data_path_.get(), &options_.s3, &metrics_, ring_.get(), checks_.get(), root_.pairs(),
+        group_.get(), identities_.get(), options_.fetch, server, site, mc_admin_.get());
     front->audit_to(feed_->audit_sink());
     if (site == nullptr) front->answer_sites(transfers_->context_for_admin());
     front->trace_to(&trace_);

@@ -103,7 +103,9 @@ COMMANDS = {
         refused anonymous set download B
         anonymous get B
         event ls B
-        refused quota set B --size 1GiB
+        quota set B --size 1GiB
+        quota info B
+        quota clear B
     """,
     "versioned": """
         ls --versions --recursive B

@@ -38,9 +38,7 @@ def test_the_paths_yield_to_a_bucket(fresh):
     assert status_of(fresh, "other") == status_of(fresh, "live", "DELETE") == 404
     assert ask(fresh.port, "/minio/health/live", Host="photos.localhost")[0] == 404
     for path, advice in {
-        "admin/v3/add-user?accessKey=app": "hamster user create",
-        "admin/v4/info-canned-policy": "hamster policy show",
-        "admin/v3/update-group-members": "hamster group add",
+        "admin/v3/heal/photos": "hamster scrub",
         "admin/v3/set-remote-target?bucket=photos": "hamster replication add",
         "admin/v3/novelty": "hamster help",
         "admin/v3": "hamster help",

@@ -244,6 +244,10 @@ constexpr Flag kServeFlags[] = {
     {"oidc-ca", "FILE", "the CAs of OpenID providers, as PEM; else those of the system", ""},
     {"no-signature-v2", "",
      "refuse signature version 2, which boto3 and older tools use in presigned URLs", ""},
+    with_choices("on off", {"mc-admin", "MODE",
+                            "`on` or `off`: answer `mc admin` at the address of S3. It is on, "
+                            "unless -console is `none`",
+                            ""}),
 
     heading("Encryption", kMasterKeyFile),
     kMasterKeyCommand,

@@ -186,7 +186,8 @@ S3Result<> Authenticator::accept_anonymous(RequestHead& head, Proof& proof) {
 
 runtime::Task<S3Result<>> Authenticator::prove_v4(RequestHead* head, Proof* proof,
                                                   const std::string* query_body) {
-    const WantedScope wanted = query_body == nullptr ? scope_of_s3(*settings_) : WantedScope{};
+    WantedScope wanted = query_body == nullptr ? scope_of_s3(*settings_) : WantedScope{};
+    if (proof->key != nullptr) wanted.region.reset();
     CO_TRY_ASSIGN(Claim && claim, checked_claim_v4(*head, wanted, world_->clock.unix_ms()));
     std::string& line = proof->signing.payload;
     if (query_body == nullptr) {
@@ -211,6 +212,8 @@ runtime::Task<S3Result<>> Authenticator::prove_v4(RequestHead* head, Proof* proo
     CO_TRY_ASSIGN(proof->identity, identity_if_signed(used, matches, claim.access_key_id));
     proof->signing.place = place_of(claim.presigned);
     proof->signing.signed_ms = claim.signed_ms;
+    if (proof->key != nullptr)
+        *proof->key = {used.credential->secret, proof->identity, used.credential->token};
     CO_TRY(check_not_stopped(proof->identity, proof->signing));
     auto noting = credentials_->note_use(proof->identity, claim.scope.service);
     if (noting) co_await std::move(*noting);
@@ -288,6 +291,20 @@ S3Result<> Authenticator::complete(RequestHead& head, Address& address, Proof& p
     request.key_ = std::move(address.key);
     request.request_id_ = request_id;
     return {};
+}
+
+runtime::Task<S3Result<VerifiedSession>> Authenticator::verify_head(RequestHead* head) {
+    CO_TRY(has_signature(*head));
+    // No links: programs make them for strangers, with a bucket and key that those have chosen.
+    if (!head->header("authorization") || is_version_2(*head)) {
+        co_return refuse(ErrorCode::kAccessDenied,
+                         "Access Denied. Sign with version 4, in the header Authorization.");
+    }
+    Credential key;
+    Proof proof{.key = &key};
+    auto proved = co_await prove_v4(head, &proof);
+    CO_TRY(proved);
+    co_return VerifiedSession(std::move(key));
 }
 
 runtime::Task<S3Result<VerifiedQuery>> Authenticator::verify_call(RequestHead head,

@@ -246,6 +246,11 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
         co_return answer_ready_check();
     }
     if (may_be_for_minio(*head)) {
+        Door* const door = co_await door_for_minio(frontend_, head);
+        if (door != nullptr) {
+            auto reply = co_await perform_at_door(door, exchange, std::move(*head), http);
+            co_return reply;
+        }
         auto reply = co_await answer_for_minio(frontend_, head);
         if (reply && exchange->trace) trace_for_minio(*head, exchange->trace.get());
         if (reply) co_return std::move(*reply);

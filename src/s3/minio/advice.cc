@@ -46,11 +46,8 @@ constexpr MinioAdvice kMinioAdvice[] = {
     {"idp/ldap idp-config/ldap",
      "It has no LDAP. For an OpenID provider in front of it, use `hamster oidc add URL`."},
     {"idp/openid idp-config", "Use `hamster oidc add URL` or `hamster oidc list`."},
-    {"set-bucket-quota",
-     "Use `hamster quota set bucket NAME -bytes SIZE` or `hamster quota clear bucket NAME`."},
-    {"get-bucket-quota", "Use `hamster quota list`."},
     {"datausageinfo accountinfo", "Use `hamster usage`."},
-    {"info storageinfo healthinfo obdinfo", "Use `hamster status`."},
+    {"storageinfo healthinfo obdinfo", "Use `hamster status`."},
     {"heal background-heal",
      "Repair runs by itself. To verify all that a node stores, use `hamster scrub`."},
     {"pools/decommission", "Use `hamster drain NODE`, and then `hamster remove NODE`."},
@@ -59,6 +56,9 @@ constexpr MinioAdvice kMinioAdvice[] = {
     {"service update",
      "Stop, upgrade and start one node after the other with your service manager. Before each, "
      "use `hamster can-stop -node NAME`."},
+    {"config/notify", "Events go only to webhooks: use notify_webhook."},
+    {"config/identity", "Use `hamster oidc add URL`."},
+    {"config/audit", "Use `hamster audit export set`."},
     {"get-config set-config del-config help-config list-config clear-config restore-config config",
      "A node has flags, variables and a file: see `hamster config check`. For the whole cluster, "
      "use `hamster settings show`."},
@@ -90,7 +90,8 @@ std::string advice_for_operation(std::string_view operation) {
     const auto* const found = std::ranges::find_if(
         kMinioAdvice, [operation](const MinioAdvice& one) { return is_about(one, operation); });
     return fmt::format(
-        "This is Hamster, which does not have MinIO's admin API. {} The page \"Coming from MinIO\" "
+        "This is Hamster, which does not have this part of MinIO's admin API. {} The page \"Coming "
+        "from MinIO\" "
         "of its manual has all steps.",
         found == std::end(kMinioAdvice) ? "`hamster help` lists its commands." : found->instead);
 }

@@ -34,6 +34,21 @@ runtime::Task<bool> lacks_bucket_minio(meta::Group* metadata, bool must_confirm)
     co_return bucket ? !bucket->has_value() : !must_confirm;
 }
 
+constexpr std::string_view kAdminIsOff =
+    "This is Hamster, and MinIO's admin API is off at this node. Start it with `-mc-admin on`, or "
+    "use the commands that `hamster help` lists.";
+
+bool is_admin_path(const RequestHead& head) { return head.raw_path.starts_with("/minio/admin/v"); }
+
+// Many users can make a bucket `minio`. It must not take the requests of an operator, and answer
+// that they are done.
+bool is_from_admin_client(const RequestHead& head) {
+    const std::string_view agent = head.header("user-agent").value_or("");
+    return is_admin_path(head) &&
+           (agent.contains("madmin-go/") || agent.contains("minio-py/") ||
+            head.header("authorization").value_or("").contains("//s3/aws4_request"));
+}
+
 // MinIO counts drives. Here reads and writes both need most voters.
 int quorum_in(const meta::View& view) {
     const auto found = view.membership();
@@ -75,17 +90,29 @@ Reply reply_with_advice(const std::string& advice, bool is_head) {
 
 }  // namespace
 
+runtime::Task<Door*> door_for_minio(const Frontend* frontend, const RequestHead* head) {
+    Door* const door = frontend->options.minio_admin;
+    if (door == nullptr || !is_admin_path(*head)) co_return nullptr;
+    const auto address = parse_address(*head, frontend->context->settings->domain);
+    if (!address || address->is_in_host) co_return nullptr;
+    if (is_from_admin_client(*head)) co_return door;
+    const bool is_free = co_await lacks_bucket_minio(frontend->context->metadata, true);
+    co_return is_free ? door : nullptr;
+}
+
 runtime::Task<std::optional<Reply>> answer_for_minio(const Frontend* frontend,
                                                      const RequestHead* head) {
     const auto address = parse_address(*head, frontend->context->settings->domain);
     if (!address || address->is_in_host) co_return std::nullopt;
     const std::optional<Probe> probe = probe_of(*head, address->key);
-    const std::string advice = advice_for_minio_path(address->key);
+    if (is_admin_path(*head) && frontend->options.minio_admin != nullptr) co_return std::nullopt;
+    const std::string advice =
+        is_admin_path(*head) ? std::string(kAdminIsOff) : advice_for_minio_path(address->key);
     if (!probe && advice.empty()) co_return std::nullopt;
 
     const bool must_confirm = !probe || has_signature(*head).value_or(true);
     const bool is_free = co_await lacks_bucket_minio(frontend->context->metadata, must_confirm);
-    if (!is_free) co_return std::nullopt;
+    if (!is_free && !is_from_admin_client(*head)) co_return std::nullopt;
     if (!probe) co_return reply_with_advice(advice, head->method == "HEAD");
     Reply reply = co_await answer_probe(frontend, *probe, head->param("maintenance") == "true");
     co_return reply;

@@ -1,0 +1,169 @@
+// `mc admin config set`, `get` and `reset`, for notify_webhook. A target is the webhook of its
+// name.
+#include "admin/ops/feed/webhooks.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "base/letters.h"
+#include "mcadmin/config_line.h"
+#include "mcadmin/route.h"
+#include "meta/view/feed_targets.h"
+#include "s3/minio/advice.h"
+
+namespace hamster::mcadmin {
+
+using iam::Outcome;
+using runtime::Task;
+
+namespace {
+
+constexpr iam::FaultCode kBadConfig{"XMinioConfigError", 400};
+constexpr std::string_view kWebhookSubsystem = "notify_webhook";
+constexpr std::string_view kUnnamedTarget = "_";  // as in its ARN
+
+Outcome<ConfigLine> about_webhooks(Result<ConfigLine> line) {
+    if (!line) return iam::refuse(kBadConfig, line.error().context);
+    if (line->subsystem == kWebhookSubsystem) return std::move(*line);
+    return iam::refuse(iam::kNotImplemented,
+                       s3::advice_for_minio_path("admin/v3/config/" + line->subsystem));
+}
+
+std::string webhook_named_in(const ConfigLine& line) {
+    return line.target.empty() ? std::string(kUnnamedTarget) : line.target;
+}
+
+Outcome<> set_webhook_key(const std::string& key, const std::string& value,
+                          admin::WebhookRequest* request) {
+    if (key == "endpoint") {
+        request->url = value;
+        if (value.ends_with("/...")) request->arn = "";  // as `get` has shown it
+    } else if (key == "auth_token") {
+        request->token = value;
+    } else if (key == "enable") {
+        const std::string said = base::lower_case(value);
+        if (said == "on" || said == "true" || said == "enabled" || said == "1") return {};
+        return iam::refuse(iam::kNotImplemented,
+                           "In Hamster, enable can only be on. To stop events, use `mc event rm`.");
+    } else if (key == "client_cert" || key == "client_key") {
+        if (value.empty()) return {};
+        return iam::refuse(iam::kNotImplemented,
+                           "Hamster has no " + key + " for webhooks. Use auth_token.");
+    } else if (key != "queue_dir" && key != "queue_limit" && key != "comment") {
+        return iam::refuse(kBadConfig,
+                           "notify_webhook has no key " + key + ". Use endpoint and auth_token.");
+    }
+    return {};
+}
+
+Outcome<admin::WebhookRequest> webhook_request_in(const ConfigLine& line) {
+    admin::WebhookRequest request{.name = webhook_named_in(line)};
+    const auto named = admin::check_webhook_name(request.name);
+    if (!named) return iam::refuse(kBadConfig, named.error().context);
+    for (const auto& [key, value] : line.values) {
+        TRY(set_webhook_key(key, value, &request));
+    }
+    return request;
+}
+
+// Without this header, mc asks for a restart.
+s3::Reply config_applied() {
+    s3::Reply reply;
+    reply.header("x-minio-config-applied", "true");
+    return reply;
+}
+
+Task<Outcome<bool>> has_webhook(const Call* call, std::string name) {
+    const auto view = co_await call->context->metadata->view();
+    CO_TRY(view);
+    CO_TRY_ASSIGN(const auto target, meta::feed_target(*view, name));
+    co_return target.has_value();
+}
+
+Answered put_webhook(const Call* call, ConfigLine line) {
+    CO_TRY_ASSIGN(admin::WebhookRequest request, webhook_request_in(line));
+    auto found = co_await has_webhook(call, request.name);
+    CO_TRY_ASSIGN(const bool exists, found);
+    if (!exists && !request.url)
+        co_return iam::refuse(kBadConfig, "A new webhook needs endpoint=URL.");
+    if (!exists) request.dialect = "minio";
+    const auto handler = exists ? admin::change_webhook : admin::add_webhook;
+    auto saved = co_await call->ask(handler, std::move(request));
+    if (!saved && saved.error().message.contains("-no-token")) {
+        saved.error().message = "The token was given for another server. Set auth_token again.";
+    }
+    CO_TRY(saved);
+    co_return config_applied();
+}
+
+Answered set_config(Call* call) {
+    auto admitted = co_await call->admit(&admin::operation_of(admin::add_webhook));
+    CO_TRY(admitted);
+    auto text = co_await call->open_body();
+    CO_TRY(text);
+    CO_TRY_ASSIGN(const ConfigLine line, about_webhooks(parse_config_line(*text)));
+    auto reply = co_await put_webhook(call, line);
+    // The same script may run on several machines at once.
+    if (!reply && reply.error().code.name == kConflict.name)
+        reply = co_await put_webhook(call, line);
+    co_return reply;
+}
+
+Answered reset_config(Call* call) {
+    auto admitted = co_await call->admit(&admin::operation_of(admin::remove_webhook));
+    CO_TRY(admitted);
+    auto text = co_await call->open_body();
+    CO_TRY(text);
+    CO_TRY_ASSIGN(const ConfigLine line, about_webhooks(parse_config_keys(*text)));
+    if (!line.values.empty()) {
+        auto reply = co_await put_webhook(call, line);
+        co_return reply;
+    }
+    const admin::WebhookRemoval removal{.name = webhook_named_in(line)};
+    auto removed = co_await call->ask(admin::remove_webhook, removal);
+    if (removed) co_return config_applied();
+    iam::Fault& fault = removed.error();
+    if (fault.code.name == kNotFound.name) {
+        if (line.target.empty()) co_return config_applied();
+        fault.code.name = "XMinioConfigNotFoundError";
+    }
+    if (fault.message.contains("-force")) {
+        fault.message += fmt::format(": `hamster webhook remove {} -force`", removal.name);
+    }
+    co_return std::unexpected(std::move(fault));
+}
+
+Answered get_config(Call* call) {
+    CO_TRY_ASSIGN(const ConfigLine line, about_webhooks(parse_config_keys(call->param("key"))));
+    if (!line.values.empty()) co_return iam::refuse(kBadConfig, "Name one webhook, and no keys.");
+    auto listed = co_await call->ask(admin::list_webhooks, admin::Nothing());
+    CO_TRY(listed);
+    // In MinIO, the target without a name is always there.
+    std::string unnamed = fmt::format("{} enable=off endpoint=\n", kWebhookSubsystem);
+    std::string text;
+    for (const admin::WebhookInfo& webhook : listed->webhooks) {
+        const admin::TargetStatus& one = webhook.status;
+        if (one.name == kUnnamedTarget) {
+            unnamed = fmt::format("{} endpoint={}\n", kWebhookSubsystem, one.url);
+        } else if (line.target.empty() || line.target == one.name) {
+            text += fmt::format("{}:{} endpoint={}\n", kWebhookSubsystem, one.name, one.url);
+        }
+    }
+    if (webhook_named_in(line) == kUnnamedTarget) text.insert(0, unnamed);
+    if (text.empty()) co_return iam::refuse(kBadConfig, "There is no webhook " + line.target + ".");
+    auto reply = co_await call->sealed_reply(std::move(text));
+    co_return reply;
+}
+
+constexpr Route kWebhookRoutes[] = {
+    {"PUT", "set-config-kv", set_config},
+    {"DELETE", "del-config-kv", reset_config},
+    {"GET", "get-config-kv", get_config, "key subSys"},
+};
+
+}  // namespace
+
+std::span<const Route> webhook_routes() { return kWebhookRoutes; }
+
+}  // namespace hamster::mcadmin
