@@ -1,6 +1,7 @@
 # Builds the image from the source; see docs/guides/containers.md.
 #   docker build -f Containerfile -t hamster:0.17.0 .
 #   podman build --format docker -t hamster:0.17.0 .
+#   docker build -f Containerfile --target dev -t hamster-dev:0.17.0 .
 ARG BASE=debian:13
 FROM $BASE AS build
 RUN apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends python3
@@ -10,7 +11,22 @@ ARG JOBS
 # Windows and ZIP files lose the executable bits.
 RUN chmod -R +x cmake packaging scripts && packaging/in-container /image
 
-# The configuration is that of packaging/image. A test compares them.
+# The configurations are those of packaging/image. A test compares them.
+FROM scratch AS dev
+COPY --from=build /image-dev/ /
+LABEL org.opencontainers.image.title="Hamster" \
+      org.opencontainers.image.description="S3-compatible object store, for development and CI" \
+      org.opencontainers.image.version="0.17.0"
+ENV PATH=/usr/local/bin:/usr/bin HAMSTER_DEVELOPMENT=true HAMSTER_DATA_DIR=/data HAMSTER_INIT=true HAMSTER_S3=:9000 HAMSTER_ADMIN=:10000
+WORKDIR /
+USER 0:0
+VOLUME /data
+EXPOSE 9000/tcp
+STOPSIGNAL SIGTERM
+HEALTHCHECK --interval=2s --timeout=10s --start-period=120s --retries=3 CMD ["/usr/bin/hamster", "health"]
+ENTRYPOINT ["/usr/bin/docker-entrypoint.sh"]
+CMD ["server", "/data", "--console-address", ":9001"]
+
 FROM scratch
 COPY --from=build /image/ /
 LABEL org.opencontainers.image.title="Hamster" \

@@ -41,14 +41,17 @@ bool is_well_known(std::string_view text) {
 
 constexpr std::string_view kHowToSet =
     "set HAMSTER_ACCESS_KEY_ID and HAMSTER_SECRET_ACCESS_KEY to a pair of your own, for example: "
-    "export HAMSTER_ACCESS_KEY_ID=hamster HAMSTER_SECRET_ACCESS_KEY=$(openssl rand -hex 20)";
+    "export HAMSTER_ACCESS_KEY_ID=hamster HAMSTER_SECRET_ACCESS_KEY=$(openssl rand -hex 20)\n"
+    "For development and CI, the image hamster-dev needs no key pair";
 
 std::unexpected<Error> weak_root(std::string_view why) {
-    return fail(Code::kInvalid,
-                fmt::format("{}. Choose a secret of your own, for example what `openssl rand -hex "
-                            "20` prints. For tests only, -allow-weak-keys "
-                            "(HAMSTER_ALLOW_WEAK_KEYS=true) takes this pair",
-                            why));
+    return fail(
+        Code::kInvalid,
+        fmt::format(
+            "{}. Choose a secret of your own, for example what `openssl rand -hex "
+            "20` prints. For tests only, -allow-weak-keys "
+            "(HAMSTER_ALLOW_WEAK_KEYS=true) takes this pair, and so does the image hamster-dev",
+            why));
 }
 
 }  // namespace

@@ -19,7 +19,7 @@ namespace hamster::cli {
 namespace {
 
 runtime::Task<int> check_and_work(Offline offline, Terminal* terminal, const OfflineWork* work) {
-    auto found = co_await check_owners(offline.loops, offline.disks);
+    auto found = co_await check_owners(offline.loops, offline.disks, /*is_for_development=*/false);
     if (!found) co_return report_error(*terminal, found.error());
     offline.labelled = std::move(*found);
     co_return co_await (*work)(&offline);

@@ -250,10 +250,10 @@ Result<void> check_not_of_minio(const std::string& data_dir) {
     return {};
 }
 
-Result<void> check_ownership(const std::string& data_dir) {
+Result<void> check_ownership(const std::string& data_dir, bool is_for_development) {
     // First, or people would be told to take MinIO's files away from its user.
     TRY(check_not_of_minio(data_dir));
-    if (::geteuid() == 0) return check_as_root(data_dir);
+    if (::geteuid() == 0) return is_for_development ? Result<void>{} : check_as_root(data_dir);
     std::string closed;
     if (is_closed(data_dir, true)) closed = data_dir;
     if (closed.empty()) {
@@ -266,7 +266,8 @@ Result<void> check_ownership(const std::string& data_dir) {
     const uid_t owner = owner_of(closed).value_or(0);
     return fail(Code::kDenied,
                 fmt::format("{} belongs to user {}, and this is user {}, who may not write it. "
-                            "Nothing has been changed. {}\n{}",
+                            "Nothing has been changed. {}\n{}. For development and CI, the image "
+                            "hamster-dev takes it as it is",
                             closed, user_name(owner), user_name(::geteuid()),
                             way_in(data_dir, owner), way_in_for_container(owner)));
 }

@@ -11,8 +11,9 @@ namespace hamster::cli {
 
 // kDenied, with what to do, when this process should not use the directory: it cannot write all of
 // it, or it is root and would leave files that the owner cannot open. Changes nothing. A directory
-// that is not there yet is fine.
-Result<void> check_ownership(const std::string& data_dir);
+// that is not there yet is fine. For development root takes anybody's: a container is given a
+// folder of the developer.
+Result<void> check_ownership(const std::string& data_dir, bool is_for_development);
 
 // The part of that which refuses a directory of MinIO.
 Result<void> check_not_of_minio(const std::string& data_dir);

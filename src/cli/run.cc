@@ -161,6 +161,13 @@ int run(const std::vector<std::string>& words, Terminal& terminal) {
     if (words.size() > 1 && words[0] == "minio" && words[1] == "server") {
         return run({words.begin() + 1, words.end()}, terminal);
     }
+    if (words[0] == "sh" || words[0] == "bash" || words[0] == "mc" || words[0] == "curl") {
+        const Error foreign{Code::kInvalid,
+                            fmt::format("{} is no command of hamster. For development and CI, the "
+                                        "image hamster-dev has a shell, curl and `mc ready`",
+                                        words[0])};
+        return usage_error(terminal, foreign, "hamster help");
+    }
     if (asks_for_help(all)) return help(all, terminal);
     const auto match = find_verb(verbs(), all);
     if (!match) return no_such_verb(all, match.error(), terminal);

@@ -33,12 +33,13 @@ def architecture():
 
 
 class Image:
-    def __init__(self, home):
+    def __init__(self, home, is_for_development=False):
         self.home = Path(home)
         staged = self.home / "staged"
         output(PACKAGING / "stage", staged, BINARY)
-        output(PACKAGING / "image", self.home, version(), f"{architecture()}={staged}")
-        self.archive = self.home / f"hamster-{version()}.oci.tar"
+        self.flags, self.suffix = (["--development"], "-dev") if is_for_development else ([], "")
+        output(PACKAGING / "image", *self.flags, self.home, version(), f"{architecture()}={staged}")
+        self.archive = self.home / f"hamster-{version()}{self.suffix}.oci.tar"
         layout = f"{self.home}/layout:hamster"
         output("skopeo", "copy", f"oci-archive:{self.archive}", f"oci:{layout}")
         self.bundle = self.home / "bundle"
@@ -53,9 +54,11 @@ class Image:
         output("cp", "-aT", self.root / "data", path)
         return path
 
-    def command(self, args=None, env=None, mounts=None, hostname=None):
+    def command(self, args=None, env=None, mounts=None, hostname=None, config=None):
         """Runs the entry point as the image's user in a read-only root, in the caller's network.
-        `mounts` maps paths of the image to files or directories. Signals reach hamster."""
+        `mounts` maps paths of the image to files or directories. Signals reach hamster.
+        `config` takes the place of parts of the image's."""
+        config = self.config | (config or {})
         root = shlex.quote(str(self.root))
         lines = [f"mount --bind {root} {root}"]
         for inside, outside in ({"/proc": "/proc", "/dev": "/dev"} | (mounts or {})).items():
@@ -70,13 +73,13 @@ class Image:
         if hostname:
             lines.append(f"echo {shlex.quote(hostname)} > /proc/sys/kernel/hostname")
         lines.append('exec "$@"')
-        variables = dict(pair.split("=", 1) for pair in self.config["Env"])
+        variables = dict(pair.split("=", 1) for pair in config["Env"])
         variables |= MORE_ENVIRONMENT | (env or {})
-        user, group = self.config["User"].split(":")
+        user, group = config["User"].split(":")
         return [
             *["unshare", "--mount", "--uts", "sh", "-ec", "\n".join(lines), "image"],
             *["env", "-i", *(f"{name}={value}" for name, value in variables.items())],
             *["/usr/bin/unshare", f"--root={self.root}", f"--setuid={user}", f"--setgid={group}"],
-            *self.config["Entrypoint"],
-            *(self.config["Cmd"] if args is None else args),
+            *config["Entrypoint"],
+            *(config["Cmd"] if args is None else args),
         ]

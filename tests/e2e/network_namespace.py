@@ -28,15 +28,19 @@ class NetworkNamespace:
 
     def connect(self, address, timeout=None, _source=None):
         """As socket.create_connection(), from within."""
+        return self.within(lambda: socket.create_connection(address, timeout))
 
-        def within():  # only this thread changes its network
+    def within(self, work):
+        """The sockets and threads that `work` makes are in this network."""
+
+        def entered():  # only this thread changes its network
             with open(f"/proc/{self.pid}/ns/net") as network:
                 if ctypes.CDLL(None, use_errno=True).setns(network.fileno(), CLONE_NEWNET) != 0:
                     raise RuntimeError("setns: " + os.strerror(ctypes.get_errno()))
-            return socket.create_connection(address, timeout)
+            return work()
 
         with ThreadPoolExecutor(1) as thread:
-            return thread.submit(within).result()
+            return thread.submit(entered).result()
 
     def close(self):
         self.keeper.communicate()

@@ -15,13 +15,13 @@ TEXT = Path(ROOT, "Containerfile").read_text()
 needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files to other users")
 
 
-def build(home, text, context):
+def build(home, text, context, *flags):
     """The files and the configuration of the image."""
     (home / "Containerfile").write_text(text)
     archive, layout = f"docker-archive:{home}/built.tar", f"{home}/built:latest"
     output(
         *["buildah", f"--root={home}/storage", f"--runroot={home}/run", "--storage-driver=vfs"],
-        *["build", "--isolation=chroot", "--pull=never", "--format=docker"],
+        *["build", "--isolation=chroot", "--pull=never", "--format=docker", *flags],
         *["--identity-label=false", "-f", home / "Containerfile", "-t", archive, context],
     )
     output("skopeo", "copy", archive, f"oci:{layout}")
@@ -31,7 +31,7 @@ def build(home, text, context):
 
 def contents(root):
     def facts(path):
-        stat, content = path.stat(), path.read_bytes() if path.is_file() else b""
+        stat, content = path.lstat(), path.read_bytes() if path.is_file() else b""
         return stat.st_mode, stat.st_uid, stat.st_gid, hashlib.sha256(content).hexdigest()
 
     return {str(path.relative_to(root)): facts(path) for path in root.rglob("*")}
@@ -53,13 +53,14 @@ def test_git_for_windows_changes_no_line_ending(tmp_path):
 
 @pytest.mark.full
 @needs_root
-def test_it_makes_the_image_of_make_dist(tmp_path):
-    image, context = Image(tmp_path / "dist"), tmp_path / "context"
+@pytest.mark.parametrize("target", [[], ["--target=dev"]])
+def test_it_makes_the_image_of_make_dist(tmp_path, target):
+    image, context = Image(tmp_path / "dist", is_for_development=bool(target)), tmp_path / "context"
     context.mkdir()
     staged = f"{architecture()}={image.home}/staged"
-    output(PACKAGING / "image", "--only-layer", context, version(), staged)
-    stand_in = f"FROM scratch AS build\nADD layer-{architecture()}.tar /image/\n"
-    files, built = build(tmp_path, stand_in + TEXT[TEXT.index("FROM scratch") :], context)
+    output(PACKAGING / "image", "--only-layer", *image.flags, context, version(), staged)
+    stand_in = f"FROM scratch AS build\nADD layer-{architecture()}{image.suffix}.tar /image{image.suffix}/\n"
+    files, built = build(tmp_path, stand_in + TEXT[TEXT.index("FROM scratch") :], context, *target)
     assert contents(files) == contents(image.root)
 
     built["config"].pop("Hostname", None)  # of the container in which it was built

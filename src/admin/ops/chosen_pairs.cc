@@ -59,7 +59,7 @@ Result<void> check_chosen_pair(const UsersCall& node, const KeyPair& pair) {
         return fail(Code::kInvalid,
                     "this key pair is well known or easily guessed: choose another secret, for "
                     "example with `openssl rand -hex 20`. For tests only, a node with "
-                    "-allow-weak-keys takes it");
+                    "-allow-weak-keys takes it, and so does the image hamster-dev");
     }
     const auto of_root = node.root->all();
     const bool is_roots = std::ranges::any_of(*of_root, [&pair](const RootCredential& root) {

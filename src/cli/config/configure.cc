@@ -147,6 +147,18 @@ Result<void> take_variables(const Sources& sources, Terminal* terminal) {
     return {};
 }
 
+// A switch that was turned off stays off.
+Result<void> take_switches_of_development(const Verb& verb, Args* args) {
+    if (!args->was_given("development")) return {};
+    const std::string source = args->source_of("development");
+    for (const char* name : {"allow-weak-keys", "same-device", "console-allow-http"}) {
+        const Flag* const flag = find_flag(verb, name);
+        if (flag == nullptr || args->was_said(name)) continue;
+        TRY(args->take(*flag, "true", source.empty() ? "-development" : source));
+    }
+    return {};
+}
+
 // Whether the command works on a node of this machine, and does not say on which.
 Result<bool> lacks_data_dir(const Verb& verb, const Args& args, const Terminal& terminal) {
     if (args.was_given("endpoint") && args.was_given("config")) {
@@ -187,6 +199,7 @@ Result<Terminal> configure(const Verb& verb, Args* args, const Terminal& termina
         if (verb.role == Role::kPlain && !names_disk) continue;
         TRY(take_setting(setting, args, &configured));
     }
+    TRY(take_switches_of_development(verb, args));
     if (args->was_given("data-dir")) return configured;
     // A mistake in another line does not keep an operator from a node that runs. Here it may be
     // the line of the data directory.

@@ -397,5 +397,17 @@ TEST_F(Configuration, CheckTellsEachSourceAndNoSecret) {
     EXPECT_SAYS(check(2, {"-tls-cert", file, "-tls-key", file}), "TLS (-tls-cert, -tls-key)");
 }
 
+TEST_F(Configuration, DevelopmentTurnsOnTheSwitchesThatNobodyTurnedOff) {
+    const Words serve{"serve", "-data-dir", home};
+    EXPECT_EQ(value(serve, "allow-weak-keys"), "not set");
+    env["HAMSTER_DEVELOPMENT"] = "true";
+    for (const char* flag : {"allow-weak-keys", "same-device", "console-allow-http"})
+        EXPECT_EQ(value(serve, flag), "") << flag;
+    env["HAMSTER_ALLOW_WEAK_KEYS"] = "false";
+    EXPECT_EQ(value(serve, "allow-weak-keys"), "not set");
+    env["HAMSTER_DEVELOPMENT"] = "false";
+    EXPECT_EQ(value(serve, "same-device"), "not set");
+}
+
 }  // namespace
 }  // namespace hamster::cli::configure_test

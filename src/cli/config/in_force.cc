@@ -19,6 +19,7 @@ InForce flag_in_force(const SettingName& setting, const Args& args) {
     if (!args.was_said(flag)) return row;
     row.from = args.source_of(flag);
     row.source = find_setting(row.from) != nullptr ? "variable" : "file";
+    if (row.from == "-development") row.source = "flag";
     if (row.from.empty()) {
         row.source = "flag";
         row.from = fmt::format("-{}", flag);

@@ -19,7 +19,7 @@ namespace {
 
 // A disk that fails or hangs passes: the node deals with that.
 Task<Result<void>> check_on_own_thread(runtime::real::Loops* loops, std::string path,
-                                       runtime::Micros limit) {
+                                       runtime::Micros limit, bool is_for_development) {
     auto drive = co_await loops->drives().open(path, false);
     if (!drive) co_return Result<void>{};
     (*drive)->guard(limit);
@@ -29,8 +29,8 @@ Task<Result<void>> check_on_own_thread(runtime::real::Loops* loops, std::string 
     };
     const auto check = std::make_shared<Check>();
     (*drive)->pool().post(
-        [check, path] {
-            check->verdict = check_ownership(path);
+        [check, path, is_for_development] {
+            check->verdict = check_ownership(path, is_for_development);
             check->is_done = true;
         },
         runtime::WorkKind::kWaits);
@@ -42,8 +42,8 @@ Task<Result<void>> check_on_own_thread(runtime::real::Loops* loops, std::string 
 }
 
 // A mount point without its disk is empty, and belongs to root.
-Result<void> check_mount_point(const std::string& path) {
-    auto owned = check_ownership(path);
+Result<void> check_mount_point(const std::string& path, bool is_for_development) {
+    auto owned = check_ownership(path, is_for_development);
     std::error_code ignored;
     if (owned || !std::filesystem::is_empty(path, ignored)) return owned;
     return fail(owned.error().code, fmt::format("{} is empty. Is its disk mounted? If it is: {}",
@@ -53,20 +53,22 @@ Result<void> check_mount_point(const std::string& path) {
 }  // namespace
 
 Task<Result<std::vector<std::string>>> check_owners(runtime::real::Loops* loops,
-                                                    node::DiskOptions options) {
+                                                    node::DiskOptions options,
+                                                    bool is_for_development) {
     auto found = co_await disks::locate_disks(&loops->drives(),
                                               node::set_options(&loops->control(), options));
     if (found.empty()) {
         if (!options.fast_dir.empty()) options.paths.push_back(options.fast_dir);
         for (const std::string& path : options.paths) {
-            CO_TRY(options.paths.size() > 1 ? check_mount_point(path) : check_ownership(path));
+            CO_TRY(options.paths.size() > 1 ? check_mount_point(path, is_for_development)
+                                            : check_ownership(path, is_for_development));
         }
         co_return found;
     }
     std::vector<Task<Result<void>>> checks;
     checks.reserve(found.size());
     for (const std::string& path : found)
-        checks.push_back(check_on_own_thread(loops, path, options.hangs_after));
+        checks.push_back(check_on_own_thread(loops, path, options.hangs_after, is_for_development));
     auto verdicts = co_await runtime::when_all(std::move(checks));
     for (Result<void>& verdict : verdicts) {
         CO_TRY(verdict);

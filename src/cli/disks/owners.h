@@ -11,6 +11,7 @@ namespace hamster::cli {
 
 // Answers where the disks are that have a label. If none has, all named paths are checked.
 runtime::Task<Result<std::vector<std::string>>> check_owners(runtime::real::Loops* loops,
-                                                             node::DiskOptions options);
+                                                             node::DiskOptions options,
+                                                             bool is_for_development);
 
 }  // namespace hamster::cli

@@ -158,8 +158,9 @@ void say_ready(const node::Options& options, Serving* serving, Terminal* termina
     serving->supervisor.say_ready(ready);
 }
 
-Task<Result<void>> check_paths(Loops* loops, node::DiskOptions disks, bool makes_node) {
-    auto labelled = co_await check_owners(loops, disks);
+Task<Result<void>> check_paths(Loops* loops, const node::Options* options, bool makes_node) {
+    const node::DiskOptions& disks = options->disks;
+    auto labelled = co_await check_owners(loops, disks, options->is_for_development);
     CO_TRY(labelled);
     if (!labelled->empty() || makes_node) co_return Result<void>{};
     std::error_code unseen;
@@ -171,7 +172,7 @@ Task<Result<void>> check_paths(Loops* loops, node::DiskOptions disks, bool makes
 
 Task<int> serve_main(Loops* loops, node::Options options, node::Beginning beginning,
                      Serving* serving, Terminal* terminal) {
-    auto checked = co_await check_paths(loops, options.disks, beginning.makes_node(options));
+    auto checked = co_await check_paths(loops, &options, beginning.makes_node(options));
     if (!checked) co_return report_error(*terminal, node::name_failed_disk(checked.error()));
     if (serving->is_stop_asked) co_return kExitOk;
     options.on_waiting = [serving](const std::string& why) {

@@ -34,7 +34,8 @@ struct Place {
 Result<void> check_place(const Place& place, const std::vector<Place>& others,
                          bool allows_same_device) {
     constexpr std::string_view kAdvice =
-        "Is its disk mounted? If you want it there, add -same-device";
+        "Is its disk mounted? If you want it there, add -same-device. For development and CI, the "
+        "image hamster-dev takes it as it is";
     if (!place.path.starts_with('/') || place.path.size() > kMostPathBytes) {
         return refuse_path(
             place.path,
