@@ -40,6 +40,7 @@ constexpr auto kAdminActions = std::to_array<std::string_view>({
     "admin:DrainNode",
     "admin:EnableMasterKey",
     "admin:EnableUser",
+    "admin:ExportDeclaration",
     "admin:GetAuditExport",
     "admin:GetBucketHold",
     "admin:GetImport",

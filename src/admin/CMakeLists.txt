@@ -16,6 +16,7 @@ hamster_room(admin
         ops/feed/audit_export.cc ops/copies.cc
         ops/transfer/imports.cc
         ops/encryption.cc ops/feed/events.cc ops/feed/feed_settings.cc ops/layout.cc ops/locks.cc ops/feed/restore.cc
+        ops/declare/export.cc
         ops/losses.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/sign_on.cc ops/status.cc
         ops/transfer/import_iam.cc
         ops/ask_members.cc ops/live/jobs.cc ops/redaction.cc ops/report.cc ops/live/trace.cc

@@ -11,6 +11,7 @@
 #include "admin/ops/backup.h"
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/copies.h"
+#include "admin/ops/declare/export.h"
 #include "admin/ops/disks/disks.h"
 #include "admin/ops/encryption.h"
 #include "admin/ops/feed/audit_export.h"
@@ -426,6 +427,9 @@ const Operation kOperations[] = {
         delete_provider, "Accept the tokens of a provider no longer"),
 
     // Settings
+    row("ExportDeclaration", "GET /v1/declaration", "admin:ExportDeclaration", kCluster,
+        kReads | kLongAnswer, export_declaration,
+        "Write buckets, users and settings as a file, without secrets. Needs all admin actions"),
     row("GetSettings", "GET /v1/settings", "admin:GetSettings", kCluster, kReads, get_settings,
         "Show what holds for the whole cluster"),
     row("SetSetting", "POST /v1/settings/set", "admin:SetSetting", kCluster, kChanges, set_setting,

@@ -11,7 +11,7 @@ hamster_room(cli
         metrics/chart.cc metrics/figures.cc metrics/metrics_text.cc metrics/overview.cc
         metrics/overview_text.cc metrics/screen.cc verbs/jobs.cc verbs/report.cc verbs/metrics.cc verbs/top.cc
         verbs/trace.cc
-        pipe.cc text/record_text.cc verbs/audit.cc verbs/events.cc
+        pipe.cc text/record_text.cc verbs/audit.cc verbs/events.cc verbs/export.cc
         remote/diagnosis.cc remote/endpoint.cc remote/guarded_output.cc
         text/alarm_text.cc text/disk_text.cc text/durability_text.cc
         text/first_commands.cc text/layout_text.cc text/level_text.cc

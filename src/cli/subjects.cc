@@ -170,6 +170,8 @@ constexpr Example kSetupExamples[] = {
     {"serve -data-dir ./data"},
     {"serve -s3 :9000 -tls-cert cert.pem -tls-key key.pem", "Serve other machines, with TLS"},
     {"config check"},
+    {"export"},
+    {"schema"},
     {"settings show"},
     {"settings set block-public-access on"},
     {"health"},

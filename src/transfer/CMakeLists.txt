@@ -8,6 +8,13 @@ hamster_room(transfer
         import/rights_probe.cc import/walks.cc import/compare_stores.cc import/mending.cc
         import/provenance.cc import/read_back.cc import/remove_shown.cc import/source_acls.cc
 
+        # a declaration: its file
+        declaration/file.cc declaration/file_buckets.cc declaration/file_entities.cc
+        declaration/file_rules.cc declaration/form.cc declaration/form_protos.cc
+        declaration/form_reader.cc declaration/form_schema.cc declaration/form_table.cc
+        declaration/form_writer.cc declaration/of_store.cc declaration/public_folders.cc
+        declaration/yaml_policy.cc declaration/yaml_reader.cc declaration/yaml_writer.cc
+
         # what is compared and counted
         import/counters.cc seen_version.cc
 
@@ -42,12 +49,12 @@ hamster_room(transfer
         replication/other_store_spot.cc
 
     COLD .
-    UNITS site/
-    DEPS hamster_feed hamster_iam ext_boost_json ext_zlib ext_pugixml)
+    UNITS site/ declaration/
+    DEPS hamster_feed hamster_iam ext_boost_json ext_zlib ext_pugixml ext_yaml)
 hamster_test(transfer
     SOURCES
         import/imports_test.cc throttle_test.cc baton_carrier_test.cc
-        site/sealing_test.cc
+        site/sealing_test.cc declaration/file_test.cc
         # import: the job
         import/comparison_test.cc seen_version_test.cc
 
@@ -67,6 +74,7 @@ hamster_test(transfer
         replication/other_store_test.cc
 
     DEPS hamster_reconcile)
+hamster_fuzz(declaration SOURCE declaration/file_fuzz.cc DEPS hamster_transfer)
 hamster_fuzz(minio_iam SOURCE import/minio_iam_file_fuzz.cc DEPS hamster_transfer)
 hamster_fuzz(site_sealing SOURCE site/sealing_fuzz.cc DEPS hamster_transfer)
 hamster_fuzz(site_description SOURCE site/description_fuzz.cc DEPS hamster_transfer)

@@ -87,6 +87,7 @@ SCRIPT = {
     "settings set default-object-ownership objectwriter": 0,
     "settings set feed-age DEFAULT": 0,
     "settings show": 0,
+    "export": 0,
     "retention report records -csv": 0,
     "audit -user nobody -kind DELETE -cause Request -since Yesterday -limit ALL": 0,
     "audit -user nobody": 0,
@@ -146,7 +147,7 @@ ON_THE_NODE = [
     *["accept-time", "put-back", "accept-loss", "config check", "health"],
 ]
 WITHOUT_A_NODE = ["server", "plan", "bench", "completion", "manual", "version", "openapi", "help"]
-WITHOUT_A_NODE += ["audit verify"]
+WITHOUT_A_NODE += ["audit verify", "schema"]
 
 
 def variables(**more):

@@ -183,6 +183,8 @@ ReencodeStatus WorkLeft Optimizing
   bytes_at_start: What there was to do when it began.
   blobs_left: The blobs that are still to do.
   bytes_left: The bytes that are still to do.
+ExportedDeclaration
+  text: The file, in YAML. Each secret is the name of a variable.
 OptimizeRequest
   do: Begin the work, only see how far it is, or end it.
 Settings

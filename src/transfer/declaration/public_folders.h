@@ -8,6 +8,9 @@
 
 namespace hamster::transfer {
 
+// It ends with a slash, and has nothing that a policy would take for a pattern.
+bool is_public_folder(std::string_view text);
+
 // Turns `public_folders` into a policy and a PublicAccess among `settings`. Where the bucket does
 // not name these, the rest of them stays as in `now`. kInvalid: more would be public than it says.
 Result<void> fold_public_folders(DeclaredBucket* bucket, const proto::DescribedBucket& now);

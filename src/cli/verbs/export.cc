@@ -1,0 +1,43 @@
+// export and schema: the file that declares a store.
+#include "admin/ops/declare/export.h"
+
+#include <ostream>
+
+#include "cli/control_client.h"
+#include "cli/verbs.h"
+#include "transfer/declaration/file.h"
+
+namespace hamster::cli {
+
+namespace {
+
+int run_declaration_export(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::export_declaration, {},
+                        [](const admin::ExportedDeclaration& file) {
+                            return file.text.substr(0, file.text.rfind('\n'));
+                        });
+}
+
+int run_declaration_schema(const Args& /*args*/, Terminal& terminal) {
+    terminal.out << transfer::declaration_schema() << "\n";
+    return kExitOk;
+}
+
+constexpr Verb kDeclarationFileVerbs[] = {
+    {"export", "", "Print buckets, users and settings as one file", kClientFlags,
+     run_declaration_export,
+     "The file is YAML, for `hamster apply`. It has no objects, and the name of a variable in\n"
+     "place of each secret. It is no backup: see `hamster backup-metadata`.\n"},
+    {"schema",
+     "",
+     "Print the JSON schema of the file that declares a store",
+     {},
+     run_declaration_schema,
+     "With it, an editor completes and checks the fields.\n"},
+};
+
+}  // namespace
+
+std::span<const Verb> export_verbs() { return kDeclarationFileVerbs; }
+
+}  // namespace hamster::cli

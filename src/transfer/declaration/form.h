@@ -1,0 +1,108 @@
+// What may stand where in a declaration's file. One table, in form_table.cc, serves the reader, the
+// writer and the JSON schema. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "access/policy.h"
+#include "transfer/declaration/file.h"
+#include "transfer/declaration/yaml_tree.h"
+
+namespace hamster::transfer::file_form {
+
+struct Form;
+
+struct Field {
+    std::string_view name;
+    const Form* form;
+    // The field of the proto that holds it; after "!": its opposite. Empty: code moves it.
+    std::string_view stored;
+    std::string_view help;
+    bool is_required = false;
+};
+
+struct Form {
+    enum Kind : std::uint8_t {
+        kWord,  // nothing but one of `words`
+        kText,
+        kCount,
+        kSize,
+        kSpan,
+        kDate,
+        kSecret,   // a text, or a reference to one. It is one line
+        kContent,  // the same, of any lines
+        kPolicy,   // that, or YAML
+        kList,     // of `item`. A single one needs no brackets
+        kNames,    // a map from names that the user chooses to `item`
+        kFields,
+    };
+    Kind kind = kWord;
+    // They may stand in place of such a value. The place of a word is its number in the proto; an
+    // empty one is left out. "true", "false" and "none" have the usual synonyms.
+    std::span<const std::string_view> words{};
+    const Form* item = nullptr;
+    std::span<const Field> fields{};
+    // Of a number, or of how many bytes or items there are.
+    std::uint64_t least = 0;
+    std::uint64_t most = INT64_MAX;
+    // Of a text, or of each name. It says what is wrong, or nothing.
+    std::string (*flaw_of)(const std::string& text) = nullptr;
+    access::PolicyKind policy = access::PolicyKind::kIdentity;
+
+    [[nodiscard]] const Field* find(std::string_view name) const;  // null: there is none
+    [[nodiscard]] const Form& at(std::string_view name) const;
+    // A map of names whose items need no fields may be a list of the names.
+    [[nodiscard]] bool takes_bare_names() const;
+};
+const Form& form_of_file();
+
+// What a file says in one place, whichever way it is written.
+struct Value {
+    std::string name{};  // of a member
+    std::uint32_t line = 0;
+    std::string text{};       // a policy is JSON without blanks
+    std::string reference{};  // as in DeclaredSecret
+    std::uint64_t number = 0;
+    bool is_word = false;  // `number` says which
+    bool is_good = true;   // else a fault names it, or something in it
+    std::vector<Value> items{};
+
+    // Null or nullopt: there is no such member.
+    [[nodiscard]] const Value* find(std::string_view member) const;
+    [[nodiscard]] std::optional<std::string> text_at(std::string_view member) const;
+    [[nodiscard]] std::optional<std::uint64_t> number_at(std::string_view member) const;
+    [[nodiscard]] std::optional<bool> switch_at(std::string_view member) const;
+    [[nodiscard]] std::optional<DeclaredSecret> secret_at(std::string_view member) const;
+    [[nodiscard]] std::span<const Value> items_at(std::string_view member) const;
+
+    // Each replaces a member of that name. With nullopt it does nothing.
+    Value& put(std::string_view member, Value value);
+    void put_text(std::string_view member, const std::optional<std::string>& value);
+    void put_switch(std::string_view member, std::optional<bool> value);
+    void put_secret(std::string_view member, const std::optional<DeclaredSecret>& value);
+};
+inline Value word(std::uint64_t number) { return {.number = number, .is_word = true}; }
+
+using Faults = std::vector<DeclarationFault>;
+inline constexpr std::size_t kMaxFaults = 100;  // nobody reads more
+void add_fault(Faults* faults, std::uint32_t line, std::string_view text);
+
+Value read_value(const Yaml& root, const ReferenceReader& references, Faults* faults);
+// Fields come in the order of the form, and names in that of their bytes.
+Yaml written(const Value& value, const Form& form);
+std::string number_text(std::uint64_t number, Form::Kind kind);
+
+// Both move the fields that have `stored`. `Named`: as in DeclaredCluster. Without it, a field that
+// is empty or false is not shown.
+using Named = std::map<int, std::uint32_t>;
+Named store(const Value& value, const Form& form, google::protobuf::Message* message);
+Value shown(const google::protobuf::Message& message, const Form& form,
+            const Named* named = nullptr);
+
+}  // namespace hamster::transfer::file_form

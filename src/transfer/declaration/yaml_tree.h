@@ -1,0 +1,40 @@
+// YAML as a tree with lines. A scalar stays the text that was written: what it means depends on its
+// place, so `no` and `007` can be names. Pure.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "transfer/declaration/declaration.h"
+
+namespace hamster::transfer {
+
+struct Yaml {
+    enum class Kind : std::uint8_t {
+        kNull,
+        kBare,   // without quotes: it may be a number or a switch
+        kText,   // written with quotes if a program could take it for anything else
+        kBlock,  // text that begins in the next line
+        kList,
+        kMap,
+    };
+    Kind kind = Kind::kNull;
+    std::uint32_t line = 0;  // of a member: that of its name
+    std::string name{};      // of a member
+    std::string text{};
+    std::vector<Yaml> items{};
+
+    [[nodiscard]] bool is_scalar() const { return kind >= Kind::kBare && kind <= Kind::kBlock; }
+    [[nodiscard]] const Yaml* find(std::string_view member) const;  // null: there is none
+};
+
+// The only document that is not empty. Aliases and merge keys are replaced by what they stand for.
+// No map has a name twice. A fault quotes nothing.
+std::expected<Yaml, DeclarationFault> parse_yaml(std::string_view text);
+
+std::string yaml_text(const Yaml& root);
+
+}  // namespace hamster::transfer
