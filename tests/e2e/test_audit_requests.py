@@ -13,6 +13,7 @@ from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
 from console_client import Console
 from hamster_process import ACCESS_KEY, MORE_ENVIRONMENT, SECRET_KEY
+from s3_client import Client
 
 from cluster import Cluster, wait_for
 
@@ -261,3 +262,14 @@ def test_an_operation_without_a_leader_succeeds_and_gets_its_record_later(tmp_pa
             one.wait_ready()
         found = wait_for("the record", lambda: changes(others[0], "StartScrub"))
         assert [(one["subject"], one["via"]) for one in found] == [(node.name, "socket")]
+
+
+def test_mc_admin_records_what_it_refuses(scene):
+    for key in scene.key, MISTYPED:
+        client = Client(scene.node.port, key, scene.secret)
+        assert client.request("PUT", "/minio/admin/v3/set-config-kv")[0] == 403
+    assert brief(scene.stream(), "kind", "operation", "via", "user") == [
+        ("refused", "AddWebhook", "mc-admin", "ada"),
+        ("refused", "set-config-kv", "mc-admin", None),
+    ]
+    assert MISTYPED not in "".join(scene.files().values())

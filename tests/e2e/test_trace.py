@@ -343,6 +343,15 @@ def test_the_verb_filters_and_keeps_text_as_text(hamster, s3, way):
     assert json.loads(shown("-json"))["key"] == key
 
 
+def test_mc_admin_is_refused_with_a_reason(hamster):
+    pair = new_user(hamster, "mc-user", allow("admin:GetStatus") | {"Effect": "Deny"})
+    watch = Watch(hamster)
+    for secret, reason in (pair[1], "of-mc-user"), ("wrong", "signature"):
+        with contextlib.closing(Client(hamster.port, pair[0], secret)) as client:
+            client.request("GET", "/minio/admin/v3/info")
+        assert reason in watch.next(operation="mc-admin:info", status=403)["reason"]
+
+
 def test_mc_is_told_the_command(hamster):
     with contextlib.closing(Client(hamster.port)) as client:
         assert b"`hamster trace`" in client.request("GET", "/minio/admin/v3/trace")[2]
