@@ -153,6 +153,10 @@ def test_what_holds_for_all_buckets(run, hamster, tmp_path):
         "max-retention": "off",
         "feed-size": "256MiB",
         "feed-age": "90d",
+        "cors-origins": "off",
+        "allow-public-policies": "off",
+        "drop-first-slash": "off",
+        "folders-as-buckets": "off",
     }
     rc, said = run(
         os.path.abspath(BINARY),

@@ -16,7 +16,8 @@ import uuid
 
 import boto3
 import pytest
-from hamster_process import ACCESS_KEY, SECRET_KEY
+from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster
+from other_stores import client_of
 
 PAGES = pathlib.Path(__file__).parent / "browser"
 REPORT_LIMIT_S = 60  # a hang, not a promise
@@ -186,6 +187,17 @@ def test_page_reads_nothing_without_rules(s3, bucket, site):
     assert seen == dict.fromkeys(["put", "post", "get", "missing", "delete"], REFUSED)
     # Browsers send a form without asking, and only keep the answer from the page.
     assert keys(s3, bucket) == ["post", "read"]
+
+
+@pytest.mark.full
+def test_page_needs_no_rules_with_cors_origins(site):
+    with Hamster() as node:
+        node.json("settings", "set", "cors-origins", "*")
+        s3 = client_of(node.endpoint, ACCESS_KEY, SECRET_KEY)
+        s3.create_bucket(Bucket="web")
+        seen = site.visit("upload.html", plan_for(s3, "web"))
+        assert REFUSED not in seen.values()
+        assert seen["put"] == {"status": 200, "etag": stored(s3, "web", "put")[1], "text": ""}
 
 
 def test_form_comes_back_to_its_page(s3, bucket, site):

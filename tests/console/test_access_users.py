@@ -171,10 +171,13 @@ def test_many_users_and_the_settings(hamster, root, console):
     console.button("Change").click()
     console.dialog.get_by_role("radio", name="ACLs, the writer owns a file").check()
     submit(console, "Save")
-    expect(page.get_by_role("switch")).to_be_checked()
+    expect(page.get_by_role("switch", name="Block all public access")).to_be_checked()
+    page.get_by_role("switch", name="Drop the first slash").click()
+    submit(console, "Switch on")
+    expect(page.get_by_role("switch", name="Drop the first slash")).to_be_checked()
     console.look("access-settings")
     settings = root.send("GET", "api/v1/settings").ok()
-    assert settings["block-public-access"] == "on"
+    assert settings["block-public-access"] == settings["drop-first-slash"] == "on"
     assert settings["default-object-ownership"] == "ObjectWriter"
 
 

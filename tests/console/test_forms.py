@@ -383,10 +383,17 @@ def audit_limits(root, **_):
     )
 
 
+def cors_origins(root, **_):
+    root.call("v1/settings/set", name="cors-origins", value="https://a.test,http://*:80").ok()
+    edit = {"Sites": "https://b.test\nhttp://*:80"}
+    read = getter(root, "settings")
+    return Form("access/settings", "Choose sites", read, edit, ("a.test", "b.test"))
+
+
 FORMS = [
     *(lifecycle, old_lifecycle, cors, notifications, encryption, no_encryption, retention, acls),
     *(block, tags, bucket_quota, user_quota, replicas, policy, role, provider_tokens),
-    *(provider_client, webhook, remote, audit_export, audit_limits),
+    *(provider_client, webhook, remote, audit_export, audit_limits, cors_origins),
 ]
 
 

@@ -27,4 +27,6 @@ def test_settings_from_two_nodes_are_both_kept(tmp_path):
             wanted = {"default-object-ownership": owner, "block-public-access": block}
             assert list(pool.map(change, nodes, [start] * 2, wanted, wanted.values())) == [200] * 2
             others = {"max-retention": "off", "feed-size": "256MiB", "feed-age": "90d"}
+            others |= {"cors-origins": "off", "allow-public-policies": "off"}
+            others |= {"drop-first-slash": "off", "folders-as-buckets": "off"}
             assert nodes[0].json("settings", "show") == wanted | others

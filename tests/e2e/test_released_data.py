@@ -118,6 +118,7 @@ def test_names_wait_until_every_member_can_dial_them(tmp_path, own_ports):
         assert joined.returncode == 1 and "needs level 10" in joined.stderr
         for words in (["events", "-follow"], ["audit"], ["settings", "set", "feed-age", "1y"]):
             assert "not upgraded yet" in node.verb(*words).stderr, words
+        assert "needs release 0.17.0" in node.verb("settings", "set", "drop-first-slash", "on").stderr
         assert node.status()["feed"] is None
         assert node.verb("hold-level", "-off").returncode == 0
         wait_for("its name", lambda: node.members()[name]["address"] == f"old.localhost:{PORTS[0]}")

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "admin/ops/feed/feed_settings.h"
+#include "meta/schema/cluster_settings.h"
 #include "meta/schema/retention_limit.h"
 #include "s3/ops/bucket/bucket_ownership.h"
 
@@ -29,14 +30,20 @@ Result<LongerDefaults> longer_defaults(const meta::View& view,
     }
 }
 
+const char* switch_text(bool is_on) { return is_on ? "on" : "off"; }
+
 Task<Result<Settings>> shown_settings(Call* node, meta::View view,
                                       proto::ClusterSettings settings) {
     const bool has_limit = settings.has_max_retention();
     Settings shown{.ownership = std::string(s3::ops::name_of_ownership(settings.new_buckets())),
-                   .block_public_access = settings.blocks_public_access() ? "on" : "off",
+                   .block_public_access = switch_text(settings.blocks_public_access()),
                    .max_retention = has_limit ? meta::text_of(settings.max_retention()) : "off",
                    .feed_size = feed_size_text(settings),
-                   .feed_age = feed_age_text(settings)};
+                   .feed_age = feed_age_text(settings),
+                   .cors_origins = meta::cors_origins_text(settings),
+                   .allow_public_policies = switch_text(settings.allows_public_policies()),
+                   .drop_first_slash = switch_text(settings.drops_first_slash()),
+                   .folders_as_buckets = switch_text(settings.has_folders_as_buckets())};
     if (!has_limit) co_return shown;
     const std::uint64_t now_ms = node->metadata->stamp_now();
     auto work = [&] { return longer_defaults(view, settings, now_ms); };
@@ -46,6 +53,14 @@ Task<Result<Settings>> shown_settings(Call* node, meta::View view,
     if (longer->count > 0) shown.longer_defaults = std::move(*longer);
     co_return shown;
 }
+
+using SetSwitch = void (proto::ClusterSettings::*)(bool);
+constexpr std::pair<std::string_view, SetSwitch> kSwitchSettings[] = {
+    {kBlockSetting, &proto::ClusterSettings::set_blocks_public_access},
+    {kPublicPoliciesSetting, &proto::ClusterSettings::set_allows_public_policies},
+    {kFirstSlashSetting, &proto::ClusterSettings::set_drops_first_slash},
+    {kFoldersSetting, &proto::ClusterSettings::set_has_folders_as_buckets},
+};
 
 Result<void> change_setting(proto::ClusterSettings& settings, std::string_view name,
                             std::string_view value) {
@@ -58,9 +73,11 @@ Result<void> change_setting(proto::ClusterSettings& settings, std::string_view n
         settings.set_new_buckets(*rule);
         return {};
     }
-    if (name == kBlockSetting) {
+    if (name == kCorsSetting) return meta::set_cors_origins(value, &settings);
+    for (const auto& [known, set] : kSwitchSettings) {
+        if (name != known) continue;
         if (value != "on" && value != "off") return fail(Code::kInvalid, "it is on or off");
-        settings.set_blocks_public_access(value == "on");
+        (settings.*set)(value == "on");
         return {};
     }
     if (name == kRetentionSetting) {

@@ -12,13 +12,21 @@ namespace {
 // Browsers ask for a few. Anybody may ask, and each is held against all rules.
 constexpr std::size_t kMaxHeadersAsked = 100;
 
-// `pattern` may hold one *; neither origins nor headers care for case.
+// A * stands for any text; neither origins nor headers care for case.
 bool fits(std::string_view pattern, std::string_view text) {
     const std::size_t star = pattern.find('*');
     if (star == std::string_view::npos) return base::same_ignoring_case(pattern, text);
-    const std::string_view after = pattern.substr(star + 1);
-    return text.size() >= star + after.size() &&
-           base::same_ignoring_case(pattern.substr(0, star), text.substr(0, star)) &&
+    if (!base::same_ignoring_case(pattern.substr(0, star), text.substr(0, star))) return false;
+    text.remove_prefix(star);
+    std::string_view after = pattern.substr(star + 1);
+    while (after.contains('*')) {
+        const std::string piece = base::lower_case(after.substr(0, after.find('*')));
+        const std::size_t at = base::lower_case(text).find(piece);
+        if (at == std::string::npos) return false;
+        text.remove_prefix(at + piece.size());
+        after.remove_prefix(piece.size() + 1);
+    }
+    return text.size() >= after.size() &&
            base::same_ignoring_case(after, text.substr(text.size() - after.size()));
 }
 
@@ -28,8 +36,8 @@ std::string_view as_origin(std::string_view pattern) {
     return pattern;
 }
 
-bool allows_origin(const proto::Cors::Rule& rule, std::string_view origin) {
-    return std::ranges::any_of(rule.origins(), [origin](const std::string& pattern) {
+bool allows_origin(const auto& patterns, std::string_view origin) {
+    return std::ranges::any_of(patterns, [origin](const std::string& pattern) {
         return fits(as_origin(pattern), origin);
     });
 }
@@ -66,6 +74,7 @@ std::vector<std::string> header_names(std::string_view list) {
 CorsQuestion cors_question(const RequestHead& head) {
     CorsQuestion out;
     const auto origin = head.header("origin");
+    out.is_of_browser = origin || head.header("user-agent").value_or("").starts_with("Mozilla/");
     if (!origin) return out;
     out.origin = *origin;
     out.method = head.method;
@@ -79,7 +88,7 @@ const proto::Cors::Rule* find_rule(const proto::Cors& cors, const CorsQuestion& 
     if (question.headers.size() > kMaxHeadersAsked) return nullptr;
     for (const proto::Cors::Rule& rule : cors.rules()) {
         const bool fits_all =
-            allows_origin(rule, question.origin) &&
+            allows_origin(rule.origins(), question.origin) &&
             std::ranges::find(rule.methods(), question.method) != rule.methods().end() &&
             std::ranges::all_of(question.headers, [&rule](const std::string& name) {
                 return allows_header(rule, name);
@@ -107,6 +116,23 @@ void add_cors_headers(std::vector<std::pair<std::string, std::string>>& headers,
         headers.emplace_back("Access-Control-Max-Age", std::to_string(rule->max_age_seconds()));
     }
     if (!is_anybody) headers.emplace_back("Access-Control-Allow-Credentials", "true");
+}
+
+bool add_default_cors_headers(std::vector<std::pair<std::string, std::string>>& headers,
+                              const proto::ClusterSettings& settings,
+                              const CorsQuestion& question) {
+    if (settings.cors_origins().empty()) return false;
+    if (question.origin.empty() || !allows_origin(settings.cors_origins(), question.origin)) {
+        add_cors_headers(headers, nullptr, question);
+        return false;
+    }
+    // Nothing is a *, which browsers do not take if the page sends credentials.
+    proto::Cors::Rule rule;
+    for (const char* method : {"GET", "HEAD", "PUT", "POST", "DELETE"}) rule.add_methods(method);
+    for (const char* name : {"Date", "Server", "x-amz-request-id"}) rule.add_exposed(name);
+    for (const auto& header : headers) rule.add_exposed(header.first);
+    add_cors_headers(headers, &rule, question);
+    return true;
 }
 
 }  // namespace hamster::s3

@@ -17,6 +17,7 @@ struct CorsQuestion {
     std::string origin;
     std::string method;                // of the request, or that a preflight asks for
     std::vector<std::string> headers;  // lower case
+    bool is_of_browser = false;        // it has an origin, or a cache may answer one with its reply
 };
 CorsQuestion cors_question(const RequestHead& head);
 
@@ -27,5 +28,10 @@ const proto::Cors::Rule* find_rule(const proto::Cors& cors, const CorsQuestion& 
 // answer.
 void add_cors_headers(std::vector<std::pair<std::string, std::string>>& headers,
                       const proto::Cors::Rule* rule, const CorsQuestion& question);
+
+// The same for a bucket without rules, by the setting cors-origins. As in MinIO, a page may use all
+// methods and headers, and see all of `headers`. False: it is not allowed.
+bool add_default_cors_headers(std::vector<std::pair<std::string, std::string>>& headers,
+                              const proto::ClusterSettings& settings, const CorsQuestion& question);
 
 }  // namespace hamster::s3

@@ -13,16 +13,29 @@ std::unexpected<S3Error> forbidden(std::string message, const CorsQuestion& ques
     return std::unexpected(std::move(error));
 }
 
-// As they are here, which costs a look and no question to other nodes. nullopt: no rules, or no
-// such bucket.
-std::optional<proto::Cors> rules_here(meta::Group& metadata, const std::string& bucket) {
-    const auto found = metadata.here().bucket(bucket);
-    if (!found || !*found) return std::nullopt;
-    const auto id = base::BucketId::from_bytes((*found)->bucket_id());
-    if (!id) return std::nullopt;
-    const auto setting = metadata.here().setting(*id, proto::BucketSetting::kCors);
-    if (!setting || !*setting) return std::nullopt;
-    return (*setting)->cors();
+// nullopt: no rules, or no such bucket.
+Result<std::optional<proto::Cors>> cors_rules_of(const meta::View& view,
+                                                 const std::string& bucket) {
+    if (bucket.empty()) return std::nullopt;
+    TRY_ASSIGN(const auto found, view.bucket(bucket));
+    if (!found) return std::nullopt;
+    const auto id = base::BucketId::from_bytes(found->bucket_id()).value_or(base::BucketId{});
+    TRY_ASSIGN(const auto setting, view.setting(id, proto::BucketSetting::kCors));
+    if (!setting) return std::nullopt;
+    return setting->cors();
+}
+
+S3Result<Reply> preflight_without_rules(const meta::View& view, const CorsQuestion& question,
+                                        Level level) {
+    const auto settings = view.settings();
+    if (!settings) return std::unexpected(from_error(settings.error()));
+    Reply reply;
+    if (add_default_cors_headers(reply.headers, *settings, question)) return reply;
+    return forbidden(
+        settings->cors_origins().empty()
+            ? "CORS is not enabled for this bucket."
+            : "This Origin is not in the setting cors-origins, and the bucket has no CORS rules.",
+        question, level);
 }
 
 }  // namespace
@@ -36,10 +49,10 @@ runtime::Task<S3Result<Reply>> answer_preflight(Context* context, Address addres
     meta::Group& metadata = *context->metadata;
     const auto latest = co_await metadata.view();
     if (!latest) co_return std::unexpected(from_error(latest.error()));
-    const auto cors = rules_here(metadata, address.bucket);
-    if (!cors) {
-        co_return forbidden("CORS is not enabled for this bucket.", question, address.level);
-    }
+    const auto rules = cors_rules_of(*latest, address.bucket);
+    if (!rules) co_return std::unexpected(from_error(rules.error()));
+    const std::optional<proto::Cors>& cors = *rules;
+    if (!cors) co_return preflight_without_rules(*latest, question, address.level);
     if (question.method.empty()) {
         co_return refuse(ErrorCode::kBadRequest, "Invalid Access-Control-Request-Method: null");
     }
@@ -57,8 +70,15 @@ runtime::Task<S3Result<Reply>> answer_preflight(Context* context, Address addres
 
 void add_cross_origin(Context* context, const std::string& bucket, const CorsQuestion& question,
                       Reply& reply) {
-    const auto cors = rules_here(*context->metadata, bucket);
-    if (cors) add_cors_headers(reply.headers, find_rule(*cors, question), question);
+    const meta::View view = context->metadata->here();  // no question to other nodes
+    const auto rules = cors_rules_of(view, bucket);
+    if (!rules) return;
+    if (const std::optional<proto::Cors>& cors = *rules) {
+        if (question.origin.empty()) return;
+        add_cors_headers(reply.headers, find_rule(*cors, question), question);
+    } else if (const auto settings = view.settings()) {
+        add_default_cors_headers(reply.headers, *settings, question);
+    }
 }
 
 }  // namespace hamster::s3

@@ -1,5 +1,5 @@
-// Applies the stored CORS rules of a bucket. It answers preflight requests, which have no
-// signature, and adds CORS headers to the other replies, errors included.
+// Applies the CORS rules of a bucket, or else the setting cors-origins. It answers preflight
+// requests, which have no signature, and adds CORS headers to the other replies, errors included.
 #pragma once
 
 #include <string>
@@ -15,7 +15,7 @@ namespace hamster::s3 {
 runtime::Task<S3Result<Reply>> answer_preflight(Context* context, Address address,
                                                 CorsQuestion question);
 
-// Adds what the rules of the bucket, if it has any, say about a reply to `question`.
+// Adds what they say about a reply to `question`. `bucket` may be empty.
 void add_cross_origin(Context* context, const std::string& bucket, const CorsQuestion& question,
                       Reply& reply);
 

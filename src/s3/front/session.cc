@@ -12,6 +12,7 @@
 #include "s3/front/forwarded.h"
 #include "s3/front/operations.h"
 #include "s3/front/route.h"
+#include "s3/minio/first_slash.h"
 #include "s3/minio/routes.h"
 
 namespace hamster::s3 {
@@ -169,7 +170,13 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
     }
     if (!result) result = reply_to(exchange, result.error());
     Reply& reply = *result;
-    if (is_there) add_bucket_headers(exchange, reply);
+    // By which clients that signed for another region correct themselves.
+    if (is_there && !exchange.bucket.empty()) {
+        reply.header("x-amz-bucket-region", frontend_->context->settings->region);
+    }
+    if (exchange.cors.is_of_browser && exchange.method != "OPTIONS") {
+        add_cross_origin(frontend_->context, exchange.bucket, exchange.cors, reply);
+    }
     exchange.note(reply);
     // An unread body can be skipped when it is short; one that the client still holds back, or
     // that broke off, leaves the connection in doubt.
@@ -266,7 +273,7 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
     if (exchange->trace) exchange->trace->note_address(*head, address);
     if (address.is_in_host) exchange->bucket_host = head->header("host").value_or("");
     exchange->cors = cors_question(*head);
-    if (head->method == "OPTIONS" && !address.bucket.empty()) {
+    if (head->method == "OPTIONS" && (!address.bucket.empty() || !exchange->cors.method.empty())) {
         auto reply = co_await answer_preflight(frontend_->context, address, exchange->cors);
         co_return reply;
     }
@@ -304,14 +311,6 @@ std::optional<proto::Caller> Session::stranger_of(const Exchange& exchange, cons
     stranger.mutable_operation()->assign(operation);
     stranger.mutable_via()->assign(api);
     return stranger;
-}
-
-void Session::add_bucket_headers(const Exchange& exchange, Reply& reply) {
-    if (exchange.bucket.empty()) return;
-    // By which clients that signed for another region correct themselves.
-    reply.header("x-amz-bucket-region", frontend_->context->settings->region);
-    if (exchange.cors.origin.empty() || exchange.method == "OPTIONS") return;
-    add_cross_origin(frontend_->context, exchange.bucket, exchange.cors, reply);
 }
 
 bool Session::is_crowded() const {
@@ -391,12 +390,16 @@ runtime::Task<Reply> Session::answer_query(Exchange* exchange, const VerifiedQue
 runtime::Task<S3Result<Reply>> Session::run_handler(Exchange* exchange,
                                                     const Authenticated* verified,
                                                     ByteSource* source) {
-    const VerifiedRequest* const request = &verified->request;
+    const VerifiedRequest* request = &verified->request;
+    S3Result<std::unique_ptr<VerifiedRequest>> meant;
+    if (has_first_slash(*request)) meant = co_await follow_first_slash(frontend_->context, request);
+    if (meant && *meant) request = meant->get();
     if (exchange->trace) exchange->trace->note_request(*request);
     auto expected = expectations_of(request->head(), request->operation(), verified->payload);
     CO_TRY(expected);
     exchange->operation = &request->operation();
     if (exchange->log) exchange->log->note_request(*request);
+    CO_TRY(meant);
     CO_TRY(place_->begin_work(request->identity()));
     const limit::Class work = class_of(request->operation(), request->head());
     if (!exchange->admission->try_enter(request->identity(), request->head(), work)) {

@@ -83,8 +83,6 @@ class Session {
                                                            std::string_view operation,
                                                            std::string_view api = "s3") const;
     Reply reply_to(const Exchange& exchange, const S3Error& error);
-    // What every answer about a bucket says, whatever became of the request.
-    void add_bucket_headers(const Exchange& exchange, Reply& reply);
     // Others need what slow readers hold.
     [[nodiscard]] bool is_crowded() const;
     // False when the client is gone or the body could not be sent whole.

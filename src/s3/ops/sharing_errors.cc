@@ -15,6 +15,7 @@ constexpr std::string_view kPublicAclsBlocked =
 constexpr std::string_view kAskTheOwner = "Ask the owner of the bucket.";
 constexpr std::string_view kOpenNewBuckets =
     "`hamster settings set default-object-ownership ObjectWriter`";
+constexpr std::string_view kAllowPublicPolicies = "`hamster settings set allow-public-policies on`";
 
 // The users and roles of IAM act for root, but need not have its rights.
 bool may_know_settings(const BucketAccess& access) {
@@ -31,12 +32,12 @@ std::string commands_to_unblock(const meta::View& view, std::string_view bucket)
         blocks_all ? "`hamster settings set block-public-access off` and " : "", bucket);
 }
 
-std::string how_to_unblock(const BucketAccess& access) {
+std::string how_to_unblock(const BucketAccess& access, std::string_view for_new_buckets) {
     if (!may_know_settings(access)) return std::string(kAskTheOwner);
     return fmt::format(
         "To allow it, run {}, or use the bucket's settings in the console. After {}, new buckets "
         "have no such block.",
-        commands_to_unblock(access.view, access.request->bucket()), kOpenNewBuckets);
+        commands_to_unblock(access.view, access.request->bucket()), for_new_buckets);
 }
 
 std::string how_to_enable_acls(const BucketAccess& access) {
@@ -63,12 +64,12 @@ std::unexpected<S3Error> refuse_public_policy(const BucketAccess& access) {
                               "resource: \"arn:aws:s3:::{}\" because public policies are prevented "
                               "by the BlockPublicPolicy setting in S3 Block Public Access. {}",
                               rights_of(access.request->identity()).arn, access.request->bucket(),
-                              how_to_unblock(access)));
+                              how_to_unblock(access, kAllowPublicPolicies)));
 }
 
 std::unexpected<S3Error> refuse_public_acl(const BucketAccess& access) {
-    return refuse(ErrorCode::kAccessDenied,
-                  fmt::format("{} {}", kPublicAclsBlocked, how_to_unblock(access)));
+    return refuse(ErrorCode::kAccessDenied, fmt::format("{} {}", kPublicAclsBlocked,
+                                                        how_to_unblock(access, kOpenNewBuckets)));
 }
 
 std::unexpected<S3Error> refuse_any_acl(const BucketAccess& access) {

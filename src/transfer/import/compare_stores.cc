@@ -58,18 +58,39 @@ Task<ImportTally> compare_bucket_lists(ImportRun* run) {
     co_return ImportTally();
 }
 
+// Those that this store does not share.
+std::vector<const char*> habits_of_minio(const proto::ClusterSettings& here) {
+    std::vector<const char*> habits;
+    if (here.cors_origins().empty()) {
+        habits.push_back(
+            "MinIO lets every web page call every bucket. If browsers use yours, give them CORS "
+            "rules, or run `hamster settings set cors-origins '*'`");
+    }
+    if (!here.drops_first_slash()) {
+        habits.push_back(
+            "MinIO drops the first slash of a key. If an application asks for /a and means a, run "
+            "`hamster settings set drop-first-slash on` before it writes here");
+    }
+    if (!here.allows_public_policies() && here.new_buckets() == proto::Ownership::ENFORCED) {
+        habits.push_back(
+            "MinIO accepts a public policy for every bucket. If an application makes public "
+            "buckets, run `hamster settings set allow-public-policies on`");
+    }
+    habits.push_back(
+        "MinIO hides a/b from all listings while an object a exists. Such keys are NOT copied. To "
+        "look for them, see \"Keys that MinIO hides\" in the reference of import");
+    return habits;
+}
+
 }  // namespace
 
 Task<void> compare_stores(ImportRun* run, ImportLedger* ledger) {
     ImportTally tally;
     if (run->row().buckets().empty()) tally = co_await compare_bucket_lists(run);
     if (ledger->progress().source_kind() == "MinIO") {
+        const auto settings = run->context().metadata->here().settings();
         for (const char* const habit :
-             {"MinIO lets every web page call every bucket. Here a bucket that browsers use needs "
-              "CORS rules",
-              "MinIO hides a/b from all listings while an object a exists. Such keys are NOT "
-              "copied. "
-              "To look for them, see \"Keys that MinIO hides\" in the reference of import"}) {
+             habits_of_minio(settings.value_or(proto::ClusterSettings()))) {
             tally.find_of_bucket(finding_about_bucket(proto::Finding::NOTE, "", habit));
         }
     }

@@ -265,7 +265,7 @@ void VersionCopier::name_losses(const VersionFetch& fetch, const s3client::Liste
 
 Task<VersionCopier::Fate> VersionCopier::copy_version(const s3client::ListedVersion* listed,
                                                       proto::Foreign foreign, ImportTally* tally) {
-    if (const std::string obstacle = obstacle_of(*listed); !obstacle.empty()) {
+    if (const std::string obstacle = run_->obstacle_to(*listed); !obstacle.empty()) {
         tally->find(proto::Finding::LEFT_OUT, *listed, obstacle);
         co_return Fate::kNotHere;
     }

@@ -6,7 +6,9 @@
 #include "base/encoding.h"
 #include "meta/schema/level.h"
 #include "meta/schema/replication.h"
+#include "meta/view/slashed_keys.h"
 #include "s3client/listings.h"
+#include "transfer/import/listed.h"
 #include "transfer/import/provenance.h"
 
 namespace hamster::transfer {
@@ -36,6 +38,14 @@ proto::Caller ImportRun::caller() const {
     proto::Caller caller = row_.caller();
     caller.set_cause(proto::CAUSE_IMPORT);
     return caller;
+}
+
+std::string ImportRun::obstacle_to(const s3client::ListedVersion& version) const {
+    if (version.key.starts_with('/')) {
+        const auto settings = context_->metadata->here().settings();
+        if (settings && settings->drops_first_slash()) return std::string(meta::kSlashedKeyRefusal);
+    }
+    return obstacle_of(version);
 }
 
 bool ImportRun::reads_copy_of(const std::string& bucket) {

@@ -13,6 +13,7 @@
 #include "proto/transfer.pb.h"
 #include "runtime/stop.h"
 #include "s3client/client.h"
+#include "s3client/listings.h"
 #include "transfer/context.h"
 #include "transfer/throttle.h"
 
@@ -32,6 +33,8 @@ class ImportRun {
     [[nodiscard]] bool accepts(std::string_view difference) const;
     // As source_has_copy_of(). If that cannot be read, the run fails.
     bool reads_copy_of(const std::string& bucket);
+    // As obstacle_of(), and what the settings here forbid.
+    [[nodiscard]] std::string obstacle_to(const s3client::ListedVersion& version) const;
     // Whether the cluster can store choices, and the source of a version.
     [[nodiscard]] bool has_level_of_sites() const { return has_level_of_sites_; }
     s3client::Client* source() { return source_.get(); }

@@ -231,7 +231,7 @@ class SourceSurvey {
         counts.set_bytes(counts.bytes() + size);
         // If there is a copy stage, that names what it leaves out.
         const bool is_last_stage = run_->row().is_dry_run();
-        if (const std::string obstacle = obstacle_of(version); !obstacle.empty()) {
+        if (const std::string obstacle = run_->obstacle_to(version); !obstacle.empty()) {
             if (is_last_stage) tally->find(proto::Finding::LEFT_OUT, version, obstacle);
             return;
         }

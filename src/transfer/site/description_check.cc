@@ -5,6 +5,7 @@
 
 #include "iam/key_names.h"
 #include "iam/rules.h"
+#include "meta/schema/cluster_settings.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
@@ -110,6 +111,7 @@ bool is_good(const proto::Described& item) {
     }
     const proto::ClusterSettings& settings = item.cluster().settings();
     return item.has_cluster() && proto::Ownership::Rule_IsValid(settings.new_buckets()) &&
+           meta::check_cors_origins(settings) &&
            (!settings.has_max_retention() || meta::is_valid(settings.max_retention()));
 }
 

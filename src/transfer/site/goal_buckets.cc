@@ -8,6 +8,7 @@
 #include "access/policy.h"
 #include "base/letters.h"
 #include "meta/feed/values.h"
+#include "meta/schema/cluster_settings.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/retention_limit.h"
 #include "transfer/site/description_check.h"
@@ -174,10 +175,9 @@ void begin_bucket(Goal* goal, const std::string& name) {
     DescribedBucket& bucket = goal->description.buckets[name];
     bucket.set_name(name);
     bucket.set_region(goal->at.around.region);
-    const auto rule = goal->description.cluster.settings().new_buckets();
-    if (rule == proto::Ownership::ENFORCED) return;
-    bucket.add_settings()->mutable_public_access()->set_is_deleted(true);
-    bucket.add_settings()->mutable_ownership()->set_rule(rule);
+    for (auto& first : meta::settings_of_new_bucket(goal->description.cluster.settings())) {
+        *bucket.add_settings() = std::move(first);
+    }
 }
 
 bool may_join(Goal* goal, const DescribedBucket& here, const DescribedBucket& wanted) {

@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include "base/letters.h"
+#include "meta/schema/cluster_settings.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/retention_limit.h"
 #include "transfer/site/description_text.h"
@@ -40,6 +41,19 @@ void follow_settings(Goal* goal) {
         agrees("max-retention", {"", meta::text_of(wanted.max_retention())})) {
         *next.mutable_max_retention() = wanted.max_retention();
     }
+    if (agrees("cors-origins", {meta::cors_origins_text(next), meta::cors_origins_text(wanted)})) {
+        *next.mutable_cors_origins() = wanted.cors_origins();
+    }
+    const auto agreed = [&agrees](std::string what, bool now, bool proposed) {
+        return agrees(std::move(what), {now ? "on" : "off", proposed ? "on" : "off"}) ? proposed
+                                                                                      : now;
+    };
+    next.set_allows_public_policies(agreed("allow-public-policies", next.allows_public_policies(),
+                                           wanted.allows_public_policies()));
+    next.set_drops_first_slash(
+        agreed("drop-first-slash", next.drops_first_slash(), wanted.drops_first_slash()));
+    next.set_has_folders_as_buckets(agreed("folders-as-buckets", next.has_folders_as_buckets(),
+                                           wanted.has_folders_as_buckets()));
     const proto::Quota& quota = goal->at.wanted.cluster.root_quota();
     if (agrees("quota-of-root",
                {quota_text(goal->at.here.cluster.root_quota()), quota_text(quota)})) {

@@ -1356,7 +1356,7 @@ export const t = {
     methods: "Methods",
     newCorsRule: "New CORS rule",
     noCorsMeans:
-      "Scripts of other sites cannot use this bucket. Links and pictures work without a rule.",
+      "Scripts of other sites can use this bucket only if the settings of the cluster allow them. Links and pictures work without a rule.",
     noMethod: "Choose at least one method.",
     noOrigin: (origin: string) =>
       `“${origin}” is not the address of a site. Begin with https:// or http://, give no path, and use at most one *.`,
@@ -2442,6 +2442,7 @@ export const t = {
 
     // The settings of the cluster.
     allow: "Allow",
+    anySite: "Any site",
     block: "Block",
     blockAbout:
       "While this is on, nothing is public, whatever the settings of a bucket say. While it is off, each bucket decides for itself.",
@@ -2449,6 +2450,7 @@ export const t = {
       "Public folders and files stop answering at once, in all buckets. Keys and shared links go on working.",
     blockPublic: "Block all public access",
     blockTitle: "Block all public access?",
+    chooseSites: "Choose sites",
     longerDefaults: (count: string, buckets: string) =>
       `Buckets with a longer default retention: ${count}. New versions get only this limit in ${buckets}.`,
     maxRetention: "Longest lock",
@@ -2461,8 +2463,35 @@ export const t = {
       "ACLs are an older way to give access. Switch them on only for applications that need them: policies can do more.",
     ownershipDialogAbout: "Buckets that exist stay as they are.",
     settingsAbout: "These hold for the whole cluster.",
+    someSites: "Some sites",
+    switches: {
+      "allow-public-policies": {
+        title: "Public policies in new buckets",
+        about: "While this is on, a policy is enough to make a new bucket public, as in MinIO.",
+        on: "New buckets will accept a public policy. Buckets that exist stay as they are.",
+        off: "New buckets without ACLs will block public policies. What is public stays public.",
+      },
+      "drop-first-slash": {
+        title: "Drop the first slash of a name",
+        about: "While this is on, an application that asks for /a gets the file a, as in MinIO.",
+        on: "/a and a will be the same file. This works only if no name begins with a slash.",
+        off: "Applications that ask for /a will no longer find the file a.",
+      },
+      "folders-as-buckets": {
+        title: "Folders as buckets",
+        about: "While this is on, empty folders in the data directory become buckets, as in MinIO.",
+        on: "A node looks for such folders each time it starts.",
+        off: "Buckets that were made from folders stay.",
+      },
+    },
+    turnOff: "Switch off",
+    turnOn: "Switch on",
     unblockBody: "What the settings of a bucket make public can be read by everybody at once.",
     unblockTitle: "Allow public access again?",
+    webPages: "Web pages (CORS)",
+    webPagesAbout:
+      "The sites whose pages may use buckets that have no CORS rules. A page still needs a key, a signed link or a public folder.",
+    webPagesDialogAbout: "Leave it empty to allow none.",
 
     // Choices, and the words for values of the server.
     audiences: {

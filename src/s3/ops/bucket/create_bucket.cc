@@ -8,6 +8,7 @@
 
 #include "base/ids.h"
 #include "base/letters.h"
+#include "meta/schema/cluster_settings.h"
 #include "s3/auth/acl.h"
 #include "s3/auth/authorize.h"
 #include "s3/front/bucket_name.h"
@@ -94,20 +95,25 @@ S3Result<bool> wants_object_lock(const RequestHead& head) {
 // Who else may use the bucket.
 struct Sharing {
     proto::Ownership::Rule ownership = proto::Ownership::ENFORCED;
-    bool is_unblocked = false;  // public access is not blocked
+    std::optional<proto::PublicAccess> block;  // nullopt: all public access is blocked
     std::optional<proto::Acl> acl;
 };
 
 // The cluster may make its buckets as older applications expect them (`hamster settings`).
-Sharing usual_sharing(proto::Ownership::Rule rule) {
-    return {rule, rule != proto::Ownership::ENFORCED, std::nullopt};
+Sharing usual_sharing(const proto::ClusterSettings& settings) {
+    Sharing out;
+    for (const proto::BucketSetting& first : meta::settings_of_new_bucket(settings)) {
+        if (first.has_ownership()) out.ownership = first.ownership().rule();
+        if (first.has_public_access()) out.block = first.public_access();
+    }
+    return out;
 }
 
 S3Result<Sharing> wanted_sharing(const VerifiedRequest& request, const meta::View& view) {
     constexpr std::string_view kOwnership = "x-amz-object-ownership";
     const auto settings = view.settings();
     if (!settings) return std::unexpected(from_error(settings.error()));
-    Sharing out = usual_sharing(settings->new_buckets());
+    Sharing out = usual_sharing(*settings);
     if (const auto name = request.header(kOwnership)) {
         const auto rule = parse_ownership(*name);
         if (!rule) return invalid_argument(kOwnership, *name);
@@ -117,7 +123,8 @@ S3Result<Sharing> wanted_sharing(const VerifiedRequest& request, const meta::Vie
     TRY_ASSIGN(auto acl, requested_acl(request.head(), view, {owner, owner}));
     if (!acl || !is_shared(*acl, owner)) return out;
     if (out.ownership == proto::Ownership::ENFORCED) return refuse_any_acl_of_new();
-    if (is_public(*acl) && (!out.is_unblocked || settings->blocks_public_access())) {
+    if (is_public(*acl) &&
+        (!out.block || out.block->blocks_acls() || settings->blocks_public_access())) {
         return refuse_public_acl_of_new(view, request.bucket());
     }
     out.acl = std::move(acl);
@@ -152,9 +159,7 @@ proto::Command plan_create(const std::string& name, const base::UserId& owner,
     if (sharing.ownership != proto::Ownership::ENFORCED) {
         create.add_settings()->mutable_ownership()->set_rule(sharing.ownership);
     }
-    if (sharing.is_unblocked) {
-        create.add_settings()->mutable_public_access()->set_is_deleted(true);
-    }
+    if (sharing.block) *create.add_settings()->mutable_public_access() = *sharing.block;
     if (sharing.acl) *create.add_settings()->mutable_acl() = *sharing.acl;
     return command;
 }
@@ -164,7 +169,7 @@ proto::Command plan_create(const std::string& name, const base::UserId& owner,
 Result<proto::Command> plan_bucket_of_root(const meta::View& view, const std::string& name,
                                            const std::string& region, const base::BucketId& id) {
     TRY_ASSIGN(const auto settings, view.settings());
-    return plan_create(name, base::UserId{}, region, id, {}, usual_sharing(settings.new_buckets()));
+    return plan_create(name, base::UserId{}, region, id, {}, usual_sharing(settings));
 }
 
 S3Result<> check_location(const std::string& constraint, std::string_view region) {

@@ -9,6 +9,7 @@
 #include "runtime/sync.h"
 #include "s3/audit/notes.h"
 #include "s3/front/operations.h"
+#include "s3/minio/first_slash.h"
 #include "s3/ops/access.h"
 #include "s3/ops/conditions.h"
 #include "s3/ops/lock_headers.h"
@@ -56,6 +57,15 @@ S3Result<std::optional<base::VersionId>> version_of(const ObjectToDelete& object
     const auto id = parse_version_text(*object.version);
     if (!id || !can_be_in(bucket, *object.version)) return refuse(ErrorCode::kNoSuchVersion);
     return id;
+}
+
+S3Result<> drop_slashes_of_list(const Context& context, const meta::View& view, DeleteList* list) {
+    const auto has_slash = [](const ObjectToDelete& one) { return one.key.starts_with('/'); };
+    if (std::ranges::none_of(list->objects, has_slash)) return {};
+    TRY_ASSIGN(const bool drops, drops_first_slash(context, view));
+    if (!drops) return {};
+    for (ObjectToDelete& one : list->objects) one.key = key_without_slash(one.key);
+    return {};
 }
 
 runtime::Task<DeleteOutcome> delete_one(Context* context, const VerifiedRequest* request,
@@ -176,7 +186,8 @@ runtime::Task<S3Result<Reply>> delete_objects(Context* context, const VerifiedRe
     CO_TRY_ASSIGN(const BucketAccess access, opened);
     auto text = co_await read_all(body, kMaxDeleteBodyBytes);
     CO_TRY(text);
-    CO_TRY_ASSIGN(const DeleteList list, parse_delete_list(*text));
+    CO_TRY_ASSIGN(DeleteList list, parse_delete_list(*text));
+    CO_TRY(drop_slashes_of_list(*context, access.view, &list));
     std::vector<DeleteOutcome> outcomes;
     outcomes.reserve(list.objects.size());
     while (outcomes.size() < list.objects.size()) {

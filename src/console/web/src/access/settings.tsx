@@ -8,12 +8,14 @@ import {
   Button,
   Code,
   Dialog,
+  Field,
   Loaded,
   Notice,
   RadioCards,
   Setting,
   Settings,
   Switch,
+  TextArea,
   confirm,
   formatCount,
   openDialog,
@@ -87,6 +89,66 @@ function Ownership({ value }: { value: string }) {
   );
 }
 
+function OnOrOff({ name, values }: { name: keyof typeof t.access.switches; values: Values }) {
+  const { title, about, on, off } = t.access.switches[name];
+  const isOn = values[name] === "on";
+  const toggle = (wanted: boolean) =>
+    void confirm({
+      title,
+      body: wanted ? on : off,
+      action: wanted ? t.access.turnOn : t.access.turnOff,
+      run: () => set(name, wanted ? "on" : "off"),
+    });
+  return (
+    <Setting
+      title={title}
+      state={<Badge>{isOn ? t.access.on : t.access.off}</Badge>}
+      explanation={about}
+      control={
+        may("admin:SetSetting") && (
+          <Switch hideLabel label={title} checked={isOn} onChange={toggle} />
+        )
+      }
+    />
+  );
+}
+
+function OriginsDialog({ old, onClose }: { old: string[]; onClose: () => void }) {
+  const [text, setText] = useState(old.join("\n"));
+  const origins = text.split(/[\s,]+/).filter(Boolean);
+  return (
+    <Dialog
+      edits={text}
+      title={t.access.webPages}
+      description={t.access.webPagesDialogAbout}
+      submit={t.access.save}
+      onSubmit={() => set("cors-origins", origins.join(",") || "off")}
+      onClose={onClose}
+    >
+      <Field label={t.owner.origins} hint={t.owner.originsHint}>
+        <TextArea rows={3} value={text} onChange={setText} />
+      </Field>
+    </Dialog>
+  );
+}
+
+function Origins({ value }: { value: string }) {
+  const origins = value === "off" ? [] : value.split(",");
+  const edit = () => void openDialog((close) => <OriginsDialog old={origins} onClose={close} />);
+  const isAny = origins.includes("*");
+  const some = origins.length > 0 ? t.access.someSites : t.access.off;
+  return (
+    <Setting
+      title={t.access.webPages}
+      state={<Badge>{isAny ? t.access.anySite : some}</Badge>}
+      explanation={t.access.webPagesAbout}
+      control={may("admin:SetSetting") && <Button onClick={edit}>{t.access.chooseSites}</Button>}
+    >
+      {origins.length > 0 && !isAny && <Code label={t.owner.origins} text={origins.join("\n")} />}
+    </Setting>
+  );
+}
+
 function retentionInWords(value: string): string {
   const [, amount, unit] = /^(\d+)([dy])$/.exec(value) ?? [];
   if (amount === undefined) return value === "off" ? t.access.noLimit : value;
@@ -123,7 +185,11 @@ export function ClusterSettings() {
           <div class="access-column">
             <Settings>
               <PublicAccess isBlocked={values["block-public-access"] === "on"} />
+              <OnOrOff name="allow-public-policies" values={values} />
               <Ownership value={values["default-object-ownership"]} />
+              <Origins value={values["cors-origins"]} />
+              <OnOrOff name="drop-first-slash" values={values} />
+              <OnOrOff name="folders-as-buckets" values={values} />
               <Retention values={values} />
             </Settings>
           </div>
