@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "access/evaluate.h"
+#include "access/minio_forms.h"
 #include "access/public.h"
 #include "base/assert.h"
 
@@ -61,6 +62,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     for (const PolicyKind kind :
          {PolicyKind::kIdentity, PolicyKind::kSession, PolicyKind::kBucket, PolicyKind::kTrust}) {
         try_kind(json, kind);
+        const std::string other = in_aws_form(json, kind, kind == PolicyKind::kBucket ? "b" : "");
+        if (other == json) continue;
+        HAMSTER_ASSERT(!parse_policy(json, kind));
+        try_kind(other, kind);
     }
     return 0;
 }
