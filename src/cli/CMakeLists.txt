@@ -18,7 +18,8 @@ hamster_room(cli
         text/loss_records.cc text/shown_text.cc text/target_text.cc text/usage_text.cc
         verbs/about.cc verbs/access.cc verbs/backup.cc verbs/bench.cc verbs/encrypt.cc verbs/layout.cc
         verbs/losses.cc verbs/maintenance.cc verbs/master_key.cc verbs/new_node.cc verbs/objects.cc
-        verbs/minio_server.cc
+        minio/command_line.cc minio/default_buckets.cc minio/openid.cc minio/protections.cc
+        minio/server.cc minio/variables.cc minio/wishes.cc
         verbs/audit_export.cc verbs/audit_reads.cc verbs/audit_verify.cc
         verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/disk.cc
         verbs/confirm_move.cc

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/bucket_folders.h"
 #include "node/data_dir.h"
 #include "runtime/real/local_process.h"
 #include "runtime/real/strays.h"
@@ -72,7 +73,11 @@ void walk(const std::string& data_dir, Judge judge) {
         const bool is_directory =
             entry->symlink_status(ignored).type() == std::filesystem::file_type::directory;
         const std::string name = entry->path().filename().string();
-        if (name == "lost+found" || name == node::kControlSocket || runtime::real::is_stray(name)) {
+        const bool is_bucket = is_directory && entry.depth() == 0 &&
+                               node::may_be_bucket_folder(name) &&
+                               std::filesystem::is_empty(entry->path(), ignored);
+        if (is_bucket || name == "lost+found" || name == node::kControlSocket ||
+            runtime::real::is_stray(name)) {
             if (is_directory) entry.disable_recursion_pending();
             continue;
         }

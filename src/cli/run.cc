@@ -73,13 +73,7 @@ int help(std::span<const std::string> words, Terminal& terminal) {
 }
 
 // `server` has only the flags of MinIO, while our messages name those of `serve`.
-Error with_advice_for_server(Error error, const Terminal& terminal) {
-    if (error.context == "DIR... is missing") {
-        const bool has_volumes = Sources(terminal.env).in_variable("MINIO_VOLUMES").has_value();
-        error.context += has_volumes ? ". MINIO_VOLUMES is not read" : "";
-        error.context += ": name the directory, as in `hamster server /data`";
-        return error;
-    }
+Error with_advice_for_server(Error error) {
     for (const SettingName& setting : setting_names()) {
         if (setting.flag == nullptr) continue;
         const std::string refusal =
@@ -174,7 +168,7 @@ int run(const std::vector<std::string>& words, Terminal& terminal) {
     const Verb& verb = *match->verb;
     auto args = parse(verb, all.subspan(match->words), match->implied);
     if (!args && verb.path == "server") {
-        args = std::unexpected(with_advice_for_server(std::move(args).error(), terminal));
+        args = std::unexpected(with_advice_for_server(std::move(args).error()));
     }
     auto configured = args ? complete(verb, *args, terminal) : std::unexpected(args.error());
     if (!configured) {

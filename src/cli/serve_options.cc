@@ -280,7 +280,7 @@ Result<node::Options> serve_options(const Args& args, const Terminal& terminal) 
         options.s3.region = region;
         options.s3.takes_any_region = false;
     }
-    options.s3.domain = s3::domain_of(args.value("domain").value_or(""));
+    options.s3.domain = s3::domains_of(args.value("domain").value_or(""));
     options.s3.signature_v2 = !args.is_on("no-signature-v2");
     options.s3.allows_plain_keys = args.is_on("allow-sse-c-http");
     options.s3.access_log = args.is_on("access-log");

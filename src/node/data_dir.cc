@@ -135,10 +135,11 @@ std::string needs_line(std::uint32_t format) {
 }  // namespace
 
 std::string format_identity(const Identity& identity) {
-    const std::string text = fmt::format(
-        "{}\nformat: {}\ncluster: {}\nnode: {}\ncreated: {}\n{}{}", kTitle, identity.format,
-        identity.cluster.hex(), identity.node.hex(), base::iso8601(identity.created_ms),
-        identity.is_newcomer ? "joined: yes\n" : "", needs_line(identity.format));
+    const std::string text =
+        fmt::format("{}\nformat: {}\ncluster: {}\nnode: {}\ncreated: {}\n{}{}{}", kTitle,
+                    identity.format, identity.cluster.hex(), identity.node.hex(),
+                    base::iso8601(identity.created_ms), identity.is_newcomer ? "joined: yes\n" : "",
+                    identity.is_like_minio ? "like-minio: yes\n" : "", needs_line(identity.format));
     return text + fmt::format("checksum: {}\n", checksum_of(text));
 }
 
@@ -164,8 +165,12 @@ Result<Identity> parse_identity(std::string_view text, std::uint32_t known) {
     const auto node = base::NodeId::from_hex(line_value(covered, "node").value_or(""));
     const auto created = base::parse_date(line_value(covered, "created").value_or(""));
     if (!cluster || !node || !created) return std::unexpected(damaged("a line is missing"));
-    return Identity{*cluster, *node, *created, line_value(covered, "joined") == "yes",
-                    static_cast<std::uint32_t>(*format)};
+    return Identity{*cluster,
+                    *node,
+                    *created,
+                    line_value(covered, "joined") == "yes",
+                    static_cast<std::uint32_t>(*format),
+                    line_value(covered, "like-minio") == "yes"};
 }
 
 Task<Result<Identity>> claim_data_dir(runtime::Disk* disk, std::uint32_t known) {

@@ -17,6 +17,11 @@ constexpr runtime::Micros kBucketsAgainAfter = std::chrono::milliseconds(500);
 }  // namespace
 
 Task<void> FirstBuckets::start(jobs::Group* group) {
+    // A node that has just joined may not have the setting yet.
+    const auto settings = metadata_->here().settings();
+    if (is_like_minio_ || (settings && settings->has_folders_as_buckets())) {
+        folders_ = co_await find_bucket_folders(options_->disks);
+    }
     auto made = co_await make_all();
     if (made) co_return;
     LOG_INFO("node", "-buckets: they are made when the cluster answers ({})", made.error().context);
@@ -40,12 +45,28 @@ Task<Result<void>> FirstBuckets::make_all() {
         CO_TRY(made);
         left_.erase(left_.begin());
     }
+    co_return co_await make_of_folders();
+}
+
+Task<Result<void>> FirstBuckets::make_of_folders() {
+    if (folders_.empty()) co_return Result<void>{};
+    auto view = co_await metadata_->view();
+    CO_TRY(view);
+    CO_TRY_ASSIGN(const proto::ClusterSettings settings, view->settings());
+    for (; settings.has_folders_as_buckets() && !folders_.empty(); folders_.pop_back()) {
+        auto made = co_await make(folders_.back().bucket);
+        CO_TRY_ASSIGN(const bool exists, made);
+        if (!exists) continue;
+        const auto removed = co_await remove_bucket_folder(folders_.back());
+        if (removed) continue;
+        LOG_WARN("node", "the folder {} stays, but the objects of its bucket do not lie there: {}",
+                 folders_.back().path, removed.error().context);
+    }
     co_return Result<void>{};
 }
 
-Task<Result<void>> FirstBuckets::make(std::string name) {
-    if (const auto known = metadata_->here().bucket(name); known && *known)
-        co_return Result<void>{};
+Task<Result<bool>> FirstBuckets::make(std::string name) {
+    if (const auto known = metadata_->here().bucket(name); known && *known) co_return true;
     auto view = co_await metadata_->view();
     CO_TRY(view);
     std::array<std::byte, 16> random{};
@@ -59,10 +80,11 @@ Task<Result<void>> FirstBuckets::make(std::string name) {
         LOG_INFO("node", "made the bucket {}", name);
     } else if (answer.status() != proto::Answer::BUCKET_ALREADY_OWNED_BY_YOU &&
                answer.status() != proto::Answer::BUCKET_ALREADY_EXISTS) {
-        LOG_ERROR("node", "-buckets: {} cannot be made: {} {}", name,
+        LOG_ERROR("node", "the bucket {} cannot be made: {} {}", name,
                   proto::Answer::Status_Name(answer.status()), answer.detail());
+        co_return false;
     }
-    co_return Result<void>{};
+    co_return true;
 }
 
 }  // namespace hamster::node

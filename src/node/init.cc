@@ -59,6 +59,24 @@ Task<Result<void>> make_sure_of_level(meta::Replica* group, std::uint32_t level)
     co_return Result<void>{};
 }
 
+// Before the directory is complete, so a store gets them once. If another verb has begun the
+// directory, the one that finishes it decides.
+Task<Result<void>> set_first_settings(meta::Group* group, bool is_like_minio) {
+    CO_TRY_ASSIGN(const proto::ClusterSettings now, group->here().settings());
+    if (now.has_folders_as_buckets() == is_like_minio) co_return Result<void>{};
+    proto::Command command;
+    proto::ClusterSettings* const settings =
+        command.mutable_set_cluster_settings()->mutable_settings();
+    if (is_like_minio) settings->add_cors_origins("*");
+    settings->set_allows_public_policies(is_like_minio);
+    settings->set_drops_first_slash(is_like_minio);
+    settings->set_has_folders_as_buckets(is_like_minio);
+    auto proposed = co_await group->propose(std::move(command));
+    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    if (answer.status() != proto::Answer::OK) co_return fail(Code::kInvalid, answer.detail());
+    co_return Result<void>{};
+}
+
 // What `hamster encrypt` does, before the first object comes.
 Task<Result<void>> encrypt_from_the_start(meta::Group* group, keys::KeyRing* ring) {
     auto viewed = co_await group->view();
@@ -84,12 +102,13 @@ Task<Result<void>> found_meta(runtime::World* control, crypto::KeySource* keys, 
         co_await meta::open_group(control, std::string(kMetaDir), options.meta, &info, &metrics);
     CO_TRY_ASSIGN(const std::unique_ptr<meta::Replica> group, opened);
     auto founded = co_await make_sure_it_is_founded(group.get(), identity);
-    if (founded && has_labels(options))
+    if (founded && (has_labels(options) || identity.is_like_minio))
         founded = co_await make_sure_of_level(group.get(), options.meta.level);
     if (founded) {
         founded = co_await cluster::found_trust(control, keys, group.get(), secrets,
                                                 identity.cluster, std::move(self));
     }
+    if (founded) founded = co_await set_first_settings(group.get(), identity.is_like_minio);
     if (founded && options.key_wrappers.present != nullptr) {
         keys::KeyRing ring(group.get(), keys, secrets, options.key_wrappers, control);
         founded = co_await encrypt_from_the_start(group.get(), &ring);
@@ -154,8 +173,10 @@ Result<proto::Node> describe_self(runtime::World* control, const Options& option
 
 Task<Result<Identity>> init_data_dir(runtime::World* control, crypto::KeySource* keys,
                                      Options options) {
+    CO_TRY(options.may_found);
     auto begun = co_await begin_init(control, options.meta.level);
-    CO_TRY_ASSIGN(const Identity identity, begun);
+    CO_TRY_ASSIGN(Identity identity, begun);
+    identity.is_like_minio = options.founds_like_minio;
     if (options.fit_to_disk) {
         CO_TRY_ASSIGN(const runtime::DiskSpace space, control->disk.space());
         fit_to_disk(&options, space.total_bytes);
@@ -195,6 +216,7 @@ Task<Result<void>> keep_welcome(runtime::Disk* disk, cluster::Welcome welcome,
     auto inherited = co_await inherit_provenance(disk, welcome.acquaintances.provenance());
     CO_TRY(inherited);
     welcome.acquaintances.clear_provenance();
+    welcome.acquaintances.clear_is_like_minio();
     proto::Epoch epoch;
     epoch.mutable_steps()->Swap(welcome.acquaintances.mutable_epoch());
     if (!epoch.steps().empty()) {
@@ -247,6 +269,7 @@ Task<Result<Identity>> join_data_dir(runtime::World* control, crypto::KeySource*
                  "the cluster has two nodes now, and needs both: while one is down, the other "
                  "answers 503. Add a third node");
     }
+    identity.is_like_minio = joined->acquaintances.is_like_minio();
     identity.format = std::max(identity.format, joined->acquaintances.level());
     if (has_labels(options)) identity.format = std::max(identity.format, meta::kHasDisksFrom);
     if (identity.format > options.meta.level) {

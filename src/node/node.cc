@@ -203,7 +203,7 @@ Task<Result<void>> NodeImpl::start() {
     auto laid_out = co_await disks_->wait_for_first_layout(data_path_.get());
     CO_TRY(laid_out);
     co_await refresh_spares(&control_->disk);
-    first_buckets_ = std::make_unique<FirstBuckets>(control_, group_.get(), &options_);
+    first_buckets_ = std::make_unique<FirstBuckets>(control_, group_.get(), &options_, identity_);
     co_await first_buckets_->start(&cluster_chores_);
     auto fronts = co_await open_fronts();
     CO_TRY(fronts);

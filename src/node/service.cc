@@ -5,6 +5,7 @@
 
 #include "admin/backend.h"
 #include "base/log.h"
+#include "node/bucket_folders.h"
 #include "node/disks/control_sockets.h"
 #include "node/disks/node_disks.h"
 #include "node/disks/open_set.h"
@@ -119,6 +120,10 @@ Task<Result<void>> ServiceImpl::run() {
 Task<Result<void>> ServiceImpl::open_disks() {
     disks::SetOptions wanted = set_options(process_.control, options_.disks);
     wanted.may_make = beginning_.makes_node(options_);
+    if (wanted.may_make && options_.founds_like_minio) {
+        auto moved = co_await set_folders_aside(options_.disks);
+        CO_TRY(moved);
+    }
     wanted.make_room = [this](base::DiskId disk) { return make_room(disk); };
     auto opened =
         co_await disks::DiskSet::open(process_.control, process_.drives, std::move(wanted));
@@ -190,6 +195,12 @@ Task<Result<void>> ServiceImpl::init_first() {
 }
 
 Task<Result<void>> ServiceImpl::serve_once() {
+    if (beginning_.may_serve) {
+        auto identity = co_await claim_data_dir(&set_->world()->disk, options_.meta.level);
+        CO_TRY(identity);
+        if (!is_stop_asked_ && !beginning_.may_serve(*identity)) ask_to_stop();
+        if (is_stop_asked_) co_return Result<void>{};
+    }
     auto opened = co_await Node::open(set_->world(), process_.io, process_.keys, options_);
     CO_TRY_ASSIGN(node_, opened);
     options_.shards.accept_lost_segments = false;  // nobody has accepted what is lost later

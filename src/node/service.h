@@ -17,7 +17,7 @@ namespace hamster::node {
 struct Beginning {
     std::string token;
     bool may_init = false;
-    // Asked once, when the disks have a node. False: run() ends without starting it. May be null.
+    // Asked before the node is opened. False: run() ends without that. May be null.
     std::function<bool(const Identity&)> may_serve = {};
 
     [[nodiscard]] bool makes_node(const Options& options) const {

@@ -115,7 +115,8 @@ def test_the_flags_and_variables_of_minio(tmp_path):
         server.kill()
         server.wait()
     first, second, *rest = log.read_text().splitlines()
-    same = f"hamster serve -init -data-dir data -s3 127.0.0.1:{port} -console none -log-level warn"
+    same = f"hamster serve -init -data-dir data -s3 127.0.0.1:{port} -console none"
+    same += " -mc-admin on -log-level warn"
     assert first.startswith("{")
     assert same in first
     assert "gives no TLS" in second
@@ -155,4 +156,4 @@ def test_server_says_what_to_write_instead(tmp_path):
     assert "set HAMSTER_ACCESS_LOG=true" in refusal(tmp_path, "d", "-access-log")
     assert "set HAMSTER_TRUSTED_PROXY=" in refusal(tmp_path, "d", "--trusted-proxy=127.0.0.1")
     assert "use `hamster serve`" in refusal(tmp_path, "d", "-accept-lost-segments")
-    assert "MINIO_VOLUMES is not read" in refusal(tmp_path, MINIO_VOLUMES="d")
+    assert "name the directory" in refusal(tmp_path)

@@ -345,7 +345,6 @@ TEST_F(Configuration, CheckRefusesWhatServeCouldNotOpen) {
     EXPECT_SAYS(check(2, {"-s3", "127.0.0.1:9000", "-listen", ":9000"}), "both use port 9000");
     check(0, {"-s3", "127.0.0.1:9000", "-admin", "127.0.0.2:9000"});
     EXPECT_SAYS(check(2, {"-s3", "9000"}), "write :9000 or 127.0.0.1:9000");
-    EXPECT_SAYS(check(0, {"-domain", "a.test,b.test"}), "one domain only");
     std::filesystem::create_directory(home + "/.minio.sys");
     EXPECT_SAYS(check(2), "belongs to MinIO");
 }

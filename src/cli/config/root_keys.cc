@@ -108,6 +108,11 @@ Result<admin::RootCredentials> parse_root_keys(const std::string& path, std::str
 Result<admin::RootCredentials> root_keys(const Args& args) {
     const bool allows_weak = args.is_on("allow-weak-keys");
     const auto file = args.value("root-key-file");
+    const auto is_named = [&args](PairNames names) { return names_pair(*args.sources, names); };
+    const auto all = {kFirstPair, kSecondPair, kMinioPair};
+    if (!file && args.is_on("development") && std::ranges::none_of(all, is_named)) {
+        return admin::RootCredentials{admin::RootCredential{"minioadmin", "minioadmin"}};
+    }
     if (!file) return pairs_of(*args.sources, allows_weak);
     auto pairs = read_root_key_file(*file, allows_weak);
     if (!pairs) return fail(std::move(pairs).error(), "-root-key-file");

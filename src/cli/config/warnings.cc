@@ -21,6 +21,7 @@ constexpr std::string_view kNoSettings[] = {"HAMSTER_CONFIG",
                                             "HAMSTER_ENDPOINT_CA",
                                             "HAMSTER_EXPORT_SECRET_KEY",
                                             "HAMSTER_FLAGS",
+                                            "HAMSTER_MINIO_VARIABLES",
                                             "HAMSTER_REMOTE_ACCESS_KEY_ID",
                                             "HAMSTER_REMOTE_SECRET_ACCESS_KEY",
                                             "HAMSTER_REMOTE_SESSION_TOKEN",
@@ -51,10 +52,15 @@ constexpr std::pair<std::string_view, std::string_view> kInPlaceOfMinio[] = {
     {"MINIO_KMS_",
      "to encrypt all objects, set HAMSTER_MASTER_KEY_FILE, HAMSTER_MASTER_KEY_VAULT or "
      "HAMSTER_MASTER_KEY_COMMAND"},
+    {"MINIO_IDENTITY_OPENID_REDIRECT_URI",
+     "register the address of the console at the provider, without /oauth_callback"},
+    {"MINIO_NOTIFY_WEBHOOK_",
+     "see `hamster help webhook`. Under `server`, each needs its _ENABLE=on"},
+    {"MINIO_NOTIFY_", "Hamster sends events only to webhooks"},
     {"MINIO_IDENTITY_OPENID_", "see `hamster help oidc add`"},
     {"MINIO_STORAGE_CLASS_", "see `hamster help set-profile`"},
     {"MINIO_PROMETHEUS_", "/metrics is at HAMSTER_ADMIN, and needs no token"},
-    {"MINIO_API_CORS_", "each bucket has its own CORS rules (PutBucketCors)"},
+    {"MINIO_API_CORS_", "see cors-origins in `hamster help settings`"},
     {"MINIO_", "Hamster has no such setting"},
 };
 
@@ -167,9 +173,6 @@ std::vector<std::string> setting_warnings(const Args& args, const Terminal& term
     warn_of_root_keys(args, &out);
     if (const auto file = skipped_file(args, terminal)) {
         out.push_back(*file + " is not read: it is for another data directory");
-    }
-    if (args.value("domain").value_or("").contains(',')) {
-        out.emplace_back("-domain takes one domain only: with a list, none of them works");
     }
     if (args.is_on("allow-weak-keys")) {
         out.emplace_back("-allow-weak-keys: anybody may guess root's keys. This is for tests only");

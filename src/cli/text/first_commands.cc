@@ -20,6 +20,10 @@ std::string url_of(const node::Options& options, const std::string& address, boo
 
 }  // namespace
 
+std::string s3_url_of(const node::Options& options) {
+    return url_of(options, options.s3_address, !options.tls_cert.empty());
+}
+
 std::string first_commands(const node::Options& options) {
     if (options.s3_address.empty()) return {};
     return fmt::format(
@@ -30,8 +34,7 @@ std::string first_commands(const node::Options& options) {
         "  aws --endpoint-url {3} s3 mb s3://first-bucket\n"
         "  aws --endpoint-url {3} s3 ls\n\n",
         shell_word(options.root.access_key_id), shell_word(options.root.secret_access_key),
-        shell_word(options.s3.region),
-        url_of(options, options.s3_address, !options.tls_cert.empty()));
+        shell_word(options.s3.region), s3_url_of(options));
 }
 
 std::string console_line(const node::Options& options) {

@@ -190,7 +190,9 @@ constexpr Flag kServeFlags[] = {
      "serve HTTPS with this certificate chain (PEM); it is read again when it changes", ""},
     {"tls-key", "FILE", "the private key of the certificate (PEM)", ""},
     {"domain", "NAME",
-     "serve buckets as host names, too: BUCKET.NAME. BUCKET.localhost always works", ""},
+     "serve buckets as host names, too: BUCKET.NAME. Several with commas. BUCKET.localhost always "
+     "works",
+     ""},
     {"region", "NAME", "the region that clients must use. Else they may use any", ""},
     {"trusted-proxy", "ADDRESS,...",
      "proxies in front of this node, as 10.0.0.5 or 10.0.0.0/8: policies see the client's address, "

@@ -54,6 +54,7 @@ struct Serving {
     FileWatch tls_files = FileWatch();
     std::shared_ptr<runtime::real::KeptPorts> ports = std::make_shared<runtime::real::KeptPorts>();
     std::set<std::string> spare_sockets = {};
+    std::function<void(const node::Options&)> on_ready = {};
 
     [[nodiscard]] node::Node* running() const { return service ? service->node() : nullptr; }
 
@@ -151,6 +152,7 @@ void say_ready(const node::Options& options, Serving* serving, Terminal* termina
         "hamster {} ready: {}, cluster {}{}", node::version(),
         s3.empty() ? "no S3" : fmt::format("S3 {}://{}", scheme, s3), node->cluster().address(),
         admin.empty() ? "" : fmt::format(", admin http://{}", admin));
+    if (serving->on_ready) serving->on_ready(options);
     const bool teaches = !is_again && ::isatty(STDERR_FILENO) == 1;
     terminal->err << ready + "\n"
                   << console_line(options) << (teaches ? first_commands(options) : "")
@@ -208,7 +210,9 @@ Task<int> serve_main(Loops* loops, node::Options options, node::Beginning beginn
 
 }  // namespace
 
-int run_serve(const Args& args, Terminal& terminal) {
+int run_serve(const Args& args, Terminal& terminal) { return run_serve_with(args, terminal, {}); }
+
+int run_serve_with(const Args& args, Terminal& terminal, const ServeHooks& hooks) {
     auto logging = set_up_log(args, terminal);
     if (!logging) return report_error(terminal, logging.error(), kExitUsage);
     forbid_cores();
@@ -219,6 +223,8 @@ int run_serve(const Args& args, Terminal& terminal) {
         const bool may_pass = options.error().code == Code::kUnavailable;
         return report_error(terminal, options.error(), may_pass ? kExitFailed : kExitUsage);
     }
+    const auto adjusted = hooks.adjust ? hooks.adjust(&random, &*options) : Result<void>{};
+    if (!adjusted) return report_error(terminal, adjusted.error());
     fit_to_process(&*options);
     options->system = system_facts();
     for (const InForce& setting : settings_in_force(args, options)) {
@@ -231,7 +237,8 @@ int run_serve(const Args& args, Terminal& terminal) {
             "on. This is for tests only",
             options->s3.lifecycle_day_ms);
     }
-    const node::Beginning beginning{args.value("token").value_or(""), args.is_on("init")};
+    const node::Beginning beginning{args.value("token").value_or(""), args.is_on("init"),
+                                    hooks.may_serve};
     auto loops = Loops::create({});
     if (!loops) return report_error(terminal, node::name_failed_disk(loops.error()));
     Loops* const raw = loops->get();
@@ -239,6 +246,7 @@ int run_serve(const Args& args, Terminal& terminal) {
     Serving serving{runtime::real::Supervisor(supervisor == nullptr ? "" : supervisor)};
     serving.has_tls = !options->tls_cert.empty();
     if (serving.has_tls) serving.tls_files = FileWatch({options->tls_cert, options->tls_key});
+    serving.on_ready = hooks.on_ready;
     serving.read_root = root_key_reader(args);
     runtime::real::keep_ports_in(&raw->control().network, serving.ports);
     for (runtime::World* io : raw->io()) runtime::real::keep_ports_in(&io->network, serving.ports);

@@ -2,11 +2,22 @@
 // with those of init and join, which share most of them.
 #pragma once
 
+#include <functional>
+
 #include "cli/args.h"
 #include "cli/terminal.h"
+#include "node/node.h"
 
 namespace hamster::cli {
 
 int run_serve(const Args& args, Terminal& terminal);
+
+// What `server` adds. Each may be null.
+struct ServeHooks {
+    std::function<Result<void>(crypto::KeySource*, node::Options*)> adjust;
+    std::function<bool(const node::Identity&)> may_serve;  // as in node::Beginning
+    std::function<void(const node::Options&)> on_ready;
+};
+int run_serve_with(const Args& args, Terminal& terminal, const ServeHooks& hooks);
 
 }  // namespace hamster::cli

@@ -58,8 +58,8 @@ Outcome<LinkOrigin> origin_of_links(const Call& call) {
     const auto address = s3::parse_address(head, call.context->settings->domain);
     if (address && !address->is_in_host) return origin;
     const std::size_t port = std::min(origin.host.find(':'), origin.host.size());
-    const bool is_local = origin.host.substr(0, port).ends_with(".localhost");
-    origin.host.replace(0, port, is_local ? "localhost" : call.context->settings->domain);
+    const std::string host = origin.host.substr(0, port);
+    origin.host.replace(0, port, s3::domain_above(host, call.context->settings->domain));
     return origin;
 }
 

@@ -49,6 +49,9 @@ std::vector<std::string> environment() {
     for (char** one = environ; one != nullptr && *one != nullptr; ++one) {
         const std::string_view variable = *one;
         if (variable.starts_with("HAMSTER_") || variable.starts_with("MINIO_ROOT_")) continue;
+        const std::string_view name = variable.substr(0, variable.find('='));
+        if (name.starts_with("MINIO_") && (name.contains("_SECRET") || name.contains("_TOKEN")))
+            continue;
         out.emplace_back(variable);
     }
     return out;

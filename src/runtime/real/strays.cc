@@ -20,6 +20,7 @@ bool is_stray(std::string_view name) {
         "$RECYCLE.BIN", "System Volume Information",                // Windows
         "#recycle", "#snapshot", "@Recycle", "@Recently-Snapshot",  // Synology, QNAP
         ".recycle", ".zfs", ".snapshot", ".snapshots",              // Samba, ZFS, NetApp, Snapper
+        ".new-buckets",                                             // node/bucket_folders.h
     });
     return is_litter(name) || name.starts_with(".Trash") || std::ranges::contains(kNames, name);
 }

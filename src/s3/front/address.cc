@@ -1,7 +1,10 @@
 #include "s3/front/address.h"
 
+#include <ranges>
+
 #include "base/encoding.h"
 #include "base/letters.h"
+#include "base/text.h"
 #include "meta/schema/limits.h"
 #include "s3/front/bucket_name.h"
 
@@ -24,12 +27,7 @@ std::string_view label_under(std::string_view host, std::string_view domain) {
 // The bucket that Host names; empty when it names none.
 std::string bucket_of_host(const RequestHead& head, std::string_view domain) {
     const std::string host = lower_host_without_port(head.header("host").value_or(""));
-    if (!domain.empty()) {
-        if (host == domain) return {};
-        const std::string_view bucket = label_under(host, domain);
-        if (!bucket.empty()) return std::string(bucket);
-    }
-    return std::string(label_under(host, "localhost"));
+    return std::string(label_under(host, domain_above(host, domain)));
 }
 
 S3Result<> decode_key(std::string_view raw, Address& out) {
@@ -67,6 +65,25 @@ std::string domain_of(std::string_view text) {
     while (text.starts_with('.')) text.remove_prefix(1);
     while (text.ends_with('.')) text.remove_suffix(1);
     return base::lower_case(text);
+}
+
+std::string domains_of(std::string_view list) {
+    std::string all;
+    for (const auto item : std::views::split(list, ',')) {
+        const std::string one = domain_of(base::without_blanks(std::string_view(item)));
+        if (!one.empty()) all.append(all.empty() ? "" : ",").append(one);
+    }
+    return all;
+}
+
+std::string_view domain_above(std::string_view host, std::string_view domains) {
+    std::string_view longest;
+    for (const auto item : std::views::split(domains, ',')) {
+        const std::string_view one(item);
+        const bool fits = host == one || !label_under(host, one).empty();
+        if (fits && one.size() > longest.size()) longest = one;
+    }
+    return longest.empty() ? "localhost" : longest;
 }
 
 S3Result<> check_key(std::string_view key) {

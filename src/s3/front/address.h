@@ -33,6 +33,10 @@ bool is_ready_check(const RequestHead& head, std::string_view domain);
 // What follows the bucket in host names, s3.example.com, out of what people write: an address with
 // scheme and port, *.S3.example.com, a dot at its end.
 std::string domain_of(std::string_view text);
+// The same for each of a list with commas. Wherever a `domain` is taken, it may be such a list.
+std::string domains_of(std::string_view list);
+// The longest of `domains` that is `host`, or its end; else localhost.
+std::string_view domain_above(std::string_view host, std::string_view domains);
 
 // A key as S3 takes it: 1..1024 bytes of UTF-8.
 S3Result<> check_key(std::string_view key);

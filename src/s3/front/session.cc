@@ -33,6 +33,13 @@ bool is_a_visitor(const RequestHead& head, const Address& address) {
            head.header("accept").value_or("").starts_with("text/html");
 }
 
+Reply send_visitor_to(const std::string& url) {
+    Reply reply;
+    reply.status = 307;
+    reply.header("Location", url);
+    return reply;
+}
+
 void tell_visitor(S3Error& error) {
     if (error.code != ErrorCode::kAccessDenied) return;
     error.message =
@@ -287,6 +294,8 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
         co_return reply;
     }
     const bool is_visit = is_a_visitor(*head, address);
+    const std::string& console_url = frontend_->context->settings->console_url;
+    if (is_visit && !console_url.empty()) co_return send_visitor_to(console_url);
     auto verified = co_await frontend_->authenticator->verify(head, &address, exchange->request_id);
     if (!verified && is_audited(*frontend_->context)) {
         const auto meant = route(*head, address.level);

@@ -120,7 +120,10 @@ NewEncryption by_client(const Context& context, const crypto::Key256& key) {
 
 // Without what an ARN or an alias has in front of it.
 std::string_view name_in(std::string_view key_id) {
-    if (key_id.starts_with("arn:")) {
+    constexpr std::string_view kOfMinio = "arn:aws:kms:";  // and then only the name
+    if (key_id.starts_with(kOfMinio) && !key_id.substr(kOfMinio.size()).contains(':')) {
+        key_id.remove_prefix(kOfMinio.size());
+    } else if (key_id.starts_with("arn:")) {
         for (int colon = 0; colon < 5; ++colon) {
             key_id.remove_prefix(std::min(key_id.find(':'), key_id.size() - 1) + 1);
         }

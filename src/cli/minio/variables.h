@@ -1,0 +1,48 @@
+// MinIO's variables, as MinIO reads them. What is empty is not set. No error holds a value: it may
+// be a secret.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "cli/terminal.h"
+
+namespace hamster::cli::minio {
+
+// True: they count also in a store that `server` has not made. False: they count nowhere.
+inline constexpr const char* kSwitch = "HAMSTER_MINIO_VARIABLES";
+
+using Values = std::map<std::string, std::string, std::less<>>;
+
+// `values` win over the variables of `terminal`.
+Terminal with_values(const Terminal& terminal, Values values);
+// With the lines of MINIO_CONFIG_ENV_FILE.
+Result<Terminal> with_env_file(const Terminal& terminal);
+
+// Without the blanks around them, and without empty ones.
+std::vector<std::string> items_of(std::string_view list, std::string_view separators = ",");
+
+// It remembers which of them have had an effect: the others get a warning.
+class Variables {
+  public:
+    explicit Variables(const Terminal& terminal);
+
+    [[nodiscard]] std::string look(std::string_view name) const;
+    std::string take(const std::string& name);
+    // kInvalid: it is no word for on or off.
+    Result<std::optional<bool>> take_switch(const std::string& name);
+    // What follows `name` in those that are called NAME or NAME_ID: "" or "_ID".
+    [[nodiscard]] std::set<std::string> endings_of(std::string_view name) const;
+    [[nodiscard]] bool was_taken(const std::string& name) const { return taken_.contains(name); }
+
+  private:
+    Values values_;
+    std::set<std::string> taken_;
+};
+
+}  // namespace hamster::cli::minio

@@ -1,0 +1,157 @@
+#include "node/bucket_folders.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "disks/disk_set.h"
+#include "node/data_dir.h"
+#include "s3/front/bucket_name.h"
+
+namespace hamster::node {
+
+using runtime::Task;
+
+namespace {
+
+// No listing shows it: runtime/real/strays.cc.
+constexpr std::string_view kNewBucketsDir = ".new-buckets";
+
+// docs/formats/data-directory.md
+bool is_name_of_node(std::string_view name) {
+    constexpr std::string_view kWhole[] = {"checkpoints", "damaged", "lock",   "meta",
+                                           "reserve",     "scrub",   "shards", "spare"};
+    constexpr std::string_view kStarts[] = {"admin.sock", "audit.unsent", "bookmark.", "ca.",
+                                            "cluster.",   "disk.",        "hamster.",  "level.held",
+                                            "node.",      "set-aside-"};
+    return std::ranges::contains(kWhole, name.substr(0, name.find('.'))) ||
+           std::ranges::any_of(kStarts, [name](auto start) { return name.starts_with(start); });
+}
+
+// A link is none, and neither is the place where another disk belongs.
+Task<bool> is_empty_folder(const DiskOptions* disks, runtime::Drive* drive, std::string name) {
+    const std::string whole = fmt::format("{}/{}/", drive->path(), name);
+    const auto is_inside = [&whole](const std::string& path) {
+        return (path + "/").starts_with(whole);
+    };
+    if (is_inside(disks->fast_dir) || std::ranges::any_of(disks->paths, is_inside)) co_return false;
+    const auto inside = co_await drive->disk().list(name);
+    if (!inside || !inside->empty()) co_return false;
+    const auto itself = co_await drive->disk().inode(name);
+    co_return itself.has_value();
+}
+
+struct NewDiskTop {
+    std::shared_ptr<runtime::Drive> drive;
+    std::vector<std::string> folders = {};
+    bool is_taken = false;  // by a node, or by other people's files
+};
+
+Task<Result<NewDiskTop>> look_at_top(const DiskOptions* disks,
+                                     std::shared_ptr<runtime::Drive> drive) {
+    NewDiskTop top{std::move(drive)};
+    const auto names = co_await top.drive->disk().list("");
+    top.is_taken = !names || std::ranges::contains(*names, kFormatFile);
+    if (top.is_taken) co_return top;
+    const bool is_begun = std::ranges::contains(*names, kFoundingFile) ||
+                          std::ranges::contains(*names, disks::kLabelFile);
+    for (const std::string& name : *names) {
+        if (name == "lost+found" || (is_begun && is_name_of_node(name))) continue;
+        const bool is_folder = co_await is_empty_folder(disks, top.drive.get(), name);
+        if (is_folder && name != kMinioDir) {
+            top.folders.push_back(name);
+        } else if (name != kLockFile && name != kControlSocket && !name.ends_with(".tmp")) {
+            top.is_taken = true;
+        }
+    }
+    if (top.is_taken) co_return top;
+    for (const std::string& name : top.folders) {
+        // A usual name of a bucket, and a later `mkdir -p` does no harm to the node's folder.
+        if (may_be_bucket_folder(name) || name == kCheckpointsDir) continue;
+        co_return fail(
+            Code::kInvalid,
+            fmt::format("the folder {}/{} cannot become a bucket: {}", top.drive->path(), name,
+                        is_name_of_node(name)
+                            ? "the node needs this name. Remove the folder, and name "
+                              "the bucket in MINIO_DEFAULT_BUCKETS"
+                            : "a name has 3 to 63 small letters, digits, '.' or '-'"));
+    }
+    co_return top;
+}
+
+// No rename: that fails for a folder of another user, and for one in a layer of an image.
+Task<Result<void>> set_folder_aside(runtime::Drive* drive, std::string name) {
+    runtime::Disk* const disk = &drive->disk();
+    auto done = co_await disk->make_dir(fmt::format("{}/{}", kNewBucketsDir, name));
+    if (done) done = co_await disk->sync_dir(std::string(kNewBucketsDir));
+    if (done) done = co_await disk->sync_dir("");
+    if (done) done = co_await disk->remove(name);
+    if (done) co_return done;
+    co_return fail(Code::kInvalid,
+                   fmt::format("the folder {0}/{1} cannot become a bucket ({2}). Objects do not "
+                               "lie in the folder of their bucket: mount a volume only at {0}",
+                               drive->path(), name, done.error().context));
+}
+
+}  // namespace
+
+bool may_be_bucket_folder(std::string_view name) {
+    return s3::is_valid_new_bucket_name(name) && !is_name_of_node(name);
+}
+
+Task<Result<void>> set_folders_aside(DiskOptions disks) {
+    std::vector<NewDiskTop> tops;
+    for (const std::string& path : disks.paths) {
+        auto drive = co_await disks.drives->open(path, false);
+        if (!drive) continue;  // who opens the disks makes it, or says what is wrong
+        (*drive)->guard(disks.hangs_after);
+        auto top = co_await look_at_top(&disks, std::move(*drive));
+        CO_TRY(top);
+        if (top->is_taken) co_return Result<void>{};
+        tops.push_back(std::move(*top));
+    }
+    for (const NewDiskTop& top : tops) {
+        for (const std::string& name : top.folders) {
+            auto moved = co_await set_folder_aside(top.drive.get(), name);
+            CO_TRY(moved);
+        }
+    }
+    co_return Result<void>{};
+}
+
+Task<std::vector<BucketFolder>> find_bucket_folders(DiskOptions disks) {
+    std::vector<BucketFolder> found;
+    if (disks.set == nullptr) co_return found;
+    const std::vector<disks::Member> members = disks.set->members();
+    for (const disks::Member& member : members) disks.paths.push_back(member.path);
+    for (const disks::Member& member : members) {
+        if (member.drive == nullptr) continue;
+        const auto aside = co_await member.drive->disk().list(std::string(kNewBucketsDir));
+        for (const std::string& name : aside.value_or(std::vector<std::string>())) {
+            if (!s3::is_valid_new_bucket_name(name)) continue;
+            found.push_back({member.drive, fmt::format("{}/{}", kNewBucketsDir, name), name});
+        }
+        const auto names = co_await member.drive->disk().list("");
+        if (!names) continue;
+        for (const std::string& name : *names) {
+            if (!may_be_bucket_folder(name)) continue;
+            const bool is_folder = co_await is_empty_folder(&disks, member.drive.get(), name);
+            if (is_folder) found.push_back({member.drive, name, name});
+        }
+    }
+    co_return found;
+}
+
+Task<Result<void>> remove_bucket_folder(BucketFolder folder) {
+    const auto drive = folder.drive.lock();
+    if (drive == nullptr) co_return fail(Code::kClosed, "its disk is out of use");
+    auto done = co_await drive->disk().remove(folder.path);
+    CO_TRY(done);
+    const auto left = co_await drive->disk().list(std::string(kNewBucketsDir));
+    if (left && left->empty()) done = co_await drive->disk().remove(std::string(kNewBucketsDir));
+    if (done) done = co_await drive->disk().sync_dir("");
+    co_return done;
+}
+
+}  // namespace hamster::node

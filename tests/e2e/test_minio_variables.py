@@ -1,0 +1,298 @@
+"""MinIO's variables and defaults under `hamster server`."""
+
+import base64
+import contextlib
+import os
+import pathlib
+import re
+import urllib.parse
+
+import pytest
+from hamster_process import Node, environment, wait_for
+from openid_provider import Provider
+from s3_client import ACCESS_KEY, SECRET_KEY, Client
+from test_like_minio import ask
+from webhook_receiver import Receiver
+
+KMS_KEY = "mine:" + base64.b64encode(b"k" * 32).decode()
+SSE = "x-amz-server-side-encryption"
+NO_PAIR = {"HAMSTER_ACCESS_KEY_ID": "", "HAMSTER_SECRET_ACCESS_KEY": ""}
+SWITCHES = ["allow-public-policies", "drop-first-slash", "folders-as-buckets"]
+
+
+class Server(Node):
+    def begin(self, *words, **variables):
+        own = {
+            "HOME": os.path.dirname(self.data_dir),
+            "MINIO_ADDRESS": f"127.0.0.1:{self.port}",
+            "HAMSTER_LISTEN": self.listen,
+            "HAMSTER_ADMIN": f"127.0.0.1:{self.admin_port}",
+        }
+        command = [self.binary, "server", *(words or [self.data_dir])]
+        self.spawn(command, environment() | own | variables)
+
+    def run(self, *words, **variables):
+        self.close()
+        self.begin(*words, **variables)
+        self.wait_ready()
+
+    def wait_ready(self):
+        super().wait_ready()
+        wait_for(self.log, lambda: ask(self.port, "/-/ready")[0] == 200)
+
+    def refusal(self, **variables):
+        self.close()
+        self.begin(**variables)
+        assert self.wait_end() != 0
+        return self.log()
+
+    def mkdir(self, *names):
+        for name in names:
+            os.makedirs(f"{self.data_dir}/{name}", exist_ok=True)
+
+    def s3(self, *request, **more):
+        status, headers, body = self.client().request(*request, **more)
+        assert status < 300, body
+        return headers, body.decode()
+
+    def buckets(self):
+        return re.findall("<Name>(.*?)</Name>", self.s3("GET", "/")[1])
+
+    def settings(self, *names):
+        shown = self.verb("settings", "show").stdout
+        return [re.search(rf"{name}:? +(\S+)", shown)[1] for name in names]
+
+    def put_with_key(self, path, name):
+        self.s3("PUT", path, headers={SSE: "aws:kms", f"{SSE}-aws-kms-key-id": name}, body=b"x")
+
+
+@pytest.fixture
+def new(tmp_path):
+    with contextlib.ExitStack() as stack:
+        yield lambda name="n1": stack.enter_context(contextlib.closing(Server(tmp_path, name)))
+
+
+def test_the_variables_do_what_they_do_in_minio(new, tmp_path):
+    node = new()
+    (tmp_path / "secret").write_text(SECRET_KEY + "\n")
+    (tmp_path / "kms").write_text(KMS_KEY + "\n")
+    (tmp_path / "env").write_text(
+        f'# mine\r\nexport MINIO_VOLUMES="{node.data_dir}"\r\nMINIO_SITE_REGION=home\r\n'
+    )
+    with Receiver() as receiver:
+        variables = NO_PAIR | {
+            "MINIO_CONFIG_ENV_FILE": f"{tmp_path}/env",
+            "MINIO_ACCESS_KEY": ACCESS_KEY,
+            "MINIO_SECRET_KEY_FILE": f"{tmp_path}/secret",
+            "MINIO_SITE_REGION": "the-file-wins",
+            "MINIO_DOMAIN": "a.test, s3.a.test",
+            "MINIO_SERVER_URL": "https://s3.a.test",
+            "MINIO_BROWSER_REDIRECT_URL": "https://a.test/console/",
+            "MINIO_API_CORS_ALLOW_ORIGIN": "https://app.test",
+            "MINIO_DEFAULT_BUCKETS": "all:public,down:download;inbox:upload own",
+            "MINIO_KMS_SECRET_KEY_FILE": f"{tmp_path}/kms",
+            "MINIO_KMS_AUTO_ENCRYPTION": "on",
+            "MINIO_NOTIFY_WEBHOOK_ENABLE_ONE": "on",
+            "MINIO_NOTIFY_WEBHOOK_ENDPOINT_ONE": receiver.url,
+            "MINIO_NOTIFY_WEBHOOK_AUTH_TOKEN_ONE": "hush",
+        }
+        node.run("--anonymous", **variables)
+        assert node.log().count(f"API: {node.endpoint}\n") == 2
+        for word in "no effect", "hush", SECRET_KEY, KMS_KEY[5:]:
+            assert word not in node.log()
+        rule = (
+            b"<NotificationConfiguration><QueueConfiguration><Event>s3:ObjectCreated:*</Event>"
+            b"<Queue>arn:minio:sqs:home:ONE:webhook</Queue>"
+            b"</QueueConfiguration></NotificationConfiguration>"
+        )
+        node.s3("PUT", "/own", {"notification": ""}, body=rule)
+        rights = {"all": [200, 200], "down": [200, 403], "inbox": [403, 200], "own": [403, 403]}
+        for name, wanted in rights.items():
+            assert SSE in node.s3("PUT", f"/{name}/a", body=b"x")[0]
+            assert [ask(node.port, f"/{name}/a", how)[0] for how in ("GET", "PUT")] == wanted
+        event = wait_for("an event", receiver.events)[0]
+        assert (event.json["Key"], event.headers["Authorization"]) == ("own/a", "Bearer hush")
+    for host, path in ("down.a.test", "/a"), ("down.s3.a.test", "/a"), ("s3.a.test", "/down/a"):
+        assert ask(node.port, path, Host=host)[2] == b"x"
+    assert ">home<" in node.s3("GET", "/own", {"location": ""})[1]
+    status, headers, _ = ask(node.port, "/", Accept="text/html")
+    assert (status, headers["Location"]) == (307, "https://a.test/console/")
+    assert node.settings("cors-origins") == ["https://app.test"]
+    for name in "mine", "arn:aws:kms:mine":
+        node.put_with_key("/own/named", name)
+
+    node.s3("DELETE", "/all", {"policy": ""})
+    node.json("settings", "set", "cors-origins", "off")
+    (tmp_path / "next").write_text("ab" * 32)
+    variables["MINIO_DEFAULT_BUCKETS"] += ",more"
+    node.run(**variables, HAMSTER_MASTER_KEY_FILE=f"{tmp_path}/next")
+    assert "more" in node.buckets()
+    assert ask(node.port, "/all/a")[0] == 403
+    assert node.settings("cors-origins") == ["off"]
+    assert node.s3("GET", "/own/named")[1] == "x"
+    assert "MINIO_WORM" in node.refusal(**variables, MINIO_WORM="on")
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "KMS_AUTO_ENCRYPTION=on",
+        "KMS_AUTO_ENCRYPTION='on'",
+        "KMS_SECRET_KEY=hush",
+        "KMS_SECRET_KEY_FILE=hush",
+        "KMS_KES_ENDPOINT=hush",
+        "IDENTITY_LDAP_SERVER_ADDR=hush",
+        "IDENTITY_TLS_ENABLE=on",
+        "IDENTITY_OPENID_CONFIG_URL_A=hush",
+        "POLICY_PLUGIN_URL=hush",
+        "AUDIT_WEBHOOK_ENABLE_first=on",
+        "API_ROOT_ACCESS=off",
+        "NOTIFY_WEBHOOK_CLIENT_CERT=hush",
+        "STORAGE_CLASS_STANDARD=EC:1",
+        "SCHEME=https",
+        "DEFAULT_BUCKETS=app:pubilc",
+        "SERVER_URL=hush",
+        "VOLUMES=other",
+        "CONFIG_ENV_FILE=missing",
+    ],
+)
+def test_a_new_store_refuses_before_it_writes(new, line):
+    node = new()
+    node.mkdir("app")
+    name, value = f"MINIO_{line}".split("=")
+    said = node.refusal(**{name: value})
+    assert name in said and "hush" not in said
+    assert node.process.returncode == 2
+    assert os.listdir(node.data_dir) == ["app"]
+
+
+def test_defaults_are_set_once_and_folders_become_buckets(new, tmp_path):
+    node = new()
+    node.mkdir("app", "checkpoints", "lost+found", ".new-buckets/interrupted")
+    node.run(MINIO_AUDIT_WEBHOOK_ENABLE="off", MINIO_API_ROOT_ACCESS="on")
+    assert node.settings("cors-origins", *SWITCHES) == ["*", "on", "on", "on"]
+    assert node.buckets() == ["app", "checkpoints", "interrupted"]
+    node.s3("PUT", "/app/a", body=b"x")
+    node.s3("DELETE", "/interrupted")
+    node.mkdir("app", "checkpoints", "later", "full/inside", "../elsewhere")
+    os.symlink(tmp_path / "elsewhere", f"{node.data_dir}/link")
+    node.run()
+    assert node.buckets() == ["app", "checkpoints", "later"]
+    assert node.s3("GET", "/app/a")[1] == "x"
+    assert {"link", "full"} < set(os.listdir(node.data_dir))
+    node.json("settings", "set", "folders-as-buckets", "off")
+    node.mkdir("last")
+    node.run()
+    assert node.settings(*SWITCHES) == ["on", "on", "off"]
+    assert "last" not in node.buckets()
+
+
+@pytest.mark.parametrize("name", ["meta", "reserve", "Capital", "full/inside"])
+def test_a_folder_that_cannot_be_a_bucket_is_refused(new, name):
+    node = new()
+    node.mkdir("uploads", name)
+    before = os.listdir(node.data_dir)
+    assert name.split("/")[0] in node.refusal()
+    assert os.listdir(node.data_dir) == before
+
+
+def test_folders_on_several_disks(new):
+    node = new()
+    node.mkdir("1/one", "2/one", "3/two")
+    words = [node.data_dir + "/{1...4}", "--development"]
+    node.data_dir += "/1"
+    node.run(*words, MINIO_STORAGE_CLASS_STANDARD="EC:1")
+    node.mkdir("one", "../4/zero")
+    node.run(*words, **NO_PAIR)
+    listed = Client(node.port, "minioadmin", "minioadmin").request("GET", "/")[2]
+    assert re.findall(b"<Name>(.*?)</Name>", listed) == [b"one", b"two", b"zero"]
+
+
+def test_another_store_ignores_them_until_it_is_told(new):
+    node = new().init()
+    node.mkdir("folder")
+    variables = {"MINIO_DEFAULT_BUCKETS": "app:public", "MINIO_KMS_SECRET_KEY": KMS_KEY}
+    node.run(**variables, MINIO_API_ROOT_ACCESS="off", MINIO_CONFIG_ENV_FILE="missing")
+    assert "HAMSTER_MINIO_VARIABLES=true" in node.log()
+    assert node.buckets() == []
+    node.run(**variables, HAMSTER_MINIO_VARIABLES="true")
+    assert node.buckets() == ["app"]
+    assert SSE in node.s3("PUT", "/app/a", body=b"x")[0]
+    node.put_with_key("/app/a", "mine")
+    assert node.settings("cors-origins", *SWITCHES) == ["off"] * 4
+
+
+@pytest.mark.full
+def test_nodes_that_join_another_store_change_nothing(new):
+    n1, n2, n3 = new().init().start(), new("n2"), new("n3")
+    variables = {"MINIO_DEFAULT_BUCKETS": "app:public", "MINIO_KMS_SECRET_KEY": KMS_KEY}
+    n2.mkdir("folder")
+    n2.run(**variables, HAMSTER_TOKEN=n1.token())
+    disks = [n3.data_dir, n3.data_dir + "b", "--same-device"]
+    n3.run(*disks, **variables, MINIO_API_ROOT_ACCESS="off", HAMSTER_TOKEN=n1.token())
+    for node in n2, n3:
+        assert "HAMSTER_MINIO_VARIABLES=true" in node.log()
+    assert n2.buckets() == []
+    assert n2.settings("cors-origins", *SWITCHES) == ["off"] * 4
+    # One node after the other is told. The first is ready although the others lack the key.
+    n2.run(**variables, HAMSTER_MINIO_VARIABLES="true")
+    assert "kms key create mine" in n2.log()
+
+
+@pytest.mark.full
+def test_peers_form_a_store_like_minio(new):
+    nodes = [new(name) for name in ("n1", "n2", "n3")]
+    variables = {
+        "HAMSTER_PEERS": ",".join(node.listen for node in nodes),
+        "HAMSTER_JOIN_SECRET": "0123456789abcdef0123456789abcdef",
+        "MINIO_DEFAULT_BUCKETS": "app:download",
+        "MINIO_DOMAIN": "a.test",
+        "MINIO_KMS_SECRET_KEY": KMS_KEY,
+        "MINIO_STORAGE_CLASS_STANDARD": "EC:1",
+    }
+    for node in nodes:
+        node.mkdir("folder")
+        node.begin(**variables)
+    for node in nodes:
+        node.wait_ready()
+    for node in nodes:
+        assert "like-minio: yes" in pathlib.Path(node.data_dir, "hamster.format").read_text()
+        assert node.buckets() == ["app", "folder"]
+        node.put_with_key("/app/named", "mine")
+        assert SSE in node.s3("PUT", "/app/a", body=b"x")[0]
+        assert ask(node.port, "/a", Host="app.a.test")[2] == b"x"
+    assert nodes[0].settings("cors-origins", *SWITCHES) == ["*", "on", "on", "on"]
+
+
+@pytest.mark.full
+def test_openid_lets_people_in_while_its_variables_are_there(new, tmp_path):
+    node = new()
+    with Provider(tmp_path) as provider:
+        ca = {"HAMSTER_OIDC_CA": str(provider.ca)}
+        variables = ca | {
+            "MINIO_IDENTITY_OPENID_CONFIG_URL_A": f"{provider.url}/.well-known/openid-configuration",
+            "MINIO_IDENTITY_OPENID_CLIENT_ID_A": "hamster",
+            "MINIO_IDENTITY_OPENID_CLIENT_SECRET_A": "hush",
+            "MINIO_IDENTITY_OPENID_ROLE_POLICY_A": "readonly",
+            "MINIO_IDENTITY_OPENID_DISPLAY_NAME_A": "Staff",
+        }
+        node.run(**variables)
+        assert "while the provider runs" in node.log()
+        provider.start()
+        query = {
+            "Action": "AssumeRoleWithWebIdentity",
+            "Version": "2011-06-15",
+            "RoleArn": "arn:minio:iam:::role/any",
+            "WebIdentityToken": provider.token(),
+        }
+
+        def answer():
+            return ask(node.port, "/?" + urllib.parse.urlencode(query), "POST")[2]
+
+        assert b"<SessionToken>" in answer()
+        assert "Staff" in str(node.json("oidc", "list"))
+        node.run(**ca)
+        assert b"<Error>" in answer()
+        node.run(**variables)
+        assert "while the provider runs" not in node.log()
+        assert b"<SessionToken>" in answer()
