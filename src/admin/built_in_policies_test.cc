@@ -27,6 +27,8 @@ enum Deed : unsigned {
     kGetsSessions = 1U << 6,
     kReadsCluster = 1U << 7,
     kRunsCluster = 1U << 8,
+    kFetches = 1U << 9,  // without listing objects
+    kSends = 1U << 10,   // without looking at an upload, or ending it early
 };
 constexpr unsigned kAllOfS3 = kReadsObjects | kReadsSettings | kUploads | kChangesS3;
 constexpr unsigned kAllButAdmin = kAllOfS3 | kReadsIam | kChangesIam | kGetsSessions;
@@ -35,6 +37,8 @@ const std::map<std::string, unsigned> kPromised{
     {"readonly", kReadsObjects | kReadsSettings},
     {"AmazonS3ReadOnlyAccess", kReadsObjects | kReadsSettings},
     {"writeonly", kUploads},
+    {"MinIOReadOnly", kFetches},
+    {"MinIOWriteOnly", kSends},
     {"readwrite", kAllOfS3},
     {"AmazonS3FullAccess", kAllOfS3},
     {"IAMReadOnlyAccess", kReadsIam},
@@ -51,11 +55,15 @@ unsigned deeds_of(const s3::Operation& row) {
     if (row.name == "ListParts") return kReadsObjects | kUploads;
     if (route.method != "GET" && route.method != "HEAD") {
         const bool uploads = row.has(s3::Traits::kDescribesObject | s3::Traits::kContinuesUpload);
-        return uploads || row.name == "AbortMultipartUpload" ? kUploads : kChangesS3;
+        if (uploads && row.name != "AbortMultipartUpload") return kUploads | kSends;
+        return row.name == "AbortMultipartUpload" ? kUploads : kChangesS3;
     }
     const bool is_setting = route.level == s3::Level::kBucket && route.method == "GET" &&
                             row.work == s3::Work::kControl && route.variant != s3::Variant::kEvents;
-    return is_setting || row.name == "ListBuckets" ? kReadsSettings : kReadsObjects;
+    const std::set<std::string_view> fetching{"ListBuckets", "GetBucketLocation", "GetObject",
+                                              "HeadObject"};
+    return (is_setting || row.name == "ListBuckets" ? kReadsSettings : kReadsObjects) |
+           (fetching.contains(row.name) ? kFetches : 0U);
 }
 
 // The operator makes only these changes, and reads all but these things.

@@ -105,6 +105,13 @@ bool fits_in_any_case(std::string_view wanted, std::string_view text) {
     return wanted.empty() || base::same_ignoring_case(wanted, text);
 }
 
+// `mc admin` gives and takes several at once.
+bool names_policy(std::string_view wanted, const FeedRecord& record) {
+    const std::string all = ", " + policy_in_details(record.operation(), record.details()) + ", " +
+                            text_in_details(record.details(), "instead_of") + ", ";
+    return base::lower_case(all).contains(", " + base::lower_case(wanted) + ", ");
+}
+
 // Nobody hides behind a role, or behind sudo. Of other callers, the same names in `details` may be
 // parameters that they have chosen.
 bool is_by(std::string_view user, const FeedRecord& record) {
@@ -170,7 +177,7 @@ bool RecordFilter::passes(const FeedRecord& record) const {
     if (!fits || fits_in_any_case(subject, record.subject())) return fits;
     if (record.kind() == FeedRecord::KEY) return fits_in_any_case(subject, record.value());
     return is_of_policy_holder(record) &&
-           (fits_in_any_case(subject, policy_in_details(record.operation(), record.details())) ||
+           (names_policy(subject, record) ||
             fits_in_any_case(subject, group_in_details(record.operation(), record.details())));
 }
 

@@ -18,14 +18,15 @@ namespace {
 
 // A node denies everything to the holder of a policy that it does not know.
 Outcome<> check_known_everywhere(const meta::View& view, const Texts& arns) {
-    const auto named = std::ranges::find_if(arns, s3::is_arn_of_admin_policy);
-    if (named == arns.end()) return {};
+    const auto named = std::ranges::max_element(arns, {}, s3::level_of_built_in);
+    const std::uint32_t needed = named == arns.end() ? 0 : s3::level_of_built_in(*named);
+    if (needed == 0) return {};
     TRY_ASSIGN(const proto::Level level, view.level());
-    if (level.level() >= meta::kHasConsoleFrom) return {};
-    Fault fault({"ServiceUnavailable", 503},
-                fmt::format("the policy {} needs level {}: upgrade all nodes to {} or later first",
-                            named->substr(named->rfind('/') + 1), meta::kHasConsoleFrom,
-                            meta::release_of(meta::kHasConsoleFrom)));
+    if (level.level() >= needed) return {};
+    Fault fault(
+        {"ServiceUnavailable", 503},
+        fmt::format("the policy {} needs level {}: upgrade all nodes to {} or later first",
+                    named->substr(named->rfind('/') + 1), needed, meta::release_of(needed)));
     fault.cause = Error{Code::kUnavailable, fault.message};
     return std::unexpected(std::move(fault));
 }

@@ -13,6 +13,10 @@ namespace {
 constexpr int kMaxKeyNameChars = 64;  // as the name of a user
 }
 
+bool is_key_description(std::string_view text) {
+    return text.size() <= kMaxKeyDescriptionBytes && base::is_valid_utf8(text);
+}
+
 bool is_key_name(std::string_view name) {
     const auto begins_character = [](unsigned char c) { return (c & 0xC0U) != 0x80U; };
     return base::is_valid_utf8(name) &&

@@ -10,6 +10,9 @@
 
 namespace hamster::iam {
 
+inline constexpr std::size_t kMaxKeyDescriptionBytes = 1024;
+bool is_key_description(std::string_view text);
+
 bool is_key_name(std::string_view name);
 // The same, and the cluster has the level for it.
 Outcome<> check_key_name(const meta::View& view, std::string_view name);

@@ -1,7 +1,10 @@
 hamster_room(mcadmin
     SOURCES
         call.cc config_line.cc door.cc key_queue.cc route.cc
+        people/accounts.cc people/groups.cc people/holdings.cc people/key_plans.cc
+        people/policies.cc people/requests.cc people/routes.cc people/scene.cc people/users.cc
         routes/quotas.cc routes/server.cc routes/webhooks.cc
     COLD .
     DEPS hamster_admin)
 hamster_fuzz(mc_admin SOURCE bodies_fuzz.cc DEPS hamster_mcadmin)
+hamster_fuzz(mc_identities SOURCE people/requests_fuzz.cc DEPS hamster_mcadmin)

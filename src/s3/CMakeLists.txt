@@ -12,7 +12,7 @@ hamster_room(s3
         front/query.cc
         front/query_headers.cc front/request.cc front/request_metrics.cc front/route.cc front/server.cc
         front/places.cc front/session.cc front/session_endless.cc front/session_visit.cc
-        minio/advice.cc minio/extensions.cc minio/first_slash.cc minio/routes.cc
+        minio/advice.cc minio/extensions.cc minio/first_slash.cc minio/routes.cc minio/usable_buckets.cc
         ops/access.cc ops/acl.cc ops/answer.cc ops/arguments.cc ops/checksums.cc ops/conditions.cc
         ops/copy_source.cc ops/encryption.cc ops/expiry_headers.cc ops/lock_headers.cc ops/object_headers.cc
         ops/owner.cc ops/put_acl.cc ops/quotas.cc ops/range.cc ops/stored.cc ops/tags.cc ops/version_ids.cc

@@ -111,7 +111,7 @@ const Entity* built_in_named(const std::string& name) {
 
 // The name of a policy that came in a later release may be in use. A stored policy keeps it.
 bool yields_its_name(const Entity& built_in) {
-    return s3::is_arn_of_admin_policy(s3::arn_of(built_in));
+    return s3::level_of_built_in(s3::arn_of(built_in)) != 0;
 }
 
 Outcome<PolicyList> policies_in(const meta::View& view) {

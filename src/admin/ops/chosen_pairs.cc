@@ -44,6 +44,10 @@ Result<void> check_chosen_id(std::string_view id) {
 }  // namespace
 
 Result<void> check_chosen_pair(const UsersCall& node, const KeyPair& pair) {
+    return check_chosen_pair(*node.root, node.facts.allows_weak_keys, pair);
+}
+
+Result<void> check_chosen_pair(const RootPairs& root, bool allows_weak, const KeyPair& pair) {
     TRY(check_chosen_id(pair.access_key_id));
     const std::string& secret = pair.secret_access_key;
     const auto is_control = [](unsigned char c) { return c < 0x20 || c == 0x7f; };
@@ -55,15 +59,15 @@ Result<void> check_chosen_pair(const UsersCall& node, const KeyPair& pair) {
                                 kMinChosenSecretBytes, kMaxChosenSecretBytes));
     }
     // Its other rules are met by now.
-    if (!node.facts.allows_weak_keys && !check_root_credential(pair.access_key_id, secret)) {
+    if (!allows_weak && !check_root_credential(pair.access_key_id, secret)) {
         return fail(Code::kInvalid,
                     "this key pair is well known or easily guessed: choose another secret, for "
                     "example with `openssl rand -hex 20`. For tests only, a node with "
                     "-allow-weak-keys takes it, and so does the image hamster-dev");
     }
-    const auto of_root = node.root->all();
-    const bool is_roots = std::ranges::any_of(*of_root, [&pair](const RootCredential& root) {
-        return root.access_key_id == pair.access_key_id;
+    const auto of_root = root.all();
+    const bool is_roots = std::ranges::any_of(*of_root, [&pair](const RootCredential& one) {
+        return one.access_key_id == pair.access_key_id;
     });
     if (is_roots) return std::unexpected(key_id_taken().as_error());
     return {};

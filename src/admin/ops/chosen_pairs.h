@@ -50,6 +50,7 @@ struct ChosenKey {
 
 // Whether a key may have this id and this secret. Any thread.
 Result<void> check_chosen_pair(const UsersCall& node, const iam::KeyPair& pair);
+Result<void> check_chosen_pair(const RootPairs& root, bool allows_weak, const iam::KeyPair& pair);
 // Before a key gets a chosen id. It fails if a key has it.
 runtime::Task<Result<void>> clear_key_id(UsersCall* node, std::string id);
 

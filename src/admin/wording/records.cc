@@ -201,8 +201,10 @@ Sentence deed_of_entity(const AuditRecord& record, const Sentence& what) {
         return say(name ? "renamed {} to {}" : "removed the name of {}", {what, in_quotes(name)});
     }
     const Text status = operation == "UpdateAccessKey" ? asked_in(record, {"Status"}) : Text();
-    if (operation == "DisableUser" || status == "Inactive") return say("disabled {}", {what});
-    if (operation == "EnableUser" || status == "Active") return say("enabled {}", {what});
+    if (operation == "DisableUser" || operation == "DisableGroup" || status == "Inactive")
+        return say("disabled {}", {what});
+    if (operation == "EnableUser" || operation == "EnableGroup" || status == "Active")
+        return say("enabled {}", {what});
     if (operation == "PutPolicy" || operation == "PutProvider") return say("set {}", {what});
     const bool is_new = operation.starts_with("Create") && operation != "CreatePolicyVersion";
     return say(is_new ? "created {}" : "changed {}", {what});
@@ -219,6 +221,10 @@ Sentence deed_of_holder(const AuditRecord& record) {
         return say(takes ? "removed the permissions boundary of {}"
                          : "set the permissions boundary of {} to {}",
                    {what, in_quotes(policy)});
+    }
+    if (const Text lost = asked_in(record, {"instead_of"})) {
+        return say("gave the policy {} to {}, in place of {}",
+                   {in_quotes(policy), what, in_quotes(lost)});
     }
     if (!policy.empty() && (gives || takes)) {
         return say(takes ? "took the policy {} from {}" : "gave the policy {} to {}",

@@ -69,6 +69,19 @@ Answered put_entity(Txn& txn, const proto::Entity& entity) {
     return next_access_revision(txn);
 }
 
+// A refusal of the key takes the user back, too.
+Answered put_user_with_key(Txn& txn, const proto::Entity& user, const proto::PutCredential& put) {
+    const auto id = UserId::from_bytes(user.id());
+    if (!id || user.kind() != proto::Entity::USER || put.credential().user_id() != user.id()) {
+        return refuse(Answer::INVALID_REQUEST, "a first key needs its user");
+    }
+    TRY_ASSIGN(const bool is_old, txn.exists(user_row(*id)));
+    if (is_old) return refuse(Answer::USER_EXISTS);
+    TRY_ASSIGN(Answer answer, put_entity(txn, user));
+    if (answer.status() != Answer::OK) return answer;
+    return apply_put_credential(txn, put);
+}
+
 Answered erase_entity(Txn& txn, const std::string& id) {
     TRY_ASSIGN(const auto row, row_of_entity(txn, id));
     if (!row) {
@@ -136,6 +149,7 @@ Answered next_access_revision(Txn& txn) {
 Answered apply_change_access(Txn& txn, const proto::ChangeAccess& command) {
     TRY_ASSIGN(const auto revision, txn.get(system_row("access")));
     if (command.revision() != revision.value_or("")) return refuse(Answer::ACCESS_CHANGED);
+    if (command.has_first_key()) return put_user_with_key(txn, command.put(), command.first_key());
     switch (command.change_case()) {
         case proto::ChangeAccess::kPut:
             return put_entity(txn, command.put());

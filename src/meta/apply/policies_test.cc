@@ -61,6 +61,20 @@ TEST_F(Policies, AChangeIsRefusedWhenAnotherCameBetween) {
     EXPECT_EQ((*replica_.view().entity(proto::Entity::USER, "ADA"))->attached_size(), 1);
 }
 
+TEST_F(Policies, AUserComesWithItsFirstKeyOrNotAtAll) {
+    ASSERT_EQ(replica_.status(raise_level(kLikeMinioFrom)), Answer::OK);
+    const auto add = [this](const std::string& name, const std::string& key) {
+        Command command = put_entity(proto::Entity::USER, id16(name[0], 1), name);
+        *command.mutable_change_access()->mutable_first_key() =
+            put_credential(id16(name[0], 1), key, "sealed").put_credential();
+        return replica_.status(planned_now(command));
+    };
+    EXPECT_EQ(add("bob", "KEY"), Answer::OK);
+    EXPECT_EQ(add("bob", "SECOND"), Answer::USER_EXISTS);
+    EXPECT_EQ(add("eve", "KEY"), Answer::INVALID_REQUEST);
+    EXPECT_FALSE(replica_.view().user_by_name("eve")->has_value());
+}
+
 TEST_F(Policies, EntitiesKeepTheirIdUnderAnotherName) {
     const auto kind = proto::Entity::GROUP;
     const std::string id = id16('G', 1);

@@ -121,8 +121,12 @@ Result<void> record_entity_gone(Txn& txn, const std::string& id) {
 
 Result<void> record_access(Txn& txn, const proto::ChangeAccess& command) {
     switch (command.change_case()) {
-        case proto::ChangeAccess::kPut:
-            return record_entity(txn, command.put());
+        case proto::ChangeAccess::kPut: {
+            TRY(record_entity(txn, command.put()));
+            if (!command.has_first_key()) return {};
+            return record_of(txn, FeedRecord::KEY, command.first_key().credential().access_key_id(),
+                             command.put().name());
+        }
         case proto::ChangeAccess::kErase:
             return record_entity_gone(txn, command.erase());
         case proto::ChangeAccess::kPutKey: {

@@ -8,6 +8,7 @@
 
 #include "base/assert.h"
 #include "crypto/digest.h"
+#include "meta/schema/level.h"
 #include "s3/auth/principals.h"
 
 namespace hamster::s3 {
@@ -74,6 +75,10 @@ const std::vector<proto::Entity>& built_in_policies() {
         allowing("IAMReadOnlyAccess", R"("iam:Get*", "iam:List*")"),
         allowing("operator", kOfOperator),
         allowing("auditor", kOfAuditor),
+        allowing(
+            "MinIOReadOnly",
+            R"("s3:GetBucketLocation", "s3:GetObject", "s3:GetObjectVersion", "s3:ListAllMyBuckets")"),
+        allowing("MinIOWriteOnly", R"("s3:PutObject")"),
     };
     return all;
 }
@@ -90,6 +95,18 @@ bool is_arn_of_admin_policy(std::string_view arn) {
     if (!is_arn_of_built_in(arn)) return false;
     arn.remove_prefix(kArnOfBuiltIn.size());
     return arn == "operator" || arn == "auditor";
+}
+
+std::uint32_t level_of_built_in(std::string_view arn) {
+    if (is_arn_of_admin_policy(arn)) return meta::kHasConsoleFrom;
+    return is_arn_of_built_in(arn) && arn.contains("/MinIO") ? meta::kLikeMinioFrom : 0;
+}
+
+const proto::Entity* built_in_for_minio(std::string_view name) {
+    if (name == "readonly") name = "MinIOReadOnly";
+    if (name == "writeonly") name = "MinIOWriteOnly";
+    const auto found = std::ranges::find(built_in_policies(), name, &proto::Entity::name);
+    return found == built_in_policies().end() ? nullptr : &*found;
 }
 
 Result<std::optional<proto::Entity>> policy_by_arn(const meta::View& view, std::string_view arn) {

@@ -19,30 +19,8 @@ constexpr std::string_view kMetricsInstead =
 
 // The first row that fits counts.
 constexpr MinioAdvice kMinioAdvice[] = {
-    {"add-user", "Use `hamster user create NAME -access-key ID -secret-key-file FILE`."},
-    {"remove-user", "Use `hamster user delete NAME`."},
-    {"set-user-status", "Use `hamster user disable NAME` or `hamster user enable NAME`."},
-    {"add-service-account",
-     "Use `hamster key create USER -access-key ID -secret-key-file FILE`, with -policy FILE and "
-     "-expires DATE if you want limits."},
-    {"update-service-account", "Use `hamster key delete ID`, and then `hamster key create USER`."},
-    {"delete-service-account revoke-tokens", "Use `hamster key delete ID`."},
-    {"list-users user-info list-service-accounts info-service-account list-access-keys "
-     "info-access-key temporary-account-info",
-     "Use `hamster user list`."},
-    {"add-canned-policy", "Use `hamster policy create NAME FILE`."},
-    {"remove-canned-policy", "Use `hamster policy delete NAME`."},
-    {"info-canned-policy", "Use `hamster policy show NAME`."},
-    {"list-canned-policies idp/builtin/policy-entities", "Use `hamster policy list`."},
-    {"idp/builtin/policy/detach",
-     "Use `hamster policy detach USER POLICY` or `hamster group detach GROUP POLICY`."},
-    {"idp/builtin/policy/attach set-user-or-group-policy",
-     "Use `hamster policy attach USER POLICY` or `hamster group attach GROUP POLICY`."},
-    {"update-group-members",
-     "Use `hamster group create NAME`, `hamster group add NAME USER`, `hamster group remove NAME "
-     "USER` or `hamster group delete NAME`."},
-    {"set-group-status", "A group cannot be disabled. Use `hamster group detach NAME POLICY`."},
-    {"group", "Use `hamster group list`."},
+    {"revoke-tokens", "Use `hamster user disable NAME`, and then `hamster user enable NAME`."},
+    {"temporary-account-info", "Use `hamster audit -subject ID`."},
     {"idp/ldap idp-config/ldap",
      "It has no LDAP. For an OpenID provider in front of it, use `hamster oidc add URL`."},
     {"idp/openid idp-config", "Use `hamster oidc add URL` or `hamster oidc list`."},

@@ -68,6 +68,7 @@ bool is_good_key(const proto::Described& item) {
            !id.starts_with(meta::kTemporaryKey) && !key.has_session() && !item.secret().empty() &&
            key.sealed_secret().empty() && key.secret() == 0 && is_date(key.expires_ms()) &&
            is_date(key.stopped_ms()) && !key.has_use() && iam::is_key_name(key.name()) &&
+           iam::is_key_description(key.description()) &&
            (key.policy().empty() || parses(key.policy()));
 }
 

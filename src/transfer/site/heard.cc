@@ -68,6 +68,9 @@ std::string take(const proto::HeardItem& heard, const crypto::Key256& key, Descr
 }  // namespace heard_parts
 
 void fit_to_level(Description* description, std::uint32_t level) {
+    if (level < meta::kLikeMinioFrom) {
+        for (auto& [id, pair] : description->keys) pair.mutable_key()->clear_description();
+    }
     if (level >= meta::kTracksKeysFrom) return;
     for (auto& [id, user] : description->entities) user.mutable_entity()->clear_stopped_ms();
     for (auto& [id, pair] : description->keys) {

@@ -2513,6 +2513,8 @@ export const t = {
       AdministratorAccess: "The same as consoleAdmin, under the name of AWS.",
       AmazonS3FullAccess: "The same as readwrite, under the name of AWS.",
       AmazonS3ReadOnlyAccess: "The same as readonly, under the name of AWS.",
+      MinIOReadOnly: "May download files whose names it knows, but not list them.",
+      MinIOWriteOnly: "May upload files into all buckets, but not cancel an upload.",
       IAMFullAccess: "May change users, groups, policies and roles, and so can reach all files.",
       IAMReadOnlyAccess: "May see users, groups, policies and roles.",
     } as Partial<Record<string, string>>,

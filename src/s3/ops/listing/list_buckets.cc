@@ -5,6 +5,7 @@
 #include "base/encoding.h"
 #include "s3/auth/authorize.h"
 #include "s3/front/bucket_name.h"
+#include "s3/minio/usable_buckets.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/listing/listing.h"
 #include "s3/wire/xml.h"
@@ -21,9 +22,10 @@ std::string region_to_show(const Settings& settings, const VerifiedRequest& requ
     return settings.takes_any_region && is_its_own ? listing.region : settings.region;
 }
 
-// One more than the page, to know whether there is another.
+// One more than the page, to know whether there is another. `only`: empty for no filter.
 Result<std::vector<proto::Bucket>> one_page(const meta::View& view, const Identity& identity,
-                                            bool sees_all, const BucketListing& listing) {
+                                            bool sees_all, const std::set<std::string>& only,
+                                            const BucketListing& listing) {
     std::optional<base::UserId> owner;
     if (!sees_all) owner = identity.user;
     std::vector<proto::Bucket> page;
@@ -31,6 +33,7 @@ Result<std::vector<proto::Bucket>> one_page(const meta::View& view, const Identi
         TRY_ASSIGN(auto some, view.buckets(owner, listing.prefix, after, listing.limit + 1));
         if (!some.empty()) after = some.back().name();
         for (proto::Bucket& bucket : some) {
+            if (!only.empty() && !only.contains(bucket.name())) continue;
             TRY_ASSIGN(const bool is_hidden,
                        is_hidden_from(rights_of(identity), view, bucket.bucket_id()));
             if (!is_hidden) page.push_back(std::move(bucket));
@@ -96,8 +99,10 @@ runtime::Task<S3Result<Reply>> list_buckets(Context* context, const VerifiedRequ
     CO_TRY_ASSIGN(const BucketListing listing, parse_bucket_listing(request->head()));
     auto view = co_await context->metadata->view();
     if (!view) co_return std::unexpected(from_error(view.error()));
-    CO_TRY_ASSIGN(const bool sees_all, authorize_service(context, *view, *request));
-    auto page = one_page(*view, request->identity(), sees_all, listing);
+    CO_TRY_ASSIGN(const auto usable, usable_buckets(context, *view, *request, kMaxBucketsListed));
+    CO_TRY_ASSIGN(const bool sees_all, usable.empty() ? authorize_service(context, *view, *request)
+                                                      : S3Result<bool>(true));
+    auto page = one_page(*view, request->identity(), sees_all, usable, listing);
     if (!page) co_return std::unexpected(from_error(page.error()));
     std::vector<proto::Bucket>& buckets = *page;
     const std::string region = region_to_show(*context->settings, *request, listing);

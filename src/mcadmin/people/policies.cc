@@ -1,0 +1,144 @@
+#include "mcadmin/people/policies.h"
+
+#include <fmt/format.h>
+
+#include "base/encoding.h"
+#include "base/text.h"
+#include "mcadmin/people/holdings.h"
+#include "s3/auth/built_in_policies.h"
+#include "s3/auth/principals.h"
+#include "transfer/import/foreign_policy.h"
+
+namespace hamster::mcadmin::people {
+
+namespace {
+
+Outcome<> check_not_built_in(const Entity& policy) {
+    const Entity* const built_in = s3::built_in_for_minio(policy.name());
+    const bool is_free = built_in == nullptr || s3::level_of_built_in(s3::arn_of(*built_in)) != 0;
+    const bool is_of_minio = built_in != nullptr && built_in->name() != policy.name();
+    if (is_free && !is_of_minio && policy.name() != kOwnBuckets) return {};
+    return iam::refuse(
+        kInvalidArgument,
+        policy.name() + " is built in, and cannot be changed. Give your policy another name.");
+}
+
+Need need_to_read(const Entity& policy) {
+    return {{"admin:ListPolicies"}, {{"iam:GetPolicyVersion", policy}}, {"admin:GetPolicy"}};
+}
+
+}  // namespace
+
+std::string name_of_arn(std::string_view arn) {
+    std::string name(arn.substr(arn.rfind('/') + 1));
+    if (!s3::is_arn_of_built_in(arn)) return name;
+    for (const char* const of_minio : {"readonly", "writeonly"}) {
+        if (name == s3::built_in_for_minio(of_minio)->name()) return of_minio;
+        if (name == of_minio) return std::string(arn);
+    }
+    return name;
+}
+
+Outcome<Entity> find_policy(const Scene& scene, const std::string& name) {
+    if (name.starts_with("arn:")) {
+        TRY_ASSIGN(const auto found, s3::policy_by_arn(*scene.view, name));
+        return found.value_or(blank(Entity::POLICY, name));
+    }
+    TRY_ASSIGN(Entity stored, scene.find(Entity::POLICY, name));
+    const Entity* const built_in = s3::built_in_for_minio(name);
+    if (built_in == nullptr) return stored;
+    if (!exists(stored)) return *built_in;
+    if (check_not_built_in(stored)) return stored;
+    return iam::refuse(kInvalidArgument, fmt::format("Two policies have this name: say {} or {}.",
+                                                     s3::arn_of(stored), s3::arn_of(*built_in)));
+}
+
+json::object document_json(std::string_view stored) {
+    const std::string text = transfer::as_written_for_minio(base::plain_text(stored).value_or(""));
+    json::object document = object_in(text).value_or(json::object());
+    if (json::value& all = document["Statement"]; !all.is_array()) all = json::array(1, all);
+    // They know no resource "*".
+    for (json::value& one : document["Statement"].get_array()) {
+        json::value* const resource =
+            one.is_object() ? one.get_object().if_contains("Resource") : nullptr;
+        const json::value* const action =
+            resource != nullptr ? one.get_object().if_contains("Action") : nullptr;
+        const auto is_of_s3 = [](const json::value& name) {
+            return name.is_string() && name.get_string().starts_with("s3:");
+        };
+        if (action != nullptr && *resource == "*" && action->is_array() &&
+            std::ranges::all_of(action->get_array(), is_of_s3))
+            *resource = json::array(1, json::value("arn:aws:s3:::*"));
+    }
+    return document;
+}
+
+Outcome<> put_policy(Scene& scene, const std::string& name, std::string_view document) {
+    scene.deed = {"PutPolicy", name};
+    TRY_ASSIGN(Entity policy, scene.find(Entity::POLICY, name));
+    Need need{{"admin:PutPolicy"}, {{"iam:CreatePolicy", policy}}, {"admin:CreatePolicy"}};
+    if (exists(policy))
+        need.iam = {{"iam:CreatePolicyVersion", policy}, {"iam:DeletePolicyVersion", policy}};
+    TRY(scene.require(need));
+    TRY(check_not_built_in(policy));
+    TRY_ASSIGN(const std::string stored, stored_form_of(document));
+    scene.deed.details = {{"name", name}, {"document", stored}};
+    if (s3::document_of(policy) == stored) return {};
+    if (!exists(policy)) {
+        TRY(scene.make(&policy));
+    }
+    policy.clear_versions();
+    TRY(iam::add_version(&policy, stored, scene.now_ms));
+    scene.put(policy);
+    return {};
+}
+
+Outcome<> remove_policy(Scene& scene, const std::string& name) {
+    scene.deed = {"DeletePolicy", name};
+    TRY_ASSIGN(const Entity policy, find_policy(scene, name));
+    Need need{{"admin:DeletePolicy"}, {{"iam:DeletePolicy", policy}}};
+    if (policy.versions_size() > 1) need.iam.push_back({"iam:DeletePolicyVersion", policy});
+    TRY(scene.require(need));
+    if (s3::is_built_in(policy) || name == kOwnBuckets)
+        return iam::refuse(kInvalidArgument, name + " is built in, and cannot be removed.");
+    if (!exists(policy)) return {};
+    Outcome<> unused = iam::check_unused(*scene.view, policy);
+    if (!unused && !unused.error().cause) unused.error().code = {"XMinioIAMPolicyInUse", 400};
+    TRY(unused);
+    scene.change().set_erase(policy.id());
+    return {};
+}
+
+Outcome<> show_policy(Scene& scene, const std::string& name, std::string_view version) {
+    if (!version.empty() && version != "2") return iam::refuse(kInvalidArgument, "v must be 2.");
+    TRY_ASSIGN(const Entity policy, find_policy(scene, name));
+    TRY(scene.require(need_to_read(policy)));
+    TRY(check_exists(policy));
+    scene.answer = document_json(s3::document_of(policy));
+    if (version.empty()) return {};
+    json::object info{{"PolicyName", name}, {"Policy", scene.answer}};
+    for (const auto& one : policy.versions()) {
+        if (one.created_ms() == 0 || one.number() != policy.default_version()) continue;
+        info["CreateDate"] = base::iso8601(policy.created_ms());
+        info["UpdateDate"] = base::iso8601(one.created_ms());
+    }
+    scene.answer = std::move(info);
+    return {};
+}
+
+Outcome<> list_policies(Scene& scene) {
+    TRY(scene.require({{"admin:ListPolicies"},
+                       {{"iam:ListPolicies", blank(Entity::POLICY)}},
+                       {"admin:ListUserPolicies"}}));
+    TRY_ASSIGN(auto all, scene.view->entities(Entity::POLICY));
+    all.insert(all.begin(), s3::built_in_policies().begin(), s3::built_in_policies().end());
+    json::object& documents = scene.answer.emplace_object();
+    for (const Entity& policy : all) {
+        TRY(scene.require(need_to_read(policy)));
+        const std::string name = name_of_arn(s3::arn_of(policy));
+        if (!name.starts_with("arn:")) documents[name] = document_json(s3::document_of(policy));
+    }
+    return {};
+}
+
+}  // namespace hamster::mcadmin::people

@@ -1,0 +1,50 @@
+// Reads the bodies of MinIO's requests about identities. A member that is unknown, or of another
+// type, is refused. One that is null or empty counts as not sent, as Go's clients mean it. Pure.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "iam/fault.h"
+
+namespace hamster::mcadmin::people {
+
+using Names = std::vector<std::string>;
+
+iam::Outcome<bool> is_off(std::string_view status);
+
+struct KeyWish {
+    std::string user{};
+    std::string id{};
+    std::string secret{};
+    std::string name{};
+    std::string description{};
+    std::optional<bool> is_off{};
+    std::optional<std::string> policy{};        // as it is stored; empty: none
+    std::optional<std::uint64_t> expires_ms{};  // 0: never
+};
+iam::Outcome<KeyWish> user_wish_in(const boost::json::object& body);
+iam::Outcome<KeyWish> new_key_in(const boost::json::object& body);
+iam::Outcome<KeyWish> key_update_in(const boost::json::object& body);
+
+struct MembersWish {
+    std::string group{};
+    Names members{};  // sorted, each once
+    bool removes = false;
+};
+iam::Outcome<MembersWish> members_wish_in(const boost::json::object& body);
+
+struct PoliciesWish {
+    std::string holder{};
+    bool is_group = false;
+    Names policies{};
+};
+iam::Outcome<PoliciesWish> policies_wish_in(const boost::json::object& body);
+
+// The document to store, which means here what this one means in MinIO.
+iam::Outcome<std::string> stored_form_of(std::string_view document);
+
+}  // namespace hamster::mcadmin::people
