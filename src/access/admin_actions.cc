@@ -17,6 +17,7 @@ constexpr auto kAdminActions = std::to_array<std::string_view>({
     "admin:AddDisk",
     "admin:AddToGroup",
     "admin:AllowAtSite",
+    "admin:Apply",
     "admin:AttachPolicy",
     "admin:CanStopNode",
     "admin:ClearQuota",

@@ -24,6 +24,8 @@ hamster_room(admin
         ops/feed/target_status.cc ops/feed/webhooks.cc
         wording/records.cc wording/restores.cc wording/sentence.cc
         ops/site/site_versions.cc
+        ops/declare/apply.cc ops/declare/difference.cc ops/declare/next_command.cc ops/declare/next_of_bucket.cc
+        ops/declare/next_of_cluster.cc ops/declare/next_of_identities.cc ops/declare/plan.cc ops/declare/safeguards.cc
         ops/site/site_rules.cc ops/site/site_status.cc ops/site/site_verdict.cc ops/site/sites.cc
         ops/transfer/link_status.cc ops/transfer/remotes.cc ops/transfer/replication.cc
         ops/transfer/replica_consent.cc ops/transfer/import_report.cc ops/transfer/comparison_run.cc
@@ -31,7 +33,7 @@ hamster_room(admin
         ops/metrics.cc metrics/activity.cc metrics/disk_trend.cc metrics/history.cc metrics/recorder.cc
         metrics/status_gauges.cc metrics/totals.cc metrics/vitals.cc
     COLD . BUT credentials|root_pairs
-    UNITS ops/feed/|ops/transfer/ ops/ operation.cc
+    UNITS ops/declare/ ops/feed/|ops/transfer/ ops/ operation.cc
     DEPS hamster_transfer hamster_feed hamster_iam hamster_cluster hamster_reconcile ext_boost_json)
 hamster_test(admin SOURCES
     ops/disks/disks_test.cc

@@ -11,6 +11,7 @@
 #include "admin/ops/backup.h"
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/copies.h"
+#include "admin/ops/declare/apply.h"
 #include "admin/ops/declare/export.h"
 #include "admin/ops/disks/disks.h"
 #include "admin/ops/encryption.h"
@@ -254,6 +255,8 @@ const Operation kOperations[] = {
         "Make a user with a key pair"),
     row("CreateUserWithPair", "POST /v1/users/create-with-pair", "admin:CreateUser", kCluster,
         kChanges, create_user_with_pair, "Make a user with a key pair that exists already"),
+    row("Apply", "POST /v1/declaration/apply", "admin:Apply", kCluster,
+        kChanges | kAfterStart | kLongAnswer, apply_file, "Make the store match a declaration"),
     row("ImportUsers", "POST /v1/imports/iam", "admin:ImportUsers", kCluster,
         kChanges | kAfterStart | kLongAnswer, import_iam,
         "Take over the users, keys, groups and policies of a MinIO"),

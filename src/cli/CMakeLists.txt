@@ -2,7 +2,7 @@ include(${HAMSTER_ROOT}/cmake/versions.cmake)
 hamster_room(cli
     SOURCES
         args.cc bench_options.cc chosen_secret.cc control_client.cc document_file.cc file_watch.cc
-        completion.cc help.cc key_wrappers.cc subjects.cc
+        completion.cc help.cc key_wrappers.cc subjects.cc declared_file.cc verbs/apply.cc
         offline.cc ownership.cc provider_fetch.cc question.cc run.cc serve_options.cc
         test_settings.cc disks/owners.cc disks/paths.cc disks/spare_socket.cc
         terminal.cc verbs.cc

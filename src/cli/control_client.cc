@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "admin/control.h"
+#include "admin/ops/declare/apply.h"
 #include "admin/ops/transfer/import_iam.h"
 #include "cli/disks/spare_socket.h"
 #include "cli/ownership.h"
@@ -35,6 +36,7 @@ constexpr std::size_t kMaxAnswerBytes = 64U << 20U;
 // An import of users commits each one, and only its answer says who was narrowed or left out.
 runtime::Micros patience_for(const admin::Operation& operation) {
     if (&operation == &admin::operation_of(admin::import_iam)) return std::chrono::hours(12);
+    if (&operation == &admin::operation_of(admin::apply_file)) return std::chrono::hours(12);
     return kCallDeadline;
 }
 

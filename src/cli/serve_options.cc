@@ -13,6 +13,7 @@
 #include "bench/options.h"
 #include "cli/config/root_keys.h"
 #include "cli/control_client.h"
+#include "cli/declared_file.h"
 #include "cli/disks/paths.h"
 #include "cli/key_wrappers.h"
 #include "cli/provider_fetch.h"
@@ -304,6 +305,11 @@ Result<node::Options> whole_options(const Args& args, const Terminal& terminal,
     options.feed.proxies = http::Proxies::from(terminal.env);
     options.transfer.proxies = options.feed.proxies;
     TRY_ASSIGN(options.fetch, provider_fetch(args, terminal));
+    if (const std::string path = args.value("apply").value_or(""); !path.empty()) {
+        auto file = read_declared_file(path, terminal);
+        if (!file) return fail(std::move(file).error(), "-apply");
+        options.declared.push_back(for_start(*file));
+    }
     return options;
 }
 

@@ -172,6 +172,7 @@ constexpr Example kSetupExamples[] = {
     {"config check"},
     {"export"},
     {"schema"},
+    {"apply store.yaml -dry-run"},
     {"settings show"},
     {"settings set block-public-access on"},
     {"health"},

@@ -268,8 +268,11 @@ Door::Answered Door::call_admin(Call* call) {
     const std::string path = call->head->raw_path.substr(kApi.size() - 1);
     const admin::Operation* const operation = admin::operation_at(path);
     const bool has_own_limit = operation != nullptr && !operation->has(admin::kSocketOnly);
-    auto body = co_await call->visit->read_body(has_own_limit ? operation->max_body_bytes
-                                                              : admin::kMaxBodyBytes);
+    constexpr std::size_t kMostUnverified = 1U
+                                            << 20U;  // it is read before its signature is checked
+    auto body = co_await call->visit->read_body(
+        has_own_limit ? std::min(operation->max_body_bytes, kMostUnverified)
+                      : admin::kMaxBodyBytes);
     CO_TRY(body);
     const std::string_view name = operation != nullptr ? operation->name : "Unknown";
     Outcome<s3::VerifiedQuery> query = iam::refuse(iam::kAccessDenied, "");

@@ -1,5 +1,6 @@
 hamster_room(meta
     SOURCES
+        apply/rehearsal.cc
         apply/apply.cc apply/apply_access.cc apply/apply_bucket.cc apply/apply_bucket_setting.cc
         apply/apply_cluster.cc apply/apply_cluster_nodes.cc apply/apply_complete.cc apply/apply_expire.cc
         apply/apply_count_usage.cc apply/apply_quota.cc apply/apply_restore.cc apply/usage_counts.cc
@@ -35,7 +36,7 @@ hamster_room(meta
         apply/disk_rows.cc schema/disks.cc
         view/version_walk.cc view/view.cc view/view_access.cc view/view_cluster.cc view/view_layout.cc
         view/past_walk.cc view/restores.cc view/temporary_keys.cc view/usage.cc view/view_list.cc view/view_secrets.cc
-    COLD "recovery/|apply/apply_(access|bucket|cluster|identity|level|loss|quota|recovery|rotation)|transfer/(imports|remotes)"
+    COLD "recovery/|apply/rehearsal|apply/apply_(access|bucket|cluster|identity|level|loss|quota|recovery|rotation)|transfer/(imports|remotes)"
     BUT recovery/checkpoint_file
     UNITS apply/|feed/|transfer/
     DEPS hamster_raft hamster_shards hamster_placement hamster_crypto)
@@ -45,7 +46,7 @@ hamster_test(meta
         apply/apply_cluster_test.cc apply/apply_cost_test.cc apply/apply_layout_test.cc
         apply/apply_loss_test.cc apply/apply_reencode_test.cc apply/apply_test.cc apply/expire_test.cc
         apply/layout_model_test.cc apply/master_keys_test.cc apply/model_test.cc apply/policies_test.cc
-        apply/disk_rows_test.cc apply/quota_test.cc apply/restore_test.cc apply/usage_test.cc
+        apply/disk_rows_test.cc apply/quota_test.cc apply/rehearsal_test.cc apply/restore_test.cc apply/usage_test.cc
         apply/rotation_test.cc apply/total_test.cc apply/upload_test.cc apply/versions_test.cc
         feed/feed_test.cc feed/targets_test.cc
         recovery/backup_state_test.cc recovery/checkpoint_test.cc recovery/damage_test.cc

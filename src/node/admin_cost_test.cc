@@ -123,6 +123,7 @@ std::vector<Verb> basic_verbs() {
         {"/v1/users/create-with-pair",
          R"({"name":"app","access_key_id":"app","secret_access_key":"chosen for app"})"},
         {"/v1/imports/iam", kImportUsersBody},
+        {"/v1/declaration/apply", R"({"text":"buckets: {declared: {versioning: true}}"})"},
         {"/v1/keys", "{}"},
         {"/v1/keys/rename", R"({"access_key_id":"KEY6","key_name":"a"})"},
         {"/v1/keys/revoke", R"({"access_key_id":"KEY6"})"},

@@ -23,6 +23,7 @@ struct Declared {
     // at an earlier start, only missing buckets are made: a restart undoes nobody's change, and is
     // never refused. Empty: it is applied in full at each start.
     std::string fingerprint;
+    bool lists_others = false;  // the log names what the store has besides
 };
 
 }  // namespace hamster::node

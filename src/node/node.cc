@@ -26,6 +26,7 @@
 #include "node/addresses.h"
 #include "node/aside.h"
 #include "node/console_site.h"
+#include "node/declarations.h"
 #include "node/disks/control_sockets.h"
 #include "node/disks/node_disks.h"
 #include "node/disks/stale.h"
@@ -148,6 +149,7 @@ class NodeImpl final : public Node {
     }};
     admin::Backend backend_;
     StopCheck stop_check_{&backend_};
+    Declarations declarations_{&backend_, &options_};
     cluster::CopyGuard copy_guard_{control_};
     Bays bays_{control_, &runner_, &options_, &metrics_};
     std::unique_ptr<cluster::Secrets> secrets_;
@@ -205,6 +207,8 @@ Task<Result<void>> NodeImpl::start() {
     co_await refresh_spares(&control_->disk);
     first_buckets_ = std::make_unique<FirstBuckets>(control_, group_.get(), &options_, identity_);
     co_await first_buckets_->start(&cluster_chores_);
+    auto declared = co_await declarations_.start(&cluster_chores_);
+    CO_TRY(declared);
     auto fronts = co_await open_fronts();
     CO_TRY(fronts);
     auto console = co_await open_console();
@@ -331,7 +335,10 @@ Task<Result<void>> NodeImpl::open_metadata() {
     }
     checks_ = std::make_unique<admin::HealthChecks>(
         control_, group_.get(), [this] { return cluster_->mistaken(); },
-        [this] { return key_alarms_->look(); });
+        [this] {
+            const std::string keys = key_alarms_->look();
+            return keys.empty() ? declarations_.lack() : "it cannot encrypt new objects: " + keys;
+        });
     backup_ = std::make_unique<admin::MetadataBackup>(control_, group_.get(),
                                                       std::string(kCheckpointsDir));
     co_return Result<void>{};

@@ -166,6 +166,9 @@ def test_many_users_and_the_settings(hamster, root, console):
     expect(search).to_have_value(key)
 
     console.link("Settings").click()
+    with page.expect_download() as download:
+        console.button("Download store.yaml").click()
+    assert LONG in download.value.path().read_text()
     page.get_by_role("switch", name="Block all public access").click()
     submit(console, "Block")
     console.button("Change").click()

@@ -38,7 +38,7 @@ def image(tmp_path_factory):
 
 @pytest.fixture
 def pods(tmp_path, image):
-    pods = Pods(tmp_path, image, {"keys": KEYS})
+    pods = Pods(tmp_path, image, {"keys": KEYS, "app-keys": {"app": "f3a9c1e07b5d42868d1c\n"}})
     yield pods
     pods.close()
 
@@ -315,3 +315,11 @@ def test_a_pod_with_several_volumes_stays_itself_when_the_first_is_replaced(pods
     wait_whole(pods)
     nodes[2].kill()
     read(nodes[1], stored)
+
+
+def test_a_pod_applies_the_declaration_of_the_chart(pods):
+    key = {"access-key": "app", "secret-key": {"file": "../declared/app"}}
+    file = {"users": {"app": {"keys": [key]}}}
+    (pod,) = pods.install(replicas=1, declaration=file, declarationSecret="app-keys")
+    start(pods, pod)
+    assert "added key app" in pod.log()

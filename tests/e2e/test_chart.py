@@ -24,6 +24,8 @@ EVERYTHING = {
     "masterKey": {"existingSecret": "master"},
     "tls": {"existingSecret": "certificate"},
     "buckets": ["photos", "logs"],
+    "declaration": {"buckets": {"records": {"versioning": True}}},
+    "declarationSecret": "app-keys",
     "trustedProxies": ["10.42.7.0/24", "fd00::/8"],
     "settings": {"region": "eu-1", "access-log": True, "capacity": 2_000_000_000_000},
     "spread": {"hosts": "preferred", "zones": "required"},
@@ -84,6 +86,7 @@ def test_helm_lint(tmp_path):
         ({"replicas": 2}, "two nodes serve only while both are up"),
         ({"volume": {"count": 61}}, "count"),
         ({"settings": {"disks": "/a"}}, "the chart decides this"),
+        ({"declaration": {"users": {}}, "declarationText": "a"}, "not both"),
         ({"replica": 5}, "replica"),
         ({"zones": ["a", "b"]}, "2 entries for 3 replicas"),
         ({"buckets": ["a,b"]}, "buckets"),
@@ -128,6 +131,16 @@ def test_growing_restarts_no_pod_and_a_new_setting_restarts_all(tmp_path):
 
     assert pod() == pod(replicas=5) != pod(replicas=5, buckets=["photos"])
     assert pod(zones=list("abc")) == pod(replicas=4, zones=list("abca"))
+
+
+@with_helm
+def test_a_declaration_reaches_the_pods_as_it_is(tmp_path):
+    file = {"buckets": {"007": {"quota": {"bytes": 20_000_000_000}}}}
+    text = '\ufeffusers:\r\n  no: {description: "\u00e4\\n"}\r\n'
+    objects = rendered(tmp_path, declaration=file), rendered(tmp_path, declarationText=text)
+    of_values, of_text = (one["ConfigMap", NAME]["data"]["store.yaml"] for one in objects)
+    assert yaml.safe_load(of_values) == file and "20000000000" in of_values and of_text == text
+    assert objects[0]["StatefulSet", NAME] != objects[1]["StatefulSet", NAME]
 
 
 @with_helm

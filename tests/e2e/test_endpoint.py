@@ -18,6 +18,7 @@ from cluster import CLI_LIMIT_S, Cluster, counts_of, wait_for
 POLICY = '{"Statement":[{"Effect":"Allow","Action":"s3:GetObject","Resource":"*"}]}'
 # Every verb that takes -endpoint, in an order in which it has something to do, and its exit code.
 SCRIPT = {
+    "apply store.yaml -dry-run": 0,
     "user create ada": 0,
     "user create ada -json": 1,
     "user disable ada": 0,
@@ -211,6 +212,7 @@ def transcript(home, flags_for):
         assert node.client().request("PUT", "/records/a\x1bb", headers=held, body=b"1")[0] == 200
         counts_of(node)
         (home / "policy.json").write_text(POLICY)
+        (home / "store.yaml").write_text("buckets: {declared: {versioning: true}}")
         seen = {}
         for line, code in SCRIPT.items():
             run = typed(f"{line} {flags_for(node)}", cwd=home)

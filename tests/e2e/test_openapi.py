@@ -110,6 +110,7 @@ def move_data(call, old):
     there.put_object(Bucket="moved", Key="a", Body=bytes(1 << 20))
     store = {"url": old.endpoint, "access_key_id": ACCESS_KEY, "secret_access_key": SECRET_KEY}
     export = Path(ROOT, "tests/fuzz/corpus/minio_iam/deflated").read_bytes()
+    call("Apply", {"text": "buckets: {declared: {versioning: true}}", "dry_run": True})
     users = call("ImportUsers", {"file": base64.b64encode(export).decode(), "dry_run": True})
     slowly = {"buckets": ["moved"], "limit_bytes_per_s": 1, "iam": users["items"]}
     call("BeginImport", store | slowly)

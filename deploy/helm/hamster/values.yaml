@@ -42,6 +42,20 @@ tls:
 # Buckets that are made if they are missing. None is ever deleted.
 buckets: []
 
+# Buckets with their settings, users, policies and more: docs/guides/declare.md. A change restarts
+# the pods, which apply it. Quote names such as "no" or "007": Helm would change them.
+#   buckets:
+#     photos: {versioning: true}
+#   users:
+#     app:
+#       policies: [readwrite]
+#       keys: [{access-key: app, secret-key: {file: ../declared/app}}]
+declaration: {}
+# Or a whole file, as it is: --set-file declarationText=store.yaml
+declarationText: ""
+# A Secret for either. Its entry NAME is {file: ../declared/NAME} there.
+declarationSecret: ""
+
 # Addresses or ranges from which your ingress controller connects, as 10.42.7.0/24. Hamster believes
 # what they say about the client's address and TLS.
 trustedProxies: []

@@ -76,7 +76,7 @@ jobs::Step HealthChecks::look() {
     Result<void> failed = failure();
     const std::string lack = viewed ? lack_() : std::string();
     if (failed && !lack.empty()) {
-        failed = fail(Code::kUnavailable, "it cannot encrypt new objects: " + lack);
+        failed = fail(Code::kUnavailable, lack);
     }
     note(!failed ? failed : viewed ? Result<void>{} : std::unexpected(viewed.error()));
     co_return jobs::Next::idle();

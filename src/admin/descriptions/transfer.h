@@ -21,6 +21,19 @@ RemoteInfo AuditExportState WebhookInfo
   has_ca: It has its own certificates to trust.
 SavedRemote SavedWebhook PairedSite
   shown_url: The address, without what may be secret.
+ApplyRequest AppliedDeclaration AppliedChange DeclaredThing
+  text: The declaration, in YAML.
+  secrets: What its references stand for, by `env:NAME` or `file:PATH`. The node reads none itself.
+  source: What messages and the audit log call it, such as the name of its file.
+  dry_run: Only say what would change.
+  force: Agree to rules by which stored data can be deleted.
+  changes: What has changed, in this order. Empty: the store matches the declaration.
+  not_named: What the store has besides. It stays.
+  warnings: What may not work as it was meant, for people.
+  kind [settings|master-key|webhook|remote|policy|group|user|role|provider|bucket|key]: What it is.
+  name: Its name, or the id of the key. Empty for the settings.
+  is_new: It was not there before.
+  lines: The difference, for people: lines of YAML with - or + before them.
 IamImportRequest IamImport IamItem
   file: The ZIP file of `mc admin cluster iam export`, in base64.
   dry_run: Only say what would be done.

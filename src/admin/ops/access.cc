@@ -307,6 +307,10 @@ Outcome<> plan_provider(AccessChange& change, const ProviderRequest& request) {
 
 }  // namespace
 
+Outcome<Entity> managed_policy_named(const meta::View& view, const std::string& name) {
+    return policy_named(view, name);
+}
+
 Task<Result<PolicyList>> list_policies(UsersCall* node, Nothing /*request*/) {
     return plan_to_read<PolicyList>(node, policies_in);
 }

@@ -11,6 +11,9 @@
 
 namespace hamster::admin {
 
+// Stored or built in, by its name or its ARN.
+iam::Outcome<proto::Entity> managed_policy_named(const meta::View& view, const std::string& name);
+
 // The answer to a change.
 struct Noted {
     std::optional<std::string> note{};  // a consequence that the operator should know of

@@ -73,14 +73,6 @@ Result<MasterKeyList> master_keys_in(const meta::View& view, const keys::KeyRing
     return out;
 }
 
-Result<void> check_name(const std::string& name) {
-    const bool is_fine = s3::ops::is_key_id(name) && s3::ops::master_of(name) == name;
-    if (is_fine && name.size() <= 64) return {};
-    return fail(Code::kInvalid,
-                "the name of a key has 1 to 64 letters, digits or :/_.- and does not begin with "
-                "arn:, key/ or alias/");
-}
-
 // A node that is down is not asked: it says what it lacks when it is back.
 Task<Result<void>> judge_nodes(cluster::Cluster* cluster, const keys::KeyRing* ring) {
     if (ring->wrapper() == nullptr) co_return Result<void>{};
@@ -132,6 +124,14 @@ Task<Result<Nothing>> set_key_disabled(KeysCall* node, const std::string& name, 
 
 }  // namespace
 
+Result<void> check_master_key_name(const std::string& name) {
+    const bool is_fine = s3::ops::is_key_id(name) && s3::ops::master_of(name) == name;
+    if (is_fine && name.size() <= 64) return {};
+    return fail(Code::kInvalid,
+                "the name of a key has 1 to 64 letters, digits or :/_.- and does not begin with "
+                "arn:, key/ or alias/");
+}
+
 Task<Result<MasterKeyList>> list_master_keys(KeysCall* node, Nothing /*request*/) {
     const LockedElsewhere elsewhere = co_await locked_elsewhere(node->cluster);
     auto read = [node, &elsewhere](const meta::View& view) {
@@ -142,7 +142,7 @@ Task<Result<MasterKeyList>> list_master_keys(KeysCall* node, Nothing /*request*/
 }
 
 Task<Result<Nothing>> create_master_key(KeysCall* node, MasterKeyRequest request) {
-    CO_TRY(check_name(request.name));
+    CO_TRY(check_master_key_name(request.name));
     const auto judged = co_await judge_nodes(node->cluster, node->key_ring);
     CO_TRY(judged);
     const auto made = co_await node->key_ring->create(std::move(request.name), node->changes());

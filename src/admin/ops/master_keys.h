@@ -10,6 +10,8 @@
 
 namespace hamster::admin {
 
+Result<void> check_master_key_name(const std::string& name);
+
 // Objects are counted as stored bodies: a copy adds none, and each part of an upload is one.
 struct MasterKeyInfo {
     std::string name{};

@@ -205,6 +205,7 @@ Sentence deed_of_entity(const AuditRecord& record, const Sentence& what) {
         return say("disabled {}", {what});
     if (operation == "EnableUser" || operation == "EnableGroup" || status == "Active")
         return say("enabled {}", {what});
+    if (operation == "Apply" && asked_in(record, {"adds"})) return say("set up {}", {what});
     if (operation == "PutPolicy" || operation == "PutProvider") return say("set {}", {what});
     const bool is_new = operation.starts_with("Create") && operation != "CreatePolicyVersion";
     return say(is_new ? "created {}" : "changed {}", {what});
@@ -278,6 +279,10 @@ Sentence deed_in_general(const AuditRecord& record) {
     if (Sentence deed = deed_on_disk(record); !deed.empty()) return deed;
     Text about = record.subject;
     if (!about && !record.bucket) about = asked_in(record, {"name", "node", "bucket"});
+    if (record.operation == "Apply") {
+        return say(asked_in(record, {"adds"}) ? "set up the {}" : "changed the {}",
+                   {as_name(asked_in(record, {"adds", "changes"}))});
+    }
     if (record.operation == "SetSetting") {
         return say("changed the setting {} to {}",
                    {in_quotes(about), in_quotes(asked_in(record, {"value", "do"}))});

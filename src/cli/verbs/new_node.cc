@@ -174,6 +174,7 @@ constexpr Flag kServeFlags[] = {
     kDataDir,
     {"init", "", "make a new store first, if the directory is empty", ""},
     {"buckets", "NAME,...", "make these buckets if they are missing", ""},
+    {"apply", "FILE", "make buckets, users and settings match this YAML file", ""},
 
     heading("Several disks", kFurtherDisks),
     kFastDir,

@@ -104,11 +104,14 @@ Result<void> add_keys(const meta::View& view, const crypto::SecretRing& secrets,
     return {};
 }
 
-Result<void> add_bucket(const meta::View& view, const proto::Bucket& bucket, Description* out) {
+}  // namespace
+}  // namespace describing
+
+Result<proto::DescribedBucket> described_bucket(const meta::View& view,
+                                                const proto::Bucket& bucket) {
     const auto id = base::BucketId::from_bytes(bucket.bucket_id());
     if (!id) return fail(Code::kCorrupt, "a bucket row holds a malformed id");
-    out->bucket_ids[bucket.name()] = bucket.bucket_id();
-    proto::DescribedBucket& one = out->buckets[bucket.name()];
+    proto::DescribedBucket one;
     one.set_name(bucket.name());
     TRY_ASSIGN(*one.mutable_origin(), meta::origin_of_bucket(view, bucket.bucket_id()));
     one.set_owner(bucket.owner());
@@ -121,11 +124,8 @@ Result<void> add_bucket(const meta::View& view, const proto::Bucket& bucket, Des
         TRY_ASSIGN(auto setting, view.setting(*id, kind));
         if (setting) *one.add_settings() = std::move(*setting);
     }
-    return {};
+    return one;
 }
-
-}  // namespace
-}  // namespace describing
 
 Result<Description> description_of(const meta::View& view, const crypto::SecretRing& secrets) {
     using proto::Entity;
@@ -141,7 +141,8 @@ Result<Description> description_of(const meta::View& view, const crypto::SecretR
     TRY(describing::add_keys(view, secrets, &out));
     TRY_ASSIGN(const auto buckets, view.buckets(std::nullopt, "", "", SIZE_MAX));
     for (const proto::Bucket& bucket : buckets) {
-        TRY(describing::add_bucket(view, bucket, &out));
+        TRY_ASSIGN(out.buckets[bucket.name()], described_bucket(view, bucket));
+        out.bucket_ids[bucket.name()] = bucket.bucket_id();
     }
     return out;
 }

@@ -29,6 +29,8 @@ struct Description {
 
 // It reads all of them: not for a loop.
 Result<Description> description_of(const meta::View& view, const crypto::SecretRing& secrets);
+Result<proto::DescribedBucket> described_bucket(const meta::View& view,
+                                                const proto::Bucket& bucket);
 
 // As "bucket/photos"; of an entity with its id. Empty: this release does not know its kind.
 std::string item_name(const proto::Described& item);

@@ -50,6 +50,10 @@ labels:
 {{- get .Values.settings "public-url" | default $url -}}
 {{- end }}
 
+{{- define "hamster.declaration" -}}
+{{ with .Values.declaration }}{{ toYaml . }}{{ else }}{{ .Values.declarationText }}{{ end }}
+{{- end }}
+
 {{/* The lines that are the same in the files of all pods. A change of them restarts the pods. */}}
 {{- define "hamster.settings" -}}
 {{- $all := deepCopy .Values.settings -}}

@@ -23,7 +23,11 @@
 {{- end -}}
 {{- end -}}
 
-{{- $own := list "admin" "advertise" "buckets" "config" "console" "console-allow-http" "data-dir" "disks" "host" "init" "listen" "master-key-file" "no-s3" "node" "peers" "root-key-file" "s3" "tls-cert" "tls-key" "trusted-proxy" "zone" -}}
+{{- if and .Values.declaration .Values.declarationText -}}
+{{- fail "give declaration or declarationText, not both" -}}
+{{- end -}}
+
+{{- $own := list "admin" "advertise" "apply" "buckets" "config" "console" "console-allow-http" "data-dir" "disks" "host" "init" "listen" "master-key-file" "no-s3" "node" "peers" "root-key-file" "s3" "tls-cert" "tls-key" "trusted-proxy" "zone" -}}
 {{- range $name, $_ := .Values.settings -}}
 {{- if has $name $own -}}
 {{- fail (printf "settings.%s: the chart decides this. See values.yaml for what you can set" $name) -}}

@@ -16,6 +16,9 @@ metadata:
   name: {{ $name }}
   {{- include "hamster.metadata" . | nindent 2 }}
 data:
+  {{- with include "hamster.declaration" . }}
+  store.yaml: {{ quote . }}
+  {{- end }}
   {{- range $number := until (int .Values.replicas) }}
   {{ $name }}-{{ $number }}.conf: |
     peers = {{ join "," $peers }}

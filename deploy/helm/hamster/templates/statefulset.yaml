@@ -24,6 +24,9 @@ spec:
         {{- merge (include "hamster.selector" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
       annotations:
         checksum/settings: {{ include "hamster.settings" . | sha256sum | quote }}
+        {{- with include "hamster.declaration" . }}
+        checksum/declaration: {{ sha256sum . | quote }}
+        {{- end }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       automountServiceAccountToken: false
@@ -122,6 +125,10 @@ spec:
             - name: HAMSTER_TLS_KEY
               value: /etc/hamster/tls/tls.key
             {{- end }}
+            {{- if include "hamster.declaration" . }}
+            - name: HAMSTER_APPLY
+              value: /etc/hamster/pods/store.yaml
+            {{- end }}
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - {name: s3, containerPort: 9000}
@@ -173,12 +180,15 @@ spec:
             {{- if .Values.tls.existingSecret }}
             - {name: tls, mountPath: /etc/hamster/tls, readOnly: true}
             {{- end }}
+            {{- if .Values.declarationSecret }}
+            - {name: declared, mountPath: /etc/hamster/declared, readOnly: true}
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - name: settings
           configMap:
             name: {{ $name }}
-        {{- range $volume, $secret := dict "secrets" (include "hamster.secret" .) "master-key" .Values.masterKey.existingSecret "tls" .Values.tls.existingSecret }}
+        {{- range $volume, $secret := dict "secrets" (include "hamster.secret" .) "master-key" .Values.masterKey.existingSecret "tls" .Values.tls.existingSecret "declared" .Values.declarationSecret }}
         {{- with $secret }}
         - name: {{ $volume }}
           secret:

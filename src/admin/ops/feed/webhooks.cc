@@ -225,16 +225,29 @@ Result<void> set_webhook_form(const WebhookRequest& request, proto::FeedTarget* 
     return {};
 }
 
+Result<void> set_webhook(const WebhookRequest& request, WebhookDraft* draft) {
+    TRY(set_webhook_url(request, draft));
+    TRY(set_webhook_proofs(request, draft));
+    return set_webhook_form(request, &draft->target);
+}
+
+proto::Command webhook_command(const feed::Context& feed, const WebhookDraft& draft) {
+    proto::Command command;
+    proto::PutTarget& put = *command.mutable_put_target();
+    put.set_instead_of(draft.target.sealed_secrets());
+    *put.mutable_target() = draft.target;
+    feed::seal_secrets(*feed.secrets, feed.keys, draft.secrets, put.mutable_target());
+    return command;
+}
+
 Task<Result<WebhookDraft>> draft_webhook(FeedCall* node, const WebhookRequest* request,
                                          bool is_new) {
     const auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
     CO_TRY_ASSIGN(WebhookDraft draft,
                   webhook_before(*viewed, node->feed->context(), request->name, is_new));
-    CO_TRY(set_webhook_url(*request, &draft));
-    CO_TRY(set_webhook_proofs(*request, &draft));
     const proto::Webhook::Dialect dialect = draft.target.webhook().dialect();
-    CO_TRY(set_webhook_form(*request, &draft.target));
+    CO_TRY(set_webhook(*request, &draft));
     draft.changes_dialect = !is_new && draft.target.webhook().dialect() != dialect;
     co_return draft;
 }
@@ -262,12 +275,7 @@ Task<Result<SavedWebhook>> save_webhook(FeedCall* node, WebhookRequest request, 
         saved.stale_buckets = std::move(*found);
     }
     std::function<proto::Command()> make = [feed, draft = std::move(draft)] {
-        proto::Command command;
-        proto::PutTarget& put = *command.mutable_put_target();
-        put.set_instead_of(draft.target.sealed_secrets());
-        *put.mutable_target() = draft.target;
-        feed::seal_secrets(*feed->secrets, feed->keys, draft.secrets, put.mutable_target());
-        return command;
+        return webhook_command(*feed, draft);
     };
     auto proposed = co_await meta::propose_sealed(node->changes(), std::move(make));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
@@ -359,6 +367,20 @@ Task<Result<SavedWebhook>> add_webhook(FeedCall* node, WebhookRequest request) {
 
 Task<Result<SavedWebhook>> change_webhook(FeedCall* node, WebhookRequest request) {
     return save_webhook(node, std::move(request), false);
+}
+
+Result<proto::Command> plan_webhook(const meta::View& view, const feed::Context& feed,
+                                    WebhookRequest request, bool* changes_secret) {
+    TRY_ASSIGN(const auto stored, meta::feed_target(view, request.name));
+    TRY_ASSIGN(const WebhookDraft old, webhook_before(view, feed, request.name, !stored));
+    if (request.url && base::without_blanks(*request.url) == old.secrets.url()) request.url.reset();
+    WebhookDraft draft = old;
+    TRY(set_webhook(request, &draft));
+    *changes_secret =
+        stored && draft.secrets.SerializeAsString() != old.secrets.SerializeAsString();
+    const bool stays =
+        !*changes_secret && draft.target.SerializeAsString() == old.target.SerializeAsString();
+    return stays ? proto::Command() : webhook_command(feed, draft);
 }
 
 Task<Result<WebhookTest>> test_webhook(FeedCall* node, WebhookName request) {

@@ -11,6 +11,10 @@
 #include "admin/operation.h"
 #include "admin/ops/feed/target_status.h"
 
+namespace hamster::feed {
+struct Context;
+}
+
 namespace hamster::admin {
 
 // kInvalid. The error does not quote it: it may be a URL in the wrong place.
@@ -97,6 +101,9 @@ struct SavedWebhook {
 };
 runtime::Task<Result<SavedWebhook>> add_webhook(FeedCall* node, WebhookRequest request);
 runtime::Task<Result<SavedWebhook>> change_webhook(FeedCall* node, WebhookRequest request);
+// The command of either; without a body if the webhook is so already. Any thread.
+Result<proto::Command> plan_webhook(const meta::View& view, const feed::Context& feed,
+                                    WebhookRequest request, bool* changes_secret);
 
 struct WebhookName {
     using Listed = WebhookInfo;

@@ -142,32 +142,46 @@ Result<void> draft_remote_form(const RemoteRequest& request, proto::Remote* remo
     return {};
 }
 
+Result<RemoteDraft> remote_as_asked(const meta::View& view, const transfer::Context& context,
+                                    const RemoteRequest& request, bool is_new) {
+    TRY(needs_replication_level(view));
+    TRY(check_remote_name(request.name));
+    RemoteDraft draft;
+    if (is_new) {
+        TRY_ASSIGN(const auto old, meta::remote_named(view, request.name));
+        if (old) {
+            return fail(Code::kConflict,
+                        fmt::format("there is a remote {} already: see `hamster remote set`",
+                                    request.name));
+        }
+        draft.remote.set_name(request.name);
+    } else {
+        TRY_ASSIGN(draft.remote, find_remote(view, request.name));
+    }
+    TRY(draft_remote_url(request, &draft.remote));
+    TRY(draft_remote_keys(context, request, &draft));
+    TRY(draft_remote_form(request, &draft.remote));
+    if (request.accept) draft_accepted(*request.accept, &draft.remote);
+    if (draft.remote.token_bytes() > 0) {
+        TRY(needs_level_of_sites(view, "a session token"));
+    }
+    return draft;
+}
+
+proto::Command remote_command(const transfer::Context& context, const RemoteDraft& draft) {
+    proto::Command command;
+    proto::PutRemote& put = *command.mutable_put_remote();
+    put.set_instead_of(draft.remote.sealed_secret());
+    *put.mutable_remote() = draft.remote;
+    transfer::seal_remote_secret(context, draft.secret, put.mutable_remote());
+    return command;
+}
+
 Task<Result<RemoteDraft>> draft_remote(TransferCall* node, const RemoteRequest* request,
                                        bool is_new) {
     const auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
-    CO_TRY(needs_replication_level(*viewed));
-    CO_TRY(check_remote_name(request->name));
-    RemoteDraft draft;
-    if (is_new) {
-        CO_TRY_ASSIGN(const auto old, meta::remote_named(*viewed, request->name));
-        if (old) {
-            co_return fail(Code::kConflict,
-                           fmt::format("there is a remote {} already: see `hamster remote set`",
-                                       request->name));
-        }
-        draft.remote.set_name(request->name);
-    } else {
-        CO_TRY_ASSIGN(draft.remote, find_remote(*viewed, request->name));
-    }
-    CO_TRY(draft_remote_url(*request, &draft.remote));
-    CO_TRY(draft_remote_keys(node->transfers->context_for_admin(), *request, &draft));
-    CO_TRY(draft_remote_form(*request, &draft.remote));
-    if (request->accept) draft_accepted(*request->accept, &draft.remote);
-    if (draft.remote.token_bytes() > 0) {
-        CO_TRY(needs_level_of_sites(*viewed, "a session token"));
-    }
-    co_return draft;
+    co_return remote_as_asked(*viewed, node->transfers->context_for_admin(), *request, is_new);
 }
 
 // Empty if all is well. A key pair that may not list buckets is a good one.
@@ -190,11 +204,8 @@ Task<Result<SavedRemote>> save_remote(TransferCall* node, RemoteRequest request,
     CO_TRY_ASSIGN(const RemoteDraft draft, drafted);
     proto::Remote sealed;
     std::function<proto::Command()> make = [context, &draft, &sealed] {
-        sealed = draft.remote;
-        transfer::seal_remote_secret(*context, draft.secret, &sealed);
-        proto::Command command;
-        command.mutable_put_remote()->set_instead_of(draft.remote.sealed_secret());
-        *command.mutable_put_remote()->mutable_remote() = sealed;
+        proto::Command command = remote_command(*context, draft);
+        sealed = command.put_remote().remote();
         return command;
     };
     auto proposed = co_await meta::propose_sealed(node->changes(), std::move(make));
@@ -268,6 +279,19 @@ Task<Result<SavedRemote>> add_remote(TransferCall* node, RemoteRequest request) 
 
 Task<Result<SavedRemote>> set_remote(TransferCall* node, RemoteRequest request) {
     return save_remote(node, std::move(request), false);
+}
+
+Result<proto::Command> plan_remote(const meta::View& view, const transfer::Context& context,
+                                   RemoteRequest request, bool* changes_secret) {
+    TRY_ASSIGN(const auto old, meta::remote_named(view, request.name));
+    if (old && request.url && transfer::remote_url(*request.url).value_or("") == old->url())
+        request.url.reset();
+    TRY_ASSIGN(const RemoteDraft draft, remote_as_asked(view, context, request, !old));
+    if (!old) return remote_command(context, draft);
+    *changes_secret = transfer::open_remote_secret(context, *old).value_or("") != draft.secret;
+    const bool stays =
+        !*changes_secret && draft.remote.SerializeAsString() == old->SerializeAsString();
+    return stays ? proto::Command() : remote_command(context, draft);
 }
 
 Task<Result<Nothing>> remove_remote(TransferCall* node, RemoteName request) {

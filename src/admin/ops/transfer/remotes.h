@@ -16,6 +16,9 @@ class View;
 namespace hamster::proto {
 class Remote;
 }
+namespace hamster::transfer {
+struct Context;
+}
 
 namespace hamster::admin {
 
@@ -98,6 +101,9 @@ struct SavedRemote {
 };
 runtime::Task<Result<SavedRemote>> add_remote(TransferCall* node, RemoteRequest request);
 runtime::Task<Result<SavedRemote>> set_remote(TransferCall* node, RemoteRequest request);
+// The command of either; without a body if the remote is so already. Any thread.
+Result<proto::Command> plan_remote(const meta::View& view, const transfer::Context& context,
+                                   RemoteRequest request, bool* changes_secret);
 
 struct RemoteName {
     using Listed = RemoteInfo;

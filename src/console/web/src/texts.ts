@@ -2462,6 +2462,10 @@ export const t = {
     ownershipAbout:
       "ACLs are an older way to give access. Switch them on only for applications that need them: policies can do more.",
     ownershipDialogAbout: "Buckets that exist stay as they are.",
+    declaration: "The store as a file",
+    declarationAbout:
+      "All settings, buckets, users and policies, without secrets or objects. The command hamster apply makes another store match it.",
+    downloadDeclaration: "Download store.yaml",
     settingsAbout: "These hold for the whole cluster.",
     someSites: "Some sites",
     switches: {

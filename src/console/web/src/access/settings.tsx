@@ -2,12 +2,14 @@
 import { useState } from "preact/hooks";
 
 import { type AdminAnswer, admin, may } from "../api";
+import { saveParts } from "../browse/download";
 import { t } from "../texts";
 import {
   Badge,
   Button,
   Code,
   Dialog,
+  ErrorBox,
   Field,
   Loaded,
   Notice,
@@ -19,6 +21,7 @@ import {
   confirm,
   formatCount,
   openDialog,
+  useAction,
   useLoad,
 } from "../ui";
 import { change, useChanges } from "./changes";
@@ -176,6 +179,26 @@ function Retention({ values }: { values: Values }) {
   );
 }
 
+function Export() {
+  const download = useAction(async () => {
+    const { text } = await admin("GET /v1/declaration", {});
+    saveParts([text], "store.yaml");
+  });
+  return (
+    <Setting
+      title={t.access.declaration}
+      explanation={t.access.declarationAbout}
+      control={
+        <Button busy={download.busy} onClick={download.run}>
+          {t.access.downloadDeclaration}
+        </Button>
+      }
+    >
+      <ErrorBox error={download.error} />
+    </Setting>
+  );
+}
+
 export function ClusterSettings() {
   const load = useLoad((signal) => admin("GET /v1/settings", {}, signal), [], useChanges());
   return (
@@ -191,6 +214,7 @@ export function ClusterSettings() {
               <OnOrOff name="drop-first-slash" values={values} />
               <OnOrOff name="folders-as-buckets" values={values} />
               <Retention values={values} />
+              {may("admin:ExportDeclaration") && <Export />}
             </Settings>
           </div>
         )}

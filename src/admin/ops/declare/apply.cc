@@ -1,0 +1,194 @@
+#include "admin/ops/declare/apply.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <boost/json/parse.hpp>
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/ops/chosen_pairs.h"
+#include "admin/ops/declare/plan.h"
+#include "admin/ops/encryption.h"
+#include "admin/ops/master_keys.h"
+#include "base/shown_text.h"
+#include "iam/giving.h"
+#include "iam/stops.h"
+#include "s3/front/change_log.h"
+#include "transfer/declaration/file.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace declare {
+namespace {
+
+// For one thing. Of those who try at once, one succeeds each time.
+constexpr int kMostTries = 256;
+constexpr std::size_t kMostFaultsShown = 100;
+
+// So the audit log says what has changed.
+proto::Caller caller_with(proto::Caller caller, const AppliedChange& change) {
+    boost::system::error_code ignored;
+    const boost::json::value given = boost::json::parse(caller.details(), ignored);
+    boost::json::object details = given.is_object() ? given.get_object() : boost::json::object();
+    details.erase("dry_run");
+    details[change.is_new ? "adds" : "changes"] = change.thing.text();
+    details["lines"] = fmt::format("{}", fmt::join(change.lines, "\n"));
+    caller.set_details(s3::details_text(details));
+    return caller;
+}
+
+// Carries out the change of one thing. Each command is planned from a new view, and so builds on
+// what others have done meanwhile.
+class Performance {
+  public:
+    Performance(WholeCall* node, Attempt at, const Item* item, const AppliedChange& change)
+        : node_(node),
+          at_(std::move(at)),
+          item_(item),
+          asked_(node->metadata, caller_with(node->caller(), change)) {}
+
+    // The time of the last stop after which something is switched on, or 0.
+    Task<Result<std::uint64_t>> run() {
+        std::uint64_t resumes_ms = 0;
+        for (int tried = 0; tried < kMostTries; ++tried) {
+            auto viewed = co_await node_->metadata->view();
+            CO_TRY_ASSIGN(at_.view, viewed);
+            auto work = [this] { return item_->next(at_); };
+            auto planned = co_await runtime::run_blocking(&node_->control->pool, work,
+                                                          runtime::WorkKind::kComputes);
+            CO_TRY_ASSIGN(proto::Command command, planned);
+            if (command.body_case() == proto::Command::BODY_NOT_SET) co_return resumes_ms;
+            const proto::Credential& key = command.change_access().put_key().credential();
+            resumes_ms = std::max(
+                {resumes_ms, iam::resumes_at(command), key.is_inactive() ? 0 : key.stopped_ms()});
+            auto taken = co_await take(std::move(command));
+            CO_TRY(taken);
+        }
+        co_return fail(Code::kUnavailable, "others keep changing it");
+    }
+
+  private:
+    template <class Parts>
+    Parts parts() {
+        Parts some(node_->whole);
+        some.asked = &asked_;
+        return some;
+    }
+
+    // It is no error that somebody else was faster.
+    Task<Result<void>> take(proto::Command command) {
+        auto keys = parts<KeysCall>();
+        if (command.has_put_master_key()) {
+            const MasterKeyRequest request{.name = command.put_master_key().name()};
+            auto made = co_await create_master_key(&keys, request);
+            if (made || made.error().code == Code::kAlreadyExists) co_return Result<void>{};
+            co_return std::unexpected(made.error());
+        }
+        if (command.has_set_encryption()) {
+            const bool is_on = command.set_encryption().encryption().is_on();
+            const EncryptionRequest request{.action = is_on ? "on" : "off"};
+            auto set = co_await set_encryption(&keys, request);
+            CO_TRY(set);
+            co_return Result<void>{};
+        }
+        if (command.change_access().has_put_key()) {
+            auto users = parts<UsersCall>();
+            auto cleared = co_await clear_key_id(&users, item_->thing.name);
+            if (!cleared && cleared.error() != key_id_taken().as_error()) co_return cleared;
+        }
+        auto proposed = co_await asked_.propose(std::move(command));
+        CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+        switch (answer.status()) {
+            case proto::Answer::OK:
+            case proto::Answer::ACCESS_CHANGED:
+            case proto::Answer::SECRET_CHANGED:
+            case proto::Answer::SETTING_CHANGED:
+            case proto::Answer::BUCKET_ALREADY_EXISTS:
+            case proto::Answer::BUCKET_ALREADY_OWNED_BY_YOU:
+                co_return Result<void>{};
+            default:
+                co_return fail(Code::kConflict, why_refused(answer));
+        }
+    }
+
+    WholeCall* node_;
+    Attempt at_;
+    const Item* item_;
+    meta::OnBehalf asked_;
+};
+
+}  // namespace
+}  // namespace declare
+
+Error error_of_faults(const std::string& source, std::vector<transfer::DeclarationFault> faults) {
+    std::ranges::stable_sort(faults, {}, &transfer::DeclarationFault::line);
+    std::string text = fmt::format("{} is refused, and nothing has changed:", source);
+    for (std::size_t i = 0; i < std::min(faults.size(), declare::kMostFaultsShown); ++i) {
+        text += faults[i].line == 0 ? "\n  " : fmt::format("\n  line {}: ", faults[i].line);
+        text += faults[i].text;
+    }
+    if (faults.size() > declare::kMostFaultsShown) {
+        text += fmt::format("\n  and {} more", faults.size() - declare::kMostFaultsShown);
+    }
+    return {Code::kInvalid, std::move(text)};
+}
+
+Task<Result<AppliedDeclaration>> apply_declaration(WholeCall* node,
+                                                   const transfer::Declaration* declaration,
+                                                   ApplyRequest request) {
+    auto viewed = co_await node->metadata->view();
+    CO_TRY(viewed);
+    declare::Attempt at{node->whole,    declaration,   std::move(*viewed),
+                        request.caller, request.force, 0};
+    auto work = [&] { return declare::plan_of(at, request.source); };
+    auto planned =
+        co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kComputes);
+    CO_TRY_ASSIGN(declare::Plan plan, planned);
+    node->waive_record();  // each change leaves its own
+    std::uint64_t resumes_ms = 0;
+    for (std::size_t i = 0; i < plan.items.size() && !request.dry_run; ++i) {
+        const AppliedChange& change = plan.answer.changes[i];
+        // What clients write into a new bucket at once is meant to fall under its rules.
+        at.is_forced = request.force || change.is_new;
+        declare::Performance performance(node, at, &plan.items[i], change);
+        const auto done = co_await performance.run();
+        if (!done) {
+            const Code code = done.error().code;
+            co_return fail(code == Code::kInvalid ? Code::kConflict : code,
+                           fmt::format("{}: {}. Only {} of {} changes are made: apply {} again",
+                                       change.thing.text(), done.error().context, i,
+                                       plan.items.size(), request.source));
+        }
+        resumes_ms = std::max(resumes_ms, *done);
+    }
+    co_await iam::outwait_stop(&node->control->clock, resumes_ms);
+    co_return std::move(plan.answer);
+}
+
+Task<Result<AppliedDeclaration>> apply_file(WholeCall* node, ApplyRequest request) {
+    if (!iam::has_all_admin_actions(request.caller)) {
+        const iam::Fault fault(iam::kAccessDenied,
+                               "a declaration can open every bucket. It needs root, or admin:* and "
+                               "admin:CreateJoinToken without a condition");
+        co_return std::unexpected(fault.as_error());
+    }
+    request.source = request.source.empty() ? "the declaration" : base::shown_text(request.source);
+    // The node's own files and variables are never read for a caller.
+    const transfer::ReferenceReader sent = [&](const std::string& name) -> Result<std::string> {
+        if (const auto* const value = transfer::found_in(request.secrets, name)) return *value;
+        return fail(Code::kInvalid, fmt::format(R"("secrets" lacks {})", name));
+    };
+    auto work = [&] { return transfer::read_declaration(request.text, sent); };
+    const transfer::DeclarationFile file =
+        co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kComputes);
+    if (!file.faults.empty())
+        co_return std::unexpected(error_of_faults(request.source, file.faults));
+    auto applied = co_await apply_declaration(node, &file.declaration, std::move(request));
+    co_return applied;
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,118 @@
+#include "admin/ops/declare/difference.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <ranges>
+
+#include "transfer/declaration/file.h"
+#include "transfer/site/description_text.h"
+
+namespace hamster::admin::declare {
+
+namespace {
+
+using Lines = std::vector<std::string_view>;
+using transfer::Declaration;
+
+// Pairs of lines. Beyond that, all between the first and the last change counts as changed.
+constexpr std::size_t kMostCompared = 4U << 20U;
+
+Lines lines_in(std::string_view text) {
+    Lines lines;
+    for (const auto line : std::views::split(text, '\n')) {
+        if (!line.empty()) lines.emplace_back(line);
+    }
+    return lines;
+}
+
+std::size_t depth_of(std::string_view line) { return line.find_first_not_of(' '); }
+
+// Only what is indented so far, and without that.
+std::string text_below(const Declaration& one, std::size_t depth) {
+    const std::string whole = transfer::declaration_text(one);
+    std::string text;
+    for (const std::string_view line : lines_in(whole)) {
+        if (line.size() > depth && depth_of(line) >= depth) text.append(line.substr(depth)) += '\n';
+    }
+    return text;
+}
+
+// All lines of both, each with its mark, by their longest common subsequence.
+std::vector<std::pair<char, std::string_view>> aligned(const Lines& old, const Lines& next) {
+    std::vector<std::pair<char, std::string_view>> all;
+    std::size_t head = 0;
+    for (; head < std::min(old.size(), next.size()) && old[head] == next[head]; ++head) {
+        all.emplace_back(' ', old[head]);
+    }
+    std::size_t rows = old.size() - head;
+    std::size_t columns = next.size() - head;
+    while (rows > 0 && columns > 0 && old[head + rows - 1] == next[head + columns - 1]) {
+        --rows;
+        --columns;
+    }
+    std::vector<std::uint32_t> table(rows * columns <= kMostCompared ? rows * columns : 0);
+    const auto common = [&](std::size_t i, std::size_t j) {
+        return i < rows && j < columns && !table.empty() ? table[i * columns + j] : 0U;
+    };
+    for (std::size_t at = table.size(); at-- > 0;) {
+        const std::size_t i = at / columns;
+        const std::size_t j = at % columns;
+        table[at] = old[head + i] == next[head + j] ? common(i + 1, j + 1) + 1
+                                                    : std::max(common(i + 1, j), common(i, j + 1));
+    }
+    for (std::size_t i = 0, j = 0; i < rows || j < columns;) {
+        if (i < rows && j < columns && old[head + i] == next[head + j]) {
+            all.emplace_back(' ', old[head + i++]);
+            ++j;
+        } else if (i < rows && common(i + 1, j) >= common(i, j + 1)) {
+            all.emplace_back('-', old[head + i++]);
+        } else {
+            all.emplace_back('+', next[head + j++]);
+        }
+    }
+    return all;
+}
+
+}  // namespace
+
+std::map<ThingName, std::string> texts_of_things(const Declaration& all) {
+    std::map<ThingName, std::string> texts;
+    texts[{"settings", ""}] = text_below({.cluster = all.cluster}, 2);
+    for (const auto& one : all.master_keys)
+        texts[{"master-key", one.name}] = text_below({.master_keys = {one}}, 4);
+    for (const auto& one : all.webhooks)
+        texts[{"webhook", one.name}] = text_below({.webhooks = {one}}, 4);
+    for (const auto& one : all.remotes)
+        texts[{"remote", one.name}] = text_below({.remotes = {one}}, 4);
+    for (const auto& one : all.buckets)
+        texts[{"bucket", one.name}] = text_below({.buckets = {one}}, 4);
+    for (transfer::DeclaredEntity one : all.entities) {
+        for (transfer::DeclaredKey& key : std::exchange(one.keys, {})) {
+            key.secret.reset();
+            const transfer::DeclaredEntity holder{.entity = one.entity, .keys = {key}};
+            texts[{"key", key.access_key_id}] =
+                "user: " + one.entity.name() + "\n" + text_below({.entities = {holder}}, 8);
+        }
+        texts[{transfer::kind_word(one.entity), one.entity.name()}] =
+            text_below({.entities = {one}}, 4);
+    }
+    return texts;
+}
+
+std::vector<std::string> changed_lines(std::string_view before, std::string_view after) {
+    std::vector<std::string> shown;
+    Lines above;  // that the present line is indented under, as far as they are not shown
+    for (const auto& [mark, line] : aligned(lines_in(before), lines_in(after))) {
+        while (!above.empty() && depth_of(above.back()) >= depth_of(line)) above.pop_back();
+        if (mark == ' ') {
+            above.push_back(line);
+            continue;
+        }
+        for (const std::string_view one : above) shown.push_back("  " + std::string(one));
+        above.clear();
+        shown.push_back(std::string{mark, ' '}.append(line));
+    }
+    return shown;
+}
+
+}  // namespace hamster::admin::declare

@@ -1,0 +1,53 @@
+#include "admin/ops/declare/next_command.h"
+
+#include <fmt/format.h>
+
+#include <boost/json/parse.hpp>
+#include <memory>
+#include <utility>
+
+#include "admin/backend.h"
+#include "transfer/site/description_steps.h"
+
+namespace hamster::admin::declare {
+
+std::vector<proto::Command> Attempt::commands(const transfer::Description& now,
+                                              const transfer::Description& goal) const {
+    std::vector<proto::Command> all;
+    for (auto& step : transfer::steps_between(now, goal, node->identities->key_maker())) {
+        all.push_back(std::move(step.command));
+    }
+    return all;
+}
+
+std::unexpected<iam::Fault> wrong(std::string why) {
+    return iam::refuse(iam::kInvalidInput, std::move(why));
+}
+
+iam::Outcome<std::string> id_of_user(const meta::View& view, const std::string& name) {
+    if (name == "root") return std::string(base::UserId{}.view());
+    TRY_ASSIGN(const auto user, view.user_by_name(name));
+    if (!user) return wrong(fmt::format("there is no user {}: declare it under `users`", name));
+    return user->user_id();
+}
+
+bool is_same_json(std::string_view a, std::string_view b) {
+    if (a == b) return true;
+    boost::system::error_code of_a;
+    boost::system::error_code of_b;
+    return boost::json::parse(a, of_a) == boost::json::parse(b, of_b) && !of_a && !of_b;
+}
+
+void copy_named(const google::protobuf::Message& from, const std::map<int, std::uint32_t>& named,
+                google::protobuf::Message* to) {
+    const std::unique_ptr<google::protobuf::Message> given(from.New());
+    given->CopyFrom(from);
+    const auto& schema = *from.GetDescriptor();
+    for (int i = 0; i < schema.field_count(); ++i) {
+        const auto* const field = schema.field(i);
+        from.GetReflection()->ClearField(named.contains(field->number()) ? to : given.get(), field);
+    }
+    to->MergeFrom(*given);
+}
+
+}  // namespace hamster::admin::declare

@@ -1,0 +1,299 @@
+// The next command for a bucket.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "access/public.h"
+#include "admin/backend.h"
+#include "admin/ops/declare/next_command.h"
+#include "admin/ops/declare/safeguards.h"
+#include "feed/readers.h"
+#include "meta/feed/values.h"
+#include "meta/schema/cluster_settings.h"
+#include "meta/view/feed_targets.h"
+#include "meta/view/links.h"
+#include "s3/auth/acl.h"
+#include "s3/events/rules.h"
+#include "s3/front/bucket_name.h"
+#include "s3/ops/acl.h"
+#include "s3/ops/bucket/bucket_policy.h"
+#include "s3/ops/encryption.h"
+#include "transfer/declaration/file.h"
+#include "transfer/declaration/public_folders.h"
+
+namespace hamster::admin::declare {
+
+namespace {
+
+using iam::Outcome;
+using proto::BucketSetting;
+using proto::DescribedBucket;
+using transfer::DeclaredBucket;
+using transfer::setting_in;
+using transfer::SettingKind;
+
+// What the names of events mean depends on the dialect of the webhook, which may have changed.
+bool mean_the_same(const BucketSetting& a, const BucketSetting& b) {
+    if (a.has_policy() && is_same_json(a.policy().document(), b.policy().document())) return true;
+    const auto types = &proto::Notifications::Rule::types;
+    return transfer::is_written_alike(a, b) &&
+           std::ranges::equal(a.notifications().rules(), b.notifications().rules(), {}, types,
+                              types);
+}
+
+Outcome<> resolve_webhooks(const meta::View& view, proto::Notifications* rules) {
+    for (auto& rule : *rules->mutable_rules()) {
+        TRY_ASSIGN(const auto target, meta::feed_target(view, rule.webhook()));
+        if (!target) {
+            return wrong(
+                fmt::format("there is no webhook {}: declare it under `webhooks`", rule.webhook()));
+        }
+        TRY_ASSIGN(const auto types, s3::events::types_of(rule, target->webhook().dialect()));
+        rule.set_types(types);
+    }
+    return {};
+}
+
+Outcome<> check_remotes(const meta::View& view, const proto::Replication& rules) {
+    for (const auto& rule : rules.rules()) {
+        TRY_ASSIGN(const auto remote, meta::remote_named(view, rule.remote()));
+        if (remote) continue;
+        return wrong(
+            fmt::format("there is no remote {}: declare it under `remotes`", rule.remote()));
+    }
+    return {};
+}
+
+// As the store would have it.
+Outcome<BucketSetting> resolved(const Attempt& at, BucketSetting setting) {
+    if (setting.has_lifecycle()) {
+        setting.mutable_lifecycle()->set_day_ms(at.node->feed->context().s3->lifecycle_day_ms);
+    } else if (setting.has_notifications()) {
+        TRY(resolve_webhooks(at.view, setting.mutable_notifications()));
+    } else if (setting.has_replication()) {
+        TRY(check_remotes(at.view, setting.replication()));
+    } else if (setting.has_replicas()) {
+        TRY_ASSIGN(*setting.mutable_replicas()->mutable_user_id(),
+                   id_of_user(at.view, setting.replicas().user_id()));
+    } else if (setting.has_acl()) {
+        for (auto& grant : *setting.mutable_acl()->mutable_grants()) {
+            if (grant.grantee() != proto::Acl::USER) continue;
+            TRY_ASSIGN(*grant.mutable_user(), id_of_user(at.view, grant.user()));
+        }
+    }
+    return setting;
+}
+
+// What a bucket is, and is to be.
+class BucketGoal {
+  public:
+    BucketGoal(Attempt* at, DeclaredBucket wanted) : at_(at), wanted_(std::move(wanted)) {}
+
+    Next next() {
+        TRY_ASSIGN(cluster_, at_->view.settings());
+        TRY_ASSIGN(const auto stored, at_->view.bucket(wanted_.name));
+        TRY(stored ? load(*stored) : begin());
+        TRY(transfer::fold_public_folders(&wanted_, now_));
+        goal_ = now_;
+        if (wanted_.quota) *goal_.mutable_quota() = *wanted_.quota;
+        TRY(set_lock());
+        TRY(set_versioning());
+        for (const auto& [kind, declared] : wanted_.settings) {
+            at_->line = declared.line;
+            TRY_ASSIGN(BucketSetting setting, resolved(*at_, declared.value));
+            if (mean_the_same(setting_in(now_, kind), setting)) continue;
+            transfer::set_setting(&goal_, kind, std::move(setting));
+        }
+        for (const auto& [kind, declared] : wanted_.settings) {
+            at_->line = declared.line;
+            const bool changes =
+                !transfer::are_alike(setting_in(now_, kind), setting_in(goal_, kind));
+            if (changes) {
+                TRY(check_change(kind));
+            }
+            TRY(check_public(setting_in(goal_, kind), changes));
+        }
+        at_->line = wanted_.line;
+        return stored ? next_change() : creation();
+    }
+
+  private:
+    Outcome<> load(const proto::Bucket& stored) {
+        TRY_ASSIGN(now_, transfer::described_bucket(at_->view, stored));
+        id_ = base::BucketId::from_bytes(stored.bucket_id()).value_or(base::BucketId{});
+        TRY_ASSIGN(const proto::BucketCounters counters, at_->view.counters(id_));
+        guards_data_ = counters.versions() > 0 && !at_->is_forced;
+        if (wanted_.region && *wanted_.region != stored.region()) {
+            return wrong(fmt::format("its region is {}, and cannot change", stored.region()));
+        }
+        if (!wanted_.owner) return {};
+        TRY_ASSIGN(const std::string owner, id_of_user(at_->view, *wanted_.owner));
+        if (owner == stored.owner()) return {};
+        return wrong(
+            "it has another owner, who cannot change: leave `owner` out, and give access "
+            "by a policy");
+    }
+
+    Outcome<> begin() {
+        if (!s3::is_valid_new_bucket_name(wanted_.name)) {
+            return wrong("S3 allows no new bucket of this name: choose another one");
+        }
+        at_->node->identities->key_maker().random->fill(id_.raw);
+        id_.raw = base::uuid_v7(at_->node->metadata->stamp_now(), id_.raw);
+        now_.set_name(wanted_.name);
+        now_.set_region(wanted_.region.value_or(at_->node->feed->context().s3->region));
+        TRY_ASSIGN(*now_.mutable_owner(), id_of_user(at_->view, wanted_.owner.value_or("root")));
+        for (BucketSetting& usual : meta::settings_of_new_bucket(cluster_)) {
+            *now_.add_settings() = std::move(usual);
+        }
+        return {};
+    }
+
+    Outcome<> set_lock() {
+        if (!wanted_.lock) return {};
+        if (is_weaker(*wanted_.lock, now_.lock())) {
+            return wrong(fmt::format(
+                "its default retention is {}, and apply weakens no lock. If you mean it, use `aws "
+                "s3api put-object-lock-configuration`",
+                meta::text_of(now_.lock())));
+        }
+        *goal_.mutable_lock() = *wanted_.lock;
+        goal_.set_versioning(proto::VERSIONING_ENABLED);
+        return {};
+    }
+
+    Outcome<> set_versioning() {
+        if (!wanted_.versioning) return {};
+        const proto::Versioning next = *wanted_.versioning;
+        const bool ends =
+            goal_.versioning() == proto::VERSIONING_ENABLED && next != proto::VERSIONING_ENABLED;
+        if (ends && goal_.has_lock()) return wrong("a bucket with object lock needs versioning");
+        if (ends && next == proto::VERSIONING_NEVER) {
+            return wrong("versioning is on, and can only be `suspended`");
+        }
+        if (ends && guards_data_) {
+            return needs_force("with versioning suspended, writes can replace data for good");
+        }
+        if (next != proto::VERSIONING_NEVER) goal_.set_versioning(next);
+        return {};
+    }
+
+    static Outcome<> needs_force(const std::string& why) {
+        return wrong(why + ", and the bucket is not empty. To agree, run `hamster apply -force`");
+    }
+
+    [[nodiscard]] Outcome<> check_change(SettingKind kind) const {
+        const BucketSetting& setting = setting_in(goal_, kind);
+        if (setting.has_policy()) {
+            TRY(s3::ops::check_bucket_policy(at_->view, setting.policy().document(), now_.name()));
+        }
+        const auto* const rule =
+            rule_that_deletes_more(setting.lifecycle(), setting_in(now_, kind).lifecycle());
+        if (rule != nullptr && guards_data_) {
+            return needs_force(
+                fmt::format("the lifecycle rule {} would delete what is kept now", rule->id()));
+        }
+        if (const auto name = s3::ops::master_of(setting.encryption().key_id()); !name.empty()) {
+            TRY_ASSIGN(const auto key, at_->view.master_key(name));
+            if (!key) {
+                return wrong(
+                    fmt::format("there is no master key {}: declare it under `master-keys`", name));
+            }
+        }
+        if ((setting.has_replicas() || setting.has_replication()) &&
+            goal_.versioning() != proto::VERSIONING_ENABLED) {
+            return wrong("replication needs `versioning: true`");
+        }
+        const auto ownership = setting_in(goal_, BucketSetting::kOwnership).ownership().rule();
+        if ((kind == BucketSetting::kAcl || kind == BucketSetting::kOwnership) &&
+            ownership == proto::Ownership::ENFORCED &&
+            s3::ops::is_shared(setting_in(goal_, BucketSetting::kAcl).acl(), goal_.owner())) {
+            return wrong(
+                "its ACL gives access to others: that needs the `object-ownership` "
+                "BucketOwnerPreferred or ObjectWriter");
+        }
+        return {};
+    }
+
+    // A file may name both, as that of a store which was closed later.
+    Outcome<> check_public(const BucketSetting& setting, bool changes) {
+        if (setting.has_policy()) {
+            const auto policy =
+                access::parse_policy(setting.policy().document(), access::PolicyKind::kBucket);
+            if (!policy || !access::is_public(*policy)) return {};
+        } else if (!s3::is_public(setting.acl())) {
+            return {};
+        }
+        const BucketSetting& own = setting_in(goal_, BucketSetting::kPublicAccess);
+        const proto::PublicAccess& block = own.public_access();
+        const bool is_of_cluster = cluster_.blocks_public_access();
+        const bool blocks_all = is_of_cluster || !own.has_public_access();
+        const bool is_named = is_of_cluster
+                                  ? at_->declaration->cluster.settings.blocks_public_access()
+                                  : wanted_.settings.contains(BucketSetting::kPublicAccess);
+        const std::string_view who = is_of_cluster ? "the setting block-public-access"
+                                                   : "the bucket's `block-public-access`";
+        if (changes && !is_named &&
+            (blocks_all || (setting.has_acl() ? block.blocks_acls() : block.blocks_policy()))) {
+            return wrong(fmt::format("it cannot be public until {} is switched off", who));
+        }
+        if (blocks_all || (setting.has_acl() ? block.ignores_acls() : block.restricts_bucket())) {
+            at_->warnings.insert(fmt::format("it is not public, because of {}", who));
+        }
+        return {};
+    }
+
+    // With all that the command takes: no object gets in before the bucket encrypts.
+    [[nodiscard]] proto::Command creation() const {
+        proto::Command command;
+        proto::CreateBucket& create = *command.mutable_create_bucket();
+        create.set_bucket_id(std::string(id_.view()));
+        create.set_name(goal_.name());
+        create.set_owner(goal_.owner());
+        create.set_region(goal_.region());
+        create.set_object_lock(goal_.has_lock());
+        for (const BucketSetting& one : goal_.settings()) {
+            if (one.has_encryption() || one.has_public_access() || one.has_ownership())
+                *create.add_settings() = one;
+        }
+        return command;
+    }
+
+    proto::Command next_change() {
+        transfer::Description now;
+        transfer::Description goal;
+        now.buckets[now_.name()] = now_;
+        goal.buckets[now_.name()] = goal_;
+        goal.bucket_ids[now_.name()] = id_.view();
+        std::vector<proto::Command> commands = at_->commands(now, goal);
+        if (commands.empty()) return {};
+        // A lock comes as early as it can. Versioning ends after the replication that needs it.
+        const auto turn_of = [](const proto::Command& one) {
+            if (!one.has_set_versioning()) return one.has_set_object_lock() ? 1 : 2;
+            return one.set_versioning().versioning() == proto::VERSIONING_ENABLED ? 0 : 3;
+        };
+        proto::Command next = std::move(*std::ranges::min_element(commands, {}, turn_of));
+        if (!next.has_put_bucket_setting()) return next;
+        const auto kind = static_cast<SettingKind>(next.put_bucket_setting().kind());
+        *next.mutable_put_bucket_setting()->mutable_instead_of() = setting_in(now_, kind);
+        at_->line = wanted_.settings.at(kind).line;
+        return next;
+    }
+
+    Attempt* at_;
+    DeclaredBucket wanted_;
+    proto::ClusterSettings cluster_;
+    base::BucketId id_{};
+    DescribedBucket now_;  // of a new one: as CreateBucket would make it
+    DescribedBucket goal_;
+    bool guards_data_ = false;
+};
+
+}  // namespace
+
+Next next_command(Attempt& at, const DeclaredBucket& wanted) {
+    return BucketGoal(&at, wanted).next();
+}
+
+}  // namespace hamster::admin::declare

@@ -1,0 +1,140 @@
+// The next commands for settings, master keys, webhooks and remotes.
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/ops/declare/next_command.h"
+#include "admin/ops/feed/feed_settings.h"
+#include "admin/ops/feed/webhooks.h"
+#include "admin/ops/master_keys.h"
+#include "admin/ops/transfer/remotes.h"
+#include "feed/readers.h"
+#include "meta/schema/retention_limit.h"
+#include "meta/view/usage.h"
+#include "transfer/jobs.h"
+
+namespace hamster::admin::declare {
+
+namespace {
+
+using proto::ClusterSettings;
+
+// The limit cuts the default retention of buckets.
+iam::Outcome<> check_retention_limit(const Attempt& at, const ClusterSettings& now,
+                                     const ClusterSettings& goal) {
+    if (transfer::are_alike(now.max_retention(), goal.max_retention())) return {};
+    if (at.caller != nullptr) return wrong(needs_socket("the setting max-retention").context);
+    const std::uint64_t now_ms = at.node->metadata->stamp_now();
+    proto::ObjectLock longest;
+    longest.set_mode(proto::RETENTION_COMPLIANCE);
+    longest.set_days(now.max_retention().days());
+    longest.set_years(now.max_retention().years());
+    if (now.has_max_retention() && !meta::why_too_long(goal, longest, now_ms)) return {};
+    TRY_ASSIGN(const auto buckets, at.view.buckets(std::nullopt, "", "", SIZE_MAX));
+    for (const proto::Bucket& bucket : buckets) {
+        if (!meta::why_too_long(goal, bucket.lock(), now_ms)) continue;
+        return wrong(fmt::format(
+            "max-retention would shorten the default retention of the bucket {}, and apply weakens "
+            "no lock. If you mean it, use `hamster settings set`",
+            bucket.name()));
+    }
+    return {};
+}
+
+iam::Outcome<> check_settings(Attempt& at, const transfer::DeclaredCluster& wanted,
+                              const ClusterSettings& now, const ClusterSettings& goal) {
+    for (const auto& [number, line] : wanted.named) {
+        at.line = line;
+        if (number == ClusterSettings::kMaxRetentionFieldNumber) {
+            TRY(check_retention_limit(at, now, goal));
+        }
+        const bool is_size = number == ClusterSettings::kFeedBytesFieldNumber;
+        if (!is_size && number != ClusterSettings::kFeedAgeMsFieldNumber) continue;
+        const SettingRequest request{
+            .name = std::string(is_size ? kFeedSizeSetting : kFeedAgeSetting),
+            .value = is_size ? feed_size_text(goal) : feed_age_text(goal),
+            .agreed = at.is_forced,
+            .caller = at.caller};
+        ClusterSettings tried = now;
+        TRY(change_feed_setting(at.view, request, at.node->metadata->stamp_now(), &tried));
+    }
+    at.line = wanted.line;
+    return {};
+}
+
+std::optional<std::string> value_of(const std::optional<transfer::DeclaredSecret>& secret) {
+    return secret.transform([](const transfer::DeclaredSecret& one) { return one.value; });
+}
+
+}  // namespace
+
+Next next_command(Attempt& at, const transfer::DeclaredCluster& wanted) {
+    transfer::Description now;
+    TRY_ASSIGN(*now.cluster.mutable_settings(), at.view.settings());
+    TRY_ASSIGN(*now.cluster.mutable_root_quota(), meta::quota_of(at.view, base::UserId{}));
+    transfer::Description goal = now;
+    copy_named(wanted.settings, wanted.named, goal.cluster.mutable_settings());
+    if (wanted.root_quota) *goal.cluster.mutable_root_quota() = *wanted.root_quota;
+    std::vector<proto::Command> commands = at.commands(now, goal);
+    proto::Command next = commands.empty() ? proto::Command() : std::move(commands.front());
+    if (next.has_set_cluster_settings()) {
+        TRY(check_settings(at, wanted, now.cluster.settings(), goal.cluster.settings()));
+        *next.mutable_set_cluster_settings()->mutable_instead_of() = now.cluster.settings();
+    }
+    if (!commands.empty() || !wanted.encrypts_all) return next;
+    // While nobody has decided, a master key from outside switches it on.
+    TRY_ASSIGN(const auto rule, at.view.encryption());
+    const bool is_open = !rule && at.node->key_ring->wrapper() != nullptr;
+    if (is_open || *wanted.encrypts_all != (rule && rule->is_on())) {
+        next.mutable_set_encryption()->mutable_encryption()->set_is_on(*wanted.encrypts_all);
+    }
+    return next;
+}
+
+Next next_command(Attempt& at, const transfer::DeclaredMasterKey& wanted) {
+    TRY_ASSIGN(const auto key, at.view.master_key(wanted.name));
+    proto::Command next;
+    if (!key) {
+        TRY(check_master_key_name(wanted.name));
+        proto::PutMasterKey& put = *next.mutable_put_master_key();
+        put.set_name(wanted.name);
+        put.set_number(1);
+        put.set_outside("rehearsal");
+        put.set_sealed("rehearsal");
+    } else if (wanted.disabled && *wanted.disabled != key->disabled()) {
+        next.mutable_disable_master_key()->set_name(wanted.name);
+        next.mutable_disable_master_key()->set_disabled(*wanted.disabled);
+    }
+    return next;
+}
+
+Next next_command(Attempt& at, const transfer::DeclaredWebhook& wanted) {
+    const WebhookRequest request{.name = wanted.name,
+                                 .url = value_of(wanted.url),
+                                 .dialect = wanted.dialect,
+                                 .token = value_of(wanted.token),
+                                 .signing_secret = value_of(wanted.signing_secret),
+                                 .ca = wanted.ca,
+                                 .caller = at.caller};
+    return plan_webhook(at.view, at.node->feed->context(), request, &at.changes_secret);
+}
+
+Next next_command(Attempt& at, const transfer::DeclaredRemote& wanted) {
+    RemoteRequest request{.name = wanted.name,
+                          .url = wanted.url,
+                          .access_key_id = wanted.access_key_id,
+                          .secret_access_key = value_of(wanted.secret_access_key),
+                          .region = wanted.region,
+                          .ca = wanted.ca,
+                          .virtual_hosted = wanted.virtual_hosted,
+                          .bytes_per_second = wanted.bytes_per_second,
+                          .session_token = value_of(wanted.session_token),
+                          .accept = wanted.accept,
+                          .caller = at.caller};
+    if (request.accept) request.accept->emplace_back("none");  // the list is meant whole
+    return plan_remote(at.view, at.node->transfers->context_for_admin(), request,
+                       &at.changes_secret);
+}
+
+}  // namespace hamster::admin::declare

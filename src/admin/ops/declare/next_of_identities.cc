@@ -1,0 +1,298 @@
+// The next commands for policies, groups, providers, roles, users and keys.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/ops/access.h"
+#include "admin/ops/chosen_pairs.h"
+#include "admin/ops/declare/next_command.h"
+#include "crypto/sealed_for.h"
+#include "iam/giving.h"
+#include "iam/key_names.h"
+#include "iam/stops.h"
+#include "iam/token_rules.h"
+#include "iam/web_token.h"
+#include "meta/view/usage.h"
+#include "s3/auth/built_in_policies.h"
+#include "s3/auth/principals.h"
+
+namespace hamster::admin::declare {
+
+namespace {
+
+using iam::Outcome;
+using proto::Entity;
+using transfer::DeclaredEntity;
+
+constexpr std::uint32_t kUsualSessionS = 3600;  // as CreateRole
+
+// If it is named, faults from here on are on its line.
+bool turn_to(Attempt& at, const DeclaredEntity& wanted, int field) {
+    const auto named = wanted.named.find(field);
+    at.line = named != wanted.named.end() ? named->second : wanted.line;
+    return named != wanted.named.end();
+}
+
+Outcome<Entity> new_entity(const Attempt& at, const Entity& wanted) {
+    Entity entity;
+    entity.set_kind(wanted.kind());
+    entity.set_id(at.node->identities->key_maker().new_id());
+    entity.set_name(wanted.name());
+    entity.set_path("/");
+    entity.set_created_ms(at.node->metadata->clocks_now());
+    if (wanted.kind() == Entity::ROLE) entity.set_max_session_s(kUsualSessionS);
+    TRY(iam::check_place(at.view, entity));
+    return entity;
+}
+
+Outcome<> resolve_holdings(Attempt& at, const DeclaredEntity& wanted, const Entity& old,
+                           Entity* next) {
+    if (turn_to(at, wanted, Entity::kGroupsFieldNumber)) {
+        next->clear_groups();
+        for (const std::string& name : wanted.entity.groups()) {
+            TRY_ASSIGN(const Entity group, iam::find(at.view, Entity::GROUP, name));
+            TRY(iam::join(next, group));
+        }
+    }
+    const bool names_policies = turn_to(at, wanted, Entity::kAttachedFieldNumber);
+    if (names_policies) {
+        next->clear_attached();
+        for (const std::string& name : wanted.entity.attached()) {
+            if (name == "ownbuckets") return wrong("for ownbuckets, write `own-buckets: true`");
+            TRY_ASSIGN(const Entity policy, managed_policy_named(at.view, name));
+            TRY(iam::attach(next, policy));
+        }
+    }
+    // As `hamster policy attach`: who gives a user `readonly` expects that it cannot write.
+    const bool has_rights =
+        !old.attached().empty() || !old.groups().empty() || !old.inline_policies().empty();
+    const bool names_rights = names_policies || wanted.named.contains(Entity::kGroupsFieldNumber) ||
+                              wanted.named.contains(Entity::kInlinePoliciesFieldNumber);
+    if (next->kind() == Entity::USER && names_rights && !has_rights &&
+        !wanted.named.contains(Entity::kLacksOwnBucketsFieldNumber)) {
+        next->set_lacks_own_buckets(true);
+    }
+    return {};
+}
+
+// Another order or spelling is no change.
+void keep_spelling(const Entity& old, Entity* next) {
+    const auto keep = [](const auto& stored, auto* declared, auto is_same) {
+        if (std::is_permutation(stored.begin(), stored.end(), declared->cbegin(), declared->cend(),
+                                is_same)) {
+            *declared = stored;
+        }
+    };
+    keep(old.attached(), next->mutable_attached(), std::equal_to<>());
+    keep(old.groups(), next->mutable_groups(), std::equal_to<>());
+    keep(old.audiences(), next->mutable_audiences(), std::equal_to<>());
+    keep(old.tags(), next->mutable_tags(), transfer::are_alike);
+    keep(old.inline_policies(), next->mutable_inline_policies(),
+         [](const proto::Pair& a, const proto::Pair& b) {
+             return a.name() == b.name() && is_same_json(a.value(), b.value());
+         });
+    if (is_same_json(old.trust_policy(), next->trust_policy()))
+        next->set_trust_policy(old.trust_policy());
+    if (is_same_json(old.keys(), next->keys())) next->set_keys(old.keys());
+}
+
+Outcome<> complete_policy(Attempt& at, const DeclaredEntity& wanted, const Entity& old,
+                          Entity* next) {
+    *next->mutable_versions() = old.versions();
+    if (!turn_to(at, wanted, Entity::kVersionsFieldNumber) || wanted.entity.versions().empty()) {
+        if (old.versions().empty()) return wrong("a new policy needs its statements");
+        return {};
+    }
+    const std::string& document = wanted.entity.versions(0).document();
+    if (is_same_json(s3::document_of(old), document)) return {};
+    next->clear_versions();
+    return iam::add_version(next, document, at.node->metadata->clocks_now());
+}
+
+Outcome<> complete_sign_in(Attempt& at, const DeclaredEntity& wanted, const Entity& old,
+                           Entity* next) {
+    const proto::SignIn& declared = wanted.entity.sign_in();
+    const iam::KeyMaker& keys = at.node->identities->key_maker();
+    SignOnChange change{.client_id = declared.client_id(),
+                        .roles = std::vector(declared.roles().begin(), declared.roles().end()),
+                        .scopes = declared.scopes(),
+                        .label = declared.label()};
+    std::string stored;
+    if (const std::string& sealed = old.sign_in().sealed_secret();
+        !sealed.empty() && old.sign_in().client_id() == declared.client_id()) {
+        const std::string context = crypto::for_client_secret(old.issuer(), declared.client_id());
+        TRY_ASSIGN(stored, keys.secrets->open(base::as_bytes(sealed), base::as_bytes(context)));
+    }
+    if (wanted.client_secret && wanted.client_secret->value != stored) {
+        change.client_secret = wanted.client_secret->value;
+        at.changes_secret = !stored.empty();
+    }
+    *next->mutable_sign_in() = old.sign_in();
+    TRY_ASSIGN(const std::string note, change_sign_on(at.view, keys, change, next));
+    if (!note.empty()) at.warnings.insert(note.substr(1));
+    return {};
+}
+
+Outcome<> complete_provider(Attempt& at, const DeclaredEntity& wanted, const Entity& old,
+                            Entity* next) {
+    if (!old.issuer().empty() && old.issuer() != wanted.entity.issuer()) {
+        return wrong(fmt::format("the store has it as {}: remove that one first", old.issuer()));
+    }
+    TRY(iam::set_issuer(next, wanted.entity.issuer()));
+    if (turn_to(at, wanted, Entity::kAudiencesFieldNumber)) {
+        next->clear_audiences();
+        for (const std::string& audience : wanted.entity.audiences()) {
+            TRY(iam::add_audience(next, audience));
+        }
+    }
+    if (!turn_to(at, wanted, Entity::kIsApprovedFieldNumber) && old.issuer().empty()) {
+        next->set_is_approved(true);
+    }
+    if (next->is_approved() && !old.is_approved()) {
+        if (!iam::is_root_or_socket(at.caller)) return wrong("only root can approve a provider");
+        // Nor is a client approved that somebody else has put there unseen.
+        next->clear_sign_in();
+        if (!wanted.named.contains(Entity::kTokenRulesFieldNumber)) next->clear_token_rules();
+    }
+    if (turn_to(at, wanted, Entity::kKeysFieldNumber) && !next->keys().empty()) {
+        const auto keys = iam::parse_key_set(next->keys());
+        if (!keys) return wrong(keys.error().context);
+    }
+    if (turn_to(at, wanted, Entity::kSignInFieldNumber)) {
+        TRY(complete_sign_in(at, wanted, old, next));
+    }
+    if (next->has_sign_in() && next->sign_in().roles().empty() &&
+        iam::token_rule_for(*next, next->sign_in().client_id()) == nullptr) {
+        return wrong("`sign-in` needs `roles`, or a rule in `tokens` for its client");
+    }
+    turn_to(at, wanted, Entity::kTokenRulesFieldNumber);
+    return iam::check_token_rules(*next);
+}
+
+// A sealed secret stays in it.
+Outcome<proto::DescribedEntity> described_entity(const meta::View& view, Entity entity) {
+    proto::DescribedEntity out;
+    if (entity.kind() == Entity::USER) {
+        TRY_ASSIGN(const proto::User user, user_named(view, entity.name()));
+        out.set_disabled(user.disabled());
+        out.set_stopped_ms(user.stopped_ms());
+        const auto id = base::UserId::from_bytes(user.user_id());
+        if (!id) return fail(Code::kCorrupt, "a user row holds a malformed id");
+        TRY_ASSIGN(*out.mutable_quota(), meta::quota_of(view, *id));
+    }
+    *out.mutable_entity() = std::move(entity);
+    return out;
+}
+
+Outcome<> change_entity(Attempt& at, const DeclaredEntity& wanted, Entity* next) {
+    const Entity old = *next;
+    copy_named(wanted.entity, wanted.named, next);
+    if (next->path() != old.path()) {
+        turn_to(at, wanted, Entity::kPathFieldNumber);
+        TRY(iam::check_names(*next));
+    }
+    TRY(resolve_holdings(at, wanted, old, next));
+    at.line = wanted.line;
+    if (old.kind() == Entity::POLICY) {
+        TRY(complete_policy(at, wanted, old, next));
+    } else if (old.kind() == Entity::PROVIDER) {
+        TRY(complete_provider(at, wanted, old, next));
+    } else if (old.kind() == Entity::ROLE && next->trust_policy().empty()) {
+        return wrong("a role needs a trust policy, which says who may assume it");
+    }
+    keep_spelling(old, next);
+    at.line = wanted.line;
+    return {};
+}
+
+}  // namespace
+
+Next next_command(Attempt& at, const DeclaredEntity& wanted) {
+    TRY_ASSIGN(const auto stored, at.view.entity(wanted.entity.kind(), wanted.entity.name()));
+    transfer::Description now;
+    proto::DescribedEntity next;
+    if (!stored) {
+        TRY_ASSIGN(*next.mutable_entity(), new_entity(at, wanted.entity));
+    } else if (stored->name() != wanted.entity.name()) {
+        return wrong(
+            fmt::format("there is {} already: names must differ in more than upper and "
+                        "lower case",
+                        stored->name()));
+    } else {
+        TRY_ASSIGN(next, described_entity(at.view, *stored));
+        *now.entities[stored->id()].mutable_entity() = next;
+    }
+    TRY(change_entity(at, wanted, next.mutable_entity()));
+    if (stored && stored->path() != next.entity().path()) {
+        turn_to(at, wanted, Entity::kPathFieldNumber);
+        return wrong(
+            fmt::format("its path is {}, and stays: policies name it by that", stored->path()));
+    }
+    if (wanted.quota) *next.mutable_quota() = *wanted.quota;
+    if (wanted.disabled && *wanted.disabled != next.disabled()) {
+        next.set_disabled(*wanted.disabled);
+        TRY_ASSIGN(const auto ms, iam::time_of_stop(at.view, at.node->metadata->clocks_now()));
+        next.set_stopped_ms(ms);
+    }
+    transfer::Description goal;
+    *goal.entities[next.entity().id()].mutable_entity() = next;
+    std::vector<proto::Command> commands = at.commands(now, goal);
+    return commands.empty() ? proto::Command() : std::move(commands.front());
+}
+
+Outcome<> check_trusted(Attempt& at, const DeclaredEntity& role) {
+    if (!turn_to(at, role, Entity::kTrustPolicyFieldNumber)) return {};
+    TRY_ASSIGN(const access::Policy policy,
+               iam::check_document(role.entity.trust_policy(), access::PolicyKind::kTrust,
+                                   2 * access::kMostOfTrustPolicy));
+    TRY_ASSIGN(std::string unknown, s3::unknown_principal(at.view, policy));
+    if (!unknown.empty()) return wrong(std::move(unknown));
+    return {};
+}
+
+// A new secret takes the place of the old one in one command, so the key keeps its limits.
+Next next_command(Attempt& at, const std::string& user, const transfer::DeclaredKey& wanted) {
+    TRY_ASSIGN(const std::string user_id, id_of_user(at.view, user));
+    TRY_ASSIGN(const auto stored, at.view.credential(wanted.access_key_id));
+    if (stored && (stored->user_id() != user_id || stored->has_session())) {
+        return wrong("somebody else has this access key: choose another one, or revoke it first");
+    }
+    if (!stored && !wanted.secret) return wrong("a new key needs its `secret-key`");
+    const proto::Credential old = stored.value_or(proto::Credential());
+    KeyPair pair{wanted.access_key_id, {}};
+    if (stored) {
+        TRY_ASSIGN(pair.secret_access_key, at.node->identities->secret_of(old));
+    }
+    if (wanted.secret && (!stored || wanted.secret->value != pair.secret_access_key)) {
+        pair.secret_access_key = wanted.secret->value;
+        TRY(check_chosen_pair(UsersCall(at.node), pair));
+        at.changes_secret = stored.has_value();
+    }
+    proto::Credential key = old;
+    key.set_name(wanted.name.value_or(old.name()));
+    TRY(iam::check_key_name(at.view, key.name()));
+    key.set_description(wanted.description.value_or(old.description()));
+    key.set_is_inactive(wanted.is_inactive.value_or(old.is_inactive()));
+    key.set_expires_ms(wanted.expires_ms.value_or(old.expires_ms()));
+    if (wanted.policy && !is_same_json(*wanted.policy, old.policy()))
+        key.set_policy(*wanted.policy);
+    const std::uint64_t now_ms = at.node->metadata->clocks_now();
+    if (key.expires_ms() != 0 && key.expires_ms() <= now_ms) at.warnings.insert("it has expired");
+    proto::Command next;
+    if (stored && !at.changes_secret && transfer::are_alike(key, old)) return next;
+    // Temporary keys that came from it must not outlast its secret or its limits.
+    if (stored && (at.changes_secret || key.is_inactive() != old.is_inactive() ||
+                   key.policy() != old.policy() || key.expires_ms() != old.expires_ms())) {
+        TRY_ASSIGN(const auto ms,
+                   iam::time_of_stop(at.view, std::max(now_ms, old.stopped_ms() + 1)));
+        key.set_stopped_ms(ms);
+    }
+    key.clear_secret();
+    key.MergeFrom(at.node->identities->key_maker().sealed(pair, user_id));
+    *next.mutable_change_access()->mutable_put_key()->mutable_credential() = std::move(key);
+    return next;
+}
+
+}  // namespace hamster::admin::declare

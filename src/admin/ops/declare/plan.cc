@@ -1,0 +1,193 @@
+#include "admin/ops/declare/plan.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/ops/declare/difference.h"
+#include "base/letters.h"
+#include "iam/giving.h"
+#include "meta/apply/rehearsal.h"
+#include "transfer/declaration/of_store.h"
+#include "transfer/site/description_text.h"
+
+namespace hamster::admin::declare {
+
+namespace {
+
+using proto::Entity;
+
+template <class Declared>
+Item item_of(std::string kind, std::string name, const Declared& one) {
+    return {{std::move(kind), std::move(name)}, one.line, [&one](Attempt& at) {
+                return next_command(at, one);
+            }};
+}
+
+// Each comes after what it refers to. A key that is switched off comes before its user's new
+// rights, and a new key when everything is ready for it.
+Result<std::vector<Item>> items_of(const transfer::Declaration& all, const meta::View& view) {
+    std::vector<Item> items;
+    std::vector<Item> last;
+    for (const auto& user : all.entities) {
+        TRY_ASSIGN(const auto holder, view.user_by_name(user.entity.name()));
+        for (const auto& key : user.keys) {
+            (holder && key.is_inactive == true ? items : last)
+                .push_back({{"key", key.access_key_id}, key.line, [&user, &key](Attempt& at) {
+                                return next_command(at, user.entity.name(), key);
+                            }});
+        }
+    }
+    items.push_back(item_of("settings", "", all.cluster));
+    for (const auto& one : all.master_keys) items.push_back(item_of("master-key", one.name, one));
+    for (const auto& one : all.webhooks) items.push_back(item_of("webhook", one.name, one));
+    for (const auto& one : all.remotes) items.push_back(item_of("remote", one.name, one));
+    for (const auto kind :
+         {Entity::POLICY, Entity::GROUP, Entity::USER, Entity::ROLE, Entity::PROVIDER}) {
+        for (const auto& one : all.entities) {
+            if (one.entity.kind() != kind) continue;
+            items.push_back(item_of(transfer::kind_word(one.entity), one.entity.name(), one));
+        }
+    }
+    for (const auto& one : all.buckets) items.push_back(item_of("bucket", one.name, one));
+    items.insert(items.end(), last.begin(), last.end());
+    return items;
+}
+
+class Planner {
+  public:
+    explicit Planner(const Attempt* start)
+        : start_(start), rehearsal_(start->view, start->node->metadata->stamp_now()) {}
+
+    Result<Plan> plan(const std::string& source) && {
+        TRY_ASSIGN(const auto items, items_of(*start_->declaration, start_->view));
+        for (const Item& item : items) {
+            Attempt at = attempt();
+            const Result<void> done = rehearse(item, at);
+            if (done) continue;
+            if (done.error().code == Code::kIo) return std::unexpected(done.error());
+            faults_.push_back({at.line, item.thing.text() + ": " + done.error().context});
+            stand_in_for(item.thing);
+        }
+        check_roles();
+        if (!faults_.empty()) return std::unexpected(error_of_faults(source, std::move(faults_)));
+        TRY(describe(items));
+        return std::move(plan_);
+    }
+
+  private:
+    [[nodiscard]] Attempt attempt() const {
+        Attempt at = *start_;
+        at.view = rehearsal_.view();
+        return at;
+    }
+
+    Result<void> rehearse(const Item& item, Attempt& at) {
+        for (int made = 0; made < kMostCommandsOfThing; ++made) {
+            TRY_ASSIGN(proto::Command command, item.next(at));
+            if (command.body_case() == proto::Command::BODY_NOT_SET) {
+                for (const std::string& text : at.warnings)
+                    plan_.answer.warnings.push_back(item.thing.text() + ": " + text);
+                return {};
+            }
+            if (made == 0) {
+                plan_.items.push_back(item);
+                plan_.answer.changes.push_back({.thing = item.thing});
+            }
+            if (at.changes_secret) plan_.answer.changes.back().lines = {"~ a secret changes"};
+            command.mutable_caller()->set_cause(proto::CAUSE_REQUEST);
+            TRY_ASSIGN(const proto::Answer answer, rehearsal_.apply(std::move(command)));
+            if (answer.status() != proto::Answer::OK)
+                return fail(Code::kInvalid, why_refused(answer));
+        }
+        return fail(Code::kInvalid, "the store would not keep this as it is written");
+    }
+
+    // Else all that refers to a faulty one would be told that it is not declared.
+    void stand_in_for(const DeclaredThing& thing) {
+        proto::Command command;
+        Entity& entity = *command.mutable_change_access()->mutable_put();
+        Entity::Kind kind = Entity::NO_KIND;
+        if (!Entity::Kind_Parse(base::upper_case(thing.kind), &kind)) return;
+        entity.set_kind(kind);
+        entity.set_id(start_->node->identities->key_maker().new_id());
+        entity.set_name(thing.name);
+        entity.set_path("/");
+        command.mutable_change_access()->set_revision(
+            rehearsal_.view().access_revision().value_or(""));
+        // It is refused if the store has one of this name, which serves as well.
+        const auto tried = rehearsal_.apply(std::move(command));
+        if (!tried) faults_.push_back({0, tried.error().context});
+    }
+
+    void check_roles() {
+        for (const auto& one : start_->declaration->entities) {
+            const auto is_it = [&one](const Item& item) {
+                return item.thing.kind == "role" && item.thing.name == one.entity.name();
+            };
+            if (one.entity.kind() != Entity::ROLE || std::ranges::none_of(plan_.items, is_it))
+                continue;
+            Attempt at = attempt();
+            if (const auto good = check_trusted(at, one); !good) {
+                faults_.push_back(
+                    {at.line, fmt::format("role {}: {}", one.entity.name(), good.error().message)});
+            }
+        }
+    }
+
+    [[nodiscard]] Result<std::map<ThingName, std::string>> texts_in(const meta::View& view) const {
+        return transfer::declaration_of(view, *start_->node->identities->key_maker().secrets)
+            .transform(texts_of_things);
+    }
+
+    Result<void> describe(const std::vector<Item>& named) {
+        TRY_ASSIGN(auto before, texts_in(start_->view));
+        TRY_ASSIGN(auto after, plan_.items.empty() ? before : texts_in(rehearsal_.view()));
+        for (AppliedChange& change : plan_.answer.changes) {
+            const ThingName name{change.thing.kind, change.thing.name};
+            change.is_new = !before.contains(name);
+            const std::vector<std::string> lines = changed_lines(before[name], after[name]);
+            change.lines.insert(change.lines.begin(), lines.begin(), lines.end());
+        }
+        for (const Item& item : named) before.erase({item.thing.kind, item.thing.name});
+        for (const auto& [name, text] : before)
+            plan_.answer.not_named.push_back({name.first, name.second});
+        return {};
+    }
+
+    const Attempt* start_;
+    meta::Rehearsal rehearsal_;
+    Plan plan_;
+    std::vector<transfer::DeclarationFault> faults_;
+};
+
+}  // namespace
+
+Result<proto::Command> Item::next(Attempt& at) const {
+    at.line = line;
+    at.changes_secret = false;
+    Next command = plan(at);
+    if (!command) return std::unexpected(command.error().as_error());
+    const auto allowed = iam::check_giving(at.view, at.caller, *command);
+    if (!allowed) return std::unexpected(allowed.error().as_error());
+    if (command->has_change_access()) {
+        TRY_ASSIGN(*command->mutable_change_access()->mutable_revision(),
+                   at.view.access_revision());
+    }
+    return std::move(*command);
+}
+
+Result<Plan> plan_of(const Attempt& start, const std::string& source) {
+    return Planner(&start).plan(source);
+}
+
+std::string why_refused(const proto::Answer& answer) {
+    if (!answer.detail().empty()) return answer.detail();
+    std::string words = base::lower_case(proto::Answer::Status_Name(answer.status()));
+    std::ranges::replace(words, '_', ' ');
+    return words;
+}
+
+}  // namespace hamster::admin::declare

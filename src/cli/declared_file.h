@@ -1,0 +1,26 @@
+// Reads a declaration, and the secrets that it refers to: variables of this process, and files
+// whose relative paths begin in the folder of the declaration.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+
+#include "base/result.h"
+#include "cli/terminal.h"
+#include "node/declared.h"
+
+namespace hamster::cli {
+
+struct DeclaredFile {
+    std::string source;
+    std::string text{};
+    std::map<std::string, std::string> secrets{};  // by their references
+    std::shared_ptr<const transfer::Declaration> declaration{};
+};
+// "-" is the standard input. The error has all faults, with their lines.
+Result<DeclaredFile> read_declared_file(const std::string& path, const Terminal& terminal);
+
+std::shared_ptr<const node::Declared> for_start(const DeclaredFile& file);
+
+}  // namespace hamster::cli

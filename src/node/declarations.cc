@@ -1,0 +1,224 @@
+#include "node/declarations.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/ops/declare/apply.h"
+#include "base/encoding.h"
+#include "base/log.h"
+#include "crypto/digest.h"
+#include "meta/schema/site.h"
+#include "meta/view/site.h"
+#include "transfer/declaration/declaration.h"
+
+namespace hamster::node {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::string_view kAppliedFile = "node.applied";
+constexpr std::size_t kMaxAppliedBytes = 64U << 10U;
+// If all nodes know a level, the cluster has it after this time. Else an upgrade is under way.
+constexpr runtime::Micros kLevelRisesWithin = std::chrono::seconds(15);
+constexpr runtime::Micros kLookAtLevelEvery = std::chrono::milliseconds(50);
+constexpr runtime::Micros kApplyAgainAfter = std::chrono::seconds(2);
+constexpr std::size_t kMostThingsLogged = 20;
+
+std::string mark_of_declared(const Declared& one, const base::NodeId& node) {
+    if (one.fingerprint.empty()) return {};
+    const std::string digest =
+        crypto::hmac_sha256(base::as_bytes(node.view()), base::as_bytes(one.fingerprint));
+    return base::hex_encode(base::as_bytes(digest)) + "\n";
+}
+
+bool is_cluster_silent(const Error& error) {
+    return error.code == Code::kUnavailable || error.code == Code::kUnknownOutcome;
+}
+
+std::string refusal_in_one_line(std::string text) {
+    for (auto at = text.find("\n  "); at != text.npos; at = text.find("\n  ", at)) {
+        text.replace(at, 3, text[at - 1] == ':' ? " " : "; ");
+    }
+    return text;
+}
+
+std::string list_of_things(const std::vector<admin::DeclaredThing>& things) {
+    std::string text;
+    for (std::size_t i = 0; i < std::min(things.size(), kMostThingsLogged); ++i) {
+        text += (i == 0 ? "" : ", ") + things[i].text();
+    }
+    if (things.size() <= kMostThingsLogged) return text;
+    return fmt::format("{} and {} more", text, things.size() - kMostThingsLogged);
+}
+
+}  // namespace
+
+Task<Result<void>> Declarations::start(jobs::Group* group) {
+    if (options_->declared.empty()) co_return Result<void>{};
+    auto read = co_await runtime::read_file(&node_->control->disk, std::string(kAppliedFile),
+                                            kMaxAppliedBytes);
+    if (!read && read.error().code != Code::kNotFound) {
+        co_return fail(std::move(read).error(), "remove node.applied, to apply in full again");
+    }
+    marks_ = read.value_or("");
+    const bool is_alone = node_->cluster->roster().nodes().size() <= 1;
+    Result<void> applied;
+    for (;;) {
+        const bool was_low = is_level_low();
+        applied = co_await apply_all();
+        if (applied || lack_.empty()) break;
+        // A cluster that has just formed needs a moment, also to learn the keys of its nodes.
+        const bool may_pass = !is_alone && applied.error().code != Code::kInvalid && is_early();
+        if (!may_pass && (!was_low || is_cluster_silent(applied.error()))) break;
+        do {
+            if (options_->stop != nullptr && options_->stop->is_requested()) {
+                co_return fail(Code::kClosed, "stopped before the declaration was applied");
+            }
+            co_await node_->control->clock.sleep(kLookAtLevelEvery);
+        } while (is_level_low() && is_early());
+    }
+    if (applied) co_return applied;
+    if (lack_.empty()) {
+        LOG_WARN("node", "it starts without {}, and applies that as soon as it can: {}",
+                 options_->declared[done_]->source, refusal_in_one_line(applied.error().context));
+    } else if (is_alone && !is_cluster_silent(applied.error())) {
+        co_return applied;
+    }
+    group->add(
+        {.name = "apply", .is_chore = true, .every = kApplyAgainAfter, .step = [this](jobs::Job*) {
+             return try_again();
+         }});
+    co_return Result<void>{};
+}
+
+jobs::Step Declarations::try_again() {
+    const auto applied = co_await apply_all();
+    if (applied) co_return jobs::Next::done();
+    if (is_cluster_silent(applied.error())) co_return jobs::Next::waits_for("the cluster");
+    co_return fail(applied.error().code, refusal_in_one_line(applied.error().context));
+}
+
+bool Declarations::is_level_low() const { return node_->metadata->level() < options_->meta.level; }
+
+bool Declarations::is_early() const {
+    return answered_at_ && node_->control->clock.now() - *answered_at_ < kLevelRisesWithin;
+}
+
+Task<Result<void>> Declarations::apply_all() {
+    for (; done_ < options_->declared.size(); ++done_) {
+        const Declared* const one = options_->declared[done_].get();
+        auto applied = co_await apply(one);
+        if (applied) continue;
+        // An upgrade goes on only when this node is ready, and a full store needs clients that
+        // delete. Once it was ready it stays so: else all nodes could drop out together.
+        const bool must_serve =
+            applied.error().code == Code::kNoSpace ||
+            (!is_cluster_silent(applied.error()) && is_level_low() && !is_early()) ||
+            (lack_.empty() && node_->state == admin::State::kServing);
+        lack_ = must_serve ? ""
+                           : fmt::format("it has not applied its declaration: {}",
+                                         is_cluster_silent(applied.error())
+                                             ? applied.error().context
+                                             : "`hamster jobs` and its log say why");
+        co_return applied;
+    }
+    lack_.clear();
+    co_return Result<void>{};
+}
+
+Task<Result<void>> Declarations::apply(const Declared* one) {
+    const auto viewed = co_await node_->metadata->view();
+    if (!viewed) co_return fail(Code::kUnavailable, viewed.error().context);
+    if (!answered_at_) answered_at_ = node_->control->clock.now();
+    CO_TRY_ASSIGN(const auto wanted, one->make(*viewed));
+    if (!wanted) co_return Result<void>{};
+    // Else the changes of a new store would leave no records.
+    if (node_->metadata->level() < meta::kHasFeedFrom && is_level_low() && is_early()) {
+        co_return fail(Code::kUnsupported, "the cluster has not reached its level yet");
+    }
+    CO_TRY_ASSIGN(const proto::Site site, meta::site_of(*viewed));
+    const std::string mark = mark_of_declared(*one, node_->facts.node);
+    const bool is_known = !mark.empty() && marks_.contains(mark);
+    if (meta::is_second_site(site) || meta::has_stepped_down(site)) {
+        // It is noted all the same: a restart after a promotion must not undo what has followed.
+        LOG_WARN("node", "this site follows another one, and does not apply {}: do that there",
+                 one->source);
+    } else {
+        auto applying = is_known ? revisit(wanted.get(), one->source)
+                                 : change(wanted.get(), one->source, one->lists_others);
+        const auto applied = co_await std::move(applying);
+        CO_TRY(applied);
+    }
+    if (is_known || mark.empty()) co_return Result<void>{};
+    // Older marks go, so that going back to an earlier file is a change, too.
+    std::string marks;
+    for (const auto& other : options_->declared) {
+        const std::string its = mark_of_declared(*other, node_->facts.node);
+        if (other.get() == one || marks_.contains(its)) marks += its;
+    }
+    auto written =
+        co_await runtime::write_file(&node_->control->disk, std::string(kAppliedFile), marks);
+    if (written) marks_ = std::move(marks);
+    co_return written;
+}
+
+Task<Result<void>> Declarations::change(const transfer::Declaration* wanted, std::string source,
+                                        bool lists_others) {
+    proto::Caller caller;
+    caller.set_cause(proto::CAUSE_REQUEST);
+    caller.set_operation("Apply");
+    caller.set_via("start");
+    caller.set_user(node_->facts.name);
+    caller.set_details(boost::json::serialize(boost::json::object{{"source", source}}));
+    meta::OnBehalf asked(node_->metadata, std::move(caller));
+    admin::WholeCall call(node_);
+    call.asked = &asked;
+    const admin::ApplyRequest request{.source = source};
+    const auto applied = co_await admin::apply_declaration(&call, wanted, request);
+    CO_TRY(applied);
+    for (const admin::AppliedChange& one : applied->changes) {
+        LOG_INFO("node", "{}: {} {}", source, one.is_new ? "added" : "changed", one.thing.text());
+    }
+    if (lists_others && !applied->not_named.empty()) {
+        LOG_INFO("node", "{} does not name these, and they stay: {}", source,
+                 list_of_things(applied->not_named));
+    }
+    for (const std::string& warning : applied->warnings)
+        LOG_WARN("node", "{}: {}", source, warning);
+    co_return Result<void>{};
+}
+
+// What differs now, somebody has changed since: perhaps in an emergency.
+Task<Result<void>> Declarations::revisit(const transfer::Declaration* wanted, std::string source) {
+    for (const transfer::DeclaredBucket& bucket : wanted->buckets) {
+        CO_TRY_ASSIGN(const auto stored, node_->metadata->here().bucket(bucket.name));
+        if (stored) continue;
+        const transfer::Declaration missing{.buckets = {bucket}};
+        auto made = co_await change(&missing, source, false);
+        if (!made && made.error().code != Code::kInvalid) co_return made;
+    }
+    admin::WholeCall call(node_);
+    const admin::ApplyRequest request{.source = source, .dry_run = true, .force = true};
+    const auto tried = co_await admin::apply_declaration(&call, wanted, request);
+    if (!tried) {
+        LOG_WARN("node", "the store stays as it is: {}",
+                 refusal_in_one_line(tried.error().context));
+        co_return Result<void>{};
+    }
+    std::vector<admin::DeclaredThing> changed;
+    changed.reserve(tried->changes.size());
+    for (const admin::AppliedChange& one : tried->changes) changed.push_back(one.thing);
+    if (!changed.empty()) {
+        LOG_WARN("node", "the store differs from {}, and a restart undoes nothing: {}", source,
+                 list_of_things(changed));
+    }
+    co_return Result<void>{};
+}
+
+}  // namespace hamster::node

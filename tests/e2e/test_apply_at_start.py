@@ -1,0 +1,139 @@
+"""`serve -apply`: when a node is ready, and what a restart does."""
+
+from contextlib import closing
+
+import pytest
+from botocore.exceptions import ClientError
+from declaring import SECRET, anonymous, applied, as_key, refused, saved, user_with_key
+from hamster_process import BINARY, DiskNode, Hamster
+from paired_sites import client_at, paired_sites, said
+from test_peers import start_by_name
+from test_upgrade import binary_of
+
+from cluster import Cluster, Node, wait_for
+
+BEFORE_LEVEL_16 = "458e2a4"
+
+
+def locked_for(days, **more):
+    return {"buckets": {"records": {"lock": {"mode": "compliance", "days": days}}} | more}
+
+
+def is_ready(node):
+    return anonymous(node.admin + "/readyz") == 200
+
+
+def test_a_restart_undoes_nothing_and_a_new_file_counts():
+    with closing(Hamster(init=False)) as node:
+        secret = saved(node, SECRET + "\n", "secret")
+        user = user_with_key("app", {"file": "secret"})
+        node.flags = ["-init", "-apply", saved(node, locked_for(1, cache={}) | user)]
+        app = as_key(node, "app")
+        node.start(wait=False)
+        wait_for(node.log, lambda: anonymous(node.endpoint + "/minio/health/live"), every_s=0.005)
+        app.delete_bucket(Bucket="cache")
+        node.wait_ready()
+        assert "via start" in said(node, "audit -bucket records")
+
+        said(node, "key revoke app")
+        applied(node, locked_for(2))
+        node.kill()
+        node.start()
+        assert "the store stays as it is" in node.log()
+        client_at(node).head_bucket(Bucket="cache")
+        with pytest.raises(ClientError, match="InvalidAccessKeyId"):
+            app.list_buckets()
+
+        node.kill()
+        secret.write_text("new-" + SECRET)
+        assert node.start(wait=False).wait_end() == 1 and "weakens no lock" in node.log()
+        saved(node, locked_for(2) | user)
+        node.start()
+        as_key(node, "app", "new-" + SECRET).list_buckets()
+
+
+def test_a_wrong_file_is_refused_before_a_store_is_made(tmp_path):
+    node = Node(tmp_path, "data")
+    path = saved(node, "buckets:\n  photos:\n    versoning: true\n")
+    for verb in "serve", "config check":
+        assert "line 3" in said(node, f"{verb} -init", 2, HAMSTER_APPLY=str(path))
+    assert not (tmp_path / "data").exists()
+
+
+@pytest.mark.full
+def test_every_disk_knows_what_was_applied(tmp_path):
+    disks = [tmp_path / name for name in "abc"]
+    for disk in disks:
+        disk.mkdir()
+    with DiskNode(tmp_path, "node", [str(disk) for disk in disks]) as node:
+        node.found("-apply", saved(node, locked_for(1)))
+        assert all((disk / "node.applied").exists() for disk in disks)
+
+
+@pytest.mark.full
+def test_three_nodes_start_with_it_at_once(tmp_path):
+    with closing(Cluster(tmp_path)) as cluster:
+        nodes = [cluster.new_node(name) for name in "abc"]
+        bucket = {"versioning": True, "public": True, "encryption": {"key": "main"}}
+        file = locked_for(2, **{f"bucket{n}": dict(bucket) for n in range(20)})
+        file |= user_with_key("app") | {"master-keys": {"main": {}}}
+        file["webhooks"] = {"hook": {"url": "http://127.0.0.1:1"}}
+        file["remotes"] = {
+            "far": {"url": "http://127.0.0.1:1", "access-key": "a", "secret-key": "b"}
+        }
+        path = saved(nodes[0], file)
+        for node in nodes:
+            start_by_name(node, nodes, "-apply", path)
+        for node in nodes:
+            wait_for(node.log, lambda node=node: is_ready(node))
+            assert applied(node, file, "-dry-run") == {}
+        as_key(nodes[0], "app").put_object(Bucket="bucket19", Key="a")
+        assert said(nodes[0], "audit -limit all").count("set up the access key") == 1
+
+        # A member runs although the store refuses its file, until somebody agrees.
+        cluster.wait_voters(3)
+        member = nodes[2]
+        member.stop()
+        file["buckets"]["bucket19"]["lifecycle"] = [{"expire-days": 1}]
+        start_by_name(member, nodes, "-apply", saved(member, file))
+        wait_for(member.log, lambda: "-force" in member.verb("jobs").stdout)
+        assert not is_ready(member) and anonymous(member.admin + "/healthz") == 200
+        assert anonymous(member.endpoint + "/minio/health/ready") == 503
+        applied(member, file, "-force")
+        wait_for(member.log, lambda: is_ready(member))
+
+        # The first one that is back has no leader.
+        for node in nodes:
+            node.kill()
+        start_by_name(member, nodes, "-apply", saved(member, locked_for(3)))
+        wait_for(member.log, lambda: anonymous(member.endpoint + "/minio/health/live") == 200)
+        start_by_name(nodes[0], nodes)
+        wait_for(member.log, lambda: is_ready(member))
+        assert applied(member, locked_for(3), "-dry-run") == {}
+
+
+@pytest.mark.full
+def test_a_second_site_gets_it_from_the_first():
+    with paired_sites() as (first, second):
+        file = locked_for(1, plain={"replication": "none"}) | user_with_key("app")
+        applied(first, file)
+        wait_for("the key", lambda: "app" in said(second, "key list"))
+        assert applied(first, file) == {}
+        refused(second, locked_for(2))
+        second.stop()
+        second.flags = ["-apply", saved(second, locked_for(2))]
+        assert "does not apply" in second.start().log()
+
+
+@pytest.mark.full
+@pytest.mark.usefixtures("defaults")
+def test_an_upgrade_goes_on_while_the_file_waits_for_it(tmp_path):
+    file = {"settings": {"drop-first-slash": True}}
+    with Cluster(tmp_path, 2, binary_of(BEFORE_LEVEL_16)) as cluster:
+        for node in cluster.nodes:
+            node.stop()
+            node.binary = BINARY
+            node.start("-apply", saved(node, file))
+            wait_for(node.log, lambda node=node: is_ready(node))
+        assert "it starts without" in cluster.nodes[0].log()
+        wait_for("the setting", lambda: node.json("settings", "show")["drop-first-slash"] == "on")
