@@ -159,6 +159,8 @@ def test_a_slash_gets_past_no_deny(node):
         (error,) = guest.delete_objects(**at, Delete={"Objects": [{"Key": key}]})["Errors"]
         assert error["Code"] == "AccessDenied"
         assert post_form(guest, "guarded", key) == 403
+        asked = "-user=guest", "-action=s3:GetObject", f"-resource=guarded/{key}", "-json"
+        assert not json.loads(node.verb("policy", "test", *asked).stdout)["allowed"]
     assert unsigned("GET", node.endpoint + "/guarded/%2Fmy/secret").status == 403
     assert keys_in(root, "guarded") == ["my/secret", "open"]
 
@@ -278,9 +280,11 @@ def test_a_second_site_keeps_its_own_keys_reachable():
         pair_sites(first, second)
         said(first, "settings set drop-first-slash on")
         decide(second, "drop-first-slash")
-        wait_for("the conflict", lambda: "bucket own has keys" in str(second.status()["alarms"]))
+        wait_for(
+            "the conflict", lambda: "bucket own has keys" in second.verb("site", "status").stdout
+        )
         first.json("user", "create", "later")
         wait_for("the rest", lambda: "later" in said(second, "user list"))
         there.head_object(**at)
-        there.delete_object(**at)
-        wait_for("it", lambda: second.json("settings", "show")["drop-first-slash"] == "on")
+        decide(second, "drop-first-slash", "-refuse")
+        wait_site(first, ready=True)

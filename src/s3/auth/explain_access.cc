@@ -13,6 +13,7 @@
 #include "base/letters.h"
 #include "s3/auth/authorize.h"
 #include "s3/auth/principals.h"
+#include "s3/minio/first_slash.h"
 
 namespace hamster::s3 {
 
@@ -97,6 +98,15 @@ Result<BucketRules> rules_about(PolicyCache* cache, const meta::View& view, cons
     auto rules = rules_of(cache, view, *bucket, who);
     if (!rules) return fail(Code::kUnavailable, std::string(row_of(rules.error().code).message));
     return std::move(*rules);
+}
+
+// As the authorizer would get it from a request.
+Result<std::string> resource_meant(const meta::View& view, const std::string& resource) {
+    const std::size_t slash = resource.find('/');
+    if (!resource.starts_with(kArn) || slash == std::string::npos) return resource;
+    TRY_ASSIGN(const auto settings, view.settings());
+    if (!settings.drops_first_slash()) return resource;
+    return resource.substr(0, slash + 1) + key_without_slash(resource.substr(slash + 1));
 }
 
 SentFacts facts_given(const AccessQuestion& question) {
@@ -187,6 +197,7 @@ Result<AccessAnswer> explain_access(const meta::View& view, const AccessQuestion
     if (is_of_key) resource = access::respell_kms_key(resource);
     if (resource.starts_with("s3://")) resource.erase(0, 5);
     if (!resource.starts_with("arn:")) resource.insert(0, kArn);
+    TRY_ASSIGN(resource, resource_meant(view, resource));
     TRY_ASSIGN(BucketRules rules, rules_about(&cache, view, *who, question.action, resource));
     if (question.draft) {
         TRY(put_draft(&cache, view, *who, question, &rules));
