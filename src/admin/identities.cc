@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "access/minio_forms.h"
 #include "base/dates.h"
 #include "crypto/sealed_for.h"
 #include "iam/change.h"
@@ -139,6 +140,7 @@ Task<Result<KeyPair>> Identities::create_key(std::string name, KeyLimits limits,
         co_return fail(Code::kInvalid, "the end of the key must be in the future");
     }
     if (!limits.policy.empty()) {
+        limits.policy = access::in_aws_form(limits.policy, access::PolicyKind::kIdentity);
         const auto good = iam::check_document(limits.policy, access::PolicyKind::kIdentity,
                                               access::kMostOfManagedPolicy);
         if (!good) co_return std::unexpected(good.error().as_error());

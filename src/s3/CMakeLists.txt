@@ -27,7 +27,7 @@ hamster_room(s3
         ops/bucket/bucket_object_lock.cc ops/bucket/bucket_ownership.cc ops/bucket/bucket_policy.cc
         ops/bucket/bucket_setting.cc ops/bucket/bucket_tagging.cc ops/bucket/bucket_versioning.cc
         ops/bucket/create_bucket.cc ops/bucket/delete_bucket.cc ops/bucket/get_bucket_acl.cc
-        ops/bucket/get_bucket_location.cc ops/bucket/head_bucket.cc ops/bucket/lifecycle_xml.cc
+        ops/bucket/get_bucket_location.cc ops/bucket/head_bucket.cc ops/bucket/lifecycle_forms.cc ops/bucket/lifecycle_xml.cc
         ops/bucket/public_access.cc ops/bucket/unset_setting.cc
         ops/listing/list_buckets.cc ops/listing/list_multipart_uploads.cc ops/listing/list_object_versions.cc
         ops/listing/list_objects.cc ops/listing/list_objects_v2.cc ops/listing/list_parts.cc

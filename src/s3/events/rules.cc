@@ -113,16 +113,21 @@ S3Result<Rule> rule_in(const XmlElement& element, const RuleForm& form) {
 }
 
 S3Result<> check_pair(const Rule& a, const Rule& b) {
+    const bool is_one_webhook = a.webhook() == b.webhook();
+    const bool is_same = is_one_webhook && a.types() == b.types() && a.prefix() == b.prefix() &&
+                         a.suffix() == b.suffix();
+    // MinIO refuses only the same rule twice. A webhook gets an event once, by its first rule. mc
+    // sends no id, and the rule that is there has got one from us.
+    const bool has_other_id = !a.id().empty() && !b.id().empty() && a.id() != b.id();
+    if (a.arn().starts_with("arn:minio:") && b.arn().starts_with("arn:minio:") &&
+        (!is_same || has_other_id)) {
+        return {};
+    }
     if (!a.id().empty() && a.id() == b.id()) {
         return invalid_argument("Id", a.id(),
                                 "Same ID used for multiple configurations. IDs must be unique.");
     }
     if ((a.types() & b.types()) == 0 || !share_a_key(a, b)) return {};
-    const bool is_one_webhook = a.webhook() == b.webhook();
-    // MinIO sends one event to several targets.
-    if (!is_one_webhook && a.arn().starts_with("arn:minio:") && b.arn().starts_with("arn:minio:")) {
-        return {};
-    }
     const bool has_filter = a.has_prefix() || a.has_suffix() || b.has_prefix() || b.has_suffix();
     std::string message = has_filter ? "Configuration is ambiguously defined. Cannot have "
                                        "overlapping suffixes in two rules if the prefixes are "
@@ -133,7 +138,7 @@ S3Result<> check_pair(const Rule& a, const Rule& b) {
         message +=
             " To send one event to several webhooks, write each ARN as "
             "arn:minio:sqs::NAME:webhook.";
-    } else if (a.types() == b.types() && a.prefix() == b.prefix() && a.suffix() == b.suffix()) {
+    } else if (is_same) {
         // `mc event add --ignore-existing` looks for these words.
         message +=
             " An object key name filtering rule defined with overlapping prefixes, overlapping "

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "access/actions.h"
+#include "access/minio_forms.h"
 #include "access/public.h"
 #include "base/text.h"
 #include "meta/schema/level.h"
@@ -106,6 +107,11 @@ runtime::Task<S3Result<Reply>> put_bucket_policy(Context* context, const Verifie
     }
     CO_TRY(text);
     CO_TRY_ASSIGN(*text, as_clients_read_it(std::move(*text)));
+    *text = access::in_aws_form(*text, access::PolicyKind::kBucket, request->bucket());
+    if (access::means_no_policy(*text)) {
+        auto erased = co_await write_setting(context, request, kPolicySetting, std::nullopt, 204);
+        co_return erased;
+    }
     auto opened = co_await open_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess access, opened);
     CO_TRY_ASSIGN(const access::Policy policy,

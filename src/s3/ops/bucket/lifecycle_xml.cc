@@ -13,6 +13,7 @@
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/limits.h"
 #include "s3/ops/arguments.h"
+#include "s3/ops/bucket/lifecycle_forms.h"
 #include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {
@@ -122,6 +123,11 @@ S3Result<> check_plain(const Rule& rule, std::string_view action) {
 }
 
 S3Result<> take_expiration(const XmlElement& expiration, Rule& rule) {
+    if (expiration.count("ExpiredObjectAllVersions") > 0) {
+        return refuse(ErrorCode::kNotImplemented,
+                      "ExpiredObjectAllVersions is not implemented. Older versions end by "
+                      "NoncurrentVersionExpiration.");
+    }
     if (expiration.children.size() != 1) return malformed();
     const XmlElement& only = expiration.children.front();
     if (only.name == "Days") {
@@ -139,6 +145,7 @@ S3Result<> take_expiration(const XmlElement& expiration, Rule& rule) {
         return malformed();
     }
     rule.set_lone_markers(is_true);
+    if (!is_true) return {};
     return check_plain(rule, only.name);
 }
 
@@ -151,9 +158,6 @@ S3Result<> take_noncurrent(const XmlElement& element, Rule& rule) {
         rule.set_noncurrent_days(days);
     }
     if (element.count(kNewer) == 0) return {};
-    if (rule.form() == Rule::PREFIX) {
-        return invalid("NewerNoncurrentVersions element can only be used in Lifecycle V2.");
-    }
     TRY_ASSIGN(const std::uint32_t newer,
                parse_count(element, kNewer, "NoncurrentVersionExpiration"));
     if (newer > meta::kMaxNewerVersions) {
@@ -213,13 +217,6 @@ S3Result<Rule> parse_rule(const XmlElement& element) {
 }
 
 S3Result<> check_together(const proto::Lifecycle& lifecycle) {
-    const auto is_old = [](const Rule& rule) { return rule.form() == Rule::PREFIX; };
-    const auto old = std::ranges::count_if(lifecycle.rules(), is_old);
-    if (old != 0 && old != lifecycle.rules_size()) {
-        return invalid(
-            "Base level prefix cannot be used in Lifecycle V2, prefixes are only supported in the "
-            "Filter.");
-    }
     std::set<std::string_view> ids;
     for (const Rule& rule : lifecycle.rules()) {
         if (rule.id().empty() || ids.insert(rule.id()).second) continue;
@@ -269,7 +266,12 @@ void write_actions(XmlWriter& xml, const Rule& rule) {
 }  // namespace
 
 S3Result<proto::Lifecycle> parse_lifecycle(std::string_view xml) {
-    TRY_ASSIGN(const XmlElement root, parse_xml(xml, kLifecycleXml));
+    auto elements = kLifecycleXml;
+    // MinIO also takes the name that AWS's SDKs have for it.
+    if (xml.contains("</BucketLifecycleConfiguration>"))
+        elements[0].element = "BucketLifecycleConfiguration";
+    TRY_ASSIGN(XmlElement root, parse_xml(xml, elements));
+    respell_lifecycle(&root);
     if (root.children.empty()) return malformed();
     if (root.children.size() > static_cast<std::size_t>(meta::kMaxLifecycleRules)) {
         return invalid(

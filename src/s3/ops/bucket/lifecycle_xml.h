@@ -13,7 +13,7 @@
 namespace hamster::s3::ops {
 
 inline constexpr std::array kLifecycleXml = {
-    XmlRule{"LifecycleConfiguration", "Rule*"},
+    XmlRule{"LifecycleConfiguration", "Rule* ExpiryUpdatedAt"},
     XmlRule{
         "Rule",
         "ID Status Prefix Filter Expiration NoncurrentVersionExpiration "
@@ -22,8 +22,9 @@ inline constexpr std::array kLifecycleXml = {
     XmlRule{"Filter", "And Prefix Tag ObjectSizeGreaterThan ObjectSizeLessThan"},
     XmlRule{"And", "Prefix Tag* ObjectSizeGreaterThan ObjectSizeLessThan"},
     XmlRule{"Tag", "Key Value"},
-    XmlRule{"Expiration", "Days Date ExpiredObjectDeleteMarker ExpiredObjectAllVersions!"},
-    XmlRule{"NoncurrentVersionExpiration", "NoncurrentDays NewerNoncurrentVersions"},
+    XmlRule{"Expiration", "Days Date ExpiredObjectDeleteMarker ExpiredObjectAllVersions"},
+    XmlRule{"NoncurrentVersionExpiration",
+            "NoncurrentDays NewerNoncurrentVersions MaxNoncurrentVersions"},
     XmlRule{"AbortIncompleteMultipartUpload", "DaysAfterInitiation"},
 };
 
