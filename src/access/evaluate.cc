@@ -179,6 +179,13 @@ bool is_within_session(const Question& question, const Found& session) {
 // What no statement denies is decided here.
 Decision grant(const Question& question, const Found& identity, const Found& session,
                const Found& resource) {
+    // Only AssumeRole without a role narrows these two. AWS has nothing like it. Such a key is
+    // handed to others, so no policy that names its user reaches past the session's.
+    const bool is_own_session =
+        question.who.kind == Caller::Kind::kUser || question.who.kind == Caller::Kind::kRoot;
+    if (is_own_session && !is_within_session(question, session)) {
+        return decision(false, By::kSession);
+    }
     // A resource's policy grants to the caller itself whatever narrows its session; to its role
     // only within that. Naming the account leaves it to the account's own policies.
     const Decision by_resource =

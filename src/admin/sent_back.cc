@@ -42,7 +42,7 @@ constexpr SentBack kSentBack[] = {
     {type_of<PolicyInfo>, " DeletePolicy AttachPolicy DetachPolicy ",
      " users groups roles document "},
     {type_of<GroupInfo>, " DeleteGroup AddToGroup RemoveFromGroup ", " users policies "},
-    {type_of<ProviderInfo>, " DeleteProvider ", " audiences keys sign_on "},
+    {type_of<ProviderInfo>, " DeleteProvider ", " audiences keys sign_on token_rules "},
     {type_of<MasterKeyInfo>, " RotateMasterKey DisableMasterKey EnableMasterKey ",
      " version disabled locked_version "},
     {type_of<MemberStatus>, " CanStopNode TransferLeadership DrainNode UndrainNode RemoveNode ",

@@ -11,6 +11,7 @@
 #include "base/encoding.h"
 #include "base/letters.h"
 #include "iam/rules.h"
+#include "iam/token_rules.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
 
@@ -223,6 +224,17 @@ class Gifts {
         return limit.empty() ? all : all & policies_.parse(limit)->at_most;
     }
 
+    // What tokens without a role may have by other policies, and this one denies them no longer.
+    // `after`: its new document; empty: it is erased.
+    Result<AdminActions> freed_for_tokens(const Entity& policy, std::string_view after) {
+        TRY_ASSIGN(const auto given, policies_of_any_token(*view_));
+        AdminActions held;
+        if (std::ranges::count(given, policy.id(), &Entity::id) == 0) return held;
+        for (const Entity& one : given) held |= policies_.parse(s3::document_of(one))->at_most;
+        const Parsed* const next = after.empty() ? nullptr : policies_.parse(after);
+        return held & wider(policies_.parse(s3::document_of(policy)), next).undenied;
+    }
+
   private:
     using When = HeldPolicies::When;
     using Parsed = HeldPolicies::Parsed;
@@ -374,6 +386,8 @@ class Gifts {
             gifts |= more.allowed | (more.undenied & parsed->at_most);
         }
         if (s3::document_of(before) == s3::document_of(*put_)) return gifts;
+        TRY_ASSIGN(const AdminActions to_tokens, freed_for_tokens(before, s3::document_of(*put_)));
+        gifts |= to_tokens;
         for (const auto kind : {Entity::USER, Entity::GROUP, Entity::ROLE}) {
             TRY_ASSIGN(const auto holders, view_->entities(kind));
             for (const Entity& holder : holders) {
@@ -388,6 +402,9 @@ class Gifts {
     AdminActions of_provider(const std::optional<Entity>& before) {
         AdminActions gifts;
         if (before && traits_of(*before) == traits_of(*put_)) return gifts;
+        // A rule finds policies by their names, also those that somebody makes later.
+        if (!put_->token_rules().empty())
+            return AdminActions().set() >> (gifts.size() - access::admin_actions().size());
         const std::string arn = s3::arn_of(*put_);
         const auto names_it = [&arn](const access::Principal* principal) {
             return principal->kind == access::Principal::Kind::kEveryone ||
@@ -457,8 +474,12 @@ Result<AdminActions> all_gifts_of(const meta::View& view, const proto::ChangeAcc
             if (!key || change.key_status().is_inactive()) return AdminActions();
             return gifts_of_key(view, *key, wanted);
         }
-        // No Deny goes with these: groups and policies are erased only when nobody has them.
-        case proto::ChangeAccess::kErase:
+        // Groups and policies are erased only when no user, group or role has them.
+        case proto::ChangeAccess::kErase: {
+            TRY_ASSIGN(const auto erased, view.entity_by_id(change.erase()));
+            if (!erased || erased->kind() != Entity::POLICY) break;
+            return Gifts(&view, nullptr, wanted).freed_for_tokens(*erased, "");
+        }
         case proto::ChangeAccess::kEraseKey:
         case proto::ChangeAccess::kEraseUser:
         case proto::ChangeAccess::kKeyName:

@@ -1,6 +1,7 @@
 #include "iam/providers.h"
 
 #include "iam/entity_xml.h"
+#include "iam/token_rules.h"
 #include "s3/auth/principals.h"
 
 namespace hamster::iam {
@@ -57,6 +58,7 @@ Outcome<> add_client_id(Call& call) {
 Outcome<> remove_client_id(Call& call) {
     TRY_ASSIGN(const std::string audience, call.required("ClientID"));
     take_out(call.subject.mutable_audiences(), audience);
+    drop_stale_token_rules(&call.subject);
     return call.save();
 }
 

@@ -249,6 +249,15 @@ Outcome<> add_audience(Entity* provider, std::string_view audience) {
 Outcome<> check_unused(const meta::View& view, const Entity& entity) {
     if (entity.kind() != Entity::GROUP && entity.kind() != Entity::POLICY) return {};
     const std::string arn = s3::arn_of(entity);
+    TRY_ASSIGN(const auto providers, view.entities(Entity::PROVIDER));
+    for (const Entity& provider : providers) {
+        for (const proto::TokenRule& rule : provider.token_rules()) {
+            if (entity.kind() != Entity::POLICY || !has(rule.policies(), entity.name())) continue;
+            return refuse(
+                kDeleteConflict,
+                "Cannot delete a policy that tokens get: change the provider " + provider.issuer());
+        }
+    }
     TRY_ASSIGN(const auto holders, all_holders(view));
     for (const Entity& holder : holders) {
         if (has(holder.groups(), entity.id())) {

@@ -2,14 +2,20 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
+#include "access/minio_forms.h"
 #include "base/letters.h"
 #include "iam/provider_keys.h"
 #include "iam/sessions.h"
+#include "iam/token_rules.h"
+#include "meta/schema/level.h"
 #include "meta/view/following.h"
+#include "s3/auth/access_check.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
+#include "s3/auth/request_facts.h"
 
 namespace hamster::iam {
 
@@ -22,6 +28,10 @@ using proto::KeySession;
 constexpr std::uint64_t kShortestS = 900;
 constexpr std::uint64_t kHourS = 3600;
 constexpr std::size_t kMaxSessionPolicies = 10;
+// Without a role, clients ask for up to a year, as MinIO allows. They get less, and Expiration says
+// so: the count of temporary keys has an entry for each span of time in which some end.
+constexpr std::uint64_t kMostAskedS = kHourS * 24 * 365;
+constexpr std::uint64_t kLongestWithoutRoleS = kHourS * 24 * 7;
 
 void add_facts(KeySession* session, const s3::SentFacts& facts) {
     for (const auto& [name, value] : facts) {
@@ -48,8 +58,11 @@ Outcome<> narrow(const Call& call, const Pairs& tags, KeySession* session) {
                                 access::kMostOfSessionPolicy)) {
             return invalid("Policy", "have length less than or equal to 2048");
         }
-        TRY(check_document(*policy, access::PolicyKind::kSession, access::kMostOfSessionPolicy));
-        session->set_policy(*policy);
+        const bool lacks_role = session->kind() == KeySession::USER || session->has_given_by();
+        session->set_policy(lacks_role ? access::in_aws_form(*policy, access::PolicyKind::kSession)
+                                       : *policy);
+        TRY(check_document(session->policy(), access::PolicyKind::kSession,
+                           access::kMostOfSessionPolicy));
     }
     TRY_ASSIGN(const auto arns, call.list("PolicyArns", kMaxSessionPolicies, ".arn"));
     for (const std::string& arn : arns) {
@@ -71,6 +84,13 @@ Outcome<> authorize_with_tags(const Call& call, const s3::Rights& who, s3::Query
     if (tags.empty()) return {};
     question.permission = "sts:TagSession";
     return call.authorize(who, std::move(question), call.subject);
+}
+
+void write_assumed_user(Call& call, const std::string& id, const std::string& arn) {
+    call.xml.open("AssumedRoleUser");
+    call.xml.element("AssumedRoleId", id);
+    call.xml.element("Arn", arn);
+    call.xml.close();
 }
 
 Outcome<> assume(Call& call, const s3::Rights& who, KeySession session, std::string permission,
@@ -108,11 +128,8 @@ Outcome<> assume(Call& call, const s3::Rights& who, KeySession session, std::str
     session.set_role_id(call.subject.id());
     TRY(narrow(call, tags, &session));
     if (who.kind == CallerKind::kWebIdentity) add_facts(&session, who.facts);
-    call.xml.open("AssumedRoleUser");
-    call.xml.element("AssumedRoleId", s3::unique_id_of(call.subject) + ":" + session.name());
-    call.xml.element("Arn",
-                     access::role_session_arn(s3::kAccount, call.subject.name(), session.name()));
-    call.xml.close();
+    write_assumed_user(call, s3::unique_id_of(call.subject) + ":" + session.name(),
+                       access::role_session_arn(s3::kAccount, call.subject.name(), session.name()));
     return issue(call, who, std::move(session), seconds);
 }
 
@@ -126,6 +143,103 @@ Outcome<> issue_for_key(Call& call, KeySession session) {
     TRY_ASSIGN(const auto seconds,
                call.number("DurationSeconds", kShortestS, 36 * kHourS, 12 * kHourS));
     return issue(call, who, std::move(session), who.has_all ? std::min(seconds, kHourS) : seconds);
+}
+
+// SDKs demand a RoleArn, so applications made for MinIO send any text. A mistake in the ARN of a
+// real role must not count as that: the key would have other rights than its holder believes.
+Outcome<bool> names_no_role(const Call& call) {
+    const std::string arn = call.param("RoleArn").value_or("");
+    if (arn.empty() || arn.starts_with("arn:xxx:") || arn.starts_with("arn:minio:")) return true;
+    if (!call.param("Policy")) return false;
+    TRY_ASSIGN(const auto role, s3::entity_by_arn(*call.view, Entity::ROLE, arn));
+    if (role) return false;
+    TRY_ASSIGN(const std::size_t roles, call.view->count_entities(Entity::ROLE));
+    return roles == 0;
+}
+
+// Without a role no Allow is needed: the key gives nothing that `who` lacks.
+Outcome<> check_assuming_not_denied(const Call& call, const s3::Rights& who,
+                                    std::uint64_t seconds) {
+    const std::string action =
+        who.kind == CallerKind::kWebIdentity ? "sts:AssumeRoleWithWebIdentity" : "sts:AssumeRole";
+    s3::SentFacts given{{"sts:durationseconds", std::to_string(seconds)}};
+    if (const auto name = call.param("RoleSessionName"))
+        given.emplace_back("sts:rolesessionname", *name);
+    if (const auto id = call.param("ExternalId")) given.emplace_back("sts:externalid", *id);
+    const s3::RequestFacts facts(
+        {&call.query->head(), &who, call.context->settings, call.now_ms, &given});
+    s3::AccessCheck check(&who, &facts, {});
+    const std::string no_role = access::role_arn(s3::kAccount, "/", "");
+    for (const std::string& resource : {no_role, call.param("RoleArn").value_or("")}) {
+        if (resource.empty() || !check.denies(action, resource)) continue;
+        TRY(call.authorize(who, {action, resource, given}, Entity()));  // words and logs it
+    }
+    return {};
+}
+
+// The key stands for the caller, like one of GetSessionToken, within the session's policies.
+Outcome<> assume_no_role(Call& call, const s3::Rights& who, const Pairs& tags) {
+    // Else a key could leave its session policy behind.
+    if (who.is_temporary) {
+        return refuse(kAccessDenied, "Only a lasting key can call AssumeRole without a role.");
+    }
+    // They would take the place of the user's own tags, on which its rights may depend.
+    if (!tags.empty())
+        return refuse(kValidationError, "Tags need a role. Name one, or send no tags.");
+    // Older nodes would not hold the key to its session policy.
+    TRY_ASSIGN(const proto::Level level, call.view->level());
+    if (level.level() < meta::kLikeMinioFrom) {
+        return refuse(kValidationError,
+                      fmt::format("RoleArn must name a role until all nodes run {} or later.",
+                                  meta::release_of(meta::kLikeMinioFrom)));
+    }
+    TRY_ASSIGN(const auto seconds, call.number("DurationSeconds", kShortestS, kMostAskedS, kHourS));
+    TRY(check_assuming_not_denied(call, who, seconds));
+    KeySession session;
+    session.set_kind(KeySession::USER);
+    TRY(narrow(call, tags, &session));
+    write_assumed_user(call, who.id, who.arn);
+    return issue(call, who, std::move(session), std::min(seconds, kLongestWithoutRoleS));
+}
+
+// The provider takes the place of a role, with the policies that its rule gives to this token.
+Outcome<> assume_by_rule(Call& call, s3::Rights who, const Entity& provider,
+                         const proto::TokenRule& rule) {
+    if (!call.token->tags.empty()) {
+        return refuse(kAccessDenied, "A token with tags needs a role that allows sts:TagSession.");
+    }
+    KeySession session;
+    session.set_kind(KeySession::ROLE);
+    session.set_name("token");
+    if (!call.param("RoleSessionName").value_or("").empty()) {
+        TRY_ASSIGN(session, named_session(call, KeySession::ROLE));
+    }
+    session.set_role_id(provider.id());
+    session.set_provider_id(provider.id());
+    session.set_caller(caller_of_token(provider, call.token->subject));
+    *session.mutable_given_by() = rule;
+    TRY_ASSIGN(const auto policies, policies_of_token(*call.view, rule, *call.token));
+    for (const Entity& policy : policies) {
+        TRY_ASSIGN(const bool follows, meta::is_followed(*call.view, policy.id()));
+        if (!s3::is_built_in(policy) && follows != who.is_followed) {
+            return refuse(kAccessDenied,
+                          fmt::format("The provider and the policy {} belong to different sites.",
+                                      policy.name()));
+        }
+        session.add_given(s3::arn_of(policy));
+        who.of_identity.add(policy.name(),
+                            call.context->policies.find(std::string(s3::document_of(policy)),
+                                                        access::PolicyKind::kIdentity));
+    }
+    TRY_ASSIGN(const auto seconds, call.number("DurationSeconds", kShortestS, kMostAskedS, kHourS));
+    TRY(check_assuming_not_denied(call, who, seconds));
+    TRY(narrow(call, {}, &session));
+    add_facts(&session, who.facts);
+    write_assumed_user(
+        call, s3::unique_id_of(provider) + ":" + call.token->subject,
+        access::role_session_arn(s3::kAccount, s3::name_as_role(provider), session.name()));
+    // No longer than with a role: a change at the provider counts only from the next token on.
+    return issue(call, who, std::move(session), std::min(seconds, 12 * kHourS));
 }
 
 }  // namespace
@@ -162,15 +276,36 @@ Outcome<> assume_role(Call& call) {
     const s3::Rights& who = rights_of(*call.who);
     if (who.kind == CallerKind::kFederatedUser)
         return refuse(kAccessDenied, "A federated user cannot assume a role.");
+    // Whoever gives rights must be able to see who can reach them: gifts_of() follows only roles.
+    if (who.parent_arn.starts_with(fmt::format("arn:aws:iam::{}:oidc-provider/", s3::kAccount))) {
+        return refuse(kAccessDenied, "The key of a token without a role cannot assume a role.");
+    }
     TRY_ASSIGN(const Pairs tags, call.tags());
+    TRY_ASSIGN(const bool lacks_role, names_no_role(call));
+    if (lacks_role) return assume_no_role(call, who, tags);
     TRY_ASSIGN(KeySession session, named_session(call, KeySession::ROLE));
-    return assume(call, who, std::move(session), "sts:AssumeRole", tags);
+    Outcome<> assumed = assume(call, who, std::move(session), "sts:AssumeRole", tags);
+    // The same whether the role exists or not.
+    if (!assumed && assumed.error().code.name == kAccessDenied.name && !who.is_temporary) {
+        assumed.error().message +=
+            ". For a key without a role, send the RoleArn arn:xxx:xxx:xxx:xxxx or none.";
+    }
+    return assumed;
 }
 
 Outcome<> assume_role_with_web_identity(Call& call) {
     const WebToken& token = *call.token;
     TRY_ASSIGN(const Entity provider, provider_of(*call.view, token));
-    TRY_ASSIGN(const std::string audience, check_claims(token, provider, call.now_ms));
+    TRY_ASSIGN(std::string audience, check_claims(token, provider, call.now_ms));
+    const std::string role_arn = call.param("RoleArn").value_or("");
+    TRY_ASSIGN(const bool lacks_role, names_no_role(call));
+    const auto* const rule = lacks_role ? token_rule_for(provider, token, role_arn) : nullptr;
+    if (rule != nullptr) audience = rule->audience();
+    if (rule == nullptr && role_arn.empty()) {
+        return invalid("RoleArn",
+                       "not be null, unless `hamster oidc add` has -policy-claim or -policies for "
+                       "this audience");
+    }
     s3::Rights who;
     who.kind = CallerKind::kWebIdentity;
     who.arn = s3::arn_of(provider);
@@ -187,6 +322,7 @@ Outcome<> assume_role_with_web_identity(Call& call) {
     call.xml.element("SubjectFromWebIdentityToken", token.subject);
     call.xml.element("Audience", audience);
     call.xml.element("Provider", who.arn);
+    if (rule != nullptr) return assume_by_rule(call, std::move(who), provider, *rule);
     TRY_ASSIGN(KeySession session, named_session(call, KeySession::ROLE));
     session.set_provider_id(provider.id());
     session.set_caller(caller_of_token(provider, token.subject));

@@ -3,6 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <ranges>
+#include <set>
+#include <utility>
+
+#include "base/encoding.h"
+#include "crypto/digest.h"
+#include "s3/auth/built_in_policies.h"
 
 namespace hamster::iam {
 
@@ -11,6 +19,23 @@ namespace {
 constexpr std::size_t kMaxPolicyClaimBytes = 255;
 // Each is read whenever the rights of the key are.
 constexpr int kMaxGivenPolicies = 100;
+// MinIO has these too. A group that happens to be called `operator` must get nothing by that.
+constexpr auto kClaimedBuiltIns =
+    std::to_array<std::string_view>({"consoleAdmin", "readonly", "readwrite", "writeonly"});
+
+// The claim is a list, or a text with commas.
+std::set<std::string> names_in_claim(const WebToken& token, std::string_view claim) {
+    std::set<std::string> names;
+    for (const auto& [name, value] : token.claims) {
+        if (name != claim) continue;
+        for (const auto part : std::views::split(value, ',')) {
+            std::string one(part.begin(), part.end());
+            one.erase(one.find_last_not_of(' ') + 1).erase(0, one.find_first_not_of(' '));
+            if (!one.empty()) names.insert(std::move(one));
+        }
+    }
+    return names;
+}
 
 Outcome<> check_token_rule(const proto::TokenRule& rule) {
     if (rule.claim().empty() == rule.policies().empty()) {
@@ -37,8 +62,7 @@ Outcome<> check_token_rule(const proto::TokenRule& rule) {
 Outcome<> check_token_rules(const Entity& provider) {
     for (const proto::TokenRule& rule : provider.token_rules()) {
         const std::string& audience = rule.audience();
-        const bool signs_in = provider.has_sign_in() && provider.sign_in().client_id() == audience;
-        if (!signs_in && !has(provider.audiences(), audience)) {
+        if (!accepts_audience(provider, audience)) {
             return refuse(kInvalidInput,
                           fmt::format("\"{}\" is neither an audience of the provider nor its "
                                       "client id, so its tokens can get no policies",
@@ -59,6 +83,89 @@ const proto::TokenRule* token_rule_for(const Entity& provider, std::string_view 
         if (rule.audience() == audience) return &rule;
     }
     return nullptr;
+}
+
+const proto::TokenRule* token_rule_for(const Entity& provider, const WebToken& token,
+                                       std::string_view role_arn) {
+    const proto::TokenRule* first = nullptr;
+    for (const std::string& audience : token.audiences) {
+        const proto::TokenRule* const rule = token_rule_for(provider, audience);
+        if (rule == nullptr || !accepts_audience(provider, audience)) continue;
+        const std::string digest = crypto::sha1(base::as_bytes(audience));
+        if (role_arn.ends_with("/" + base::base64url_encode(base::as_bytes(digest)))) return rule;
+        if (first == nullptr) first = rule;
+    }
+    return first;
+}
+
+void drop_stale_token_rules(Entity* provider) {
+    for (int i = provider->token_rules_size() - 1; i >= 0; --i) {
+        if (accepts_audience(*provider, provider->token_rules(i).audience())) continue;
+        provider->mutable_token_rules()->DeleteSubrange(i, 1);
+    }
+}
+
+Result<std::optional<Entity>> policy_for_tokens(const meta::View& view,
+                                                const proto::TokenRule& rule,
+                                                std::string_view name) {
+    // People at the provider may be able to make a group whose name differs only in case.
+    TRY_ASSIGN(auto stored, view.entity(Entity::POLICY, name));
+    if (stored && stored->name() == name) return stored;
+    if (!rule.claim().empty() && !std::ranges::contains(kClaimedBuiltIns, name))
+        return std::nullopt;
+    if (const Entity* const policy = s3::built_in_for_minio(name)) return *policy;
+    return std::nullopt;
+}
+
+Outcome<std::vector<Entity>> policies_of_token(const meta::View& view, const proto::TokenRule& rule,
+                                               const WebToken& token) {
+    const bool by_claim = !rule.claim().empty();
+    const auto names = by_claim
+                           ? names_in_claim(token, rule.claim())
+                           : std::set<std::string>(rule.policies().begin(), rule.policies().end());
+    std::vector<Entity> given;
+    for (const std::string& name : names) {
+        TRY_ASSIGN(const auto policy, policy_for_tokens(view, rule, name));
+        if (policy) given.push_back(*policy);
+        // Most groups of a person are not about this store. But what the operator has named may be
+        // the policy with the Deny.
+        if (policy || by_claim) continue;
+        return refuse(kAccessDenied,
+                      fmt::format("Tokens of this client get the policy {}, which does not exist. "
+                                  "The operator must make it.",
+                                  name));
+    }
+    if (given.empty()) {
+        return refuse(kAccessDenied,
+                      fmt::format("The claim {} of the token {}. It must have the name of a policy "
+                                  "of this store.",
+                                  rule.claim(), names.empty() ? "is missing" : "names no policy"));
+    }
+    if (std::ssize(given) <= kMaxGivenPolicies) return given;
+    return refuse(kAccessDenied,
+                  fmt::format("The claim {} of the token names more than {} policies.",
+                              rule.claim(), kMaxGivenPolicies));
+}
+
+Result<std::vector<Entity>> policies_of_any_token(const meta::View& view) {
+    TRY_ASSIGN(const auto providers, view.entities(Entity::PROVIDER));
+    std::set<std::string_view> names;
+    bool has_claim = false;
+    for (const Entity& provider : providers) {
+        for (const proto::TokenRule& rule : provider.token_rules()) {
+            names.insert(rule.policies().begin(), rule.policies().end());
+            has_claim = has_claim || !rule.claim().empty();
+        }
+    }
+    if (has_claim) names.insert(kClaimedBuiltIns.begin(), kClaimedBuiltIns.end());
+    if (names.empty()) return std::vector<Entity>();
+    TRY_ASSIGN(std::vector<Entity> all, view.entities(Entity::POLICY));
+    std::erase_if(all,
+                  [&](const Entity& one) { return !has_claim && !names.contains(one.name()); });
+    for (const std::string_view name : names) {
+        if (const Entity* const policy = s3::built_in_for_minio(name)) all.push_back(*policy);
+    }
+    return all;
 }
 
 }  // namespace hamster::iam

@@ -225,6 +225,11 @@ bool is_signed_by(const WebToken& token, const std::vector<crypto::WebKey>& keys
     });
 }
 
+bool accepts_audience(const proto::Entity& provider, std::string_view audience) {
+    const bool is_console = provider.has_sign_in() && provider.sign_in().client_id() == audience;
+    return is_console || has(provider.audiences(), audience);
+}
+
 Outcome<std::string> check_claims(const WebToken& token, const proto::Entity& provider,
                                   std::uint64_t now_ms) {
     const double now_s = static_cast<double>(now_ms) / 1000;
@@ -232,9 +237,7 @@ Outcome<std::string> check_claims(const WebToken& token, const proto::Entity& pr
     if (now_s + kClockSkewS < token.not_before_s)
         return refuse(kInvalidIdentityToken, "The token is not valid yet.");
     for (const std::string& audience : token.audiences) {
-        const bool is_console =
-            provider.has_sign_in() && provider.sign_in().client_id() == audience;
-        if (is_console || has(provider.audiences(), audience)) return audience;
+        if (accepts_audience(provider, audience)) return audience;
     }
     return refuse(kInvalidIdentityToken, "Incorrect token audience");
 }

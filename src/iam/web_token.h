@@ -43,6 +43,8 @@ Result<std::vector<crypto::WebKey>> parse_key_set(std::string_view text);
 Result<std::string> key_set_url(std::string_view configuration, std::string_view issuer);
 
 bool is_signed_by(const WebToken& token, const std::vector<crypto::WebKey>& keys);
+// It is one of its audiences, or the client of the console.
+bool accepts_audience(const proto::Entity& provider, std::string_view audience);
 // It is valid now, and meant for us: answers the audience.
 Outcome<std::string> check_claims(const WebToken& token, const proto::Entity& provider,
                                   std::uint64_t now_ms);

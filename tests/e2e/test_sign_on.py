@@ -254,3 +254,27 @@ def test_nested_roles_count_in_the_console_and_at_sts(site, role, claim):
     assume(**wanted, WebIdentityToken=site.provider.token("builder"))
     with pytest.raises(ClientError, match="AccessDenied"):
         assume(**wanted, WebIdentityToken=site.provider.token("visitor"))
+
+
+def test_a_claim_gives_policies_without_a_role(site):
+    home = {"Effect": "Allow", "Action": "s3:*", "Resource": "arn:aws:s3:::home-${jwt:sub}*"}
+    document = json.dumps({"Version": "2012-10-17", "Statement": [home]})
+    site.iam("CreatePolicy", PolicyName="staff", PolicyDocument=document)
+    site.add("-no-sign-on")
+    site.add("-client-id", PUBLIC_CLIENT, "-policy-claim", "groups")
+    try:
+        bob = site.page()
+        name = bob.enter(site.sign_on(bob, "bob")).call("session").ok()["name"]
+        assert name == f"oidc:{site.provider.name}/bob@example.com"
+        assert [bob.s3("PUT", bucket).status for bucket in ("home-bob", "home-ada")] == [200, 403]
+        made = bob.call("create-my-key").ok()
+        secrets = made["secret_access_key"], made["session_token"]
+        tool = site.page().sign_in(made["access_key_id"], *secrets)
+        assert tool.s3("PUT", "home-bob", "file", body=b"x").status == 200
+        link = bob.call("share", bucket="home-bob", key="file", seconds=86400).ok()["url"]
+        with urllib.request.urlopen(link) as shared:
+            assert shared.read() == b"x"
+        fails(site.sign_on(site.page(), "eve"), "NoRoleForYou", "names no policy", "groups=guests")
+    finally:
+        site.add("-no-sign-on", "-no-policies")
+    assert bob.call("session").status == 401

@@ -378,6 +378,8 @@ inline Answer judge(const Case& asked) {
         return Answer::kExplicitDeny;
     }
     if (!asked.key.empty() && !key.allows) return Answer::kImplicitDeny;
+    const bool is_itself = is_root || asked.who.kind == Caller::Kind::kUser;
+    if (is_itself && !asked.session.empty() && !session.allows) return Answer::kImplicitDeny;
     if (resource.to_caller) return Answer::kAllow;
     if (is_root && !asked.is_trust) return Answer::kAllow;
     const bool session_allows =

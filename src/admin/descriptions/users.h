@@ -77,9 +77,15 @@ ProviderList ProviderInfo ProviderRequest
   sign_on: How it signs people in to the console. Absent: it does not.
 ProviderInfo
   keys [fetched|given]: Where its public keys come from.
+  token_rules: Which policies its tokens get without a role. Absent: they need a role.
 ProviderRequest
   keys: A JWK set, as JSON inside a string. Empty: nodes fetch it. What a listing shows keeps it.
   keep_keys: Leave the keys as they are, in place of `keys`.
+  token_rules: Which policies its tokens get without a role. Left out: the rules stay.
+TokenRuleInfo
+  audience: The rule is for its tokens. Empty: each audience, and the console's client.
+  policy_claim: The claim that has the names of a token's policies.
+  policies: In place of a claim: the names of the policies that every token gets.
 SignOnInfo SignOnChange
   client_id: The console's client at the provider. An empty one ends single sign-on.
   client_secret: The secret of this client. Empty: it is a public client.

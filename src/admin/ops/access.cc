@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "access/minio_forms.h"
 #include "admin/identities.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/letters.h"
@@ -163,7 +164,8 @@ Outcome<> plan_policy(AccessChange& change, const PolicyRequest& request) {
     Entity policy = replaces ? *old : change.fresh(Entity::POLICY, request.name);
     TRY(iam::check_place(*change.view, policy));
     policy.clear_versions();
-    TRY(iam::add_version(&policy, request.document, change.now_ms));
+    const auto document = access::in_aws_form(request.document, access::PolicyKind::kIdentity);
+    TRY(iam::add_version(&policy, document, change.now_ms));
     return change.put(std::move(policy));
 }
 
@@ -266,7 +268,8 @@ Outcome<ProviderList> providers_in(const meta::View& view) {
                                  .audiences = {one.audiences().begin(), one.audiences().end()},
                                  .approved = one.is_approved(),
                                  .keys = source_of_keys(one),
-                                 .sign_on = sign_on_of(one)});
+                                 .sign_on = sign_on_of(one),
+                                 .token_rules = token_rules_of(one)});
     }
     return out;
 }
@@ -280,12 +283,16 @@ Outcome<> plan_provider(AccessChange& change, const ProviderRequest& request) {
     // Who approves a provider approves no client that somebody else has put there unseen.
     const bool approves = iam::is_root_or_socket(request.caller);
     if (approves && !provider.is_approved() && !request.sign_on.client_id) provider.clear_sign_in();
+    if (approves && !provider.is_approved()) provider.clear_token_rules();
     provider.clear_audiences();
     for (const std::string& audience : request.audiences) {
         TRY(iam::add_audience(&provider, audience));
     }
-    TRY_ASSIGN(const std::string more,
+    TRY_ASSIGN(std::string more,
                change_sign_on(*change.view, *change.keys, request.sign_on, &provider));
+    TRY_ASSIGN(const std::string on_rules,
+               change_token_rules(*change.view, request.token_rules, &provider));
+    more += on_rules;
     const bool is_as_listed = request.keys == source_of_keys(provider);
     if (request.keep_keys == true && !request.keys.empty() && !is_as_listed) {
         return iam::refuse(iam::kInvalidInput, R"(send "keys" or "keep_keys", not both)");

@@ -110,9 +110,15 @@ struct ProviderInfo {
     bool approved = false;
     std::string keys{};  // fetched or given
     std::optional<SignOnInfo> sign_on{};
+    TokenRules token_rules{};
     Fields fields() {
-        return {{"name", &name},         {"arn", &arn},   {"audiences", &audiences},
-                {"approved", &approved}, {"keys", &keys}, {"sign_on", &sign_on}};
+        return {{"name", &name},
+                {"arn", &arn},
+                {"audiences", &audiences},
+                {"approved", &approved},
+                {"keys", &keys},
+                {"sign_on", &sign_on},
+                {"token_rules", &token_rules}};
     }
 };
 struct ProviderList {
@@ -128,14 +134,13 @@ struct ProviderRequest {
     std::string keys{};               // a JWK set; empty: nodes fetch it
     std::optional<bool> keep_keys{};  // in place of `keys`
     SignOnChange sign_on{};
+    TokenRules token_rules{};
     Caller caller = nullptr;
     // By mistake, `keys` may have private keys beside the public ones.
     Fields fields() {
-        return {{"name", &name},
-                {"audiences", &audiences},
-                {"keys", &keys, kSecret},
-                {"keep_keys", &keep_keys},
-                flattened(&sign_on)};
+        return {{"name", &name},          {"audiences", &audiences},
+                {"keys", &keys, kSecret}, {"keep_keys", &keep_keys},
+                flattened(&sign_on),      {"token_rules", &token_rules}};
     }
 };
 runtime::Task<Result<Noted>> put_provider(UsersCall* node, ProviderRequest request);

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/encoding.h"
 #include "crypto/sealed_for.h"
+#include "iam/token_rules.h"
 #include "meta/schema/level.h"
 
 namespace hamster::admin {
@@ -54,6 +56,24 @@ iam::Outcome<> set_texts(const SignOnChange& change, const std::string& provider
     return {};
 }
 
+std::unexpected<iam::Fault> refuse_half_sign_on() {
+    return iam::refuse(
+        iam::kInvalidInput,
+        "single sign-on needs a client id and a role, or policies for the tokens of that client");
+}
+
+void add_token_rules(const TokenRuleInfo& wanted, proto::Entity* provider) {
+    std::set<std::string> audiences(provider->audiences().begin(), provider->audiences().end());
+    if (provider->has_sign_in()) audiences.insert(provider->sign_in().client_id());
+    if (!wanted.audience.empty() || audiences.empty()) audiences = {wanted.audience};
+    for (const std::string& audience : audiences) {
+        proto::TokenRule& rule = *provider->add_token_rules();
+        rule.set_audience(audience);
+        rule.set_claim(wanted.policy_claim);
+        for (const std::string& name : wanted.policies) rule.add_policies(name);
+    }
+}
+
 }  // namespace
 
 std::optional<SignOnInfo> sign_on_of(const proto::Entity& provider) {
@@ -83,8 +103,7 @@ iam::Outcome<std::string> change_sign_on(const meta::View& view, const iam::KeyM
     if (change.roles) {
         TRY(set_roles(*change.roles, &sign_in));
     }
-    if (client_id.empty() || sign_in.roles().empty())
-        return iam::refuse(iam::kInvalidInput, "single sign-on needs a client id and a role");
+    if (client_id.empty()) return refuse_half_sign_on();
     TRY(set_texts(change, provider->name(), &sign_in));
 
     std::string note;
@@ -106,6 +125,48 @@ iam::Outcome<std::string> change_sign_on(const meta::View& view, const iam::KeyM
     for (const std::string& name : sign_in.roles()) {
         TRY_ASSIGN(const auto role, view.entity(proto::Entity::ROLE, name));
         if (!role) note += fmt::format(" There is no role {} yet.", name);
+    }
+    return note;
+}
+
+TokenRules token_rules_of(const proto::Entity& provider) {
+    if (provider.token_rules().empty()) return std::nullopt;
+    std::vector<TokenRuleInfo> rules;
+    for (const proto::TokenRule& rule : provider.token_rules()) {
+        rules.push_back(
+            {rule.audience(), rule.claim(), {rule.policies().begin(), rule.policies().end()}});
+    }
+    return rules;
+}
+
+iam::Outcome<std::string> change_token_rules(const meta::View& view, const TokenRules& rules,
+                                             proto::Entity* provider) {
+    iam::drop_stale_token_rules(provider);
+    if (rules) {
+        provider->clear_token_rules();
+        for (const TokenRuleInfo& wanted : *rules) {
+            add_token_rules(wanted, provider);
+            TRY(iam::check_token_rules(*provider));
+        }
+    }
+    TRY_ASSIGN(const proto::Level level, view.level());
+    if (!provider->token_rules().empty() && level.level() < meta::kLikeMinioFrom) {
+        return iam::refuse(
+            iam::kInvalidInput,
+            fmt::format("policies for tokens need level {}: upgrade all nodes to {} or later first",
+                        meta::kLikeMinioFrom, meta::release_of(meta::kLikeMinioFrom)));
+    }
+    if (provider->has_sign_in() && provider->sign_in().roles().empty() &&
+        iam::token_rule_for(*provider, provider->sign_in().client_id()) == nullptr) {
+        return refuse_half_sign_on();
+    }
+    std::string note;
+    for (const proto::TokenRule& rule : provider->token_rules()) {
+        for (const std::string& name : rule.policies()) {
+            TRY_ASSIGN(const auto policy, iam::policy_for_tokens(view, rule, name));
+            const std::string words = fmt::format(" There is no policy {} yet.", name);
+            if (!policy && !note.contains(words)) note += words;
+        }
     }
     return note;
 }

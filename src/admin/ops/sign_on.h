@@ -1,5 +1,6 @@
-// The settings by which an OpenID provider signs people in to the console. The secret of the client
-// is sealed for its issuer and client id, and no answer has it. Pure over a view.
+// The settings by which an OpenID provider signs people in to the console, and by which its tokens
+// get policies without a role. The secret of the client is sealed for its issuer and client id, and
+// no answer has it. Pure over a view.
 #pragma once
 
 #include <optional>
@@ -50,5 +51,21 @@ struct SignOnChange {
 // Answers what the operator should know: sentences with a space before each.
 iam::Outcome<std::string> change_sign_on(const meta::View& view, const iam::KeyMaker& keys,
                                          const SignOnChange& change, proto::Entity* provider);
+
+struct TokenRuleInfo {
+    std::string audience{};  // in a request, empty: each audience, and the client of the console
+    std::string policy_claim{};
+    std::vector<std::string> policies{};
+    Fields fields() {
+        return {{"audience", &audience}, {"policy_claim", &policy_claim}, {"policies", &policies}};
+    }
+};
+using TokenRules = std::optional<std::vector<TokenRuleInfo>>;
+// nullopt: it has none.
+TokenRules token_rules_of(const proto::Entity& provider);
+// After its audiences and its client are set. Without `rules`, those stay whose audience has.
+// Answers as change_sign_on() does.
+iam::Outcome<std::string> change_token_rules(const meta::View& view, const TokenRules& rules,
+                                             proto::Entity* provider);
 
 }  // namespace hamster::admin

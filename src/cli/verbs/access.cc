@@ -62,11 +62,22 @@ std::string sign_on_text(const std::optional<admin::SignOnInfo>& sign_on) {
            fmt::format("  client secret: {}", sign_on->has_client_secret);
 }
 
+std::string token_rules_text(const admin::TokenRules& rules) {
+    std::string text;
+    if (!rules) return text;
+    for (const admin::TokenRuleInfo& rule : *rules) {
+        text += rule.policy_claim.empty()
+                    ? column("policies for " + rule.audience, rule.policies)
+                    : fmt::format("  policy claim for {}: {}", rule.audience, rule.policy_claim);
+    }
+    return text;
+}
+
 std::string providers_text(const admin::ProviderList& list) {
     return list_text("providers", list.providers, [](const admin::ProviderInfo& one) {
         return column("audiences", one.audiences) +
                fmt::format("  approved: {}  keys: {}", one.approved, one.keys) +
-               sign_on_text(one.sign_on);
+               sign_on_text(one.sign_on) + token_rules_text(one.token_rules);
     });
 }
 
@@ -193,6 +204,19 @@ Result<admin::SignOnChange> sign_on_change(const Args& args) {
     return fail(Code::kInvalid, "-no-sign-on goes with no other flag of single sign-on");
 }
 
+Result<admin::TokenRules> token_rules_in(const Args& args) {
+    const bool has_rule = args.was_given("policy-claim") || args.was_given("policies");
+    if (args.is_on("no-policies")) {
+        if (!has_rule) return admin::TokenRules(std::in_place);
+        return fail(Code::kInvalid, "-no-policies goes with neither -policies nor -policy-claim");
+    }
+    if (!has_rule) return admin::TokenRules();
+    admin::TokenRuleInfo rule;
+    if (args.was_given("policy-claim")) rule.policy_claim = args.at("policy-claim");
+    if (args.was_given("policies")) rule.policies = between_commas(args.at("policies"));
+    return admin::TokenRules(std::vector{rule});
+}
+
 // A node of an older release ignores the settings of single sign-on.
 bool has_ignored_sign_on(const Args& args, const admin::SignOnChange& change) {
     if (change.is_empty() || change.client_id == "") return false;
@@ -207,11 +231,14 @@ int run_oidc_add(const Args& args, Terminal& terminal) {
     if (!keys) return report_failure(terminal, keys.error());
     const auto sign_on = sign_on_change(args);
     if (!sign_on) return report_failure(terminal, sign_on.error());
+    const auto rules = token_rules_in(args);
+    if (!rules) return report_failure(terminal, rules.error());
     const auto answer = ask(args, admin::put_provider,
                             {.name = args.operands()[0],
                              .audiences = between_commas(args.at("audience")),
                              .keys = *keys,
-                             .sign_on = *sign_on});
+                             .sign_on = *sign_on,
+                             .token_rules = *rules});
     if (!answer) return report_failure(terminal, answer.error());
     if (has_ignored_sign_on(args, *sign_on)) {
         return report_failure(
@@ -246,6 +273,9 @@ constexpr Flag kOidcFlags[] = {
     kAskedNode,
     {"audience", "ID,...", "the client ids whose tokens are accepted", "", true},
     {"jwks", "FILE", "its public keys, a JWK set; without it, nodes fetch them from URL", ""},
+    {"policy-claim", "NAME", "without a role, a token gets the policies that this claim names", ""},
+    {"policies", "NAME,...", "without a role, every token gets these policies", ""},
+    {"no-policies", "", "tokens need a role again; keys that have none end", ""},
     {"client-id", "ID", "single sign-on: the client that the console is at the provider", ""},
     {"client-secret-file", "FILE", "has the secret of this client; a public client needs none", ""},
     {"roles", "NAME,...", "a person gets the first of these roles that trusts them", ""},
@@ -256,7 +286,8 @@ constexpr Flag kOidcFlags[] = {
 constexpr std::string_view kOidcLesson =
     "hamster oidc add https://login.example.com/realms/main -audience hamster\n\n"
     "URL is the claim `iss` of the tokens, letter for letter. A token can assume the roles that\n"
-    "trust the provider: make them with `aws iam create-role`.\n\n"
+    "trust the provider: make them with `aws iam create-role`. With -policy-claim or -policies it\n"
+    "needs no role, also in the console. These two stay until -no-policies.\n\n"
     "With -client-id and -roles, people also sign in to the console there. Register the URL of\n"
     "the console as a redirect URI of this client. Settings of single sign-on that you leave out\n"
     "stay as they are; -audience and -jwks are replaced.\n";

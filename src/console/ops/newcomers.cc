@@ -1,10 +1,13 @@
 #include "console/ops/newcomers.h"
 
+#include <memory>
 #include <utility>
 #include <vector>
 
+#include "iam/token_rules.h"
 #include "s3/auth/access_check.h"
 #include "s3/auth/authorize.h"
+#include "s3/auth/built_in_policies.h"
 #include "s3/auth/request_facts.h"
 
 namespace hamster::console {
@@ -54,13 +57,26 @@ Result<std::optional<s3::Identity>> caller_for(const proto::Entity& entity, s3::
     return s3::identity_of_key(cache, view, any_key);
 }
 
+// A token without a role that has got only this policy.
+s3::Identity token_with(const proto::Entity& policy, s3::PolicyCache* cache) {
+    auto rights = std::make_shared<s3::Rights>();
+    rights->kind = access::Caller::Kind::kRoleSession;
+    rights->of_identity.add(policy.name(), cache->find(std::string(s3::document_of(policy)),
+                                                       access::PolicyKind::kIdentity));
+    s3::Identity who;
+    who.user = base::UserId::from_bytes(policy.id()).value_or(base::UserId{});
+    who.rights = std::move(rights);
+    return who;
+}
+
 }  // namespace
 
 runtime::Task<Outcome<Newcomers>> find_newcomers(const Deputy* deputy, const meta::View* view,
                                                  const PlacedFile* from, const PlacedFile* to) {
     CO_TRY_ASSIGN(const std::size_t users, view->count_entities(proto::Entity::USER));
     CO_TRY_ASSIGN(const std::size_t roles, view->count_entities(proto::Entity::ROLE));
-    if (users + roles > kMostComparedCallers) co_return Newcomers::kTooManyToAsk;
+    CO_TRY_ASSIGN(const auto of_tokens, iam::policies_of_any_token(*view));
+    if (users + roles + of_tokens.size() > kMostComparedCallers) co_return Newcomers::kTooManyToAsk;
     std::vector<s3::Identity> callers{s3::Identity::anonymous(), s3::Identity{{}, "root", {}}};
     for (const auto kind : {proto::Entity::USER, proto::Entity::ROLE}) {
         CO_TRY_ASSIGN(const auto entities, view->entities(kind));
@@ -69,6 +85,10 @@ runtime::Task<Outcome<Newcomers>> find_newcomers(const Deputy* deputy, const met
             if (who) callers.push_back(std::move(*who));
             co_await runtime::yield();
         }
+    }
+    for (const proto::Entity& policy : of_tokens) {
+        callers.push_back(token_with(policy, &deputy->context()->policies));
+        co_await runtime::yield();
     }
     for (const s3::Identity& who : callers) {
         CO_TRY_ASSIGN(const unsigned before, ways_to_file(*deputy, *view, who, *from));

@@ -18,6 +18,7 @@
 #include "iam/logged.h"
 #include "iam/sessions.h"
 #include "iam/sts.h"
+#include "iam/token_rules.h"
 #include "meta/replica/on_behalf.h"
 #include "s3/auth/principals.h"
 
@@ -208,16 +209,16 @@ Outcome<> check_needs_no_userinfo(const Call& call, const proto::Entity& provide
 }
 
 // As AssumeRoleWithWebIdentity does it. AccessDenied: the role does not trust the person.
+// Without `role_arn`, the provider's rule for tokens decides.
 Task<Outcome<iam::KeyPair>> assume_for(const Call* call, const iam::WebToken* token,
-                                       proto::Entity role) {
+                                       std::string role_arn, std::uint32_t seconds) {
     s3::RequestHead head = *call->head;
     head.query.clear();
     // A proxy may have asked for a password of its own.
     std::erase_if(head.headers, [](const s3::Header& one) { return one.name == "authorization"; });
-    std::string form =
-        fmt::format("RoleArn={}&RoleSessionName={}&DurationSeconds={}",
-                    base::uri_encode(s3::arn_of(role), false),
-                    base::uri_encode(session_name_of(*token), false), role.max_session_s());
+    std::string form = fmt::format("RoleArn={}&RoleSessionName={}&DurationSeconds={}",
+                                   base::uri_encode(role_arn, false),
+                                   base::uri_encode(session_name_of(*token), false), seconds);
     auto query = co_await call->visit->authenticator().verify_query(
         std::move(head), std::move(form), call->visit->request_id());
     CO_TRY(query);
@@ -230,7 +231,7 @@ Task<Outcome<iam::KeyPair>> assume_for(const Call* call, const iam::WebToken* to
         return {};
     };
     boost::json::object details;
-    details["RoleArn"] = s3::arn_of(role);
+    if (!role_arn.empty()) details["RoleArn"] = role_arn;
     meta::OnBehalf asked(call->context->metadata, call->caller("SignIn", nullptr, details));
     auto changed = co_await iam::change(&asked, nullptr, std::move(plan));
     CO_TRY(changed);
@@ -247,8 +248,21 @@ Task<Outcome<iam::KeyPair>> assume_first_role(const Call* call, const proto::Ent
         if (!has_all_claims) {
             CO_TRY(check_needs_no_userinfo(*call, *provider, *role, *token));
         }
-        auto pair = co_await assume_for(call, token, std::move(*role));
+        auto pair = co_await assume_for(call, token, s3::arn_of(*role), role->max_session_s());
         if (pair || pair.error().code.name != iam::kAccessDenied.name) co_return pair;
+    }
+    std::string why = fmt::format(
+        "no role trusts you. Ask the operator to change the trust policy of one of these: {}. "
+        "Conditions see claims as {}:NAME. Yours are",
+        fmt::join(tried, ", "), provider->name());
+    if (iam::token_rule_for(*provider, provider->sign_in().client_id()) != nullptr) {
+        constexpr std::uint32_t kWorkingDayS = 8 * 3600;
+        iam::WebToken of_console = *token;
+        of_console.audiences = {provider->sign_in().client_id()};
+        auto pair = co_await assume_for(call, &of_console, "", kWorkingDayS);
+        if (pair || pair.error().code.name != iam::kAccessDenied.name) co_return pair;
+        why = fmt::format("you get no policy. {}{} Your claims are", pair.error().message,
+                          has_all_claims ? "" : " The userinfo endpoint has failed: try again.");
     }
     s3::Identity person;
     person.name = session_name_of(*token);
@@ -256,11 +270,7 @@ Task<Outcome<iam::KeyPair>> assume_first_role(const Call* call, const proto::Ent
     if (auto record = call->change_record("SignIn", kNoRoleForYou.name, person))
         record->text("provider", provider->name()).text("claims", claims_seen(*token)).write();
     co_return iam::refuse(
-        kNoRoleForYou,
-        fmt::format("The provider knows you, but no role trusts you. Ask the operator to change "
-                    "the trust policy of one of these: {}. Conditions see claims "
-                    "as {}:NAME. Yours are: {}",
-                    fmt::join(tried, ", "), provider->name(), claims_seen(*token)));
+        kNoRoleForYou, fmt::format("The provider knows you, but {}: {}", why, claims_seen(*token)));
 }
 
 }  // namespace

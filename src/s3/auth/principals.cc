@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/letters.h"
 #include "s3/auth/built_in_policies.h"
 
@@ -78,6 +80,20 @@ Result<std::string> unknown_principal(const meta::View& view, const access::Poli
         }
     }
     return std::string();
+}
+
+std::string name_as_role(const proto::Entity& entity) {
+    if (entity.kind() != proto::Entity::PROVIDER) return entity.name();
+    std::string name = "oidc:" + entity.name();
+    std::ranges::replace(name, '/', ':');
+    return name;
+}
+
+bool has_token_rule(const proto::Entity& provider, const proto::TokenRule& rule) {
+    return std::ranges::any_of(provider.token_rules(), [&rule](const proto::TokenRule& one) {
+        return one.audience() == rule.audience() && one.claim() == rule.claim() &&
+               std::ranges::equal(one.policies(), rule.policies());
+    });
 }
 
 }  // namespace hamster::s3

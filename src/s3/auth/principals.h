@@ -24,4 +24,9 @@ Result<std::optional<proto::Entity>> entity_by_arn(const meta::View& view, proto
 // one that does not.
 Result<std::string> unknown_principal(const meta::View& view, const access::Policy& policy);
 
+// The name of a role. A provider stands for the role of tokens that have none, under a name that no
+// role can have: oidc:HOST:PATH.
+std::string name_as_role(const proto::Entity& entity);
+bool has_token_rule(const proto::Entity& provider, const proto::TokenRule& rule);
+
 }  // namespace hamster::s3

@@ -214,12 +214,38 @@ class RightsReader {
         TRY_ASSIGN(const auto role, view_->entity_by_id(session.role_id()));
         if (!role) return false;
         TRY(read_principal(*role));
-        identity_.name = role->name() + "/" + session.name();
+        const std::string name = name_as_role(*role);
+        identity_.name = name + "/" + session.name();
         identity_.is_of_account = true;
         rights_.kind = CallerKind::kRoleSession;
-        rights_.arn = access::role_session_arn(kAccount, role->name(), session.name());
+        rights_.arn = access::role_session_arn(kAccount, name, session.name());
         rights_.parent_arn = arn_of(*role);
         rights_.id = unique_id_of(*role) + ":" + session.name();
+        if (role->kind() != proto::Entity::PROVIDER) return true;
+        return read_given(*role, session);
+    }
+
+    // Of a token without a role. False: its rule has changed, or one of its policies is gone.
+    Result<bool> read_given(const proto::Entity& provider, const proto::KeySession& session) {
+        if (!provider.is_approved() || !has_token_rule(provider, session.given_by())) return false;
+        TRY_ASSIGN(const bool is_followed, is_of_first_site(*view_, provider.id()));
+        for (const std::string& arn : session.given()) {
+            TRY_ASSIGN(const auto policy, policy_by_arn(*view_, arn));
+            if (!policy) return false;
+            // A name means a policy of the provider's own site.
+            TRY_ASSIGN(const bool follows, is_of_first_site(*view_, policy->id()));
+            if (!is_built_in(*policy) && follows != is_followed) return false;
+            rights_.of_identity.add(policy->name(), parse(std::string(document_of(*policy))));
+        }
+        // Policies made for MinIO know a claim as jwt:NAME. No trust policy vouches for the name of
+        // this session, so aws:userid has the subject.
+        const std::string prefix = base::lower_case(provider.name()) + ":";
+        for (const proto::Pair& fact : session.facts()) {
+            if (!fact.name().starts_with(prefix)) continue;
+            const std::string claim = fact.name().substr(prefix.size());
+            rights_.facts.emplace_back("jwt:" + claim, fact.value());
+            if (claim == "sub") rights_.id = unique_id_of(provider) + ":" + fact.value();
+        }
         return true;
     }
 

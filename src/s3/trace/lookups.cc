@@ -5,6 +5,7 @@
 #include "base/encoding.h"
 #include "meta/schema/object_lock.h"
 #include "meta/view/named_versions.h"
+#include "s3/auth/principals.h"
 #include "s3/auth/rights.h"
 #include "s3/ops/version_ids.h"
 
@@ -45,7 +46,7 @@ Result<void> name_claimed_key(const Context& context, const std::string& id, Tra
     if (context.trace->is_root_key(key->session().parent_key())) request->user = "root";
     if (key->session().kind() != proto::KeySession::ROLE) return {};
     TRY_ASSIGN(const auto role, view.entity_by_id(key->session().role_id()));
-    if (role) request->role = role->name();
+    if (role) request->role = name_as_role(*role);
     return {};
 }
 

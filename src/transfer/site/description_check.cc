@@ -5,6 +5,7 @@
 
 #include "iam/key_names.h"
 #include "iam/rules.h"
+#include "iam/token_rules.h"
 #include "meta/schema/cluster_settings.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/limits.h"
@@ -46,9 +47,10 @@ bool is_good_entity(const proto::Described& item) {
     if (item.entity().stopped_ms() > (is_user ? kLastDateMs : 0)) return false;
     if (entity.kind() == Entity::PROVIDER) {
         Entity named;
-        if (!iam::set_issuer(&named, entity.issuer()) || named.name() != entity.name())
+        if (!iam::set_issuer(&named, entity.issuer()) || named.name() != entity.name() ||
+            !iam::check_token_rules(entity))
             return false;
-    } else if (entity.has_sign_in()) {
+    } else if (entity.has_sign_in() || !entity.token_rules().empty()) {
         return false;
     }
     return entity.sign_in().sealed_secret().empty() && entity.sign_in().secret() == 0 &&

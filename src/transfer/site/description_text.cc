@@ -87,6 +87,8 @@ std::string of_entity(const proto::DescribedEntity& described, const Description
         out.add(true, "audience: {}", base::shown_text(one));
     out.add(!entity.keys().empty(), "keys: {}", entity.keys());
     out.add(entity.has_sign_in(), "signs in: {}", entity.sign_in().ShortDebugString());
+    for (const proto::TokenRule& rule : entity.token_rules())
+        out.add(true, "tokens without a role: {}", rule.ShortDebugString());
     out.add(described.quota().ByteSizeLong() != 0, "quota: {}", quota_text(described.quota()));
     return out.joined("\n");
 }

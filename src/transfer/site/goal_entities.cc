@@ -44,6 +44,10 @@ void hold_back_trust(const Entity& old, Described* provider) {
         entity.clear_sign_in();
         provider->clear_secret();
     }
+    for (int i = entity.token_rules_size() - 1; i >= 0; --i) {
+        if (s3::has_token_rule(old, entity.token_rules(i))) continue;
+        entity.mutable_token_rules()->DeleteSubrange(i, 1);
+    }
     if (gains_trust(old, entity)) entity.set_is_approved(false);
 }
 
@@ -181,10 +185,13 @@ class Rules {
         if (here == nullptr ? goal_->may_be_revoked(next.created_ms()) : goal_->doubts(next.id())) {
             return passes_doubt(here, *wanted);
         }
-        if (gains_trust(old, next) &&
-            !has_consent(
-                here, *wanted,
-                "This site would send requests to the provider's URL, and believe its tokens.")) {
+        const bool gives_more = !std::ranges::all_of(
+            next.token_rules(), [&old](const auto& rule) { return s3::has_token_rule(old, rule); });
+        const std::string_view risk =
+            gains_trust(old, next)
+                ? "This site would send requests to the provider's URL, and believe its tokens."
+                : "The provider's tokens would get policies without a role.";
+        if ((gains_trust(old, next) || gives_more) && !has_consent(here, *wanted, risk)) {
             hold_back_trust(old, wanted);
             return here != nullptr;
         }

@@ -69,7 +69,11 @@ bool is_no_wider(const Entity& here, const Entity& there) {
         const auto is_there = [&there](const std::string& audience) {
             return std::ranges::count(there.audiences(), audience) > 0;
         };
-        return here.issuer() == there.issuer() && here.keys() == there.keys() &&
+        const auto gives_there = [&there](const proto::TokenRule& rule) {
+            return s3::has_token_rule(there, rule);
+        };
+        return std::ranges::all_of(here.token_rules(), gives_there) &&
+               here.issuer() == there.issuer() && here.keys() == there.keys() &&
                (!here.has_sign_in() || are_alike(here.sign_in(), there.sign_in())) &&
                std::ranges::all_of(here.audiences(), is_there);
     }
@@ -86,6 +90,25 @@ bool is_no_wider(const proto::Credential& here, const proto::Credential& there) 
            (!here.policy().empty() && allow_no_more({here.policy()}, {there.policy()}));
 }
 
+// Its tokens find policies by name, so each one counts by itself.
+bool gives_wider_policy(const Goal& goal, const Entity& provider) {
+    if (provider.token_rules().empty()) return false;
+    for (const auto& [id, item] : goal.at.wanted.entities) {
+        const Entity& there = entity_in(item);
+        const auto gives_it = [&there](const proto::TokenRule& rule) {
+            return !rule.claim().empty() || std::ranges::count(rule.policies(), there.name()) > 0;
+        };
+        if (there.kind() != Entity::POLICY || !goal.has_own_change(matter_of(item)) ||
+            std::ranges::none_of(provider.token_rules(), gives_it)) {
+            continue;
+        }
+        std::vector<const Entity*> here;
+        if (const auto* kept = found_in(goal.description.entities, id)) here = {&entity_in(*kept)};
+        if (!allow_no_more(documents_in(here), documents_in({&there}))) return true;
+    }
+    return false;
+}
+
 // The ids of users, roles and providers.
 std::vector<std::string> wider_entities(const Goal& goal) {
     const Sources here(&goal.description);
@@ -100,6 +123,10 @@ std::vector<std::string> wider_entities(const Goal& goal) {
         const Described* const wanted = found_in(goal.at.wanted.entities, id);
         if (entity.kind() == Entity::POLICY || entity.kind() == Entity::GROUP) continue;
         if (wanted == nullptr || !goal.follows(id) || item.entity().disabled()) continue;
+        if (gives_wider_policy(goal, entity)) {
+            ids.push_back(id);
+            continue;
+        }
         const auto sources = here.of(entity);
         if (std::ranges::none_of(sources, is_changed)) continue;
         if (!is_no_wider(entity, entity_in(*wanted)) ||

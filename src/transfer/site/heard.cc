@@ -70,6 +70,10 @@ std::string take(const proto::HeardItem& heard, const crypto::Key256& key, Descr
 void fit_to_level(Description* description, std::uint32_t level) {
     if (level < meta::kLikeMinioFrom) {
         for (auto& [id, pair] : description->keys) pair.mutable_key()->clear_description();
+        for (auto& [id, provider] : description->entities) {
+            if (entity_in(provider).token_rules().empty()) continue;
+            provider.mutable_entity()->mutable_entity()->clear_token_rules();
+        }
     }
     if (level >= meta::kTracksKeysFrom) return;
     for (auto& [id, user] : description->entities) user.mutable_entity()->clear_stopped_ms();

@@ -2358,6 +2358,11 @@ export const t = {
     approveTitle: "Approve this provider?",
     audienceList: "Audiences",
     audiencesHint: "The client IDs that tokens may be made for, one on each line.",
+    withoutRole: "Without a role",
+    policiesByClaim: (audience: string, claim: string) =>
+      `A token for ${audience} gets the policies that its claim ${claim} names.`,
+    policiesForAll: (audience: string, policies: string) =>
+      `Every token for ${audience} gets ${policies}.`,
     buttonHint: "People see “Sign in with” and this name.",
     buttonLabel: "Name on the button",
     change: "Change",

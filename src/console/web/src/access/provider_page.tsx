@@ -57,7 +57,8 @@ async function findProvider(name: string, signal: AbortSignal): Promise<Provider
   return { ...provider, audiences: answer.all("ClientIDList", "member").map(({ value }) => value) };
 }
 
-function isMyWayIn({ sign_on }: Provider): boolean {
+function isMyWayIn({ name, sign_on }: Provider): boolean {
+  if (myRole() === `oidc:${bareName(name).replaceAll("/", ":")}`) return true;
   return sign_on?.roles.some((role) => role === myRole()) ?? false;
 }
 
@@ -297,6 +298,16 @@ function Tokens({ provider }: { provider: Provider }) {
                 .filter(Boolean)
                 .map(visible),
             ) || t.access.none,
+          ],
+          provider.token_rules !== undefined && [
+            t.access.withoutRole,
+            provider.token_rules.map(({ audience, policy_claim: claim, policies }) => (
+              <div key={audience}>
+                {claim
+                  ? t.access.policiesByClaim(visible(audience), visible(claim))
+                  : t.access.policiesForAll(visible(audience), formatList(policies))}
+              </div>
+            )),
           ],
           keys !== undefined && [
             t.access.publicKeys,

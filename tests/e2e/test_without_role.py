@@ -1,0 +1,274 @@
+"""Temporary keys without a role, as applications of MinIO ask for them: by a key or a web token."""
+
+import base64
+import json
+import os
+import subprocess
+import time
+
+import boto3
+import pytest
+from botocore.config import Config
+from botocore.exceptions import ClientError
+from console_client import Console
+from minio import Minio
+from minio.credentials import AssumeRoleProvider, WebIdentityProvider
+from paired_sites import paired_sites, wait_site
+from s3_client import ACCESS_KEY, SECRET_KEY
+from test_released_data import RELEASED, Sparse
+from test_site_identities import decide, document
+
+from cluster import Node
+
+ROOT = ACCESS_KEY, SECRET_KEY
+ACCOUNT, S3 = "arn:aws:iam::000000000000:", "arn:aws:s3:::"
+DUMMY = "arn:xxx:xxx:xxx:xxxx"
+ISSUER = "https://localhost/realm"  # it is never asked: its keys are given
+DENIED, ENDED = "AccessDenied", "InvalidAccessKeyId"
+
+
+def rule(action, resource="*", effect="Allow", **more):
+    return {"Effect": effect, "Action": action, "Resource": resource, **more}
+
+
+TABLE = document(rule("s3:PutObject", S3 + "lake/table/*"))
+
+
+def client(node, service, keys=ROOT):
+    names = "aws_access_key_id", "aws_secret_access_key", "aws_session_token"
+    config = Config(proxies={}, retries={"total_max_attempts": 1}, parameter_validation=False)
+    pair = dict(zip(names, keys, strict=False))
+    return boto3.client(service, "us-east-1", endpoint_url=node.endpoint, config=config, **pair)
+
+
+def outcome(call, *words, **arguments):
+    try:
+        call(*words, **arguments)
+    except ClientError as error:
+        return error.response["Error"]["Code"]
+    return "done"
+
+
+def keys_in(answer):
+    return [answer["Credentials"][n] for n in ("AccessKeyId", "SecretAccessKey", "SessionToken")]
+
+
+def assume(node, keys=ROOT, **asked):
+    return keys_in(client(node, "sts", keys).assume_role(**asked))
+
+
+def writes(node, keys, *names):
+    s3 = client(node, "s3", keys)
+    return [outcome(s3.put_object, Bucket="lake", Key=name) for name in names]
+
+
+def user(node, name, *statements):
+    iam = client(node, "iam")
+    iam.create_user(UserName=name)
+    iam.put_user_policy(UserName=name, PolicyName="own", PolicyDocument=document(*statements))
+    key = iam.create_access_key(UserName=name)["AccessKey"]
+    return key["AccessKeyId"], key["SecretAccessKey"]
+
+
+def policy(node, name, *statements):
+    made = client(node, "iam").create_policy(PolicyName=name, PolicyDocument=document(*statements))
+    return made["Policy"]["Arn"]
+
+
+def encoded(data):
+    return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
+
+
+class Issuer:
+    def __init__(self, home):
+        self.key, self.key_set = home / "key.pem", home / "keys.json"
+        subprocess.run(["openssl", "genrsa", "-out", self.key], check=True)
+        said = subprocess.check_output(["openssl", "rsa", "-in", self.key, "-noout", "-modulus"])
+        modulus = encoded(bytes.fromhex(said.decode().split("=")[1]))
+        self.key_set.write_text(json.dumps({"keys": [{"kty": "RSA", "e": "AQAB", "n": modulus}]}))
+
+    def words(self, *flags):
+        return "oidc", "add", ISSUER, "-audience", "app", "-jwks", str(self.key_set), *flags
+
+    def token(self, **claims):
+        claims = {"iss": ISSUER, "sub": "ada", "aud": "app", "exp": time.time() + 3600} | claims
+        text = ".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "RS256"}, claims))
+        sign = ["openssl", "dgst", "-sha256", "-sign", self.key]
+        return f"{text}.{encoded(subprocess.check_output(sign, input=text.encode()))}"
+
+    def assume(self, node, asked=None, **claims):
+        call = client(node, "sts").assume_role_with_web_identity
+        return keys_in(call(WebIdentityToken=self.token(**claims), **asked or {}))
+
+
+@pytest.fixture(scope="module")
+def issuer(tmp_path_factory):
+    return Issuer(tmp_path_factory.mktemp("issuer"))
+
+
+@pytest.fixture(scope="module")
+def node(hamster):
+    client(hamster, "s3").create_bucket(Bucket="lake")
+    return hamster
+
+
+@pytest.fixture
+def open_role(node):
+    iam = client(node, "iam")
+    trust = document({"Effect": "Allow", "Principal": "*", "Action": "sts:AssumeRole"})
+    role = iam.create_role(RoleName="open", AssumeRolePolicyDocument=trust)["Role"]
+    yield {"RoleArn": role["Arn"], "RoleSessionName": "job"}
+    iam.delete_role(RoleName="open")
+
+
+def test_the_session_policy_holds_for_root(node, open_role):
+    keys = assume(node, Policy=TABLE)
+    assert writes(node, keys, "table/a", "other") == ["done", DENIED]
+    s3 = client(node, "s3", keys)
+    assert outcome(s3.list_buckets) == outcome(s3.delete_bucket_policy, Bucket="lake") == DENIED
+    assert outcome(assume, node, keys) == outcome(assume, node, keys, **open_role) == DENIED
+    assert outcome(client(node, "sts", keys).get_session_token) == DENIED
+    whole = assume(node)
+    assert outcome(client(node, "iam", whole).list_users) == "InvalidClientTokenId"
+    assert Console(node.admin).sign_in(*whole).send("GET", "api/v1/users").status == 403
+
+
+def test_the_key_has_no_more_than_its_caller(node, tmp_path):
+    own = user(node, "catalog", rule("s3:PutObject", S3 + "lake/t*"))
+    named = rule("s3:PutObject", S3 + "lake/named", Principal={"AWS": ACCOUNT + "user/catalog"})
+    client(node, "s3").put_bucket_policy(Bucket="lake", Policy=document(named))
+    wide = assume(node, own, Policy=json.dumps({"ID": "a", "Statement": [rule("*")]}))
+    assert writes(node, wide, "table/a", "named", "other") == ["done", "done", DENIED]
+    assert writes(node, assume(node, own, Policy=TABLE), "table/a", "named") == ["done", DENIED]
+    assert outcome(assume, node, own, Tags=[{"Key": "a", "Value": "b"}]) == "ValidationError"
+    (tmp_path / "limit").write_text(TABLE)
+    made = node.json("key", "create", "catalog", "-policy", str(tmp_path / "limit"))
+    limited = made["access_key_id"], made["secret_access_key"]
+    limited = assume(node, limited, Policy=document(rule("*")))
+    assert writes(node, limited, "table/a", "tree") == ["done", DENIED]
+    client(node, "iam").delete_access_key(UserName="catalog", AccessKeyId=own[0])
+    assert writes(node, wide, "table/a") == [ENDED]
+
+
+def test_a_deny_holds(node):
+    longer = {"NumericGreaterThan": {"sts:DurationSeconds": 3600}}
+    own = user(node, "brief", rule("sts:AssumeRole", ACCOUNT + "role/*", "Deny", Condition=longer))
+    assume(node, own)
+    assert outcome(assume, node, own, RoleArn=DUMMY, DurationSeconds=3601) == DENIED
+
+
+def test_a_mistyped_role_is_no_dummy(node, request):
+    asked = {"RoleArn": ACCOUNT + "role/opne", "RoleSessionName": "job"}
+    assert outcome(assume, node, **asked) == DENIED
+    assert writes(node, assume(node, **asked, Policy=TABLE), "table/a", "b") == ["done", DENIED]
+    request.getfixturevalue("open_role")
+    with pytest.raises(ClientError, match=f"AccessDenied.*{DUMMY}"):
+        assume(node, **asked, Policy=TABLE)
+    assume(node, RoleArn=DUMMY, DurationSeconds=365 * 86400)
+
+
+def test_a_claim_names_the_policies(node, issuer, open_role):
+    node.json(*issuer.words("-no-policies"))
+    assert outcome(issuer.assume, node, policy="readwrite") == "ValidationError"
+    node.json(*issuer.words("-policy-claim", "policy"))
+    policy(node, "home", rule("s3:*", S3 + "lake/${jwt:preferred_username}/*"))
+    guard = policy(node, "guard", rule("s3:*", S3 + "lake/*/kept", "Deny"))
+    for claim in ["home", "guard", "chess-club"], "home, guard":
+        keys = issuer.assume(node, policy=claim, preferred_username="ada")
+        assert writes(node, keys, "ada/a", "bob/a", "ada/kept") == ["done", DENIED, DENIED]
+    assert outcome(assume, node, keys) == outcome(assume, node, keys, **open_role) == DENIED
+    client(node, "iam").delete_policy(PolicyArn=guard)
+    assert writes(node, keys, "ada/kept") == [ENDED]
+    policy(node, "no-keys", rule("sts:AssumeRoleWithWebIdentity", effect="Deny"))
+    for claim in [], "HOME", "operator", "AdministratorAccess", "home,no-keys":
+        assert outcome(issuer.assume, node, policy=claim) == DENIED
+    reader = client(node, "s3", issuer.assume(node, policy="readonly"))
+    assert outcome(reader.list_objects_v2, Bucket="lake") == DENIED  # as in MinIO
+    assert outcome(issuer.assume, node, Policy="home") == DENIED
+    assert outcome(issuer.assume, node, policy="home", aud="other") == "InvalidIdentityToken"
+
+    keys = issuer.assume(node, {"Policy": TABLE}, policy="readwrite")
+    node.json(*issuer.words())
+    assert "policy claim for app: policy" in node.verb("oidc", "list").stdout
+    assert writes(node, keys, "table/a", "b") == ["done", DENIED]
+    node.json(*issuer.words("-no-policies"))
+    assert writes(node, keys, "table/a") == [ENDED]
+
+
+def test_each_client_has_its_policies(node, issuer):
+    rules = [{"audience": "app", "policies": ["readwrite"]}]
+    rules += [{"audience": "fixed", "policies": ["readwrite", "later"]}]
+    provider = {"name": ISSUER, "audiences": ["app", "fixed"], "keys": issuer.key_set.read_text()}
+    said = Console(node.admin).sign_in().call("v1/providers/put", **provider, token_rules=rules)
+    assert "There is no policy later yet" in said.ok()["note"]
+    assert outcome(issuer.assume, node, aud="fixed") == DENIED
+    later = policy(node, "later", rule("s3:*", S3 + "lake/kept", "Deny"))
+    as_minio_prints = {"RoleArn": "arn:minio:iam:::role/e8VVmR26tBqhmPvXeJnUmid9TW0"}
+    keys = issuer.assume(node, as_minio_prints, aud=["app", "fixed"])
+    assert writes(node, keys, "a", "kept") == ["done", DENIED]
+    iam = client(node, "iam")
+    assert outcome(iam.delete_policy, PolicyArn=later) == "DeleteConflict"
+    iam.remove_client_id_from_open_id_connect_provider(
+        OpenIDConnectProviderArn=ACCOUNT + "oidc-provider/localhost/realm", ClientID="fixed"
+    )
+    assert writes(node, keys, "a") == [ENDED]
+    assert "either" in node.verb(*issuer.words("-policies", "a", "-policy-claim", "b")).stderr
+
+
+def test_nobody_gives_admin_actions_through_tokens(node, issuer):
+    node.json(*issuer.words("-policy-claim", "policy"))
+    policy(node, "admins", rule("admin:*"))
+    fence = policy(node, "fence", rule("admin:ListUsers", effect="Deny"))
+    for claim, status in ("admins", 200), ("admins,fence", 403):
+        page = Console(node.admin).sign_in(*issuer.assume(node, policy=claim))
+        assert page.send("GET", "api/v1/users").status == status
+    clerk = user(node, "clerk", rule(["iam:*", "admin:PutProvider"]))
+    iam = client(node, "iam", clerk)
+    assert outcome(iam.delete_policy, PolicyArn=fence) == DENIED
+    version = {"PolicyArn": fence, "PolicyDocument": TABLE, "SetAsDefault": True}
+    assert outcome(iam.create_policy_version, **version) == DENIED
+    change = {"audiences": ["app"], "keep_keys": True, "token_rules": [{"policies": ["admins"]}]}
+    page = Console(node.admin).sign_in(*clerk)
+    assert page.call("v1/providers/put", name=ISSUER, **change).status == 403
+
+
+def test_minio_py(node, issuer):
+    node.json(*issuer.words("-policies", "readwrite"))
+    token = {"id_token": issuer.token(), "expires_in": 300}
+    by_token = WebIdentityProvider(lambda: token, node.endpoint)
+    for keys in AssumeRoleProvider(node.endpoint, *ROOT), by_token:
+        store = Minio(node.endpoint.removeprefix("http://"), secure=False, credentials=keys)
+        assert store.bucket_exists("lake")
+
+
+@pytest.mark.full
+def test_a_second_site_is_asked_and_keeps_its_policies(issuer):
+    with paired_sites() as (first, second):
+        first.json(*issuer.words())
+        decide(first, second, "accept")
+        policy(first, "followed", rule("s3:*"))
+        policy(second, "own", rule("s3:*"))
+        first.json(*issuer.words("-policy-claim", "policy"))
+        wait_site(first, waiting=1)
+        assert outcome(issuer.assume, second, policy="followed") == "ValidationError"
+        decide(first, second, "accept")
+        s3 = client(second, "s3", issuer.assume(second, policy="followed"))
+        s3.list_buckets()
+        assert outcome(issuer.assume, second, policy="own") == DENIED
+        first.json(*issuer.words("-policy-claim", "groups"))
+        wait_site(first, waiting=1)
+        assert outcome(s3.list_buckets) == ENDED
+
+
+def test_both_wait_for_the_level(tmp_path, issuer):
+    with Sparse.open(os.path.join(RELEASED, "6337ff7-one.tar.xz")) as packed:
+        packed.extractall(tmp_path)
+    old = Node(tmp_path, "n1")
+    assert old.verb("hold-level").returncode == 0
+    try:
+        old.start("-listen", old.listen)
+        with pytest.raises(ClientError, match="until all nodes run 0.17"):
+            assume(old, Policy=TABLE)
+        assert "level 16" in old.verb(*issuer.words("-policies", "readonly")).stderr
+    finally:
+        old.close()
