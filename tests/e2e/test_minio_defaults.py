@@ -265,6 +265,9 @@ def test_a_replica_waits_until_its_key_can_be_kept():
             here.put_object(Bucket="data", Key=key, Body=key)
         wait_for("why", lambda: "drop-first-slash off" in said(first, "replication status data"))
         decide(second, "drop-first-slash")
+        wait_for("it", lambda: second.json("settings", "show")["drop-first-slash"] == "off")
+        tags = {"TagSet": [{"Key": "a", "Value": "b"}]}  # a change is tried at once
+        here.put_object_tagging(Bucket="data", Key="/a", Tagging=tags)
         wait_site(first, ready=True)
         wait_for("both", lambda: keys_in(there, "data") == ["/a", "a"])
         for key in ("a", "/a"):
