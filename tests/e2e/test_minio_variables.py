@@ -2,14 +2,18 @@
 
 import base64
 import contextlib
+import http.server
+import json
 import os
 import pathlib
 import re
+import threading
 import urllib.parse
 
 import pytest
 from hamster_process import Node, environment, wait_for
 from openid_provider import Provider
+from ports import free_port
 from s3_client import ACCESS_KEY, SECRET_KEY, Client
 from test_like_minio import ask
 from webhook_receiver import Receiver
@@ -296,3 +300,26 @@ def test_openid_lets_people_in_while_its_variables_are_there(new, tmp_path):
         node.run(**variables)
         assert "while the provider runs" not in node.log()
         assert b"<SessionToken>" in answer()
+
+
+def test_the_provider_tells_its_issuer(new):
+    class Discovery(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.send_response(200)
+            self.end_headers()
+            self.wfile.write(json.dumps({"issuer": issuer}).encode())
+
+    node = new()
+    with http.server.HTTPServer(("127.0.0.1", free_port()), Discovery) as provider:
+        issuer = f"http://127.0.0.1:{provider.server_port}/app/"
+        variables = {
+            "MINIO_IDENTITY_OPENID_CONFIG_URL": issuer + ".well-known/openid-configuration",
+            "MINIO_IDENTITY_OPENID_CLIENT_ID": "app",
+        }
+        threading.Thread(target=provider.handle_request, daemon=True).start()
+        node.run(**variables)
+    listed = node.json("oidc", "list")
+    assert [one["name"] for one in listed["providers"]] == [issuer]
+    node.run(**variables)
+    assert node.json("oidc", "list") == listed
+    assert issuer in node.verb("export").stdout
