@@ -20,6 +20,7 @@ from webhook_receiver import Receiver
 
 KMS_KEY = "mine:" + base64.b64encode(b"k" * 32).decode()
 SSE = "x-amz-server-side-encryption"
+WELL_KNOWN = ".well-known/openid-configuration"
 NO_PAIR = {"HAMSTER_ACCESS_KEY_ID": "", "HAMSTER_SECRET_ACCESS_KEY": ""}
 SWITCHES = ["allow-public-policies", "drop-first-slash", "folders-as-buckets"]
 
@@ -274,7 +275,7 @@ def test_openid_lets_people_in_while_its_variables_are_there(new, tmp_path):
     with Provider(tmp_path) as provider:
         ca = {"HAMSTER_OIDC_CA": str(provider.ca)}
         variables = ca | {
-            "MINIO_IDENTITY_OPENID_CONFIG_URL_A": f"{provider.url}/.well-known/openid-configuration",
+            "MINIO_IDENTITY_OPENID_CONFIG_URL_A": f"{provider.url}/{WELL_KNOWN}",
             "MINIO_IDENTITY_OPENID_CLIENT_ID_A": "hamster",
             "MINIO_IDENTITY_OPENID_CLIENT_SECRET_A": "hush",
             "MINIO_IDENTITY_OPENID_ROLE_POLICY_A": "readonly",
@@ -313,7 +314,7 @@ def test_the_provider_tells_its_issuer(new):
     with http.server.HTTPServer(("127.0.0.1", free_port()), Discovery) as provider:
         issuer = f"http://127.0.0.1:{provider.server_port}/app/"
         variables = {
-            "MINIO_IDENTITY_OPENID_CONFIG_URL": issuer + ".well-known/openid-configuration",
+            "MINIO_IDENTITY_OPENID_CONFIG_URL": issuer + WELL_KNOWN,
             "MINIO_IDENTITY_OPENID_CLIENT_ID": "app",
         }
         threading.Thread(target=provider.handle_request, daemon=True).start()

@@ -6,6 +6,7 @@
 #include <functional>
 #include <utility>
 
+#include "admin/ops/master_keys.h"
 #include "base/encoding.h"
 #include "base/log.h"
 #include "cli/config/sources.h"
@@ -18,7 +19,6 @@
 #include "meta/schema/feed.h"
 #include "node/declared.h"
 #include "s3/front/address.h"
-#include "s3/ops/encryption.h"
 #include "transfer/declaration/declaration.h"
 
 namespace hamster::cli::minio {
@@ -117,7 +117,6 @@ Result<std::shared_ptr<const transfer::Declaration>> declare_key_name(const std:
 
 // A node with a master key encrypts all new objects, so the switch needs nothing but a key.
 Result<void> read_encryption(Variables* variables, const Args& ours, Wishes* wishes) {
-    constexpr std::size_t kMaxNameBytes = 64;  // of `hamster kms key create`
     constexpr std::string_view kForm =
         "MINIO_KMS_SECRET_KEY, or its file, must be a short name, a colon and 32 bytes in base64. "
         "To make one: echo my-key:$(openssl rand -base64 32)";
@@ -134,8 +133,7 @@ Result<void> read_encryption(Variables* variables, const Args& ours, Wishes* wis
     const std::string name = key.substr(0, key.find(':'));
     wishes->master_key = key.substr(std::min(name.size() + 1, key.size()));
     if (base::base64_decode(wishes->master_key).value_or("").size() != 32 ||
-        !s3::ops::is_key_id(name) || s3::ops::master_of(name) != name ||
-        name.size() > kMaxNameBytes) {
+        !admin::check_master_key_name(name)) {
         return fail(Code::kInvalid, std::string(kForm));
     }
     wishes->declared.push_back(std::make_shared<const node::Declared>(
