@@ -6,7 +6,7 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
 endif()
 hamster_room(base PLAIN
     SOURCES address.cc assert.cc assignments.cc bytes.cc csv_text.cc dates.cc encoding.cc hash.cc hash_baseline.cc ${hash_wide} ids.cc
-            letters.cc log.cc metrics.cc moments.cc node_names.cc recent_log.cc result.cc shown_text.cc slice_memory.cc text.cc typos.cc units.cc fmt_impl.cc
+            letters.cc log.cc metrics.cc moments.cc node_names.cc recent_log.cc result.cc shown_text.cc slice_memory.cc text.cc units.cc fmt_impl.cc
     DEPS hamster_base_defaults)
 # What another binary may bring its own of comes alone: see partitions.h and planted.h.
 add_library(hamster_base_defaults STATIC partitions.cc planted.cc)
