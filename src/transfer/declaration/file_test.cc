@@ -114,6 +114,17 @@ TEST(DeclarationFile, HasAllItsFaultsNamedAtOnce) {
     EXPECT_EQ(lines, (std::vector<std::uint32_t>{1, 4, 5}));
 }
 
+TEST(DeclarationFile, TakesAPolicyInTheFormOfMinio) {
+    const std::string text =
+        said("policies: {p: {document: {Statement: {Effect: Allow, Action: 'admin:*'}}}}");
+    EXPECT_TRUE(text.starts_with("policies:") && text.contains("Resource")) << text;
+    const DeclaredBucket bucket = bucket_with(
+        "policy: {ID: a, Statement: {Effect: Deny, Principal: '*', Action: 's3:*', Resource: "
+        "'arn:aws:s3:::abc/*'}}");
+    EXPECT_TRUE(
+        bucket.settings.at(BucketSetting::kPolicy).value.policy().document().contains("Id"));
+}
+
 TEST(DeclarationFile, AliasesAreBounded) {
     std::string text = "x-0: &a0 " + std::string(1000, 'a') + "\n";
     for (int i = 0; i < 20; ++i)

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "access/minio_forms.h"
 #include "base/dates.h"
 #include "base/encoding.h"
 #include "base/letters.h"
@@ -97,11 +98,12 @@ bool has_placeholder(std::string_view text) {
             text.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_", 1) == text.npos);
 }
 
-// Reads one value. `label` is the nearest name.
+// Reads one value. `label` is the nearest name, and `above` the one before it.
 struct Reading {
     const Yaml& node;
     const Form& form;
     std::string_view label;
+    std::string_view above;
     const ReferenceReader& references;
     Faults* faults;
     Value out{.name = node.name, .line = node.line};
@@ -156,7 +158,7 @@ struct Reading {
 
     void take(const Yaml& item, const Form& its) {
         const std::string_view name = form.kind == Form::kList ? label : item.name;
-        out.items.push_back(Reading{item, its, name, references, faults}.read());
+        out.items.push_back(Reading{item, its, name, label, references, faults}.read());
         out.is_good = out.is_good && out.items.back().is_good;
     }
 
@@ -264,13 +266,17 @@ struct Reading {
             tree = policy_tree(out.text);
             if (!tree) return refuse_policy(tree.error(), tree.error().line);
         }
-        out.text = policy_json(*tree);
+        const std::string_view bucket = form.policy == access::PolicyKind::kBucket ? above : "";
+        const auto in_aws_form = [&](std::vector<std::uint32_t>* lines) {
+            return access::in_aws_form(policy_json(*tree, lines), form.policy, bucket);
+        };
+        out.text = in_aws_form(nullptr);
         const auto fits = access::check_size(out.text, form.policy, form.most);
         if (!fits) return refuse_policy(fits.error(), 0);
         const auto parsed = access::parse_policy(out.text, form.policy);
         if (parsed) return;
         std::vector<std::uint32_t> lines{0};
-        const auto again = access::parse_policy(policy_json(*tree, &lines), form.policy);
+        const auto again = access::parse_policy(in_aws_form(&lines), form.policy);
         const access::PolicyError& error = again ? parsed.error() : again.error();
         refuse_policy(error, error.line < lines.size() ? lines[error.line] : 0);
     }
@@ -287,7 +293,7 @@ Value read_value(const Yaml& root, const ReferenceReader& references, Faults* fa
         bytes += text.size();
         return text;
     };
-    return Reading{root, form_of_file(), "the file", bounded, faults}.read();
+    return Reading{root, form_of_file(), "the file", "", bounded, faults}.read();
 }
 
 }  // namespace hamster::transfer::file_form
