@@ -22,6 +22,12 @@ s3::S3Result<proto::Cors> through_s3(const proto::Cors& all) {
     return s3::ops::parse_cors(s3::ops::render_cors(all));
 }
 s3::S3Result<proto::Lifecycle> through_s3(const proto::Lifecycle& all) {
+    for (const ExpiryRule& rule : all.rules()) {
+        // From a client, two zeros mean all sizes.
+        if (rule.has_larger_than() && rule.has_smaller_than() && rule.smaller_than() == 0) {
+            return s3::refuse(s3::ErrorCode::kInvalidRequest, "no object is smaller than 0");
+        }
+    }
     auto parsed = s3::ops::parse_lifecycle(s3::ops::render_lifecycle(all));
     if (!parsed && parsed.error().message.empty()) {
         parsed.error().message =

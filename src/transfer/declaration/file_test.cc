@@ -83,6 +83,8 @@ TEST(DeclarationFile, IsRefusedByLineAndQuotesNoSecret) {
         {bucket + "lifecycle: {prefix: , expire-days: 1}", "3: prefix: it has no value"},
         {bucket + "lifecycle:\n    - expire-days: 1\n    - prefix: a",
          "5: lifecycle: At least one"},
+        {bucket + "lifecycle: {prefix: a, larger-than: 0, smaller-than: 0, expire-days: 1}",
+         "3: lifecycle: no object"},
         {bucket + "cors: {origins: '*', methods: GOT}", "3: cors: Found unsupported"},
         {bucket + "notifications: {webhook: w, events: put}", "3: notifications: The event"},
         {bucket + "replication: {bucket: abc}", "3: replication: it needs `remote`"},
