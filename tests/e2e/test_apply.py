@@ -180,6 +180,10 @@ def test_a_new_secret_keeps_the_limits_and_ends_temporary_keys(node, s3):
     assert anonymous(new.generate_presigned_url("list_objects_v2", {"Bucket": "limited"})) == 200
     with pytest.raises(ClientError, match="AccessDenied"):
         new.put_object(Bucket="limited", Key="a")
+    shown = applied(node, user_with_key("rota", "new-" + SECRET, disabled=True))["key rota"]
+    assert shown[-1] == "+   disabled: true"
+    with pytest.raises(ClientError, match="InvalidAccessKeyId"):
+        new.list_objects_v2(Bucket="limited")
     assert "somebody else" in refused(
         node, {"users": {"other": {"keys": [{"access-key": "rota"}]}}}
     )

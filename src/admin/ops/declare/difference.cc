@@ -25,7 +25,11 @@ Lines lines_in(std::string_view text) {
     return lines;
 }
 
-std::size_t depth_of(std::string_view line) { return line.find_first_not_of(' '); }
+// An item of a list has no more blanks than the name of the list, but lies below it.
+std::size_t depth_of(std::string_view line) {
+    const std::size_t blanks = std::min(line.find_first_not_of(' '), line.size());
+    return blanks + (line.substr(blanks).starts_with("- ") ? 1 : 0);
+}
 
 // Only what is indented so far, and without that.
 std::string text_below(const Declaration& one, std::size_t depth) {
@@ -91,7 +95,7 @@ std::map<ThingName, std::string> texts_of_things(const Declaration& all) {
             key.secret.reset();
             const transfer::DeclaredEntity holder{.entity = one.entity, .keys = {key}};
             texts[{"key", key.access_key_id}] =
-                "user: " + one.entity.name() + "\n" + text_below({.entities = {holder}}, 8);
+                "user: " + one.entity.name() + "\n" + text_below({.entities = {holder}}, 4);
         }
         texts[{transfer::kind_word(one.entity), one.entity.name()}] =
             text_below({.entities = {one}}, 4);
