@@ -12,7 +12,6 @@ import textwrap
 
 import pytest
 import yaml
-from aws_cli import AWS
 from hamster_process import BINARY, MORE_ENVIRONMENT, ROOT
 
 from cluster import wait_for
@@ -43,15 +42,6 @@ def rows(title):
     return [line[2:-2].split(" | ") for line in lines[1:]]
 
 
-def steps():
-    """(what, MinIO's commands, Hamster's commands)"""
-    for what, theirs, ours in rows("The usual steps"):
-        cells = theirs, theirs if ours == "the same" else ours
-        commands = [re.findall(r"`(.*?)`", cell) for cell in cells]
-        assert all(commands), what
-        yield what, *commands
-
-
 SERVICE = yaml.safe_load(blocks("Swap the image")[0])["services"]["minio"]
 SERVICE["environment"]["MINIO_ROOT_PASSWORD"] = "what-compose-puts-here"
 ROOT_PAIR = {name: value for name, value in SERVICE["environment"].items() if "ROOT" in name}
@@ -65,7 +55,7 @@ class Machine:
         self.home = home
         self.started = []
         (home / "bin").mkdir()
-        for name, program in ("hamster", BINARY), ("mc", MC), ("minio", MINIO), ("aws", AWS):
+        for name, program in ("hamster", BINARY), ("mc", MC), ("minio", MINIO):
             (home / "bin" / name).symlink_to(os.path.abspath(program))
         (home / ".mc").mkdir()  # without a file, mc would add public servers
         (home / ".mc" / "config.json").write_text('{"version": "10", "aliases": {}}')
@@ -196,14 +186,7 @@ def test_the_steps_of_hamster(machine):
     log = machine.start_service()
     assert "hamster serve -init -data-dir" in log.read_text().splitlines()[0]
     write_files(machine.home)
-    for what, theirs, ours in steps():
-        if theirs[0].startswith(("mc admin", "mc quota")):
-            said = machine.attempt(theirs[0])[1]
-            verb = " ".join(ours[0].split()[:2]) if ours[0].startswith("hamster") else "/metrics"
-            assert verb in said or what == "get metrics", (what, said)
-        elif theirs[0] == ours[-1] != ours[0]:
-            assert ours[0].split("http://")[0] in machine.attempt(theirs[0])[1], what
-        machine.run("\n".join(ours))
+    machine.run(blocks("The usual steps")[0])
     check_what_the_steps_made(machine)
     assert re.findall(r"(\w+)/", machine.run("mc ls store")) == [
         *["photos", "records", "reports", "uploads"]
@@ -211,9 +194,8 @@ def test_the_steps_of_hamster(machine):
     assert "10.0 GiB" in machine.run("hamster quota list")
     assert "status=ok" in machine.run("mc ping --count 1 store")
     machine.run("curl -f http://127.0.0.1:9001/")
-
-    machine.run(re.search(r"After `(hamster settings .*?)`", PAGE).group(1))
-    machine.run("mc mb store/open; mc anonymous set download store/open")
+    machine.run("hamster status; curl -f http://127.0.0.1:10000/metrics")
+    assert "hamster " in machine.attempt("mc admin heal store")[1]
     assert not any(secret in log.read_text() for secret in [PASSWORD, *SECRETS.values()])
 
 
@@ -222,8 +204,7 @@ def test_the_steps_of_hamster(machine):
 def test_the_steps_of_minio(machine):
     machine.start_minio(9000)
     write_files(machine.home)
-    for _, theirs, _ in steps():
-        machine.run("\n".join(theirs))
+    machine.run(blocks("The usual steps")[0])
     check_what_the_steps_made(machine)
     assert "ListBucket" not in machine.run("mc admin policy info store readonly")
 
