@@ -38,6 +38,11 @@ def image(tmp_path_factory):
     return Image(tmp_path_factory.mktemp("image"), is_for_development=True)
 
 
+@pytest.fixture(scope="module")
+def regular(tmp_path_factory):
+    return Image(tmp_path_factory.mktemp("regular"))
+
+
 @pytest.fixture
 def network():
     with contextlib.closing(NetworkNamespace()) as made:
@@ -177,8 +182,24 @@ def test_its_mc_claims_nothing_that_is_not_so(image, network, tmp_path):
             assert "MINIO_DEFAULT_BUCKETS" in refused.stderr
 
 
-def test_the_regular_image_refuses_and_names_this_one(network, tmp_path):
-    regular = Image(tmp_path / "image")
+@needs_minio
+def test_its_store_goes_on_in_the_regular_image(image, regular, network, tmp_path):
+    variables = {"MINIO_DEFAULT_BUCKETS": "photos:download", "HAMSTER_APPLY": "/tmp/store.yaml"}
+    set_up = PLAIN | {"command": "server /data", "environment": variables}
+    service = Service(image, network, tmp_path, set_up)
+    (tmp_path / "tmp/store.yaml").write_text("buckets: {declared: {versioning: true}}")
+    with service:
+        service.beside("echo kept | mc pipe store/photos/note; mc stat store/declared")
+    output("chown", "-R", "10001:10001", tmp_path / "data")
+    service.image, set_up["x-pair"] = regular, "admin nobody-knows-this"
+    service.variables |= {"MINIO_ROOT_USER": "admin", "MINIO_ROOT_PASSWORD": "nobody-knows-this"}
+    with service:
+        service.beside("curl -f http://minio:9000/photos/note | grep kept")
+        found = json.loads(run(service.command(None, ["status", "-check", "-json"])).stdout)
+        assert "development" not in [alarm["name"] for alarm in found["alarms"]]
+
+
+def test_the_regular_image_refuses_and_names_this_one(regular, network, tmp_path):
     own, of_root = regular.volume(tmp_path / "own"), tmp_path / "of-root"
     of_root.mkdir()
     pair = {"MINIO_ROOT_USER": "admin", "MINIO_ROOT_PASSWORD": "nobody-knows-this"}
