@@ -1,5 +1,5 @@
 # Ways in which projects start MinIO. Nothing here knows of Hamster: test_development_image.py runs
-# each with MinIO, and with the image for development. Every volume belongs to root.
+# each with MinIO, and with the image for development. A named volume belongs to root.
 #   x-pair   the key pair of root, if it is not minioadmin, minioadmin
 #   x-init   what a second container does with MinIO's mc, once the health check has passed
 #   x-then   what the application needs, also after a restart

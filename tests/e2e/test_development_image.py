@@ -69,6 +69,7 @@ class Service:
             (home / source).mkdir(exist_ok=True)
             if source.startswith("./"):
                 os.chown(home / source, 1000, 1000)
+                (home / source / ".gitignore").write_text("*\n")
         (home / "root/.mc").mkdir()  # without a file, mc would add public servers
         local = {"url": "http://localhost:9000", "api": "S3v4", "path": "auto"}
         settings = {"version": "10", "aliases": {"local": local}}

@@ -77,6 +77,12 @@ Result<std::shared_ptr<OpenFile>> Root::open(const std::string& name, Disk::Mode
                                       copies_on_write);
 }
 
+// A project keeps the folder of its store in git by one of these. Not strays: a folder further
+// down would look empty, and could not be removed.
+bool is_for_git(std::string_view name) {
+    return name == ".gitignore" || name == ".gitkeep" || name == ".keep";
+}
+
 Result<void> Root::remove(const std::string& name) const {
     if (::unlinkat(fd.get(), name.c_str(), 0) == 0) return {};
     if (errno != EISDIR) return os_error(errno, "remove " + name);
@@ -230,6 +236,7 @@ class RealDisk final : public Disk {
         return runner_.run([root = root_, path] {
             auto names = root->list(path);
             if (names) std::erase_if(*names, is_stray);
+            if (names && path.empty()) std::erase_if(*names, is_for_git);
             return names;
         });
     }
