@@ -1,6 +1,6 @@
 hamster_room(access PLAIN
     SOURCES actions.cc admin_actions.cc bounds.cc caller.cc condition.cc condition_keys.cc
-            document.cc elements.cc minio_forms.cc
+            document.cc elements.cc foreign_statements.cc minio_forms.cc minio_meaning.cc
             elements_condition.cc evaluate.cc explain.cc pattern.cc policy.cc principal.cc print.cc
             public.cc reach.cc refusal.cc values.cc
     DEPS hamster_base ext_boost_json)

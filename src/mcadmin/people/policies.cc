@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
+#include "access/minio_meaning.h"
 #include "base/encoding.h"
 #include "base/text.h"
 #include "mcadmin/people/holdings.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
-#include "transfer/import/foreign_policy.h"
 
 namespace hamster::mcadmin::people {
 
@@ -54,7 +54,7 @@ Outcome<Entity> find_policy(const Scene& scene, const std::string& name) {
 }
 
 json::object document_json(std::string_view stored) {
-    const std::string text = transfer::as_written_for_minio(base::plain_text(stored).value_or(""));
+    const std::string text = access::as_written_for_minio(base::plain_text(stored).value_or(""));
     json::object document = object_in(text).value_or(json::object());
     if (json::value& all = document["Statement"]; !all.is_array()) all = json::array(1, all);
     // They know no resource "*".

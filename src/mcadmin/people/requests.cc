@@ -6,10 +6,10 @@
 #include <set>
 
 #include "access/minio_forms.h"
+#include "access/minio_meaning.h"
 #include "base/dates.h"
 #include "base/text.h"
 #include "mcadmin/people/scene.h"
-#include "transfer/import/foreign_policy.h"
 
 namespace hamster::mcadmin::people {
 
@@ -154,7 +154,7 @@ Outcome<std::string> stored_form_of(std::string_view document) {
     std::string text = access::in_aws_form(base::plain_text(document).value_or(""), kKind);
     auto good = iam::check_document(text, kKind, access::kMostOfManagedPolicy);
     if (!good) return iam::refuse(kMalformed, good.error().message);
-    text = transfer::with_minio_meaning(text);
+    text = access::with_minio_meaning(text);
     good = iam::check_document(text, kKind, access::kMostOfManagedPolicy);
     if (good) return text;
     return iam::refuse(kMalformed,

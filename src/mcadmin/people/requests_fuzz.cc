@@ -1,17 +1,17 @@
 // Any bytes as the body of each request about identities.
 #include <cstdint>
 
+#include "access/minio_meaning.h"
 #include "base/assert.h"
 #include "mcadmin/call.h"
 #include "mcadmin/people/requests.h"
-#include "transfer/import/foreign_policy.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace hamster;
     using namespace mcadmin::people;
     const std::string_view text(reinterpret_cast<const char*>(data), size);
     if (const auto stored = stored_form_of(text)) {
-        HAMSTER_ASSERT(!transfer::as_written_for_minio(*stored).empty());
+        HAMSTER_ASSERT(!access::as_written_for_minio(*stored).empty());
     }
     const auto body = mcadmin::object_in(text);
     if (!body) return 0;

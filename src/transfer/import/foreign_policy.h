@@ -17,12 +17,6 @@ struct NarrowedPolicy {
 // of its holder, so one that cannot be kept becomes a wider Deny.
 NarrowedPolicy narrow_minio_policy(std::string_view json);
 
-// For a valid policy of a user, group or key that a client of MinIO sends. It keeps its statements,
-// and gets more, by which it means the same as there.
-std::string with_minio_meaning(std::string_view json);
-// Without those, if they are exactly what would be added.
-std::string as_written_for_minio(std::string_view json);
-
 // Only statements about everybody stay: other principals are those of the other store. A Deny that
 // cannot be kept takes with it each Allow that has one of its actions.
 NarrowedPolicy narrow_bucket_policy(std::string_view json, std::string_view bucket);
