@@ -5,9 +5,12 @@
 #include <algorithm>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
+#include <ranges>
 #include <utility>
 
+#include "access/admin_actions.h"
 #include "access/foreign_statements.h"
+#include "base/letters.h"
 
 namespace hamster::access {
 
@@ -30,6 +33,61 @@ constexpr auto kAdminTwins = std::to_array<std::pair<std::string_view, std::stri
     {"admin:RemoveUserFromGroup", "admin:DeleteGroup"},
     {"admin:ServerInfo", "admin:GetStatus"},
 });
+
+// The other ways to the same deed: our admin API, IAM and the console. A Deny must close them too.
+constexpr auto kAlsoDenied = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"admin:*", "iam:*"},
+    {"admin:CreateUser", "iam:CreateUser admin:ImportUsers"},
+    {"admin:DeleteUser", "iam:DeleteUser"},
+    {"admin:ListUsers", "iam:ListUsers"},
+    {"admin:AddUserToGroup", "iam:AddUserToGroup iam:CreateGroup"},
+    {"admin:RemoveUserFromGroup", "iam:RemoveUserFromGroup iam:DeleteGroup"},
+    {"admin:ListGroups", "iam:ListGroups"},
+    {"admin:EnableGroup", "iam:PutGroupPolicy iam:DeleteGroupPolicy"},
+    {"admin:DisableGroup", "iam:PutGroupPolicy"},
+    {"admin:CreatePolicy", "iam:CreatePolicy* iam:SetDefaultPolicyVersion iam:Put*Policy"},
+    {"admin:DeletePolicy", "iam:DeletePolicy"},
+    {"admin:ListUserPolicies", "iam:ListPolicies"},
+    {"admin:AttachUserOrGroupPolicy", "iam:Attach* iam:Detach* iam:Put*Policy"},
+    {"admin:UpdatePolicyAssociation", "iam:Attach* iam:Detach* iam:Put*Policy"},
+    {"admin:CreateServiceAccount", "admin:CreateKey iam:CreateAccessKey"},
+    {"admin:UpdateServiceAccount", "iam:UpdateAccessKey"},
+    {"admin:RemoveServiceAccount", "admin:RevokeKey iam:DeleteAccessKey"},
+    {"admin:ListServiceAccounts", "iam:ListAccessKeys"},
+    {"admin:ImportIAM", "admin:ImportUsers"},
+    {"admin:ExportIAM", "admin:ExportDeclaration"},
+    {"admin:ConfigUpdate", "admin:*Webhook* admin:*Provider* admin:*Setting* admin:SetAudit*"},
+    {"admin:SetBucketQuota", "admin:SetQuota admin:ClearQuota"},
+    {"admin:GetBucketQuota", "admin:ListQuotas admin:ListUsage"},
+    {"admin:SetBucketTarget", "admin:PutRemote admin:DeleteRemote"},
+    {"admin:GetBucketTarget", "admin:ListRemotes"},
+    {"admin:KMSCreateKey", "admin:CreateMasterKey"},
+    {"admin:ServerTrace", "admin:TraceRequests"},
+    {"admin:Prometheus", "admin:GetMetrics"},
+});
+
+// MinIO does not look at the resource of an admin action, so the Deny gets all resources.
+void add_admin_denial(const json::object& denial, json::array* added) {
+    Texts names;
+    for (const std::string& written : texts_in(denial.if_contains("Action"))) {
+        if (!is_admin_action(written)) continue;
+        names.insert(written);
+        const auto add_from = [&](const auto& table) {
+            for (const auto& [action, ours] : table) {
+                if (!base::same_ignoring_case(action, written)) continue;
+                for (const auto one : std::views::split(ours, ' '))
+                    names.emplace(one.begin(), one.end());
+            }
+        };
+        add_from(kAdminTwins);
+        add_from(kAlsoDenied);
+    }
+    if (names.empty()) return;
+    json::object& more = added->emplace_back(denial).as_object();
+    more.erase("NotResource");
+    more["Action"] = list_of(names);
+    more["Resource"] = "*";
+}
 
 // What the draft has there, and the statement has not.
 Texts gained(const Draft& draft, const json::object& statement, std::string_view element) {
@@ -65,8 +123,9 @@ Draft add_meaning(json::object* statement, json::array* added) {
     const Texts buckets = meets_buckets ? gained(draft, *statement, "Resource") : Texts();
     Texts twins = gained(draft, *statement, "Action");
     for (const auto& [action, twin] : kAdminTwins) {
-        if (written.contains(std::string(action))) twins.emplace(twin);
+        if (draft.allows && written.contains(std::string(action))) twins.emplace(twin);
     }
+    if (!draft.allows) add_admin_denial(*statement, added);
     if (!buckets.empty())
         added->emplace_back(*statement).as_object()["Resource"] = list_of(buckets);
     if (!twins.empty()) {
@@ -117,6 +176,20 @@ std::string as_written(std::string_view text) {
 
 }  // namespace
 }  // namespace foreign
+
+std::string why_not_as_in_minio(const Policy& policy) {
+    for (const Statement& statement : policy.statements) {
+        for (const Condition& condition : statement.conditions) {
+            if (condition.key == "aws:groups")
+                return "Hamster has no condition aws:groups. Attach a policy to the group instead.";
+            if (condition.key == "svc:durationseconds") {
+                return "Hamster has no condition svc:DurationSeconds. Deny the action without it, "
+                       "and make the keys for the user.";
+            }
+        }
+    }
+    return {};
+}
 
 std::string with_minio_meaning(std::string_view json) {
     return foreign::with_meaning(foreign::as_written(json));

@@ -4,7 +4,12 @@
 #include <string>
 #include <string_view>
 
+#include "access/policy.h"
+
 namespace hamster::access {
+
+// For people, if it has a condition on something that only MinIO tells: a Deny would never hold.
+std::string why_not_as_in_minio(const Policy& policy);
 
 // For a valid policy of a user, group or key that a client of MinIO sends. It keeps its statements,
 // and gets more, by which it means the same as there.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "access/minio_forms.h"
+#include "access/minio_meaning.h"
 #include "base/letters.h"
 #include "iam/provider_keys.h"
 #include "iam/sessions.h"
@@ -52,6 +53,15 @@ Outcome<KeySession> named_session(const Call& call, KeySession::Kind kind) {
     return session;
 }
 
+// Else a request for a version would get past a Deny of s3:GetObject.
+Outcome<> give_minio_meaning(const access::Policy& sent, KeySession* session) {
+    if (const std::string why = access::why_not_as_in_minio(sent); !why.empty())
+        return refuse(kMalformedPolicyDocument, why);
+    session->set_policy(access::with_minio_meaning(session->policy()));
+    TRY(check_document(session->policy(), access::PolicyKind::kSession, access::kMostOfDocument));
+    return {};
+}
+
 Outcome<> narrow(const Call& call, const Pairs& tags, KeySession* session) {
     if (const auto policy = call.param("Policy")) {
         if (!access::check_size(*policy, access::PolicyKind::kSession,
@@ -61,8 +71,12 @@ Outcome<> narrow(const Call& call, const Pairs& tags, KeySession* session) {
         const bool lacks_role = session->kind() == KeySession::USER || session->has_given_by();
         session->set_policy(lacks_role ? access::in_aws_form(*policy, access::PolicyKind::kSession)
                                        : *policy);
-        TRY(check_document(session->policy(), access::PolicyKind::kSession,
-                           access::kMostOfSessionPolicy));
+        TRY_ASSIGN(const auto parsed,
+                   check_document(session->policy(), access::PolicyKind::kSession,
+                                  access::kMostOfSessionPolicy));
+        if (lacks_role) {
+            TRY(give_minio_meaning(parsed, session));
+        }
     }
     TRY_ASSIGN(const auto arns, call.list("PolicyArns", kMaxSessionPolicies, ".arn"));
     for (const std::string& arn : arns) {

@@ -20,6 +20,11 @@ Outcome<Entity> parent_named(const Scene& scene, const std::string& name) {
     const bool is_root =
         name.empty() ? iam::is_root_or_socket(scene.who)
                      : std::ranges::count(*pairs, name, &admin::RootCredential::access_key_id) > 0;
+    if (is_root && !name.empty()) {
+        // A key that is meant for this user must not get the rights of root.
+        TRY_ASSIGN(Entity namesake, scene.find(Entity::USER, name));
+        if (exists(namesake)) return namesake;
+    }
     if (is_root) return scene.find(Entity::USER, kUserOfRoot);
     if (name.empty() && scene.rights().is_temporary) {
         return iam::refuse(iam::kAccessDenied,
@@ -30,9 +35,9 @@ Outcome<Entity> parent_named(const Scene& scene, const std::string& name) {
 
 // Others do not learn root's access key.
 std::string name_of_parent(const Scene& scene, const Entity& user) {
-    return user.name() == kUserOfRoot && iam::is_root_or_socket(scene.who)
-               ? scene.who->access_key_id
-               : user.name();
+    if (user.name() != kUserOfRoot || !iam::is_root_or_socket(scene.who)) return user.name();
+    const auto namesake = scene.find(Entity::USER, scene.who->access_key_id);
+    return namesake && !exists(*namesake) ? scene.who->access_key_id : user.name();
 }
 
 struct Account {

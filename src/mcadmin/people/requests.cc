@@ -154,6 +154,8 @@ Outcome<std::string> stored_form_of(std::string_view document) {
     std::string text = access::in_aws_form(base::plain_text(document).value_or(""), kKind);
     auto good = iam::check_document(text, kKind, access::kMostOfManagedPolicy);
     if (!good) return iam::refuse(kMalformed, good.error().message);
+    if (const std::string why = access::why_not_as_in_minio(*good); !why.empty())
+        return iam::refuse(kMalformed, why);
     text = access::with_minio_meaning(text);
     good = iam::check_document(text, kKind, access::kMostOfManagedPolicy);
     if (good) return text;

@@ -1,0 +1,70 @@
+"""What a policy or a name withholds in MinIO, it withholds here."""
+
+import json
+
+import pytest
+from botocore.exceptions import ClientError
+from console_client import Console
+from hamster_process import ACCESS_KEY
+from test_mc_admin_users import Person, document, refused, root_of, rule, status_of
+
+
+@pytest.fixture(scope="module")
+def root(hamster):
+    return root_of(hamster)
+
+
+def session_with(person, policy):
+    made = person.aws("sts").assume_role(
+        RoleArn="arn:xxx:xxx:xxx:xxxx", RoleSessionName="job", Policy=json.dumps(policy)
+    )["Credentials"]
+    return Person(person.node, made["AccessKeyId"], made["SecretAccessKey"], made["SessionToken"])
+
+
+def test_a_session_policy_without_a_role_covers_versions_and_the_bucket(root):
+    filling = [rule("Allow", "s3:ListBucket", f"b{n}/*") for n in range(18)]
+    own = rule("Allow", "s3:*", "files/*"), rule("Deny", "s3:GetObject s3:DeleteObject", "files/a")
+    key = session_with(root, document(*own, *filling))
+    for attempt in key.aws().get_object, key.aws().delete_object:
+        assert status_of(attempt, Bucket="files", Key="a", VersionId="null") == 403
+    assert key.can() == "put list"
+
+
+def test_a_deny_of_an_admin_action_holds_in_every_api(root):
+    denied = "admin:ConfigUpdate admin:SetBucketQuota admin:DeleteUser"
+    written = document(rule("Allow", "admin:* iam:*"), rule("Deny", denied, "files"))
+    deputy = root.user("deputy", written)
+    assert json.loads(root.py.policy_info("deputy")) == written
+    deputy.aws("iam").create_user(UserName="hired")
+    assert status_of(deputy.aws("iam").delete_user, UserName="hired") == 403
+    for attempt in (
+        lambda: deputy.py.config_get("notify_webhook"),
+        lambda: deputy.py.bucket_quota_set("files", 1 << 30),
+        lambda: deputy.py.user_remove("hired"),
+    ):
+        with refused():
+            attempt()
+
+
+@pytest.mark.parametrize("action", ["admin:CreateServiceAccount", "admin:*"])
+def test_who_may_have_no_service_account_makes_no_key_in_the_console(root, action):
+    user = root.user("barred", document(rule("Allow", "s3:*"), rule("Deny", action, "*")))
+    page = Console(root.node.admin).sign_in(user.key, user.secret)
+    assert page.call("create-my-key").status == 403
+    assert user.can() == "get put list"
+
+
+@pytest.mark.parametrize("key", ["aws:groups", "svc:DurationSeconds"])
+def test_a_deny_that_could_never_hold_is_refused(root, key):
+    policy = document(rule("Deny", "s3:*") | {"Condition": {"StringEquals": {key: "1"}}})
+    with refused(key):
+        root.py.policy_add("idle", policy=policy)
+    with pytest.raises(ClientError, match=key):
+        session_with(root, policy)
+
+
+def test_a_user_named_like_the_key_of_root_gets_no_key_of_root(root):
+    root.aws("iam").create_user(UserName=ACCESS_KEY)
+    assert root.account(targetUser=ACCESS_KEY).can() == ""
+    shown = json.loads(root.py.get_service_account(root.account().key))
+    assert shown["parentUser"] == "root-service-accounts"
