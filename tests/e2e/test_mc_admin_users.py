@@ -302,6 +302,18 @@ def test_a_user_that_took_the_name_does_not_get_the_rights_of_root(fresh):
 
 
 @pytest.mark.full
+def test_an_export_has_all_of_it(fresh):
+    root = root_of(fresh)
+    root.user("app", "readonly")
+    root.py.group_add("paused", ["app"])
+    root.py.group_disable("paused")
+    root.account(description="nightly")
+    text = fresh.verb("export").stdout
+    for word in "MinIOReadOnly", "lists-buckets", "disabled-by-mc-admin", "admin:*", "nightly":
+        assert word in text
+
+
+@pytest.mark.full
 def test_a_second_site_follows_and_changes_nothing_of_it():
     with paired_sites() as (first, second):
         root, there = root_of(first), Person(second, ACCESS_KEY, SECRET_KEY)
@@ -470,7 +482,7 @@ def answers_of(home, url, key, secret):
         ]
         for bucket, path in ("files", "a"), ("files", f"{name}/a"), ("other", "a"):
             whole, one = {"Bucket": bucket}, {"Bucket": bucket, "Key": path}
-            version = one | {"VersionId": owner.put_object(**one)["VersionId"]}
+            version = one | {"VersionId": owner.put_object(**one, Body=b"x")["VersionId"]}
             upload = one | {"UploadId": owner.create_multipart_upload(**one)["UploadId"]}
             for operation, arguments in (
                 ("head_bucket", whole),
@@ -489,6 +501,7 @@ def answers_of(home, url, key, secret):
                 answers[name, operation, bucket, path, *arguments] = status_of(
                     getattr(s3, operation), **arguments
                 )
+                s3.close()  # MinIO drops some connections without saying so
     return answers
 
 
