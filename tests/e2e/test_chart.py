@@ -87,6 +87,13 @@ def test_helm_lint(tmp_path):
         ({"volume": {"count": 61}}, "count"),
         ({"settings": {"disks": "/a"}}, "the chart decides this"),
         ({"declaration": {"users": {}}, "declarationText": "a"}, "not both"),
+        ({"declaration": {"users": {"7": {}}}}, "changed this name"),
+        ({"declaration": {"users": [False]}}, "changed this text"),
+        (
+            {"declaration": {"buckets": {"abc": {"lifecycle": [{"prefix": 1}]}}}},
+            "changed this text",
+        ),
+        ({"declaration": {"webhooks": {"a": {"token": "b"}}}}, "no place for a secret"),
         ({"replica": 5}, "replica"),
         ({"zones": ["a", "b"]}, "2 entries for 3 replicas"),
         ({"buckets": ["a,b"]}, "buckets"),

@@ -26,6 +26,7 @@
 {{- if and .Values.declaration .Values.declarationText -}}
 {{- fail "give declaration or declarationText, not both" -}}
 {{- end -}}
+{{- include "hamster.checkDeclared" (dict "path" "declaration" "value" .Values.declaration) -}}
 
 {{- $own := list "admin" "advertise" "apply" "buckets" "config" "console" "console-allow-http" "data-dir" "disks" "host" "init" "listen" "master-key-file" "no-s3" "node" "peers" "root-key-file" "s3" "tls-cert" "tls-key" "trusted-proxy" "zone" -}}
 {{- range $name, $_ := .Values.settings -}}
