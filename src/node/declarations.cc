@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
+#include <ranges>
 #include <utility>
 
 #include "admin/backend.h"
@@ -23,7 +24,8 @@ using runtime::Task;
 namespace {
 
 constexpr std::string_view kAppliedFile = "node.applied";
-constexpr std::size_t kMaxAppliedBytes = 64U << 10U;
+constexpr std::size_t kMaxAppliedBytes = 16U << 20U;  // a line for each bucket of the longest file
+constexpr std::string_view kUnfinishedBucket = "making ";
 // If all nodes know a level, the cluster has it after this time. Else an upgrade is under way.
 constexpr runtime::Micros kLevelRisesWithin = std::chrono::seconds(15);
 constexpr runtime::Micros kLookAtLevelEvery = std::chrono::milliseconds(50);
@@ -35,6 +37,21 @@ std::string mark_of_declared(const Declared& one, const base::NodeId& node) {
     const std::string digest =
         crypto::hmac_sha256(base::as_bytes(node.view()), base::as_bytes(one.fingerprint));
     return base::hex_encode(base::as_bytes(digest)) + "\n";
+}
+
+std::string mark_of_unfinished(const transfer::DeclaredBucket& bucket) {
+    return fmt::format("{}{}\n", kUnfinishedBucket, bucket.name);
+}
+
+// Those of unfinished buckets, or all others.
+std::string noted_lines(std::string_view text, bool of_buckets) {
+    std::string lines;
+    for (const auto part : std::views::split(text, '\n')) {
+        const std::string_view line(part);
+        if (!line.empty() && line.starts_with(kUnfinishedBucket) == of_buckets)
+            lines.append(line) += '\n';
+    }
+    return lines;
 }
 
 bool is_cluster_silent(const Error& error) {
@@ -114,6 +131,9 @@ Task<Result<void>> Declarations::apply_all() {
     for (; done_ < options_->declared.size(); ++done_) {
         const Declared* const one = options_->declared[done_].get();
         auto applied = co_await apply(one);
+        if (applied && done_ + 1 == options_->declared.size()) {
+            applied = co_await note(noted_lines(marks_, false));
+        }
         if (applied) continue;
         // An upgrade goes on only when this node is ready, and a full store needs clients that
         // delete. Once it was ready it stays so: else all nodes could drop out together.
@@ -150,22 +170,57 @@ Task<Result<void>> Declarations::apply(const Declared* one) {
         LOG_WARN("node", "this site follows another one, and does not apply {}: do that there",
                  one->source);
     } else {
+        const auto announced =
+            co_await announce(wanted.get(), one->source, !is_known && !mark.empty());
+        CO_TRY(announced);
         auto applying = is_known ? revisit(wanted.get(), one->source)
                                  : change(wanted.get(), one->source, one->lists_others);
         const auto applied = co_await std::move(applying);
         CO_TRY(applied);
     }
     if (is_known || mark.empty()) co_return Result<void>{};
-    // Older marks go, so that going back to an earlier file is a change, too.
-    std::string marks;
-    for (const auto& other : options_->declared) {
-        const std::string its = mark_of_declared(*other, node_->facts.node);
-        if (other.get() == one || marks_.contains(its)) marks += its;
+    auto noted = co_await note(present_marks() + mark);
+    co_return noted;
+}
+
+// Older marks go, so that going back to an earlier file is a change, too.
+std::string Declarations::present_marks() const {
+    std::string marks = noted_lines(marks_, true);
+    for (const auto& one : options_->declared) {
+        const std::string mark = mark_of_declared(*one, node_->facts.node);
+        if (marks_.contains(mark)) marks += mark;
     }
+    return marks;
+}
+
+Task<Result<void>> Declarations::note(std::string lines) {
+    if (lines == marks_) co_return Result<void>{};
     auto written =
-        co_await runtime::write_file(&node_->control->disk, std::string(kAppliedFile), marks);
-    if (written) marks_ = std::move(marks);
+        co_await runtime::write_file(&node_->control->disk, std::string(kAppliedFile), lines);
+    if (written) marks_ = std::move(lines);
     co_return written;
+}
+
+// Notes what is about to change. Else half of it would pass for somebody's change, after a crash or
+// in the eyes of the next declaration: a bucket would stay without its lock.
+Task<Result<void>> Declarations::announce(const transfer::Declaration* wanted, std::string source,
+                                          bool is_new) {
+    if (marks_.empty()) co_return Result<void>{};  // all are applied in full
+    if (is_new) {
+        // One that is refused changes nothing, so the mark of the earlier one holds.
+        admin::WholeCall call(node_);
+        const admin::ApplyRequest request{.source = std::move(source), .dry_run = true};
+        const auto tried = co_await admin::apply_declaration(&call, wanted, request);
+        CO_TRY(tried);
+    }
+    std::string lines = is_new ? present_marks() : marks_;
+    for (const transfer::DeclaredBucket& bucket : wanted->buckets) {
+        CO_TRY_ASSIGN(const auto stored, node_->metadata->here().bucket(bucket.name));
+        const std::string line = mark_of_unfinished(bucket);
+        if (!stored && !marks_.contains(line)) lines += line;
+    }
+    auto noted = co_await note(std::move(lines));
+    co_return noted;
 }
 
 Task<Result<void>> Declarations::change(const transfer::Declaration* wanted, std::string source,
@@ -197,8 +252,7 @@ Task<Result<void>> Declarations::change(const transfer::Declaration* wanted, std
 // What differs now, somebody has changed since: perhaps in an emergency.
 Task<Result<void>> Declarations::revisit(const transfer::Declaration* wanted, std::string source) {
     for (const transfer::DeclaredBucket& bucket : wanted->buckets) {
-        CO_TRY_ASSIGN(const auto stored, node_->metadata->here().bucket(bucket.name));
-        if (stored) continue;
+        if (!marks_.contains(mark_of_unfinished(bucket))) continue;
         const transfer::Declaration missing{.buckets = {bucket}};
         auto made = co_await change(&missing, source, false);
         if (!made && made.error().code != Code::kInvalid) co_return made;

@@ -26,6 +26,10 @@ class Declarations {
     jobs::Step try_again();
     runtime::Task<Result<void>> apply_all();
     runtime::Task<Result<void>> apply(const Declared* one);
+    runtime::Task<Result<void>> announce(const transfer::Declaration* wanted, std::string source,
+                                         bool is_new);
+    runtime::Task<Result<void>> note(std::string lines);
+    [[nodiscard]] std::string present_marks() const;
     runtime::Task<Result<void>> change(const transfer::Declaration* wanted, std::string source,
                                        bool lists_others);
     runtime::Task<Result<void>> revisit(const transfer::Declaration* wanted, std::string source);
@@ -35,7 +39,7 @@ class Declarations {
     admin::Backend* node_;
     const Options* options_;
     std::size_t done_ = 0;
-    std::string marks_;  // of those that were applied, as in the file
+    std::string marks_;  // the lines of node.applied
     std::string lack_;
     std::optional<runtime::Time> answered_at_;  // when the cluster first did
 };

@@ -1,10 +1,13 @@
 #include "node/first_buckets.h"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
 #include "base/log.h"
+#include "node/declared.h"
 #include "s3/ops/bucket/create_bucket.h"
+#include "transfer/declaration/declaration.h"
 
 namespace hamster::node {
 
@@ -13,6 +16,14 @@ using runtime::Task;
 namespace {
 
 constexpr runtime::Micros kBucketsAgainAfter = std::chrono::milliseconds(500);
+
+bool is_declared_bucket(const Options& options, const meta::View& view, const std::string& name) {
+    return std::ranges::any_of(options.declared, [&](const auto& one) {
+        const auto wanted = one->make(view).value_or(nullptr);
+        return wanted &&
+               std::ranges::contains(wanted->buckets, name, &transfer::DeclaredBucket::name);
+    });
+}
 
 }  // namespace
 
@@ -69,6 +80,8 @@ Task<Result<bool>> FirstBuckets::make(std::string name) {
     if (const auto known = metadata_->here().bucket(name); known && *known) co_return true;
     auto view = co_await metadata_->view();
     CO_TRY(view);
+    // The declaration makes it, with its owner and its lock.
+    if (is_declared_bucket(*options_, *view, name)) co_return true;
     std::array<std::byte, 16> random{};
     control_->random.fill(random);
     const base::BucketId id{base::uuid_v7(metadata_->stamp_now(), random)};

@@ -1,12 +1,15 @@
 """`serve -apply`: when a node is ready, and what a restart does."""
 
+import time
 from contextlib import closing
+from pathlib import Path
 
 import pytest
 from botocore.exceptions import ClientError
 from declaring import SECRET, anonymous, applied, as_key, refused, saved, user_with_key
 from hamster_process import BINARY, DiskNode, Hamster
 from paired_sites import client_at, paired_sites, said
+from test_minio_variables import Server
 from test_peers import start_by_name
 from test_upgrade import binary_of
 
@@ -50,6 +53,51 @@ def test_a_restart_undoes_nothing_and_a_new_file_counts():
         saved(node, locked_for(2) | user)
         node.start()
         as_key(node, "app", "new-" + SECRET).list_buckets()
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("variable", ["HAMSTER_BUCKETS", "MINIO_DEFAULT_BUCKETS"])
+def test_a_bucket_that_a_variable_names_too_comes_back_with_its_lock(tmp_path, variable):
+    with closing(Server(tmp_path, "data")) as node:
+        for _ in range(2):
+            node.run(HAMSTER_APPLY=str(saved(node, locked_for(1))), **{variable: "records"})
+            assert applied(node, locked_for(1), "-dry-run") == {}
+            client_at(node).delete_bucket(Bucket="records")
+
+
+@pytest.mark.full
+def test_the_next_start_ends_what_a_crash_has_cut_off():
+    def limited(value):
+        bucket = {"versioning": True, "public": True, "quota": {"objects": value}}
+        return {"buckets": {f"bucket{n}": bucket for n in range(100)}}
+
+    def crash_with(file, has_begun):
+        node.kill()
+        saved(node, file)
+        node.start(wait=False)
+        wait_for(node.log, lambda: has_begun() or is_ready(node), every_s=0.001)
+        time.sleep(0.03)  # most likely between two commands; any moment must do
+        node.kill()
+        saved(node, limited(1))
+        assert applied(node.start(), limited(1), "-dry-run") == {}
+        assert note.read_text() == whole
+
+    with closing(Hamster(init=False)) as node:
+        node.flags = ["-init", "-apply", saved(node, limited(1))]
+        s3 = client_at(node.start())
+        note = Path(node.data_dir, "node.applied")
+        whole = note.read_text()
+        crash_with(limited(2), lambda: note.read_text() != whole)
+        for name in limited(1)["buckets"]:
+            s3.delete_bucket(Bucket=name)
+        crash_with(limited(1), lambda: node.log().count("added bucket") > 100)
+
+        # The same without chance: only the first command for a bucket was made.
+        s3.delete_bucket(Bucket="bucket0")
+        s3.create_bucket(Bucket="bucket0")
+        node.kill()
+        note.write_text(whole + "making bucket0\n")
+        assert applied(node.start(), limited(1), "-dry-run") == {}
 
 
 def test_a_wrong_file_is_refused_before_a_store_is_made(tmp_path):
