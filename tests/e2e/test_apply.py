@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 import yaml
 from botocore.exceptions import ClientError
-from declaring import SECRET, anonymous, applied, as_key, last_record, refused, user_with_key
+from declaring import SECRET, anonymous, applied, as_key, last_record, refused, saved, user_with_key
 from hamster_process import ROOT, Hamster, environment, free_port
 from paired_sites import client_at, said
 
@@ -202,6 +202,63 @@ def test_the_block_of_the_cluster_holds(node):
     file = {"buckets": {"open": {"public": True}}}
     assert "block-public-access" in refused(node, file)
     assert applied(node, file | {"settings": {"block-public-access": False}})
+
+
+def test_a_field_that_is_no_longer_named_is_listed(node):
+    def warnings(file):
+        return node.json("apply", saved(node, file))["warnings"]
+
+    bucket = {"lock": True, "public": True, "lifecycle": [{"expire-days": 1}]}
+    file = user_with_key("paused", disabled=True) | {"buckets": {"shrunk": bucket}}
+    assert warnings(file) == warnings(file) == []
+    assert warnings(user_with_key("paused") | {"buckets": {"shrunk": {"lock": True}}}) == [
+        "bucket shrunk: it keeps what the file does not name: public, lifecycle",
+        "key paused: it keeps what the file does not name: disabled",
+    ]
+    file = {"master-keys": {"shut": {"disabled": True}}}
+    assert (
+        "writes fail" in warnings(file | {"buckets": {"shut": {"encryption": {"key": "shut"}}}})[0]
+    )
+
+
+def test_a_bucket_with_a_public_acl_does_not_pass_for_private(node):
+    acl = [{"group": "everybody", "permission": "read"}]
+    bucket = {"object-ownership": "ObjectWriter", "block-public-access": False, "acl": acl}
+    applied(node, {"buckets": {"granted": bucket}})
+    for folders in False, ["a/"]:
+        assert "acl: none" in refused(node, {"buckets": {"granted": {"public": folders}}})
+    path = saved(node, {"buckets": {"granted": {"public": False, "acl": "none"}}})
+    assert "objects with a public ACL" in said(node, f"apply {path}")
+    assert anonymous(node.endpoint + "/granted") == 403
+
+
+def test_a_disabled_group_stays_so(node):
+    def holding(name, document):
+        return {"groups": {"barred": {"inline-policies": {name: document}}}}
+
+    file = user_with_key("member")
+    file["users"]["member"]["groups"] = ["barred"]
+    applied(
+        node, file | holding("disabled-by-mc-admin", allowing("*", Effect="Deny", Resource="*"))
+    )
+    path = saved(node, holding("all", allowing("s3:*")))
+    assert "stays disabled" in said(node, f"apply {path}")
+    with pytest.raises(ClientError, match="AccessDenied"):
+        as_key(node, "member").create_bucket(Bucket="barred")
+
+
+@pytest.mark.parametrize(
+    ("file", "why"),
+    [
+        ("buckets: {abc: {block-public-access: {}}}", "all four"),
+        ("buckets: {abc: {block-public-access: {block-acls: false}}}", "all four"),
+        (user_with_key("unfilled", "<no value>"), "not replaced"),
+        (user_with_key("unfilled", "{{ app_secret }}"), "not replaced"),
+        ("buckets:\n\u00a0\u00a0abc: {}", "no-break spaces"),
+    ],
+)
+def test_slips_of_templates_and_editors_are_refused(node, file, why):
+    assert why in refused(node, file)
 
 
 def test_only_who_may_do_everything_applies(node, tmp_path):

@@ -2,12 +2,13 @@
 // inline policy that denies everything.
 #pragma once
 
+#include "access/disabled_group.h"
 #include "mcadmin/people/requests.h"
 #include "mcadmin/people/scene.h"
 
 namespace hamster::mcadmin::people {
 
-inline constexpr std::string_view kDisablingPolicy = "disabled-by-mc-admin";
+using access::kDisablingPolicy;
 bool is_disabled(const Entity& group);
 
 Outcome<> update_members(Scene& scene, std::string_view body);

@@ -86,6 +86,14 @@ BucketSetting setting_from(const Value& value, BucketSetting::SettingCase kind,
             break;
         case BucketSetting::kPublicAccess:
             store(value, form, out.mutable_public_access());
+            // {} or one switch that is off looks like less than it is.
+            if (value.is_good && !value.is_word && value.items.size() < form.fields.size() &&
+                std::ranges::none_of(value.items,
+                                     [](const Value& one) { return one.number != 0; })) {
+                add_fault(faults, value.line,
+                          "block-public-access: this would switch all four off. Name those that "
+                          "are on, or write false");
+            }
             break;
         case BucketSetting::kOwnership:
             out.mutable_ownership()->set_rule(static_cast<proto::Ownership::Rule>(value.number));

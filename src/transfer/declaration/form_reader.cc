@@ -61,6 +61,9 @@ std::string wanted_by(const Form& form) {
 }
 
 std::string unknown_field(const Yaml& member, const Form& form) {
+    if (member.name.starts_with("\u00a0"))
+        return "this line is indented with no-break spaces, as from a web page: type the spaces "
+               "anew";
     const auto names = field_names(form);
     const std::string typed =
         member.name.substr(0, std::min(member.name.find_first_of(":= "), kMaxGuessedChars));
@@ -91,9 +94,10 @@ bool is_reference(const Yaml& node) {
            !only.text.contains('\0');
 }
 
-// ${NAME} or $(NAME) anywhere, or $NAME alone.
+// ${NAME} or $(NAME) anywhere; or alone $NAME, {{ name }}, or what Go's templates make of a lack.
 bool has_placeholder(std::string_view text) {
-    return text.contains("${") || text.contains("$(") ||
+    return text.contains("${") || text.contains("$(") || text == "<no value>" ||
+           (text.starts_with("{{") && text.ends_with("}}")) ||
            (text.starts_with('$') &&
             text.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_", 1) == text.npos);
 }

@@ -5,6 +5,7 @@
 #include <ranges>
 
 #include "transfer/declaration/file.h"
+#include "transfer/declaration/yaml_tree.h"
 #include "transfer/site/description_text.h"
 
 namespace hamster::admin::declare {
@@ -77,6 +78,18 @@ std::vector<std::pair<char, std::string_view>> aligned(const Lines& old, const L
     return all;
 }
 
+std::vector<std::string> fields_of_thing(const std::string& kind, std::string_view text) {
+    const bool is_key = kind == "key";
+    const auto tree = transfer::parse_yaml(is_key ? text.substr(text.find('\n') + 1) : text);
+    std::vector<std::string> names;
+    if (!tree) return names;
+    const transfer::Yaml* const keys = tree->find("keys");
+    const transfer::Yaml& map = keys != nullptr && !keys->items.empty() ? keys->items[0] : *tree;
+    names.reserve(map.items.size());
+    for (const transfer::Yaml& member : map.items) names.push_back(member.name);
+    return names;
+}
+
 }  // namespace
 
 std::map<ThingName, std::string> texts_of_things(const Declaration& all) {
@@ -101,6 +114,24 @@ std::map<ThingName, std::string> texts_of_things(const Declaration& all) {
             text_below({.entities = {one}}, 4);
     }
     return texts;
+}
+
+std::vector<std::string> fields_not_named(const std::string& kind, std::string_view stored,
+                                          std::string_view declared) {
+    // A thing has these without being asked, or cannot do without them.
+    static constexpr std::string_view kUsual[] = {
+        "access-key",  "approved", "block-public-access", "max-session", "object-ownership",
+        "own-buckets", "region",   "root-owns",           "secret-key",  "url"};
+    if (kind == "settings") return {};
+    std::vector<std::string> named = fields_of_thing(kind, declared);
+    if (std::ranges::contains(named, "lock")) named.emplace_back("versioning");
+    if (std::ranges::contains(named, "policy")) named.emplace_back("public");
+    if (std::ranges::contains(named, "sign-in")) named.emplace_back("audiences");
+    std::vector<std::string> others = fields_of_thing(kind, stored);
+    std::erase_if(others, [&named](const std::string& field) {
+        return std::ranges::contains(named, field) || std::ranges::contains(kUsual, field);
+    });
+    return others;
 }
 
 std::vector<std::string> changed_lines(std::string_view before, std::string_view after) {

@@ -17,6 +17,11 @@ using ThingName = std::pair<std::string, std::string>;
 // Each thing as the YAML below its name.
 std::map<ThingName, std::string> texts_of_things(const transfer::Declaration& all);
 
+// The fields that a thing has in the store, and about which the file is silent. Both are such
+// texts.
+std::vector<std::string> fields_not_named(const std::string& kind, std::string_view stored,
+                                          std::string_view declared);
+
 // Lines that go begin with "- ", and new ones with "+ ". Those that they are indented under begin
 // with two blanks.
 std::vector<std::string> changed_lines(std::string_view before, std::string_view after);

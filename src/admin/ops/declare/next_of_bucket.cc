@@ -94,6 +94,7 @@ class BucketGoal {
         TRY_ASSIGN(cluster_, at_->view.settings());
         TRY_ASSIGN(const auto stored, at_->view.bucket(wanted_.name));
         TRY(stored ? load(*stored) : begin());
+        const std::optional<std::vector<std::string>> folders = wanted_.public_folders;
         TRY(transfer::fold_public_folders(&wanted_, now_));
         goal_ = now_;
         if (wanted_.quota) *goal_.mutable_quota() = *wanted_.quota;
@@ -115,6 +116,9 @@ class BucketGoal {
             TRY(check_public(setting_in(goal_, kind), changes));
         }
         at_->line = wanted_.line;
+        if (folders && (folders->empty() || !wanted_.settings.contains(BucketSetting::kAcl))) {
+            TRY(check_acl_is_private());
+        }
         return stored ? next_change() : creation();
     }
 
@@ -200,6 +204,10 @@ class BucketGoal {
                 return wrong(
                     fmt::format("there is no master key {}: declare it under `master-keys`", name));
             }
+            if (key->disabled()) {
+                at_->warnings.insert(
+                    fmt::format("writes fail while the master key {} is disabled", name));
+            }
         }
         if ((setting.has_replicas() || setting.has_replication()) &&
             goal_.versioning() != proto::VERSIONING_ENABLED) {
@@ -241,6 +249,22 @@ class BucketGoal {
         if (blocks_all || (setting.has_acl() ? block.ignores_acls() : block.restricts_bucket())) {
             at_->warnings.insert(fmt::format("it is not public, because of {}", who));
         }
+        return {};
+    }
+
+    // `public` changes only the policy, but reads as if it said all.
+    Outcome<> check_acl_is_private() {
+        const BucketSetting& block = setting_in(goal_, BucketSetting::kPublicAccess);
+        const auto ownership = setting_in(goal_, BucketSetting::kOwnership).ownership().rule();
+        if (cluster_.blocks_public_access() || ownership == proto::Ownership::ENFORCED ||
+            !block.has_public_access() || block.public_access().ignores_acls()) {
+            return {};
+        }
+        if (s3::is_public(setting_in(goal_, BucketSetting::kAcl).acl())) {
+            return wrong("its ACL makes more public than `public` says: write `acl: none`");
+        }
+        at_->warnings.insert(
+            "objects with a public ACL stay public, until `block-public-access` has `ignore-acls`");
         return {};
     }
 

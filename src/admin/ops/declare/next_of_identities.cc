@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "access/disabled_group.h"
 #include "admin/backend.h"
 #include "admin/ops/access.h"
 #include "admin/ops/chosen_pairs.h"
@@ -75,6 +76,14 @@ Outcome<> resolve_holdings(Attempt& at, const DeclaredEntity& wanted, const Enti
         next->set_lacks_own_buckets(true);
     }
     return {};
+}
+
+// A file that names the rights of a group does not mean to let its members in again.
+void keep_disabled(Attempt& at, const Entity& old, Entity* next) {
+    const int place = iam::place_of(old.inline_policies(), access::kDisablingPolicy);
+    if (place < 0 || iam::place_of(next->inline_policies(), access::kDisablingPolicy) >= 0) return;
+    *next->add_inline_policies() = old.inline_policies(place);
+    at.warnings.insert("it stays disabled, until `mc admin group enable`");
 }
 
 // Another order or spelling is no change.
@@ -197,6 +206,8 @@ Outcome<> change_entity(Attempt& at, const DeclaredEntity& wanted, Entity* next)
     at.line = wanted.line;
     if (old.kind() == Entity::POLICY) {
         TRY(complete_policy(at, wanted, old, next));
+    } else if (old.kind() == Entity::GROUP) {
+        keep_disabled(at, old, next);
     } else if (old.kind() == Entity::PROVIDER) {
         TRY(complete_provider(at, wanted, old, next));
     } else if (old.kind() == Entity::ROLE && next->trust_policy().empty()) {

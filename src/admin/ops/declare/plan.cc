@@ -1,6 +1,7 @@
 #include "admin/ops/declare/plan.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -151,7 +152,17 @@ class Planner {
             const std::vector<std::string> lines = changed_lines(before[name], after[name]);
             change.lines.insert(change.lines.begin(), lines.begin(), lines.end());
         }
-        for (const Item& item : named) before.erase({item.thing.kind, item.thing.name});
+        auto declared = texts_of_things(*start_->declaration);
+        for (const Item& item : named) {
+            const ThingName name{item.thing.kind, item.thing.name};
+            if (before.erase(name) == 0 || item.line == 0) continue;
+            // Who deletes the line `public` or `lifecycle` may think that this ends it.
+            const auto kept = fields_not_named(name.first, after[name], declared[name]);
+            if (kept.empty()) continue;
+            plan_.answer.warnings.push_back(
+                fmt::format("{}: it keeps what the file does not name: {}", item.thing.text(),
+                            fmt::join(kept, ", ")));
+        }
         for (const auto& [name, text] : before)
             plan_.answer.not_named.push_back({name.first, name.second});
         return {};
