@@ -235,7 +235,7 @@ def test_nobody_gives_admin_actions_through_tokens(node, issuer):
 def test_minio_py(node, issuer):
     node.json(*issuer.words("-policies", "readwrite"))
     token = {"id_token": issuer.token(), "expires_in": 300}
-    by_token = WebIdentityProvider(lambda: token, node.endpoint)
+    by_token = WebIdentityProvider(jwt_provider_func=lambda: token, sts_endpoint=node.endpoint)
     for keys in AssumeRoleProvider(node.endpoint, *ROOT), by_token:
         store = Minio(node.endpoint.removeprefix("http://"), secure=False, credentials=keys)
         assert store.bucket_exists("lake")
