@@ -236,9 +236,10 @@ def test_minio_py(node, issuer):
     node.json(*issuer.words("-policies", "readwrite"))
     token = {"id_token": issuer.token(), "expires_in": 300}
     by_token = WebIdentityProvider(jwt_provider_func=lambda: token, sts_endpoint=node.endpoint)
-    for keys in AssumeRoleProvider(node.endpoint, *ROOT), by_token:
-        store = Minio(node.endpoint.removeprefix("http://"), secure=False, credentials=keys)
-        assert store.bucket_exists("lake")
+    by_key = AssumeRoleProvider(sts_endpoint=node.endpoint, access_key=ROOT[0], secret_key=ROOT[1])
+    for keys in by_key, by_token:
+        store = Minio(endpoint=f"127.0.0.1:{node.port}", secure=False, credentials=keys)
+        assert store.bucket_exists(bucket_name="lake")
 
 
 @pytest.mark.full
