@@ -22,11 +22,13 @@ def session_with(person, policy):
 
 
 def test_a_session_policy_without_a_role_covers_versions_and_the_bucket(root):
+    root.aws().put_bucket_versioning(Bucket="files", VersioningConfiguration={"Status": "Enabled"})
+    version = root.aws().put_object(Bucket="files", Key="a")["VersionId"]
     filling = [rule("Allow", "s3:ListBucket", f"b{n}/*") for n in range(18)]
     own = rule("Allow", "s3:*", "files/*"), rule("Deny", "s3:GetObject s3:DeleteObject", "files/a")
     key = session_with(root, document(*own, *filling))
     for attempt in key.aws().get_object, key.aws().delete_object:
-        assert status_of(attempt, Bucket="files", Key="a", VersionId="null") == 403
+        assert status_of(attempt, Bucket="files", Key="a", VersionId=version) == 403
     assert key.can() == "put list"
 
 
