@@ -182,6 +182,8 @@ std::string why_not_as_in_minio(const Policy& policy) {
         for (const Condition& condition : statement.conditions) {
             if (condition.key == "aws:groups")
                 return "Hamster has no condition aws:groups. Attach a policy to the group instead.";
+            if (condition.key == "aws:userid")
+                return "In Hamster, aws:userid is not the name of the user. Use aws:username.";
             if (condition.key == "svc:durationseconds") {
                 return "Hamster has no condition svc:DurationSeconds. Deny the action without it, "
                        "and make the keys for the user.";

@@ -6,7 +6,7 @@ import pytest
 from botocore.exceptions import ClientError
 from console_client import Console
 from hamster_process import ACCESS_KEY
-from test_mc_admin_users import Person, document, refused, root_of, rule, status_of
+from test_mc_admin_users import Person, document, in_days, refused, root_of, rule, status_of
 
 
 @pytest.fixture(scope="module")
@@ -56,13 +56,35 @@ def test_who_may_have_no_service_account_makes_no_key_in_the_console(root, actio
     assert user.can() == "get put list"
 
 
-@pytest.mark.parametrize("key", ["aws:groups", "svc:DurationSeconds"])
+@pytest.mark.parametrize("key", ["aws:groups", "aws:userid", "svc:DurationSeconds"])
 def test_a_deny_that_could_never_hold_is_refused(root, key):
     policy = document(rule("Deny", "s3:*") | {"Condition": {"StringEquals": {key: "1"}}})
     with refused(key):
         root.py.policy_add("idle", policy=policy)
     with pytest.raises(ClientError, match=key):
         session_with(root, policy)
+
+
+def test_a_limited_key_gets_no_more_as_another_user(root):
+    root.user("other", "readonly")
+    everything = rule("Allow", "admin:* s3:*", "*")
+    for limit in (
+        {"expiration": in_days(2)},
+        {"policy": document(rule("Allow", "admin:* iam:*"), rule("Allow", "s3:*", "files/*"))},
+        {"policy": document(everything, rule("Deny", "s3:GetObject", "files/*"))},
+    ):
+        key = root.account(**limit)
+        for attempt in (
+            lambda key: key.user("second"),
+            lambda key: key.user("other", secret="Ub7wq2LmX9ce"),
+            lambda key: key.account(targetUser="other"),
+            lambda key: key.move("attach", "other", "readwrite"),
+            lambda key: key.py.policy_add("wide", policy=document(rule("Allow", "s3:*"))),
+        ):
+            with refused("a policy of its own"):
+                attempt(key)
+        key.py.delete_service_account(root.account(targetUser="other").key)
+    assert root.account(policy=document(everything)).user("second", "readonly").can() == "get"
 
 
 def test_a_user_named_like_the_key_of_root_gets_no_key_of_root(root):
