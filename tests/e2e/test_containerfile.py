@@ -59,7 +59,8 @@ def test_it_makes_the_image_of_make_dist(tmp_path, target):
     context.mkdir()
     staged = f"{architecture()}={image.home}/staged"
     output(PACKAGING / "image", "--only-layer", *image.flags, context, version(), staged)
-    stand_in = f"FROM scratch AS build\nADD layer-{architecture()}{image.suffix}.tar /image{image.suffix}/\n"
+    layer = f"layer-{architecture()}{image.suffix}.tar"
+    stand_in = f"FROM scratch AS build\nADD {layer} /image{image.suffix}/\n"
     files, built = build(tmp_path, stand_in + TEXT[TEXT.index("FROM scratch") :], context, *target)
     assert contents(files) == contents(image.root)
 
