@@ -54,6 +54,26 @@ std::string noted_lines(std::string_view text, bool of_buckets) {
     return lines;
 }
 
+// Whether the store had one of these buckets or identities when the node joined.
+Result<bool> was_set_up_before(const base::NodeId& node, const transfer::Declaration& wanted,
+                               const meta::View& view) {
+    TRY_ASSIGN(const auto members, view.nodes());
+    std::uint64_t joined_ms = 0;
+    for (const proto::Node& member : members) {
+        if (member.node_id() == node.view() && !member.token_id().empty())
+            joined_ms = member.joined_ms();
+    }
+    for (const transfer::DeclaredEntity& one : wanted.entities) {
+        TRY_ASSIGN(const auto stored, view.entity(one.entity.kind(), one.entity.name()));
+        if (stored && stored->created_ms() < joined_ms) return true;
+    }
+    for (const transfer::DeclaredBucket& one : wanted.buckets) {
+        TRY_ASSIGN(const auto stored, view.bucket(one.name));
+        if (stored && stored->created_ms() < joined_ms) return true;
+    }
+    return false;
+}
+
 bool is_cluster_silent(const Error& error) {
     return error.code == Code::kUnavailable || error.code == Code::kUnknownOutcome;
 }
@@ -76,7 +96,7 @@ std::string list_of_things(const std::vector<admin::DeclaredThing>& things) {
 
 }  // namespace
 
-Task<Result<void>> Declarations::start(jobs::Group* group) {
+Task<Result<void>> Declarations::start(jobs::Group* group, bool had_no_log) {
     if (options_->declared.empty()) co_return Result<void>{};
     auto read = co_await runtime::read_file(&node_->control->disk, std::string(kAppliedFile),
                                             kMaxAppliedBytes);
@@ -84,6 +104,7 @@ Task<Result<void>> Declarations::start(jobs::Group* group) {
         co_return fail(std::move(read).error(), "remove node.applied, to apply in full again");
     }
     marks_ = read.value_or("");
+    is_first_start_ = had_no_log && !read;
     const bool is_alone = node_->cluster->roster().nodes().size() <= 1;
     Result<void> applied;
     for (;;) {
@@ -164,6 +185,13 @@ Task<Result<void>> Declarations::apply(const Declared* one) {
     }
     CO_TRY_ASSIGN(const proto::Site site, meta::site_of(*viewed));
     const std::string mark = mark_of_declared(*one, node_->facts.node);
+    if (is_first_start_ && !marks_.contains(mark)) {
+        // Like a restart, a further node must not bring back a key that was revoked.
+        CO_TRY_ASSIGN(const bool is_late, was_set_up_before(node_->facts.node, *wanted, *viewed));
+        const std::string lines = is_late ? marks_ + mark : marks_;
+        const auto noted = co_await note(lines);
+        CO_TRY(noted);
+    }
     const bool is_known = !mark.empty() && marks_.contains(mark);
     if (meta::is_second_site(site) || meta::has_stepped_down(site)) {
         // It is noted all the same: a restart after a promotion must not undo what has followed.
@@ -269,8 +297,10 @@ Task<Result<void>> Declarations::revisit(const transfer::Declaration* wanted, st
     changed.reserve(tried->changes.size());
     for (const admin::AppliedChange& one : tried->changes) changed.push_back(one.thing);
     if (!changed.empty()) {
-        LOG_WARN("node", "the store differs from {}, and a restart undoes nothing: {}", source,
-                 list_of_things(changed));
+        LOG_WARN("node",
+                 "the store differs from {}, and this start undoes nothing: {}. `hamster apply` "
+                 "makes them match",
+                 source, list_of_things(changed));
     }
     co_return Result<void>{};
 }

@@ -18,7 +18,7 @@ class Declarations {
 
     // An error: the node is alone, and its store refuses one. A member of a cluster starts anyway,
     // because the others need its vote and its shards, and goes on trying in the background.
-    runtime::Task<Result<void>> start(jobs::Group* group);
+    runtime::Task<Result<void>> start(jobs::Group* group, bool had_no_log);
     // Why the node must not be ready yet; empty: it may.
     [[nodiscard]] const std::string& lack() const { return lack_; }
 
@@ -38,6 +38,7 @@ class Declarations {
 
     admin::Backend* node_;
     const Options* options_;
+    bool is_first_start_ = false;
     std::size_t done_ = 0;
     std::string marks_;  // the lines of node.applied
     std::string lack_;

@@ -207,7 +207,8 @@ Task<Result<void>> NodeImpl::start() {
     co_await refresh_spares(&control_->disk);
     first_buckets_ = std::make_unique<FirstBuckets>(control_, group_.get(), &options_, identity_);
     co_await first_buckets_->start(&cluster_chores_);
-    auto declared = co_await declarations_.start(&cluster_chores_);
+    const bool had_no_log = group_->driver().core().reached_at_start().index.value == 0;
+    auto declared = co_await declarations_.start(&cluster_chores_, had_no_log);
     CO_TRY(declared);
     auto fronts = co_await open_fronts();
     CO_TRY(fronts);

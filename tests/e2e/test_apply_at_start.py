@@ -100,6 +100,25 @@ def test_the_next_start_ends_what_a_crash_has_cut_off():
         assert applied(node.start(), limited(1), "-dry-run") == {}
 
 
+@pytest.mark.full
+def test_a_further_node_brings_no_revoked_key_back(tmp_path):
+    with Cluster(tmp_path, 1) as cluster:
+        first, file = cluster.nodes[0], user_with_key("app")
+        applied(first, file)
+        said(first, "key revoke app")
+        late = cluster.new_node("late").start("-apply", saved(first, file), token=first.token())
+        wait_for(late.log, lambda: is_ready(late))
+        assert list(applied(first, file, "-dry-run")) == ["key app"]
+        assert "undoes nothing: key app" in late.log()
+
+        # To a member that had no file, it is news.
+        member = cluster.new_node("member").start(token=first.token())
+        member.kill()
+        member.start("-apply", saved(first, file))
+        wait_for(member.log, lambda: is_ready(member))
+        assert applied(first, file, "-dry-run") == {}
+
+
 def test_a_wrong_file_is_refused_before_a_store_is_made(tmp_path):
     node = Node(tmp_path, "data")
     path = saved(node, "buckets:\n  photos:\n    versoning: true\n")
