@@ -59,7 +59,8 @@ Result<void> check_stays_outside(const meta::View& view, const std::string& name
 
 std::string lacks_wrapper(const proto::MasterKey::Version& version) {
     return fmt::format(
-        "it needs the {}: start this node with the -master-key-... option for it, or with "
+        "it needs the {}: start this node with the -master-key-... option or the "
+        "MINIO_KMS_SECRET_KEY for it, or with "
         "-old-master-key if it is being replaced",
         version.outside());
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/log.h"
 #include "disks/disk_set.h"
 #include "node/data_dir.h"
 #include "s3/front/bucket_name.h"
@@ -114,10 +115,26 @@ Task<Result<void>> set_folders_aside(DiskOptions disks) {
     for (const NewDiskTop& top : tops) {
         for (const std::string& name : top.folders) {
             auto moved = co_await set_folder_aside(top.drive.get(), name);
+            if (!moved) co_await put_folders_back(disks);
             CO_TRY(moved);
         }
     }
     co_return Result<void>{};
+}
+
+Task<void> put_folders_back(DiskOptions disks) {
+    for (const std::string& path : disks.paths) {
+        const auto drive = co_await disks.drives->open(path, false);
+        if (!drive) continue;
+        (*drive)->guard(disks.hangs_after);
+        const auto aside = co_await (*drive)->disk().list(std::string(kNewBucketsDir));
+        for (const std::string& name : aside.value_or(std::vector<std::string>())) {
+            const BucketFolder folder{*drive, fmt::format("{}/{}", kNewBucketsDir, name), name};
+            auto done = co_await (*drive)->disk().make_dir(name);
+            if (done) done = co_await remove_bucket_folder(folder);
+            if (!done) LOG_WARN("node", "{}/{} stays: {}", path, folder.path, done.error().context);
+        }
+    }
 }
 
 Task<std::vector<BucketFolder>> find_bucket_folders(DiskOptions disks) {

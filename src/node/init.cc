@@ -77,6 +77,18 @@ Task<Result<void>> set_first_settings(meta::Group* group, bool is_like_minio) {
     co_return Result<void>{};
 }
 
+// What `hamster set-profile` does, before the first object comes.
+Task<Result<void>> set_first_profile(meta::Group* group, std::string profile) {
+    CO_TRY_ASSIGN(const proto::Layout layout, group->here().layout());
+    if (layout.pinned() == profile) co_return Result<void>{};
+    proto::Command command;
+    command.mutable_set_profile()->set_pinned(profile);
+    auto proposed = co_await group->propose(std::move(command));
+    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    if (answer.status() != proto::Answer::OK) co_return fail(Code::kInvalid, answer.detail());
+    co_return Result<void>{};
+}
+
 // What `hamster encrypt` does, before the first object comes.
 Task<Result<void>> encrypt_from_the_start(meta::Group* group, keys::KeyRing* ring) {
     auto viewed = co_await group->view();
@@ -109,6 +121,7 @@ Task<Result<void>> found_meta(runtime::World* control, crypto::KeySource* keys, 
                                                 identity.cluster, std::move(self));
     }
     if (founded) founded = co_await set_first_settings(group.get(), identity.is_like_minio);
+    if (founded) founded = co_await set_first_profile(group.get(), options.first_profile);
     if (founded && options.key_wrappers.present != nullptr) {
         keys::KeyRing ring(group.get(), keys, secrets, options.key_wrappers, control);
         founded = co_await encrypt_from_the_start(group.get(), &ring);

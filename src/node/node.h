@@ -64,6 +64,7 @@ struct Options {
     std::vector<std::string> buckets;  // are made if they are missing
     bool founds_like_minio = false;    // a store that it makes: Identity::is_like_minio
     Result<void> may_found;            // an error: why it makes none
+    std::string first_profile;         // of a store that it makes; empty: automatic
     std::string s3_address = "127.0.0.1:9000";  // empty: no S3 here
     std::string admin_address;                  // empty: no admin endpoint
     std::string control_address;                // unix:/path; empty: no control API

@@ -120,13 +120,16 @@ Task<Result<void>> ServiceImpl::run() {
 Task<Result<void>> ServiceImpl::open_disks() {
     disks::SetOptions wanted = set_options(process_.control, options_.disks);
     wanted.may_make = beginning_.makes_node(options_);
-    if (wanted.may_make && options_.founds_like_minio) {
+    const bool takes_folders = wanted.may_make && options_.founds_like_minio;
+    if (takes_folders) {
         auto moved = co_await set_folders_aside(options_.disks);
         CO_TRY(moved);
     }
     wanted.make_room = [this](base::DiskId disk) { return make_room(disk); };
     auto opened =
         co_await disks::DiskSet::open(process_.control, process_.drives, std::move(wanted));
+    if (takes_folders && !opened && opened.error().code != Code::kConflict)
+        co_await put_folders_back(options_.disks);
     CO_TRY_ASSIGN(set_, opened);
     options_.disks.set = set_.get();
     for (const disks::UnusedPath& unused : set_->unused_paths()) {

@@ -213,6 +213,49 @@ def test_folders_on_several_disks(new):
     assert re.findall(b"<Name>(.*?)</Name>", listed) == [b"one", b"two", b"zero"]
 
 
+def test_refused_disks_keep_their_folders_and_accepted_ones_get_their_parity(new):
+    node = new()
+    node.mkdir("1/app")
+    disks = node.data_dir + "/{1...4}"
+    node.data_dir += "/1"
+    node.begin(disks)
+    assert node.wait_end() != 0 and "Nothing has been changed" in node.log()
+    assert os.listdir(node.data_dir) == ["app"]
+    node.run(disks, "--same-device", MINIO_STORAGE_CLASS_STANDARD="EC:2")
+    node.s3("PUT", "/app/a", body=b"x" * 300_000)
+    assert "2+2" in node.verb("status").stdout
+    assert "2+1" not in node.log() and "no effect" not in node.log()
+
+
+def test_changed_variables_count_or_the_log_says_what_stays(new):
+    node = new()
+    hook = {"MINIO_NOTIFY_WEBHOOK_ENABLE": "on", "MINIO_NOTIFY_WEBHOOK_ENDPOINT": node.endpoint}
+    buckets = "one:public,two:public,same:public"
+    node.run(**hook, MINIO_DEFAULT_BUCKETS=buckets, MINIO_KMS_SECRET_KEY_FILE="kms_master_key")
+    assert "gives no master key" in node.log()
+    node.json("encrypt")
+    node.json("encrypt", "-off")
+    node.run(
+        MINIO_DEFAULT_BUCKETS="one,two:download,same:public",
+        MINIO_NOTIFY_WEBHOOK_ENABLE="off",
+        MINIO_KMS_SECRET_KEY=KMS_KEY,
+        MINIO_KMS_AUTO_ENCRYPTION="on",
+    )
+    assert SSE in node.s3("PUT", "/one/a", body=b"x")[0]
+    assert re.findall(r"(\w+) exists already, so it keeps", node.log()) == ["one", "two"]
+    assert "webhook remove _" in node.log()
+
+
+def test_without_its_key_a_store_takes_no_objects(new):
+    node = new()
+    node.run(MINIO_DEFAULT_BUCKETS="app", MINIO_KMS_SECRET_KEY=KMS_KEY)
+    node.close()
+    node.begin()
+    wait_for(node.log, lambda: "API: " in node.log())
+    assert node.client().request("PUT", "/app/a", body=b"x")[0] == 503
+    assert "MINIO_KMS_SECRET_KEY" in node.log()
+
+
 def test_another_store_ignores_them_until_it_is_told(new):
     node = new().init()
     node.mkdir("folder")

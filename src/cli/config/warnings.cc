@@ -58,7 +58,7 @@ constexpr std::pair<std::string_view, std::string_view> kInPlaceOfMinio[] = {
      "see `hamster help webhook`. Under `server`, each needs its _ENABLE=on"},
     {"MINIO_NOTIFY_", "Hamster sends events only to webhooks"},
     {"MINIO_IDENTITY_OPENID_", "see `hamster help oidc add`"},
-    {"MINIO_STORAGE_CLASS_", "see `hamster help set-profile`"},
+    {"MINIO_STORAGE_CLASS_", "a store keeps its profile: see `hamster help set-profile`"},
     {"MINIO_PROMETHEUS_", "/metrics is at HAMSTER_ADMIN, and needs no token"},
     {"MINIO_API_CORS_", "see cors-origins in `hamster help settings`"},
     {"MINIO_", "Hamster has no such setting"},

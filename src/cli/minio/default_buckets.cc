@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "access/public.h"
 #include "base/log.h"
 #include "cli/minio/variables.h"
 #include "cli/text/shown_text.h"
@@ -54,14 +55,23 @@ Result<transfer::DeclaredBucket> default_bucket(const std::string& item) {
     return bucket;
 }
 
-Result<void> warn_if_private(const meta::View& view, const proto::Bucket& bucket) {
+Result<void> warn_if_other(const meta::View& view, const proto::Bucket& bucket,
+                           const transfer::DeclaredBucket& wanted) {
     const auto id = base::BucketId::from_bytes(bucket.bucket_id()).value_or(base::BucketId());
     TRY_ASSIGN(const auto policy, view.setting(id, proto::BucketSetting::kPolicy));
-    if (policy) return {};
+    if (wanted.settings.empty()) {
+        if (!policy) return {};
+        const auto parsed =
+            access::parse_policy(policy->policy().document(), access::PolicyKind::kBucket);
+        if (!parsed || !access::is_public(*parsed)) return {};
+    } else if (policy) {
+        const auto& own = wanted.settings.at(proto::BucketSetting::kPolicy).value;
+        if (policy->policy().document() == own.policy().document()) return {};
+    }
     LOG_WARN("cli",
-             "MINIO_DEFAULT_BUCKETS: {} exists already, so it is not made public. `mc anonymous "
-             "set` does that",
-             bucket.name());
+             "MINIO_DEFAULT_BUCKETS: {} exists already, so it {}. `mc anonymous set` changes who "
+             "may use it",
+             bucket.name(), policy ? "keeps its policy" : "is not made public");
     return {};
 }
 
@@ -85,8 +95,8 @@ Result<node::Declared> default_buckets(const std::string& list) {
             if (!found) missed->insert(bucket.name);
             if (missed->contains(bucket.name)) {
                 declaration->buckets.push_back(bucket);
-            } else if (found && !bucket.settings.empty()) {
-                TRY(warn_if_private(view, *found));
+            } else if (found) {
+                TRY(warn_if_other(view, *found, bucket));
             }
         }
         return declaration->buckets.empty() ? nullptr : declaration;

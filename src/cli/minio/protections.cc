@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <ranges>
+
 #include "base/encoding.h"
 #include "base/letters.h"
 #include "placement/ladder.h"
@@ -100,14 +102,19 @@ Result<void> check_protections(Variables* variables, bool has_tls) {
                             fmt::join(lines, "\n  ")));
 }
 
-Result<void> check_parity(const Variables& variables, std::size_t nodes,
-                          std::size_t disks_of_each) {
+Result<std::string> profile_for_parity(const Variables& variables, std::size_t nodes,
+                                       std::size_t disks_of_each) {
     const std::string wanted = variables.look("MINIO_STORAGE_CLASS_STANDARD");
     if (wanted.empty()) return {};
     const auto parity = base::parse_u64(wanted.starts_with("EC:") ? wanted.substr(3) : "");
     if (!parity) return fail(Code::kInvalid, "MINIO_STORAGE_CLASS_STANDARD must be like EC:2");
     const placement::Profile profile = profile_of_shape(nodes, disks_of_each);
     if (profile.m >= *parity) return {};
+    for (const placement::Profile other : std::views::reverse(placement::supported_profiles())) {
+        // The founder knows only its own disks.
+        if (nodes == 1 && other.m >= *parity && other.width() <= disks_of_each)
+            return placement::to_string(other);
+    }
     return fail(Code::kInvalid,
                 fmt::format("MINIO_STORAGE_CLASS_STANDARD asks for {} parity shards, and this "
                             "store would have {} (profile {}). Remove it, and see `hamster help "

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 
 #include "cli/minio/variables.h"
 
@@ -11,7 +12,9 @@ namespace hamster::cli::minio {
 // kInvalid, with a line for each.
 Result<void> check_protections(Variables* variables, bool has_tls);
 
-// kInvalid: a new store of this shape gets less parity than the storage class asks for.
-Result<void> check_parity(const Variables& variables, std::size_t nodes, std::size_t disks_of_each);
+// The profile that gives a new store of this shape the parity of the storage class. Empty: the
+// automatic one does. kInvalid: it can begin with none that does.
+Result<std::string> profile_for_parity(const Variables& variables, std::size_t nodes,
+                                       std::size_t disks_of_each);
 
 }  // namespace hamster::cli::minio

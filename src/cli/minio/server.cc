@@ -71,16 +71,16 @@ Result<Store> find_store(const Args& args, const Terminal& terminal) {
     return store;
 }
 
-// What matters only when a store is made.
-Result<void> check_shape(const Args& ours, const Variables& variables) {
+// What matters only when a store is made. It gives Options::first_profile.
+Result<std::string> check_shape(const Args& ours, const Variables& variables) {
     if (!variables.look("MINIO_VOLUMES").empty() && !variables.was_taken("MINIO_VOLUMES")) {
         return fail(Code::kInvalid,
                     "MINIO_VOLUMES and the command line name different directories: keep one");
     }
     TRY_ASSIGN(const node::DiskOptions disks, disk_options(ours));
     const auto peers = cluster::parse_peers(ours.value("peers").value_or(""));
-    return check_parity(variables, peers ? std::max<std::size_t>(peers->size(), 1) : 1,
-                        disks.paths.size());
+    return profile_for_parity(variables, peers ? std::max<std::size_t>(peers->size(), 1) : 1,
+                              disks.paths.size());
 }
 
 void warn_of_older_store(const Terminal& terminal, const Variables& variables, const Args& ours) {
@@ -130,19 +130,20 @@ Result<std::optional<int>> serve_store(const Args& args, const Terminal& termina
     }
 
     Result<Wishes> wishes;
-    Result<void> may_found;
+    Result<std::string> profile;
     if (counts != false) {
         wishes = with_file ? read_wishes(&variables, own.args) : std::unexpected(with_file.error());
         if (!wishes && counts) return std::unexpected(wishes.error());
-        may_found = wishes ? check_shape(own.args, variables) : std::unexpected(wishes.error());
+        profile = wishes ? check_shape(own.args, variables) : std::unexpected(wishes.error());
+        if (profile && store->is_missing) variables.take("MINIO_STORAGE_CLASS_STANDARD");
     } else if (!chosen) {
         warn_of_older_store(own.terminal, variables, own.args);
     }
-    if (!may_found && store->is_missing) {
+    if (!profile && store->is_missing) {
         // A node that replaces one of an older cluster has the variables that this ignores.
         const bool may_join = own.args.was_given("peers") || own.args.was_given("token");
-        if (!may_join) return std::unexpected(may_found.error());
-        LOG_WARN("cli", "this node founds no store: {}", may_found.error().context);
+        if (!may_join) return std::unexpected(profile.error());
+        LOG_WARN("cli", "this node founds no store: {}", profile.error().context);
     }
     std::erase_if(own.terminal.variables,
                   [&](const auto& name) { return variables.was_taken(name); });
@@ -151,7 +152,8 @@ Result<std::optional<int>> serve_store(const Args& args, const Terminal& termina
     ServeHooks hooks;
     hooks.adjust = [&](crypto::KeySource* random, node::Options* options) -> Result<void> {
         options->founds_like_minio = !store->is_like_minio.has_value();
-        options->may_found = may_found;
+        if (!profile) options->may_found = std::unexpected(profile.error());
+        options->first_profile = profile.value_or("");
         return counts != false && wishes ? grant(*wishes, random, options) : Result<void>{};
     };
     hooks.may_serve = [&](const node::Identity& identity) {

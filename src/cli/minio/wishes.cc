@@ -17,6 +17,7 @@
 #include "http/url.h"
 #include "meta/schema/cluster_settings.h"
 #include "meta/schema/feed.h"
+#include "meta/view/feed_targets.h"
 #include "node/declared.h"
 #include "s3/front/address.h"
 #include "transfer/declaration/declaration.h"
@@ -86,6 +87,10 @@ Result<std::string> named_master_key(Variables* variables) {
     if (std::filesystem::exists(mounted, ignored)) file.value = mounted.string();
     // MinIO's image names this one for everybody.
     if (file.value == "kms_master_key" && !std::filesystem::exists(file.value, ignored)) {
+        if (plain.empty()) {
+            LOG_WARN("cli", "{} gives no master key: there is no file {}", file.variable,
+                     mounted.string());
+        }
         return plain;
     }
     TRY_ASSIGN(std::string saved, read_secret_file(file));
@@ -115,13 +120,31 @@ Result<std::shared_ptr<const transfer::Declaration>> declare_key_name(const std:
     return nullptr;
 }
 
-// A node with a master key encrypts all new objects, so the switch needs nothing but a key.
+// A node with a master key encrypts all new objects, except after `hamster encrypt -off`.
+Result<std::shared_ptr<const transfer::Declaration>> declare_encryption(const meta::View& view) {
+    TRY_ASSIGN(const auto rule, view.encryption());
+    if (!rule || rule->is_on()) return nullptr;
+    TRY_ASSIGN(const auto own, view.master_key(""));
+    TRY_ASSIGN(const auto nodes, view.nodes());
+    if (!own && nodes.size() > 1) {  // as with a named key
+        LOG_WARN("cli", "MINIO_KMS_AUTO_ENCRYPTION: once all nodes have it, run `hamster encrypt`");
+        return nullptr;
+    }
+    auto declaration = std::make_shared<transfer::Declaration>();
+    declaration->cluster.encrypts_all = true;
+    return declaration;
+}
+
 Result<void> read_encryption(Variables* variables, const Args& ours, Wishes* wishes) {
     constexpr std::string_view kForm =
         "MINIO_KMS_SECRET_KEY, or its file, must be a short name, a colon and 32 bytes in base64. "
         "To make one: echo my-key:$(openssl rand -base64 32)";
     TRY_ASSIGN(const auto encrypts_all, variables->take_switch("MINIO_KMS_AUTO_ENCRYPTION"));
     TRY_ASSIGN(const std::string key, named_master_key(variables));
+    if (encrypts_all == true) {
+        wishes->declared.push_back(std::make_shared<const node::Declared>(node::Declared{
+            .source = "MINIO_KMS_AUTO_ENCRYPTION", .make = declare_encryption, .fingerprint = ""}));
+    }
     if (key.empty()) {
         const bool has_ours = ours.was_given("master-key-file") ||
                               ours.was_given("master-key-command") ||
@@ -143,13 +166,32 @@ Result<void> read_encryption(Variables* variables, const Args& ours, Wishes* wis
     return {};
 }
 
+// To remove it would lose the events that wait.
+Result<std::shared_ptr<const transfer::Declaration>> warn_of_stored_webhook(
+    const std::string& name, const meta::View& view) {
+    TRY_ASSIGN(const auto stored, meta::feed_target(view, name));
+    if (stored) {
+        LOG_WARN("cli",
+                 "the webhook {0} still gets events, although its variable is off. To end that, "
+                 "run `hamster webhook remove {0}`",
+                 name);
+    }
+    return nullptr;
+}
+
 Result<void> read_webhook(Variables* variables, const std::string& ending, Wishes* wishes) {
     const auto name_of = [&ending](std::string_view part) {
         return fmt::format("MINIO_NOTIFY_WEBHOOK_{}{}", part, ending);
     };
     TRY_ASSIGN(const auto is_on, variables->take_switch(name_of("ENABLE")));
-    if (is_on != true) return {};
     const std::string name = ending.empty() ? "_" : ending.substr(1);
+    if (is_on == false && meta::is_webhook_name(name)) {
+        wishes->declared.push_back(std::make_shared<const node::Declared>(
+            node::Declared{.source = name_of("ENABLE"),
+                           .make = std::bind_front(warn_of_stored_webhook, name),
+                           .fingerprint = ""}));
+    }
+    if (is_on != true) return {};
     if (!meta::is_webhook_name(name)) {
         return fail(Code::kInvalid,
                     fmt::format("{}: the name of a webhook has up to {} letters, digits or -_.",
