@@ -40,7 +40,7 @@ def test_a_deny_of_an_admin_action_holds_in_every_api(root):
     deputy.aws("iam").create_user(UserName="hired")
     assert status_of(deputy.aws("iam").delete_user, UserName="hired") == 403
     for attempt in (
-        lambda: deputy.py.config_get("notify_webhook"),
+        lambda: deputy.py.config_reset("notify_webhook"),
         lambda: deputy.py.bucket_quota_set("files", 1 << 30),
         lambda: deputy.py.user_remove("hired"),
     ):
