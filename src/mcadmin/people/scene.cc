@@ -139,12 +139,13 @@ Task<Outcome<json::value>> run_steps(Call* call, Plan plan) {
             {stopped_ms, iam::resumes_at(*command), key.is_inactive() ? 0 : key.stopped_ms()});
         return {};
     };
-    for (; has_more; ++step) {
+    while (has_more) {
         deed = {};
         const auto done =
             co_await iam::change(loop.metadata, &loop.world->pool, one, &query.identity());
         log_deed(*call, by, deed, done);
         CO_TRY(done);
+        ++step;
     }
     co_await iam::outwait_stop(&loop.world->clock, stopped_ms);
     co_return answer;
