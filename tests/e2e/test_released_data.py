@@ -17,6 +17,7 @@ sys.path.insert(0, RELEASED)
 import contents  # noqa: E402
 import feed_contents  # noqa: E402
 import key_contents  # noqa: E402
+import minio_contents  # noqa: E402
 import site_contents  # noqa: E402
 import transfer_contents  # noqa: E402
 
@@ -92,6 +93,8 @@ def open_whole(archive, tmp_path, make_node=Node):
             site_contents.check(cluster.nodes[-1])
         if archive.split("-")[0] not in key_contents.WITHOUT_KEY_NAMES:
             key_contents.check(cluster.nodes[-1])
+        if archive.split("-")[0] not in minio_contents.WITHOUT_MINIO:
+            minio_contents.check(cluster.nodes[-1])
         for node in cluster.nodes:
             assert node.client().request("PUT", f"/{contents.BUCKET}/by-{node.name}", body=b"new")[0] == 200
             assert node.status()["contradictions"]["count"] == 0

@@ -2,7 +2,7 @@
 three, written by the binary of a release, and stopped by a header in Latin-1 at the end; and the four disks
 of one node.
 
-usage: HAMSTER=path/to/the/hamster/of/that/release python3 tests/released/make.py COMMIT
+usage: HAMSTER=path/to/the/hamster/of/that/release build/venv/bin/python tests/released/make.py COMMIT
 """
 import os
 import pathlib
@@ -17,6 +17,7 @@ sys.path[:0] = [os.path.dirname(HERE), os.path.join(os.path.dirname(HERE), "e2e"
 import contents  # noqa: E402
 import feed_contents  # noqa: E402
 import key_contents  # noqa: E402
+import minio_contents  # noqa: E402
 import site_contents  # noqa: E402
 import transfer_contents  # noqa: E402
 from cluster import Cluster, Node  # noqa: E402
@@ -71,6 +72,7 @@ def make(size: int, archive: str) -> None:
             contents.fill_limits(cluster.nodes[0])
             contents.fill_sign_on(cluster.nodes[0])
             key_contents.fill(cluster.nodes[0])
+            minio_contents.fill(cluster.nodes[0])
             feed_contents.fill(cluster.nodes[0])
             with tempfile.TemporaryDirectory() as elsewhere, Cluster(elsewhere, 1) as source:
                 transfer_contents.fill(cluster.nodes[0], source.nodes[0])
