@@ -11,8 +11,9 @@ import threading
 import urllib.parse
 
 import pytest
+from console_client import Console
 from hamster_process import Node, environment, wait_for
-from openid_provider import Provider
+from openid_provider import CLIENT, CLIENT_SECRET, Provider
 from ports import free_port
 from s3_client import ACCESS_KEY, SECRET_KEY, Client
 from test_like_minio import ask
@@ -367,3 +368,53 @@ def test_the_provider_tells_its_issuer(new):
     node.run(**variables)
     assert node.json("oidc", "list") == listed
     assert issuer in node.verb("export").stdout
+
+
+@pytest.mark.full
+def test_a_person_signs_in_by_a_claim_and_shares_a_link(new, tmp_path):
+    node = new()
+    page = Console(f"http://127.0.0.1:{node.admin_port}")
+    rule = {"Effect": "Allow", "Action": "s3:*", "Resource": "arn:aws:s3:::app/*"}
+    policy = {"document": {"Version": "2012-10-17", "Statement": [rule]}}
+    (tmp_path / "store").write_text(json.dumps({"policies": {"staff": policy}}))
+    with Provider(tmp_path) as provider:
+        provider.start(redirect_uris=[page.origin + "/"])
+        node.run(
+            HAMSTER_APPLY=f"{tmp_path}/store",
+            HAMSTER_OIDC_CA=str(provider.ca),
+            MINIO_DEFAULT_BUCKETS="app,other",
+            MINIO_SERVER_URL="https://s3.a.test",
+            MINIO_IDENTITY_OPENID_CONFIG_URL=f"{provider.url}/{WELL_KNOWN}",
+            MINIO_IDENTITY_OPENID_CLIENT_ID=CLIENT,
+            MINIO_IDENTITY_OPENID_CLIENT_SECRET=CLIENT_SECRET,
+            MINIO_IDENTITY_OPENID_CLAIM_NAME="groups",
+        )
+        begun = page.call("sign-on-begin", provider=provider.name, redirect_uri=page.origin + "/")
+        back = provider.log_in(begun.ok()["url"], "bob")
+        page.enter(page.call("sign-on-finish", **back, proof=begun.ok()["proof"]))
+    assert [page.s3("PUT", name, "a", body=b"x").status for name in ("app", "other")] == [200, 403]
+    link = page.call("share", bucket="app", key="a", seconds=60).ok()["url"]
+    assert link.startswith("https://s3.a.test/app/a?")
+
+
+@pytest.mark.full
+def test_peers_found_no_store_with_a_refused_variable(new):
+    nodes = [new(name) for name in ("n1", "n2", "n3")]
+    variables = {
+        "HAMSTER_PEERS": ",".join(node.listen for node in nodes),
+        "HAMSTER_JOIN_SECRET": "0123456789abcdef0123456789abcdef",
+        "MINIO_KMS_AUTO_ENCRYPTION": "on",
+    }
+    for node in nodes:
+        node.mkdir("app")
+        node.begin(**variables)
+    wait_for("the end of the founder", lambda: any(node.process.poll() for node in nodes))
+    for node in nodes:
+        node.close()
+        assert "needs a key" in node.log()
+        assert "hamster.format" not in os.listdir(node.data_dir)
+    for node in nodes:
+        node.begin(**variables, MINIO_KMS_SECRET_KEY=KMS_KEY)
+    for node in nodes:
+        node.wait_ready()
+        assert SSE in node.s3("PUT", "/app/a", body=b"x")[0]
