@@ -135,6 +135,25 @@ Task<Result<void>> Declarations::start(jobs::Group* group, bool had_no_log) {
     co_return Result<void>{};
 }
 
+// Not to be ready is not enough: clients that do not ask would store clear text.
+Task<Result<void>> Declarations::wait_for_encryption() {
+    for (bool is_first = true; options_->must_encrypt; is_first = false) {
+        CO_TRY_ASSIGN(const bool is_on, node_->key_ring->encrypts_all(node_->metadata->here()));
+        if (is_on) break;
+        if (options_->stop != nullptr && options_->stop->is_requested()) {
+            co_return fail(Code::kClosed, "stopped before encryption began");
+        }
+        if (is_first) {
+            LOG_WARN("node",
+                     "MINIO_KMS_AUTO_ENCRYPTION: this node serves no client until all nodes are up "
+                     "with the same master key. To restart them one by one, give all the key "
+                     "first, and this variable afterwards");
+        }
+        co_await node_->control->clock.sleep(kLookAtLevelEvery);
+    }
+    co_return Result<void>{};
+}
+
 jobs::Step Declarations::try_again() {
     const auto applied = co_await apply_all();
     if (applied) co_return jobs::Next::done();

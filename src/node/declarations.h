@@ -19,6 +19,8 @@ class Declarations {
     // An error: the node is alone, and its store refuses one. A member of a cluster starts anyway,
     // because the others need its vote and its shards, and goes on trying in the background.
     runtime::Task<Result<void>> start(jobs::Group* group, bool had_no_log);
+    // After start(), for Options::must_encrypt. kClosed: the node is stopped meanwhile.
+    runtime::Task<Result<void>> wait_for_encryption();
     // Why the node must not be ready yet; empty: it may.
     [[nodiscard]] const std::string& lack() const { return lack_; }
 

@@ -209,6 +209,7 @@ Task<Result<void>> NodeImpl::start() {
     co_await first_buckets_->start(&cluster_chores_);
     const bool had_no_log = group_->driver().core().reached_at_start().index.value == 0;
     auto declared = co_await declarations_.start(&cluster_chores_, had_no_log);
+    if (declared) declared = co_await declarations_.wait_for_encryption();
     CO_TRY(declared);
     auto fronts = co_await open_fronts();
     CO_TRY(fronts);

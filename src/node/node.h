@@ -65,6 +65,7 @@ struct Options {
     bool founds_like_minio = false;    // a store that it makes: Identity::is_like_minio
     Result<void> may_found;            // an error: why it makes none
     std::string first_profile;         // of a store that it makes; empty: automatic
+    bool must_encrypt = false;         // it serves no client until all new objects are encrypted
     std::string s3_address = "127.0.0.1:9000";  // empty: no S3 here
     std::string admin_address;                  // empty: no admin endpoint
     std::string control_address;                // unix:/path; empty: no control API

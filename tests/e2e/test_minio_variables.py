@@ -418,3 +418,20 @@ def test_peers_found_no_store_with_a_refused_variable(new):
     for node in nodes:
         node.wait_ready()
         assert SSE in node.s3("PUT", "/app/a", body=b"x")[0]
+
+
+@pytest.mark.full
+def test_a_cluster_that_is_told_later_stores_no_clear_text(new):
+    nodes = [new(name) for name in ("n1", "n2", "n3")]
+    nodes[0].run(MINIO_DEFAULT_BUCKETS="app")
+    for node in nodes[1:]:
+        node.run(HAMSTER_TOKEN=nodes[0].token())
+    for node in nodes[0], *nodes:
+        assert node.stop() == 0
+        node.begin(MINIO_KMS_SECRET_KEY=KMS_KEY, MINIO_KMS_AUTO_ENCRYPTION="on")
+        if node is nodes[0]:
+            wait_for(node.log, lambda: "serves no client until" in nodes[0].log())
+            assert "API: " not in node.log()
+    for node in nodes:
+        node.wait_ready()
+        assert SSE in node.s3("PUT", "/app/a", body=b"x")[0]

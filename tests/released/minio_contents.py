@@ -4,12 +4,13 @@
 import json
 import re
 
-from cluster import Node
 from contents import BODIES, BUCKET
 from key_contents import WITHOUT_KEY_NAMES
 from minio import MinioAdmin
 from minio.credentials import StaticProvider
 from s3_client import ACCESS_KEY, SECRET_KEY, Client
+
+from cluster import Node
 
 WITHOUT_MINIO = WITHOUT_KEY_NAMES | {"40c5ae4", "71833fc"}
 SETTINGS = {

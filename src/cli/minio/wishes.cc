@@ -127,7 +127,9 @@ Result<std::shared_ptr<const transfer::Declaration>> declare_encryption(const me
     TRY_ASSIGN(const auto own, view.master_key(""));
     TRY_ASSIGN(const auto nodes, view.nodes());
     if (!own && nodes.size() > 1) {  // as with a named key
-        LOG_WARN("cli", "MINIO_KMS_AUTO_ENCRYPTION: once all nodes have it, run `hamster encrypt`");
+        LOG_WARN("cli",
+                 "MINIO_KMS_AUTO_ENCRYPTION: first start all nodes with only the key, and run "
+                 "`hamster encrypt`");
         return nullptr;
     }
     auto declaration = std::make_shared<transfer::Declaration>();
@@ -141,7 +143,8 @@ Result<void> read_encryption(Variables* variables, const Args& ours, Wishes* wis
         "To make one: echo my-key:$(openssl rand -base64 32)";
     TRY_ASSIGN(const auto encrypts_all, variables->take_switch("MINIO_KMS_AUTO_ENCRYPTION"));
     TRY_ASSIGN(const std::string key, named_master_key(variables));
-    if (encrypts_all == true) {
+    wishes->must_encrypt = encrypts_all == true;
+    if (wishes->must_encrypt) {
         wishes->declared.push_back(std::make_shared<const node::Declared>(node::Declared{
             .source = "MINIO_KMS_AUTO_ENCRYPTION", .make = declare_encryption, .fingerprint = ""}));
     }
@@ -240,6 +243,7 @@ Result<void> grant(const Wishes& wishes, crypto::KeySource* random, node::Option
     if (!wishes.region.empty()) options->s3.region = wishes.region;
     if (!wishes.public_url.empty()) options->console.public_url = wishes.public_url;
     options->s3.console_url = wishes.console_url;
+    options->must_encrypt = wishes.must_encrypt;
     if (!wishes.master_key.empty()) {
         TRY_ASSIGN(auto wrapper, crypto::make_key_file_wrapper(wishes.master_key, random));
         crypto::KeyWrappers& wrappers = options->key_wrappers;

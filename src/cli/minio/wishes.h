@@ -19,6 +19,7 @@ struct Wishes {
     std::string public_url = {};
     std::string console_url = {};
     std::string master_key = {};  // as a file of -master-key-file has it
+    bool must_encrypt = false;
     std::vector<OpenIdClient> clients = {};
     // One for each subject, so that a change in one does not apply the others again.
     std::vector<std::shared_ptr<const node::Declared>> declared = {};
