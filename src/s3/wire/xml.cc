@@ -223,11 +223,17 @@ S3Result<> check_xml_text(std::string_view text) {
     return {};
 }
 
-// Namespace declarations must be S3's; xsi:type and the like are harmless.
-S3Result<> check_namespace(const pugi::xml_node& node) {
+// Namespace declarations must be S3's; xsi:type and the like are harmless. Others must not be
+// passed over: <Filter Prefix="a"/> would select the whole bucket.
+S3Result<> check_attributes(const pugi::xml_node& node) {
     for (const pugi::xml_attribute& attribute : node.attributes()) {
         const std::string_view value = attribute.value();
-        if (std::string_view(attribute.name()) != "xmlns") continue;
+        const std::string_view name = attribute.name();
+        if (name != "xmlns") {
+            if (name.contains(':') || std::string_view(node.name()) == "Grantee") continue;
+            return bad_xml(fmt::format("{} has no attribute {}. Write it as an element.",
+                                       node.name(), shown_name(name)));
+        }
         if (value.empty() || value == kS3Namespace) continue;
         return bad_xml(fmt::format("The namespace of {} must be {}.", node.name(), kS3Namespace));
     }
@@ -262,7 +268,7 @@ class Converter {
         HAMSTER_ASSERT(depth <= rules_.size(), depth);
         if (++elements_ > kMaxXmlElements) return bad_xml("The XML has too many elements.");
         out.name = node.name();
-        TRY(check_namespace(node));
+        TRY(check_attributes(node));
         const auto rule = std::ranges::find(rules_, out.name, &XmlRule::element);
         const std::string_view allowed = rule == rules_.end() ? "" : rule->children;
         for (const pugi::xml_node& inner : node.children()) {
