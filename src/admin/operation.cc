@@ -430,7 +430,7 @@ const Operation kOperations[] = {
         delete_provider, "Accept the tokens of a provider no longer"),
 
     // Settings
-    row("ExportDeclaration", "GET /v1/declaration", "admin:ExportDeclaration", kCluster,
+    row("ExportDeclaration", "POST /v1/declaration", "admin:ExportDeclaration", kCluster,
         kReads | kLongAnswer, export_declaration,
         "Write buckets, users and settings as a file, without secrets. Needs all admin actions"),
     row("GetSettings", "GET /v1/settings", "admin:GetSettings", kCluster, kReads, get_settings,

@@ -118,7 +118,10 @@ TEST(Operations, PoliciesKnowTheirActions) {
 }
 
 TEST(Operations, TheAuditorReadsAllAndChangesNothing) {
-    EXPECT_EQ(actions_of_built_in("auditor"), actions_without(kSocketOnly | kChanges));
+    Names reads = actions_without(kSocketOnly | kChanges);
+    // It shows the settings of all buckets, which this released policy never could read.
+    EXPECT_EQ(reads.erase("admin:ExportDeclaration"), 1U);
+    EXPECT_EQ(actions_of_built_in("auditor"), reads);
     for (const Operation& operation : operations()) {
         if (!operation.has(kChanges)) continue;
         EXPECT_FALSE(actions_of_built_in("auditor").contains(std::string(operation.permission)));

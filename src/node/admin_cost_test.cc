@@ -157,7 +157,7 @@ std::vector<Verb> basic_verbs() {
         {"/v1/audit/export/off", "{}"},
         {"/v1/settings/set", R"({"name":"max-retention","value":"10y"})"},
         {"/v1/settings", ""},
-        {"/v1/declaration", ""},
+        {"/v1/declaration", "{}"},
         {"/v1/master-keys/create", R"({"name":"k"})"},
         {"/v1/master-keys/rotate", R"({"name":"k"})"},
         {"/v1/master-keys/disable", R"({"name":"k"})"},

@@ -181,7 +181,7 @@ function Retention({ values }: { values: Values }) {
 
 function Export() {
   const download = useAction(async () => {
-    const { text } = await admin("GET /v1/declaration", {});
+    const { text } = await admin("POST /v1/declaration", {});
     saveParts([text], "store.yaml");
   });
   return (
