@@ -6,6 +6,7 @@
 #include <set>
 
 #include "admin/operation.h"
+#include "iam/keys.h"
 #include "iam/operations.h"
 #include "iam/parameters.h"
 #include "node/testing/node_scene.h"
@@ -20,7 +21,8 @@ constexpr std::string_view kAnyTrust =
     R"({"Version":"2012-10-17","Statement":{"Effect":"Allow","Action":"sts:AssumeRole","Principal":{"AWS":"*"}}})";
 
 // Each user has a key and is in the group `all`. The buckets are root's, but for two.
-Rows crowd(int count) {
+// Without `maker` the keys have no secrets, so that a rotation has no work with them.
+Rows crowd(int count, const iam::KeyMaker* maker = nullptr) {
     Rows rows;
     proto::Entity group;
     group.set_kind(proto::Entity::GROUP);
@@ -40,6 +42,7 @@ Rows crowd(int count) {
         proto::Credential key;
         key.set_access_key_id(fmt::format("KEY{}", i));
         key.set_user_id(id);
+        if (maker != nullptr) key = maker->sealed({key.access_key_id(), "its secret"}, id);
         rows[meta::credential_row(key.access_key_id())] = key.SerializeAsString();
         const base::UserId owner = i < 2 ? *base::UserId::from_bytes(id) : base::UserId{};
         proto::Bucket bucket;
@@ -123,7 +126,6 @@ std::vector<Verb> basic_verbs() {
         {"/v1/users/create-with-pair",
          R"({"name":"app","access_key_id":"app","secret_access_key":"chosen for app"})"},
         {"/v1/imports/iam", kImportUsersBody},
-        {"/v1/declaration/apply", R"({"text":"buckets: {declared: {versioning: true}}"})"},
         {"/v1/keys", "{}"},
         {"/v1/keys/rename", R"({"access_key_id":"KEY6","key_name":"a"})"},
         {"/v1/keys/revoke", R"({"access_key_id":"KEY6"})"},
@@ -157,7 +159,6 @@ std::vector<Verb> basic_verbs() {
         {"/v1/audit/export/off", "{}"},
         {"/v1/settings/set", R"({"name":"max-retention","value":"10y"})"},
         {"/v1/settings", ""},
-        {"/v1/declaration", "{}"},
         {"/v1/master-keys/create", R"({"name":"k"})"},
         {"/v1/master-keys/rotate", R"({"name":"k"})"},
         {"/v1/master-keys/disable", R"({"name":"k"})"},
@@ -249,6 +250,12 @@ std::vector<Verb> site_verbs() {
     };
 }
 
+// They open the secrets of all keys.
+std::vector<Verb> declaration_verbs() {
+    return {{"/v1/declaration/apply", R"({"text":"groups: {declared: {}}"})"},
+            {"/v1/declaration", "{}"}};
+}
+
 std::vector<Verb> all_verbs() {
     std::vector<Verb> all = import_verbs();
     for (Verb& verb : site_verbs()) all.push_back(std::move(verb));
@@ -300,12 +307,21 @@ struct Cost {
 
 class Meter {
   public:
-    explicit Meter(int count) {
-        scene_.options.name = "a";
-        scene_.start(crowd(count));
+    explicit Meter(int count) : count_(count) { scene_.options.name = "a"; }
+
+    std::vector<Cost> measure_declarations() {
+        const crypto::SecretRing secrets(scene_.cluster_secret());
+        crypto::PredictableKeySource nonces(&scene_.sim.harness().random);
+        const iam::KeyMaker maker{&nonces, &secrets};
+        scene_.start(crowd(count_, &maker));
+        for (const Verb& verb : declaration_verbs()) {
+            measure(verb.path, to_control(verb.path, verb.body), verb.status);
+        }
+        return std::move(costs_);
     }
 
-    std::vector<Cost> measure_all() {
+    std::vector<Cost> measure_others() {
+        scene_.start(crowd(count_));
         for (const char* path : {"/metrics", "/healthz", "/readyz"}) {
             Request request = to_control(path);
             request.address = "a:9001";
@@ -377,12 +393,20 @@ class Meter {
         costs_.back().records = scene_.new_records();
     }
 
+    int count_;
     Scene scene_;
     std::vector<Cost> costs_;
 };
 
+std::vector<Cost> costs_with(int count) {
+    std::vector<Cost> all = Meter(count).measure_others();
+    for (Cost& cost : Meter(count).measure_declarations()) all.push_back(std::move(cost));
+    return all;
+}
+
 TEST(AdminCost, EveryRouteIsMeasured) {
-    const std::vector<Verb> verbs = with_replication_verbs(all_verbs());
+    std::vector<Verb> verbs = with_replication_verbs(all_verbs());
+    for (Verb& verb : declaration_verbs()) verbs.push_back(std::move(verb));
     for (const admin::Operation& operation : admin::operations()) {
         EXPECT_EQ(std::ranges::count(verbs, operation.path, &Verb::path), 1)
             << "all_verbs() needs one request for " << operation.path;
@@ -392,8 +416,8 @@ TEST(AdminCost, EveryRouteIsMeasured) {
 TEST(AdminCost, TenTimesAsMuchCostsTenTimesAtMostAndNoLoopAnyMore) {
     // What the node reads meanwhile of its own accord. A look at all users would add 9,000.
     constexpr std::uint64_t kNoise = 200;
-    const std::vector<Cost> few = Meter(1000).measure_all();
-    const std::vector<Cost> many = Meter(10'000).measure_all();
+    const std::vector<Cost> few = costs_with(1000);
+    const std::vector<Cost> many = costs_with(10'000);
     ASSERT_EQ(few.size(), many.size());
     constexpr std::string_view kLine = "{:40} {:>8} {:>8} {:>14} {:>8}\n";
     std::cout << fmt::format(kLine, "rows read", "1,000", "10,000", "on loop: 1,000", "10,000");
@@ -425,7 +449,7 @@ TEST(AdminRecords, EveryChangeLeavesOneThatNamesItsCallerAndNoSecret) {
         R"re((?:secret_access_key|secret|token)": ?"([^"]+)|(?:<SecretAccessKey>|<SessionToken>|Signature=)([^<\r]+))re");
     std::string feed;
     std::vector<std::string> secrets;
-    for (const Cost& cost : Meter(20).measure_all()) {
+    for (const Cost& cost : costs_with(20)) {
         SCOPED_TRACE(cost.what);
         for (const proto::FeedRecord& record : cost.records) feed += record.SerializeAsString();
         const std::string said = cost.request + cost.answer;

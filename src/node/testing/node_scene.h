@@ -123,6 +123,14 @@ class Scene {
         sim.run_for(std::chrono::seconds(5));
         EXPECT_EQ(node->metadata().level(), options.meta.level);
     }
+    // Before a start: for rows with sealed secrets.
+    crypto::Key256 cluster_secret() {
+        std::optional<crypto::Key256> secret;
+        boot();
+        EXPECT_TRUE(sim.run_on(machine_, load_secret(&secret)));
+        crash();
+        return secret.value();
+    }
     void stop() {
         EXPECT_TRUE(sim.run_on(machine_, node->stop()));
         crash();
@@ -201,6 +209,10 @@ class Scene {
     Task<void> init() {
         const auto made = co_await init_data_dir(&*world_, &*keys_, options);
         EXPECT_TRUE(made.has_value());
+    }
+    Task<void> load_secret(std::optional<crypto::Key256>* out) {
+        const auto secrets = co_await cluster::Secrets::load(&world_->disk, &*keys_);
+        *out = secrets.value()->ring()->present();
     }
     Task<void> put_rows(Rows rows) {
         const auto place = co_await meta::read_store_dir(&world_->disk, std::string(kMetaDir));
