@@ -189,14 +189,23 @@ def test_each_operation_needs_its_action_and_no_other(fresh, table):
     site = Site(fresh)
     user, actions = site.user(), set(table.values()) - {None}
     key = site.key(user)
+    group = site.group(allow("s3:GetObject"), member=user)
+
+    def give(*given):  # they are too many for a policy of the user
+        policy = document(allow(*given))
+        site.iam.put_group_policy(GroupName=group, PolicyName="p", PolicyDocument=policy)
+
     for route, action in table.items():
-        site.put(user, allow(*(actions - {action})))
+        give(*(actions - {action}))
         assert is_denied(site.send(key, route), action or "-data-dir"), route
         if action:
-            site.put(user, allow(action))
+            give(action)
             if action == "admin:PairSite":
                 assert is_denied(site.send(key, route), "gives away all data")
-                site.put(user, allow("admin:*", "admin:CreateJoinToken"))
+                give("admin:*", JOIN)
+            if action == "admin:ExportDeclaration":
+                assert is_denied(site.send(key, route), JOIN)
+                give("admin:*", JOIN)
             assert site.send(key, route).status in (200, 400, 404, 409), route
 
 
