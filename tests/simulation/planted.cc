@@ -33,26 +33,26 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
     }};
     constexpr std::array<std::pair<Bug, std::uint64_t>, 41> kClusters{{
         {Bug::kRaftVoteLost, 135},      {Bug::kRaftAckBeforeSync, 3},
-        {Bug::kRaftStaleReads, 229},    {Bug::kRaftKeepConflict, 82},
+        {Bug::kRaftStaleReads, 599},    {Bug::kRaftKeepConflict, 82},
         {Bug::kRaftVoteForShorter, 42}, {Bug::kPreconditionTooEarly, 31},
         {Bug::kShardAckBeforeSync, 7},  {Bug::kAckBelowFloor, 7},
         {Bug::kLayoutFenceIgnored, 18}, {Bug::kSettleUnfetched, 6},
         {Bug::kParityWrong, 4},         {Bug::kRepairUnverified, 25},
-        {Bug::kReadWrongSlot, 18},      {Bug::kReplaceBeforeSync, 6},
+        {Bug::kReadWrongSlot, 18},      {Bug::kReplaceBeforeSync, 13},
         {Bug::kLevelTooEarly, 12},      {Bug::kNullMixUp, 56},
         {Bug::kBypassCompliance, 276},  {Bug::kExpireLocked, 148},
         {Bug::kStragglerLost, 33},      {Bug::kBodyKeyReused, 56},
         {Bug::kSealLost, 205},          {Bug::kSecretForgotten, 90},
         {Bug::kOldCaTrusted, 76},       {Bug::kLockUnread, 89},
-        {Bug::kMarkerLost, 23},         {Bug::kRevokedKeyKept, 32},
+        {Bug::kMarkerLost, 30},         {Bug::kRevokedKeyKept, 32},
         {Bug::kBypassUnpermitted, 28},  {Bug::kQuotaTooEarly, 9},
         {Bug::kOldEpochAdmitted, 8},    {Bug::kShardsUnsought, 30},
-        {Bug::kReaderJoinsLate, 20},    {Bug::kEventLostAtNewLeader, 25},
+        {Bug::kReaderJoinsLate, 31},    {Bug::kEventLostAtNewLeader, 25},
         {Bug::kLastShardRemoved, 10},   {Bug::kStopIgnoresLinks, 69},
         {Bug::kWellIgnoresLinks, 69},   {Bug::kDownCounted, 111},
         {Bug::kChangeUnsent, 41},       {Bug::kLocksUncompared, 79},
         {Bug::kCoverUnseen, 2},         {Bug::kUnlockFollows, 15},
-        {Bug::kStaleMirror, 3},
+        {Bug::kStaleMirror, 1},
     }};
     const auto seed_in = [bug](const auto& seeds) {
         const auto found =
