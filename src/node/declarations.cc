@@ -25,6 +25,7 @@ namespace {
 
 constexpr std::string_view kAppliedFile = "node.applied";
 constexpr std::size_t kMaxAppliedBytes = 16U << 20U;  // a line for each bucket of the longest file
+constexpr std::string_view kFirstStartLine = "first start\n";
 constexpr std::string_view kUnfinishedBucket = "making ";
 // If all nodes know a level, the cluster has it after this time. Else an upgrade is under way.
 constexpr runtime::Micros kLevelRisesWithin = std::chrono::seconds(15);
@@ -96,15 +97,26 @@ std::string list_of_things(const std::vector<admin::DeclaredThing>& things) {
 
 }  // namespace
 
-Task<Result<void>> Declarations::start(jobs::Group* group, bool had_no_log) {
+Task<Result<void>> Declarations::open(runtime::Disk* disk, bool has_no_log) {
     if (options_->declared.empty()) co_return Result<void>{};
-    auto read = co_await runtime::read_file(&node_->control->disk, std::string(kAppliedFile),
-                                            kMaxAppliedBytes);
+    auto read = co_await runtime::read_file(disk, std::string(kAppliedFile), kMaxAppliedBytes);
     if (!read && read.error().code != Code::kNotFound) {
         co_return fail(std::move(read).error(), "remove node.applied, to apply in full again");
     }
     marks_ = read.value_or("");
-    is_first_start_ = had_no_log && !read;
+    if (marks_.starts_with(kFirstStartLine)) {
+        marks_.erase(0, kFirstStartLine.size());
+        is_first_start_ = true;
+    }
+    if (read || !has_no_log) co_return Result<void>{};
+    is_first_start_ = true;
+    auto written =
+        co_await runtime::write_file(disk, std::string(kAppliedFile), std::string(kFirstStartLine));
+    co_return written;
+}
+
+Task<Result<void>> Declarations::start(jobs::Group* group) {
+    if (options_->declared.empty()) co_return Result<void>{};
     const bool is_alone = node_->cluster->roster().nodes().size() <= 1;
     Result<void> applied;
     for (;;) {
@@ -172,7 +184,7 @@ Task<Result<void>> Declarations::apply_all() {
         const Declared* const one = options_->declared[done_].get();
         auto applied = co_await apply(one);
         if (applied && done_ + 1 == options_->declared.size()) {
-            applied = co_await note(noted_lines(marks_, false));
+            applied = co_await note(noted_lines(marks_, false), true);
         }
         if (applied) continue;
         // An upgrade goes on only when this node is ready, and a full store needs clients that
@@ -240,11 +252,15 @@ std::string Declarations::present_marks() const {
     return marks;
 }
 
-Task<Result<void>> Declarations::note(std::string lines) {
-    if (lines == marks_) co_return Result<void>{};
+Task<Result<void>> Declarations::note(std::string lines, bool is_last) {
+    const bool stays_first = is_first_start_ && !is_last;
+    if (lines == marks_ && stays_first == is_first_start_) co_return Result<void>{};
+    const std::string text = std::string(stays_first ? kFirstStartLine : "") + lines;
     auto written =
-        co_await runtime::write_file(&node_->control->disk, std::string(kAppliedFile), lines);
-    if (written) marks_ = std::move(lines);
+        co_await runtime::write_file(&node_->control->disk, std::string(kAppliedFile), text);
+    CO_TRY(written);
+    marks_ = std::move(lines);
+    is_first_start_ = stays_first;
     co_return written;
 }
 

@@ -16,9 +16,12 @@ class Declarations {
     // Both outlive it.
     Declarations(admin::Backend* node, const Options* options) : node_(node), options_(options) {}
 
+    // Before the log gets its first entry. A first start lasts, through crashes, until all is
+    // applied.
+    runtime::Task<Result<void>> open(runtime::Disk* disk, bool has_no_log);
     // An error: the node is alone, and its store refuses one. A member of a cluster starts anyway,
     // because the others need its vote and its shards, and goes on trying in the background.
-    runtime::Task<Result<void>> start(jobs::Group* group, bool had_no_log);
+    runtime::Task<Result<void>> start(jobs::Group* group);
     // After start(), for Options::must_encrypt. kClosed: the node is stopped meanwhile.
     runtime::Task<Result<void>> wait_for_encryption();
     // Why the node must not be ready yet; empty: it may.
@@ -30,7 +33,7 @@ class Declarations {
     runtime::Task<Result<void>> apply(const Declared* one);
     runtime::Task<Result<void>> announce(const transfer::Declaration* wanted, std::string source,
                                          bool is_new);
-    runtime::Task<Result<void>> note(std::string lines);
+    runtime::Task<Result<void>> note(std::string lines, bool is_last = false);
     [[nodiscard]] std::string present_marks() const;
     runtime::Task<Result<void>> change(const transfer::Declaration* wanted, std::string source,
                                        bool lists_others);

@@ -193,6 +193,9 @@ Task<Result<void>> NodeImpl::start() {
     CO_TRY(admin);
     auto metadata = co_await open_metadata();
     CO_TRY(metadata);
+    const bool has_no_log = group_->driver().core().reached_at_start().index.value == 0;
+    auto marks = co_await declarations_.open(&control_->disk, has_no_log);
+    CO_TRY(marks);
     auto stores = co_await open_stores();
     CO_TRY(stores);
     auto clustered = co_await open_cluster();
@@ -207,8 +210,7 @@ Task<Result<void>> NodeImpl::start() {
     co_await refresh_spares(&control_->disk);
     first_buckets_ = std::make_unique<FirstBuckets>(control_, group_.get(), &options_, identity_);
     co_await first_buckets_->start(&cluster_chores_);
-    const bool had_no_log = group_->driver().core().reached_at_start().index.value == 0;
-    auto declared = co_await declarations_.start(&cluster_chores_, had_no_log);
+    auto declared = co_await declarations_.start(&cluster_chores_);
     if (declared) declared = co_await declarations_.wait_for_encryption();
     CO_TRY(declared);
     auto fronts = co_await open_fronts();

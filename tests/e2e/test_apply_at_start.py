@@ -1,5 +1,6 @@
 """`serve -apply`: when a node is ready, and what a restart does."""
 
+import socket
 import time
 from contextlib import closing
 from pathlib import Path
@@ -117,6 +118,24 @@ def test_a_further_node_brings_no_revoked_key_back(tmp_path):
         member.start("-apply", saved(first, file))
         wait_for(member.log, lambda: is_ready(member))
         assert applied(first, file, "-dry-run") == {}
+
+
+def test_nor_does_one_whose_first_start_was_cut_short(tmp_path):
+    with Cluster(tmp_path, 1) as cluster:
+        first, late, file = cluster.nodes[0], cluster.new_node("late"), user_with_key("app")
+        applied(first, file)
+        said(first, "key revoke app")
+        said(late, f"join -node late -listen {late.listen} -token {first.token()}")
+        host, port = late.listen.split(":")
+        with socket.create_server((host, int(port))):
+            assert "-listen" in said(late, f"serve -no-s3 -apply {saved(first, file)}", 1)
+        late.start()  # now it has a log, and has applied nothing
+        cluster.wait_voters(2)
+        late.kill()
+        late.start("-apply", saved(first, file))
+        wait_for(late.log, lambda: is_ready(late))
+        assert list(applied(first, file, "-dry-run")) == ["key app"]
+        assert "first start" not in Path(late.data_dir, "node.applied").read_text()
 
 
 def test_a_wrong_file_is_refused_before_a_store_is_made(tmp_path):
