@@ -44,11 +44,17 @@ class AllFacts final : public Facts {
     std::string_view principal_arn_;
 };
 
+std::string resource_with_first_slash(const Question& question) {
+    if (!question.drops_first_slash || !question.resource.contains('/')) return {};
+    return std::string(question.resource).insert(question.resource.find('/'), 1, '/');
+}
+
 // A question with what is the same for all statements.
 struct Scene {
     const Question& question;
     AllFacts facts{question};
     std::optional<std::size_t> action = find_action(question.action);
+    std::string slashed = resource_with_first_slash(question);  // empty: it has no such name
 };
 
 bool covers_action(const Statement& statement, const Scene& scene) {
@@ -63,12 +69,21 @@ bool covers_action(const Statement& statement, const Scene& scene) {
     return std::ranges::any_of(statement.actions, is_named) != statement.not_action;
 }
 
+std::string_view resource_for(const Statement& statement, const Pattern& pattern,
+                              const Scene& scene) {
+    if (scene.slashed.empty()) return scene.question.resource;
+    const bool withholds = (statement.effect == Effect::kDeny) != statement.not_resource;
+    const std::string& text = pattern.text();
+    const bool has_slash = text.contains("//") && text.find("//") == text.find('/');
+    return withholds && has_slash ? scene.slashed : scene.question.resource;
+}
+
 bool covers_resource(const Statement& statement, const Scene& scene) {
     if (statement.resources.empty()) return true;  // a trust policy speaks of its role
     bool lacks_variable = false;
     for (const Pattern& pattern : statement.resources) {
-        const auto same =
-            pattern.matches(scene.question.resource, Pattern::Reading::kExact, scene.facts);
+        const auto same = pattern.matches(resource_for(statement, pattern, scene),
+                                          Pattern::Reading::kExact, scene.facts);
         if (same.value_or(false)) return !statement.not_resource;
         lacks_variable = lacks_variable || !same;
     }
@@ -104,7 +119,9 @@ Found search(std::span<const Attached> policies, const Scene& scene) {
         const std::vector<Statement>& statements = policies[i].policy->statements;
         std::size_t j = SIZE_MAX;
         for (const Policy::Lead& lead : policies[i].policy->leads) {
-            if (!lead.resource.may_begin(resource) || lead.statement == j) continue;
+            const bool fits =
+                lead.resource.may_begin(resource) || lead.resource.may_begin(scene.slashed);
+            if (!fits || lead.statement == j) continue;
             j = lead.statement;
             const bool allows = statements[j].effect == Effect::kAllow;
             if ((allows && found.allow.found()) || !applies(statements[j], scene)) continue;

@@ -32,6 +32,9 @@ struct Question {
     std::span<const Attached> session_policies;   // none: the session was not narrowed
     std::span<const Attached> key_policies;       // of an access key that may do less than its user
     const Policy* resource_policy = nullptr;      // the bucket's, or the role's trust policy
+    // Requests for the key `/a` reach `a`. What a policy withholds of the one, it does of the
+    // other.
+    bool drops_first_slash = false;
 };
 
 struct Decision {

@@ -9,10 +9,11 @@ import urllib.parse
 import pytest
 from botocore.exceptions import ClientError
 from console_client import Console
-from hamster_process import Hamster, wait_for
+from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster, wait_for
 from import_command import findings_of, importing, job_of
 from other_stores import minio
 from paired_sites import client_at, pair_sites, paired_sites, said, versioned_bucket, wait_site
+from test_mc_admin_users import Person
 
 LIKE_MINIO = {
     "cors-origins": "*",
@@ -163,6 +164,27 @@ def test_a_slash_gets_past_no_deny(node):
         assert not json.loads(node.verb("policy", "test", *asked).stdout)["allowed"]
     assert unsigned("GET", node.endpoint + "/guarded/%2Fmy/secret").status == 403
     assert keys_in(root, "guarded") == ["my/secret", "open"]
+
+
+@pytest.mark.parametrize("holder", ["bucket", "user"])
+def test_a_deny_that_is_written_with_the_slash_holds(node, holder):
+    root, name = client_at(node), f"slashed-{holder}"
+    root.create_bucket(Bucket=name)
+    guest = client_at(node, node.json("user", "create", name))
+    allow = for_all("Allow", "s3:*", f"{name}/*")
+    denies = [for_all("Deny", "s3:*", f"{name}/{keys}") for keys in ("/my/*", "*/open")]
+    set_policy(root, name, allow, *(denies if holder == "bucket" else []))
+    if holder == "user":
+        own = [{k: v for k, v in one.items() if k != "Principal"} for one in denies]
+        text = json.dumps({"Version": "2012-10-17", "Statement": own})
+        iam = Person(node, ACCESS_KEY, SECRET_KEY).aws("iam")
+        iam.put_user_policy(UserName=name, PolicyName="deny", PolicyDocument=text)
+    guest.put_object(Bucket=name, Key="/open")
+    for key in ("/my/secret", "my/secret"):
+        with pytest.raises(ClientError, match="AccessDenied"):
+            guest.put_object(Bucket=name, Key=key)
+        asked = f"-user={name}", "-action=s3:PutObject", f"-resource={name}/{key}", "-json"
+        assert not json.loads(node.verb("policy", "test", *asked).stdout)["allowed"]
 
 
 def test_no_key_becomes_unreachable(node):

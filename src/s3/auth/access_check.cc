@@ -14,7 +14,8 @@ void AccessCheck::ask(std::string_view permission, std::string_view resource) {
               .identity_policies = who_->of_identity.all(),
               .session_policies = who_->of_session.all(),
               .key_policies = who_->of_key.all(),
-              .resource_policy = skips_bucket_policy ? nullptr : rules_.policy};
+              .resource_policy = skips_bucket_policy ? nullptr : rules_.policy,
+              .drops_first_slash = rules_.drops_first_slash};
     decision_ = access::judge(asked_);
 }
 

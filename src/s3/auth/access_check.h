@@ -32,6 +32,7 @@ class AccessCheck {
         const access::Policy* policy = nullptr;  // of the bucket, or the trust policy of the role
         const StoredAcls* acls = nullptr;
         bool is_owner = false;
+        bool drops_first_slash = false;
     };
     AccessCheck(const Rights* who, const access::Facts* facts, Rules rules)
         : who_(who), facts_(facts), rules_(rules) {}

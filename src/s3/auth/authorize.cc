@@ -125,6 +125,11 @@ S3Result<BucketRules> rules_of(PolicyCache* cache, const meta::View& view,
     }
     BucketRules rules;
     rules.is_owner = rights_of(who).has_own_buckets && bucket.owner() == who.user.view();
+    if (bucket.has_policy() || rights_of(who).has_policies()) {
+        const auto settings = view.settings();
+        if (!settings) return std::unexpected(from_error(settings.error()));
+        rules.drops_first_slash = settings->drops_first_slash();
+    }
     if (!bucket.has_policy() && !bucket.has_acls()) return rules;
     const auto id = base::BucketId::from_bytes(bucket.bucket_id());
     if (!id) return refuse(ErrorCode::kInternalError);

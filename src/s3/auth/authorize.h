@@ -77,9 +77,10 @@ struct BucketRules {
     std::shared_ptr<const ParsedPolicy> policy;
     bool is_owner = false;
     bool ignores_public_acls = false;
+    bool drops_first_slash = false;
     std::string_view refusal;  // not empty: nothing is allowed, for this reason
     [[nodiscard]] AccessCheck::Rules with(const StoredAcls* acls) const {
-        return {policy ? &policy->policy : nullptr, acls, is_owner};
+        return {policy ? &policy->policy : nullptr, acls, is_owner, drops_first_slash};
     }
 };
 S3Result<BucketRules> rules_of(PolicyCache* cache, const meta::View& view,

@@ -60,6 +60,8 @@ Result<void> put_draft(PolicyCache* cache, const meta::View& view, const Identit
                        const AccessQuestion& question, BucketRules* rules) {
     const std::string draft = question.draft.value_or("");
     rules->refusal = {};
+    TRY_ASSIGN(const auto settings, view.settings());
+    rules->drops_first_slash = settings.drops_first_slash();
     rules->policy = cache->find(draft, access::PolicyKind::kBucket);
     if (!rules->policy && !draft.empty()) return fail(Code::kInvalid, "the draft is no policy");
     if (!rules->policy || !rules->policy->is_public || !who.is_anonymous()) return {};
