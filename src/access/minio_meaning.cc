@@ -180,8 +180,6 @@ std::string as_written(std::string_view text) {
 std::string why_not_as_in_minio(const Policy& policy) {
     for (const Statement& statement : policy.statements) {
         for (const Condition& condition : statement.conditions) {
-            if (condition.key == "aws:groups")
-                return "Hamster has no condition aws:groups. Attach a policy to the group instead.";
             if (condition.key == "aws:userid")
                 return "In Hamster, aws:userid is not the name of the user. Use aws:username.";
             if (condition.key == "svc:durationseconds") {

@@ -213,6 +213,21 @@ PolicyResult<Policy> parse_policy(std::string_view json, PolicyKind kind) {
     return refuse(kind, Fault::kEmptyStatement, statements->line, "Statement is empty");
 }
 
+PolicyResult<> check_keys(const Policy& policy) {
+    for (const Statement& statement : policy.statements) {
+        for (const Condition& condition : statement.conditions) {
+            if (condition.key != "aws:groups" && !condition.key.starts_with("ldap:")) continue;
+            return refuse(
+                policy.kind, Fault::kKey, Line{},
+                fmt::format(
+                    "Hamster has no condition {}. Attach a policy to the group or user instead",
+                    condition.key),
+                condition.key);
+        }
+    }
+    return {};
+}
+
 PolicyResult<> check_size(std::string_view json, PolicyKind kind, std::size_t most_bytes) {
     std::size_t bytes = 0;
     bool in_text = false;

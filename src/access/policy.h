@@ -85,7 +85,11 @@ PolicyResult<Policy> parse_policy(std::string_view json, PolicyKind kind);
 // AWS does not count white space between the elements.
 PolicyResult<> check_size(std::string_view json, PolicyKind kind, std::size_t most_bytes);
 
-// A bucket policy may only name its own bucket and what is in it.
+// Of a new policy: it tests no key that only MinIO has, because such a Deny would never hold.
+// Stored policies are read all the same.
+PolicyResult<> check_keys(const Policy& policy);
+
+// A bucket policy may only name its own bucket and what is in it. Includes check_keys().
 PolicyResult<> check_bucket(const Policy& policy, std::string_view bucket);
 
 // A document that parses into an equal value. Names without case come out in lower case.

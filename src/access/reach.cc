@@ -72,7 +72,7 @@ PolicyResult<> check_bucket(const Policy& policy, std::string_view bucket) {
                           fmt::format("'{}' is not in the bucket '{}'", resource.text(), bucket));
         }
     }
-    return {};
+    return check_keys(policy);
 }
 
 }  // namespace hamster::access

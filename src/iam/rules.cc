@@ -148,7 +148,8 @@ Outcome<> check_place(const meta::View& view, const Entity& entity) {
 Outcome<access::Policy> check_document(std::string_view document, access::PolicyKind kind,
                                        std::size_t most_bytes) {
     auto policy = access::parse_policy(document, kind);
-    const auto fits = access::check_size(document, kind, most_bytes);
+    auto fits = access::check_size(document, kind, most_bytes);
+    if (policy && fits) fits = access::check_keys(*policy);
     if (policy && fits) return std::move(*policy);
     const access::PolicyError& error = fits ? policy.error() : fits.error();
     return refuse(error.aws_code == kLimitExceeded.name ? kLimitExceeded : kMalformedPolicyDocument,

@@ -65,6 +65,16 @@ def test_a_deny_that_could_never_hold_is_refused(root, key):
         session_with(root, policy)
 
 
+@pytest.mark.parametrize("key", ["aws:groups", "ldap:groups"])
+def test_iam_and_buckets_refuse_it_too(root, key):
+    deny = rule("Deny", "s3:*", "files/*") | {"Condition": {"StringEquals": {key: "guests"}}}
+    with pytest.raises(ClientError, match=key):
+        root.aws("iam").create_policy(PolicyName="idle", PolicyDocument=json.dumps(document(deny)))
+    with pytest.raises(ClientError, match="MalformedPolicy"):
+        text = json.dumps(document(deny | {"Principal": "*"}))
+        root.aws().put_bucket_policy(Bucket="files", Policy=text)
+
+
 def test_a_limited_key_gets_no_more_as_another_user(root):
     root.user("other", "readonly")
     everything = rule("Allow", "admin:* s3:*", "*")

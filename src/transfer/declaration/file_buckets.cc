@@ -55,6 +55,10 @@ void take_bucket_policy(const Value& value, const std::string& bucket, BucketSet
     out->mutable_policy()->set_document(value.text);
     const auto policy = access::parse_policy(value.text, access::PolicyKind::kBucket);
     if (!value.is_good || !policy || access::check_bucket(*policy, bucket)) return;
+    if (const auto keys = access::check_keys(*policy); !keys) {
+        add_fault(faults, value.line, "policy: " + keys.error().what);
+        return;
+    }
     add_fault(faults, value.line,
               "policy: it can name only arn:aws:s3:::" + bucket + " and the objects in it");
 }
