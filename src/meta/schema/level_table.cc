@@ -508,6 +508,8 @@ constexpr LevelRow kLevelRows[] = {
     {16, "Entity", "token_rules"},
     {16, "KeySession", "given_by given"},
     {16, "TokenRule", "audience claim policies"},
+
+    {17, "Foreign", "below"},
 };
 
 }  // namespace

@@ -25,6 +25,7 @@ using Answer = proto::Answer;
 using proto::FeedRecord;
 
 constexpr int kMostPlacesTried = 1000;
+constexpr int kMostNamesBelow = 16;
 constexpr std::size_t kMostVersionsPassed = 1000;
 
 bool comes_by_import(const proto::Foreign& foreign) {
@@ -151,6 +152,9 @@ Result<std::optional<VersionId>> free_place(const Txn& txn, const ForeignKey& at
     PlaceWish wish{.by_date = commit_order_id(date_ms, txn.index()),
                    .latest = commit_order_id(txn.stamp_ms(), txn.index())};
     TRY_ASSIGN(wish.older, place_of_neighbour(txn, at, foreign.older()));
+    for (int i = 0; !wish.older && i < std::min(foreign.below_size(), kMostNamesBelow); ++i) {
+        TRY_ASSIGN(wish.older, place_of_neighbour(txn, at, foreign.below(i)));
+    }
     TRY_ASSIGN(wish.newer, place_of_neighbour(txn, at, foreign.newer()));
     if (!comes_by_import(foreign)) {
         TRY_ASSIGN(wish, below_later_replicas(txn, at, foreign, wish));

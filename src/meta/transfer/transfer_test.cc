@@ -105,6 +105,19 @@ TEST_F(Transfer, ReplicasFromAClockThatIsAheadKeepTheirOrderWithoutTheirNeighbou
     EXPECT_EQ(shown_ids(), newest_first);
 }
 
+TEST_F(Transfer, AReplicaWhoseNeighbourIsMissingLiesAboveThoseBelowIt) {
+    ok(raise_level(kScalesFrom));
+    ok(take_replicas(kBucket, false));
+    ok(as_replica(put_foreign(kBucket, "k", "old", 9000)));
+    Command newest = as_replica(put_foreign(kBucket, "k", "new", 2000));
+    proto::Foreign& foreign = *newest.mutable_put_object()->mutable_foreign();
+    foreign.set_older(name_bytes("missing"));
+    foreign.add_below(name_bytes("missing-too"));
+    foreign.add_below(name_bytes("old"));
+    ok(newest);
+    EXPECT_EQ(shown_ids(), (std::vector<std::string>{"new", "old"}));
+}
+
 TEST_F(Transfer, AnOlderVersionDoesNotHideWhatAClientHasWritten) {
     const Answer written = put("k");
     ok(put_foreign(kBucket, "k", "old", 1000));

@@ -49,6 +49,7 @@ struct Shipment {
     std::string as_of = {};          // as in proto::Foreign
     bool may_be_there = false;       // it has a Copy, or an earlier attempt may have got through
     std::uint64_t recovered_ms = 0;  // as in proto::Foreign
+    std::vector<std::string> below = {};  // likewise
 };
 struct Arrival {
     std::string remote_version = {};  // as in proto::Copy

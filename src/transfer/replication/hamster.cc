@@ -163,6 +163,7 @@ class Delivery {
         foreign.set_etag(whole_.version().etag());
         if (version.has_checksum()) *foreign.mutable_checksum() = version.checksum();
         foreign.set_older(shipment->older);
+        foreign.mutable_below()->Assign(shipment->below.begin(), shipment->below.end());
         foreign.set_newer(shipment->newer);
         foreign.set_is_one_piece(goes_in_parts(version) && !version.multipart());
         foreign.set_as_of(shipment->as_of);

@@ -23,6 +23,35 @@ Result<std::string> as_of_view(const meta::View& view, const base::ClusterId& cl
     return std::string(cluster.view()).append(when.view());
 }
 
+// Down to the first one that is not owed. After a promotion, dates need not be in the order of the
+// versions: without a neighbour that has arrived, the newest could come to lie below older ones.
+Result<void> name_older_ones(const meta::View& view, const base::BucketId& bucket,
+                             const proto::Replication& rules, std::uint64_t link,
+                             Shipment* shipment) {
+    const std::string& key = shipment->key;
+    meta::ListQuery query;
+    query.prefix = key;
+    query.after = key;
+    query.limit = kNeighboursLookedAt;
+    std::string place = meta::place_of(shipment->version);
+    for (std::size_t passed = 0; passed < kOwedRowsAtOnce; passed += kNeighboursLookedAt) {
+        TRY_ASSIGN(const auto older,
+                   view.list_versions(bucket, query, base::VersionId::from_bytes(place)));
+        for (const meta::VersionEntry& entry : older.entries) {
+            if (entry.key != key) return {};
+            place = meta::place_of(entry.version);
+            if (!meta::is_wanted(rules, link, key, entry.version)) continue;
+            if (shipment->below.size() == kNeighboursLookedAt) shipment->below.pop_back();
+            (shipment->older.empty() ? shipment->older : shipment->below.emplace_back()) =
+                meta::name_of(entry.version).view();
+            TRY_ASSIGN(const auto owed, view.rows().get(meta::owed_row(link, key, place)));
+            if (!owed) return {};
+        }
+        if (shipment->older.empty() || older.entries.size() < kNeighboursLookedAt) break;
+    }
+    return {};
+}
+
 Result<void> name_neighbours(const meta::View& view, const base::BucketId& bucket,
                              const proto::Replication& rules, std::uint64_t link,
                              Shipment* shipment) {
@@ -38,16 +67,7 @@ Result<void> name_neighbours(const meta::View& view, const base::BucketId& bucke
             shipment->newer = meta::name_of(entry.version).view();
         }
     }
-    query.after = key;
-    TRY_ASSIGN(const auto older,
-               view.list_versions(bucket, query, base::VersionId::from_bytes(place)));
-    for (const meta::VersionEntry& entry : older.entries) {
-        if (entry.key == key && meta::is_wanted(rules, link, key, entry.version)) {
-            shipment->older = meta::name_of(entry.version).view();
-            break;
-        }
-    }
-    return {};
+    return name_older_ones(view, bucket, rules, link, shipment);
 }
 
 }  // namespace
