@@ -124,6 +124,9 @@ class CachedStore final : public Store {
 
     runtime::Task<Result<void>> flush() override { return inner_->flush(); }
     runtime::Task<Result<void>> verify() override { return inner_->verify(); }
+    [[nodiscard]] Result<std::shared_ptr<TableSet>> pin_tables() const override {
+        return inner_->pin_tables();
+    }
     [[nodiscard]] std::uint64_t disk_bytes() const override { return inner_->disk_bytes(); }
     [[nodiscard]] std::uint64_t unflushed_bytes() const override {
         return inner_->unflushed_bytes();

@@ -63,6 +63,8 @@ class Snapshot {
     [[nodiscard]] virtual bool is_store_damaged() const { return false; }
 };
 
+struct TableSet;  // tables.h
+
 // One writer at a time (the control loop); reads and snapshots from any thread.
 class Store {
   public:
@@ -84,6 +86,11 @@ class Store {
     virtual runtime::Task<Result<void>> flush() = 0;
     // Reads everything on the disk. kCorrupt, kIo: a part of it is damaged.
     virtual runtime::Task<Result<void>> verify() = 0;
+    // The files with all that is flushed. They stay as long as the result, which must be destroyed
+    // before the store. Blocking; any thread.
+    [[nodiscard]] virtual Result<std::shared_ptr<TableSet>> pin_tables() const {
+        return fail(Code::kUnsupported, "this store has no table files");
+    }
     // Bytes on disk, and bytes not flushed yet. Estimates.
     [[nodiscard]] virtual std::uint64_t disk_bytes() const = 0;
     [[nodiscard]] virtual std::uint64_t unflushed_bytes() const = 0;

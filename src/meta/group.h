@@ -76,6 +76,8 @@ struct GroupOptions {
     std::uint64_t wal_file_bytes = 64ULL << 20;
     std::uint64_t keep_log_bytes = 1ULL << 30;  // at most, for nodes that are behind
     kv::Options store;
+    // A store of this size goes into checkpoints and snapshots as table files, not row by row.
+    std::uint64_t tables_from_bytes = 16ULL << 20;
     base::ClusterId cluster{};  // metadata of another cluster is refused; zero: not checked
     // This node. Zero: the one that voted first, or a new one; for a lone voter only.
     base::NodeId self{};
