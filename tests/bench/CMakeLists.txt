@@ -12,3 +12,10 @@ foreach(program hamster-micro-bench hamster-erasure-bench)
     # Debian has Google Benchmark as a shared library only.
     set_target_properties(${program} PROPERTIES HAMSTER_DYNAMIC ON RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 endforeach()
+
+# Makes a store of many objects without PUTs; tests/bench/large_store.py runs it.
+add_executable(hamster-large-store EXCLUDE_FROM_ALL
+    large_store/main.cc large_store/metadata.cc large_store/objects.cc large_store/segments.cc large_store/tables.cc)
+hamster_compile_as(hamster-large-store hot)
+target_link_libraries(hamster-large-store PRIVATE hamster_meta hamster_shards ext_malloc)
+set_target_properties(hamster-large-store PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
