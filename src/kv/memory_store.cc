@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "base/hash.h"
+#include "kv/cold_reads.h"
 #include "kv/scan_faults.h"
 
 namespace hamster::kv {
@@ -97,6 +98,12 @@ void count_row(std::uint64_t* rows_read) {
     if (rows_read != nullptr) ++*rows_read;
 }
 
+Result<void> check_warm(const ScanFaults* faults, std::string_view key) {
+    if (faults == nullptr || !faults->is_cold || !WarmOnly::is_on()) return {};
+    if (faults->is_cold(key)) WarmOnly::note_cold();
+    return WarmOnly::check();
+}
+
 class MemoryIterator final : public Iterator {
   public:
     MemoryIterator(Tree tree, std::string_view end, std::uint64_t* rows_read,
@@ -119,7 +126,7 @@ class MemoryIterator final : public Iterator {
     [[nodiscard]] bool valid() const override { return at_ != nullptr && sees(key()); }
     [[nodiscard]] std::string_view key() const override { return at_->key.bytes; }
     [[nodiscard]] std::string_view value() const override { return at_->row->value; }
-    [[nodiscard]] Result<void> status() const override { return {}; }
+    [[nodiscard]] Result<void> status() const override { return WarmOnly::check(); }
 
   private:
     [[nodiscard]] bool sees(std::string_view key) const { return end_.empty() || key < end_; }
@@ -127,6 +134,7 @@ class MemoryIterator final : public Iterator {
     void go_to(const TreeNode* node, decltype(&find_above) find_next) {
         count_row(rows_read_);
         at_ = node;
+        if (at_ != nullptr && !check_warm(faults_, key())) at_ = nullptr;
         while (faults_ != nullptr && faults_->at_row && valid()) {
             const ScanFaults::Fault fault = faults_->at_row(key());
             if (fault == ScanFaults::Fault::kNone) return;
@@ -148,6 +156,7 @@ class MemorySnapshot final : public Snapshot {
         : tree_(std::move(tree)), rows_read_(rows_read), faults_(faults) {}
     [[nodiscard]] Result<std::optional<std::string>> get(std::string_view key) const override {
         count_row(rows_read_);
+        TRY(check_warm(faults_, key));
         return find(tree_, key);
     }
     [[nodiscard]] std::unique_ptr<Iterator> iterate_below(std::string_view end) const override {
@@ -182,7 +191,12 @@ Result<void> MemoryStore::write(Batch& batch) {
 
 Result<std::optional<std::string>> MemoryStore::get(std::string_view key) const {
     count_row(rows_read_);
+    TRY(check_warm(scan_faults_, key));
     return find(tree(), key);
+}
+
+bool MemoryStore::is_behind() const {
+    return scan_faults_ != nullptr && scan_faults_->is_behind && scan_faults_->is_behind();
 }
 
 Result<std::optional<std::string>> MemoryStore::peek(std::string_view key) const {

@@ -60,6 +60,7 @@ class MemoryStore final : public Store {
     [[nodiscard]] Result<std::optional<std::string>> get(std::string_view key) const override;
     // Not for a quarter of the keys, so that the simulator takes both ways.
     [[nodiscard]] Result<std::optional<std::string>> peek(std::string_view key) const override;
+    [[nodiscard]] bool is_behind() const override;
     std::shared_ptr<const Snapshot> snapshot() const override;
     runtime::Task<Result<void>> flush() override;
     // Opening has read all of it.

@@ -5,11 +5,13 @@
 #include <rocksdb/sst_file_manager.h>
 #include <rocksdb/system_clock.h>
 #include <sys/stat.h>
+#include <sys/uio.h>
 
 #include <algorithm>
 #include <system_error>
 #include <utility>
 
+#include "kv/cold_reads.h"
 #include "kv/rocksdb_files.h"
 #include "runtime/real/drives/drives.h"
 #include "runtime/real/file.h"
@@ -93,6 +95,7 @@ class TableOnDrive final : public rocksdb::FSRandomAccessFile {
 
     IOStatus Read(std::uint64_t offset, std::size_t bytes, const IOOptions& /*options*/,
                   rocksdb::Slice* got, char* space, IODebugContext* /*context*/) const override {
+        if (WarmOnly::is_on()) return read_warm(offset, bytes, got, space);
         std::size_t size = 0;
         IOStatus status = way_.calls->is_needed() ? read_guarded(offset, bytes, space, &size)
                                                   : file_->read(offset, bytes, space, &size);
@@ -101,6 +104,7 @@ class TableOnDrive final : public rocksdb::FSRandomAccessFile {
     }
     IOStatus Prefetch(std::uint64_t offset, std::size_t bytes, const IOOptions& /*options*/,
                       IODebugContext* /*context*/) override {
+        if (WarmOnly::is_on()) return IOStatus::OK();
         return way_.run([file = file_, offset, bytes] {
             (void)::readahead(file->fd.get(), static_cast<off_t>(offset),
                               bytes);  // a read will tell
@@ -113,6 +117,18 @@ class TableOnDrive final : public rocksdb::FSRandomAccessFile {
     }
 
   private:
+    // From the page cache. Not of a guarded drive: even this call can wait for a device that hangs.
+    IOStatus read_warm(std::uint64_t offset, std::size_t bytes, rocksdb::Slice* got,
+                       char* space) const {
+        const iovec whole{space, bytes};
+        const bool is_read = !way_.calls->is_needed() && WarmOnly::check() &&
+                             ::preadv2(file_->fd.get(), &whole, 1, static_cast<off_t>(offset),
+                                       RWF_NOWAIT) == static_cast<ssize_t>(bytes);
+        *got = rocksdb::Slice(space, is_read ? bytes : 0);
+        if (is_read) return IOStatus::OK();
+        WarmOnly::note_cold();
+        return IOStatus::Busy();
+    }
     IOStatus read_guarded(std::uint64_t offset, std::size_t bytes, char* space,
                           std::size_t* size) const {
         return way_.fetch(

@@ -1,7 +1,9 @@
 // RocksDB on a drive that hangs, is cut off, or loses its path.
 #include <fcntl.h>
 
+#include "kv/cold_reads.h"
 #include "kv/store.h"
+#include "runtime/prng.h"
 #include "runtime/testing/loops.h"
 #include "runtime/testing/stuck_drive.h"
 
@@ -87,6 +89,69 @@ TEST(RocksOnDrive, AStuckOneHoldsUpNoOtherAndIsNotDamaged) {
         EXPECT_FALSE(one.store->is_damaged());
         before.reset();
         one.store.reset();
+    });
+}
+
+TEST(RocksOnDrive, AColdReadDoesNotWaitAndLeavesNoTrace) {
+    on_real_drives([](Loops* loops, std::string dir) -> Task<void> {
+        StoreOnDrive one;
+        co_await one.open_drive(loops, dir + "/a");
+        real::expect_ok(co_await one.open_store());
+        real::expect_ok(co_await one.save(1));
+        const auto rows = one.store->snapshot();
+        const runtime::real::StuckDrive stuck(*one.drive);
+        for (int i = 0; i < 3; ++i) {  // a row is cached at its second read
+            const WarmOnly attempt;
+            EXPECT_EQ(rows->get("7").error().code, Code::kUnavailable);
+            EXPECT_TRUE(attempt.was_cold());
+        }
+        {
+            const WarmOnly attempt;
+            const auto it = rows->iterate();
+            it->seek("");
+            EXPECT_FALSE(it->valid());
+            EXPECT_EQ(it->status().error().code, Code::kUnavailable);
+        }
+        EXPECT_FALSE(one.store->is_damaged());
+        one.drive->cut_off("the test is over");
+    });
+}
+
+// Blocks of filters, indexes and rows, and whole tables, are refused in every mix.
+TEST(RocksOnDrive, ReadsAreRightWhateverIsCold) {
+    on_real_drives([](Loops* loops, std::string dir) -> Task<void> {
+        constexpr std::uint64_t kRows = 20'000;
+        const auto key = [](std::uint64_t i) { return fmt::format("{:08}", i); };
+        StoreOnDrive one;
+        co_await one.open_drive(loops, dir + "/a");
+        const Options tiny{
+            .cache_bytes = 256 << 10, .write_buffer_bytes = 64 << 10, .open_tables = 20};
+        auto opened = co_await kv::open(one.world.get(), "kv", tiny);
+        one.store = std::move(opened).value();
+        for (std::uint64_t round = 0; round < 10; ++round) {
+            const auto batch = one.store->batch();
+            for (std::uint64_t i = round; i < kRows; i += 10) batch->put(key(i), key(i) + key(i));
+            real::expect_ok(one.store->write(*batch));
+            real::expect_ok(co_await one.store->flush());
+        }
+        const auto rows = one.store->snapshot();
+        runtime::Prng random(1);
+        int runs = 0;
+        for (int i = 0; i < 300; ++i) {
+            const std::uint64_t first = random.below(kRows - 200);
+            const auto count = [&] {
+                ++runs;
+                int found = i % 2 == 0 || rows->get(key(first)).value_or(std::nullopt) ? 1 : 0;
+                const auto it = rows->iterate_below(key(first + 100));
+                for (it->seek(key(first)); it->valid(); it->next()) ++found;
+                return found;
+            };
+            const int found = co_await kv::read(&loops->control().pool, count);
+            EXPECT_EQ(found, 101);
+        }
+        EXPECT_GT(runs, 300);
+        EXPECT_LT(runs, 600);
+        EXPECT_FALSE(one.store->is_damaged());
     });
 }
 

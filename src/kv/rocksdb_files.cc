@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "kv/cold_reads.h"
 #include "kv/manifest_mark.h"
 #include "kv/rocksdb_formats.h"
 
@@ -131,6 +132,11 @@ class GuardedFiles final : public rocksdb::FileSystemWrapper {
     IOStatus NewRandomAccessFile(const std::string& path, const rocksdb::FileOptions& options,
                                  std::unique_ptr<rocksdb::FSRandomAccessFile>* out,
                                  IODebugContext* context) override {
+        // Also because RocksDB passes over some failed reads while it opens a table, and keeps it.
+        if (WarmOnly::is_on()) {
+            WarmOnly::note_cold();
+            return IOStatus::Busy();
+        }
         IOStatus status = target()->NewRandomAccessFile(path, options, out, context);
         if (status.ok()) *out = std::make_unique<JudgedTable>(std::move(*out));
         if (status.ok() && path.ends_with(".sst")) status = check_table(path, **out);

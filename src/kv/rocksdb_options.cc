@@ -20,10 +20,12 @@ namespace {
 
 constexpr int kBackgroundJobs = 2;  // flushes and compactions at once
 constexpr int kCacheShardBits = 2;  // four shards, against contention of a few loops
-constexpr std::size_t kMetadataBlockBytes = 16 << 10;  // of partitioned filters and indexes
-constexpr std::size_t kTableBlockBytes = 8 << 10;      // fewer index entries than with 4 KiB
-constexpr double kBloomBits = 10;                      // per key: about 1 % false positives
-constexpr double kMemtableBloomShare = 0.02;           // of a memtable: about 10 bits per row
+// In a large store a get misses the cache for a block of the filter, of the index and of the rows.
+// So each must be cheap to read: small, and not compressed or with LZ4 (docs/adr/0102).
+constexpr std::size_t kMetadataBlockBytes = 4 << 10;  // of partitioned filters and indexes
+constexpr std::size_t kTableBlockBytes = 8 << 10;     // fewer index entries than with 4 KiB
+constexpr double kBloomBits = 10;                     // per key: about 1 % false positives
+constexpr double kMemtableBloomShare = 0.02;          // of a memtable: about 10 bits per row
 constexpr std::size_t kLogLineBytes = 1024;  // of what RocksDB says at once; the rest is cut
 
 // RocksDB's own log is a file beside the tables, and it aborts the process at the second line that
@@ -49,6 +51,7 @@ rocksdb::BlockBasedTableOptions table_options(std::uint64_t cache_bytes) {
     table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
     table.partition_filters = true;
     table.metadata_block_size = kMetadataBlockBytes;
+    table.enable_index_compression = false;
     table.cache_index_and_filter_blocks = true;  // inside the cache's bound
     table.pin_l0_filter_and_index_blocks_in_cache = true;
     table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(kBloomBits));
@@ -89,8 +92,8 @@ rocksdb::Options tuned(const Options& options, rocksdb::Env* env) {
     out.target_file_size_base = options.write_buffer_bytes;
     out.target_file_size_multiplier = 2;
     out.compression = rocksdb::kLZ4Compression;
-    out.bottommost_compression = rocksdb::kZSTD;
-    out.bytes_per_sync = 1 << 20;  // spreads the write-back of large tables
+    out.avoid_unnecessary_blocking_io = true;  // the last reader of a table does not delete it
+    out.bytes_per_sync = 1 << 20;              // spreads the write-back of large tables
     // It would ask for 4 MiB ahead for a manifest. ext4 gives it all that is left of a disk that is
     // nearly full, and the next file gets nothing.
     out.allow_fallocate = false;

@@ -19,6 +19,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "kv/cold_reads.h"
 #include "kv/rocksdb_drive.h"
 #include "kv/rocksdb_files.h"
 #include "kv/rocksdb_options.h"
@@ -159,10 +160,12 @@ class HealthListener final : public rocksdb::EventListener {
         const std::lock_guard lock(mutex_);
         return sealed_.size() < kMaxWriteBuffers;
     }
-    [[nodiscard]] bool is_behind() {
+    // `is_slowed`: by RocksDB, until a compaction ends. Nobody waits for one that may lack space.
+    [[nodiscard]] bool is_behind(bool is_slowed) {
         const std::lock_guard lock(mutex_);
-        return sealed_.size() + 1 >= kMaxWriteBuffers && health() == Health::kGood &&
-               !has_failed_to_compact();
+        const bool awaits_compaction = is_slowed && (!checks_space_ || compactions_ > 0);
+        return (awaits_compaction || sealed_.size() + 1 >= kMaxWriteBuffers) &&
+               health() == Health::kGood && !has_failed_to_compact();
     }
     Result<void> wait_for_memtable() {
         std::unique_lock lock(mutex_);
@@ -231,6 +234,7 @@ struct Database {
 
     // The outcome of a read.
     Result<void> judge(const rocksdb::Status& status) const {
+        TRY(WarmOnly::check());  // whatever RocksDB has made of the refusal
         if (is_damage(status)) {
             listener->note_damage();
         }
@@ -314,7 +318,7 @@ class RocksIterator final : public Iterator {
     void seek_for_prev(std::string_view key) override { it_->SeekForPrev(slice(key)); }
     void next() override { it_->Next(); }
     void prev() override { it_->Prev(); }
-    [[nodiscard]] bool valid() const override { return it_->Valid(); }
+    [[nodiscard]] bool valid() const override { return it_->Valid() && WarmOnly::check(); }
     [[nodiscard]] std::string_view key() const override { return view(it_->key()); }
     [[nodiscard]] std::string_view value() const override { return view(it_->value()); }
     [[nodiscard]] Result<void> status() const override { return database_->judge(it_->status()); }
@@ -331,7 +335,7 @@ Result<std::optional<std::string>> get_from(const Database& database,
                                             std::string_view key) {
     std::string value;
     const rocksdb::Status status = database.db->Get(options, slice(key), &value);
-    if (status.IsNotFound()) {
+    if (status.IsNotFound() && WarmOnly::check()) {
         return std::nullopt;
     }
     TRY(database.judge(status));
@@ -400,7 +404,13 @@ class RocksStore final : public Store {
         if (!status.ok() || value.empty()) return fail(Code::kUnavailable, "not in memory");
         return value;
     }
-    [[nodiscard]] bool is_behind() const override { return database_->listener->is_behind(); }
+    [[nodiscard]] bool is_behind() const override {
+        const bool is_slowed = property("rocksdb.actual-delayed-write-rate") > 0 ||
+                               property("rocksdb.is-write-stopped") > 0;
+        const bool is_behind = database_->listener->is_behind(is_slowed);
+        if (stalls_ != nullptr) count_wait(is_behind);
+        return is_behind;
+    }
     void resize_cache(std::uint64_t bytes) override { database_->blocks->SetCapacity(bytes); }
 
     std::shared_ptr<const Snapshot> snapshot() const override {
@@ -440,6 +450,17 @@ class RocksStore final : public Store {
         }
         return waited;
     }
+    // A writer that hears of it waits, and asks again.
+    void count_wait(bool is_behind) const {
+        if (!is_behind && !behind_at_) return;
+        const runtime::Time now = world_->clock.now();
+        if (behind_at_) {
+            stalls_->us += static_cast<std::uint64_t>((now - *behind_at_).count());
+        } else {
+            ++stalls_->writes;
+        }
+        behind_at_ = is_behind ? std::optional(now) : std::nullopt;
+    }
     // A write was slow. RocksDB knows whether it has held it back.
     void note_stall() {
         std::map<std::string, std::string> figures;
@@ -471,7 +492,8 @@ class RocksStore final : public Store {
     runtime::World* world_;
     std::shared_ptr<Database> database_;
     Stalls* stalls_;
-    std::uint64_t stalled_us_ = 0;  // of this store, as far as stalls_ has it
+    std::uint64_t stalled_us_ = 0;                    // of this store, as far as stalls_ has it
+    mutable std::optional<runtime::Time> behind_at_;  // when is_behind() last said so
     runtime::Time next_resume_{INT64_MIN};
 };
 

@@ -236,6 +236,25 @@ TEST_F(RocksDbTest, CountsTheWritesThatWaitForAFlush) {
     EXPECT_GT(stalls.us, 0U);
 }
 
+TEST_F(RocksDbTest, AWriterHearsOfAStallBeforeItWouldWait) {
+    Stalls stalls;
+    const Options options{.write_buffer_bytes = 64 << 10, .stalls = &stalls};
+    const auto store = open_rocksdb(&sim_.harness(), dir_.string(), options, env_.get()).value();
+    files_->holds_compactions = true;
+    // A write that does not hear of it waits for ever, at 36 tables.
+    for (int refusals = 0; refusals < 300;) {
+        refusals = store->is_behind() ? refusals + 1 : 0;
+        ::usleep(1000);
+        if (refusals > 0) continue;
+        const auto batch = store->batch();
+        batch->put("key", std::string(100 << 10, 'v'));
+        EXPECT_TRUE(store->write(*batch));
+    }
+    EXPECT_GT(stalls.writes, 0U);
+    files_->holds_compactions = false;
+    while (store->is_behind()) ::usleep(1000);
+}
+
 TEST_F(RocksDbTest, FlushesAndCompactionsMakeWayForOtherThreads) {
     const int own = ::getpriority(PRIO_PROCESS, 0);
     ASSERT_TRUE(open());

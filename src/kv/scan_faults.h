@@ -1,5 +1,6 @@
 // Makes scans of the store in memory miss rows without an error, as a faulty library does. Point
-// reads still find these rows. For tests and the simulator.
+// reads still find these rows. It also makes rows cold, and writes stall. For tests and the
+// simulator.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +18,10 @@ class ScanFaults {
     };
     // Asked each time that an iterator is about to stand on a row. Empty: no faults.
     std::function<Fault(std::string_view key)> at_row;
+    // Asked at each get and each move within a WarmOnly (cold_reads.h). Empty: all is in memory.
+    std::function<bool(std::string_view key)> is_cold;
+    // The answer of Store::is_behind(). Empty: false.
+    std::function<bool()> is_behind;
 };
 
 }  // namespace hamster::kv

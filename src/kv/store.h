@@ -77,7 +77,8 @@ class Store {
     [[nodiscard]] virtual Result<std::optional<std::string>> peek(std::string_view key) const {
         return get(key);
     }
-    // Whether a write() may soon have to wait for the disk.
+    // Whether a write() may soon have to wait for the disk. For the writer, who asks until it is
+    // not.
     [[nodiscard]] virtual bool is_behind() const { return false; }
     // Changes Options::cache_bytes, as far as blocks take it.
     virtual void resize_cache(std::uint64_t /*bytes*/) {}

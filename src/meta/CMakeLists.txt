@@ -1,6 +1,6 @@
 hamster_room(meta
     SOURCES
-        apply/rehearsal.cc
+        apply/rehearsal.cc apply/warm_up.cc
         apply/apply.cc apply/apply_access.cc apply/apply_bucket.cc apply/apply_bucket_setting.cc
         apply/apply_cluster.cc apply/apply_cluster_nodes.cc apply/apply_complete.cc apply/apply_expire.cc
         apply/apply_count_usage.cc apply/apply_quota.cc apply/apply_restore.cc apply/usage_counts.cc

@@ -23,7 +23,7 @@ void fit_to_disk(Options* options, std::uint64_t total_bytes) {
     options->reserve_file_bytes =
         std::min(options->meta.wal_file_bytes + 32 * kMiB, total_bytes / 8);
     options->meta.flush_after_bytes = options->meta.wal_file_bytes;
-    options->meta.keep_log_bytes = std::clamp(total_bytes / 16, 64 * kMiB, 1024 * kMiB);
+    options->meta.keep_log_bytes = std::clamp(total_bytes / 16, 64 * kMiB, 16 * 1024 * kMiB);
     options->meta.checkpoints.after_bytes = std::clamp(total_bytes / 32, 16 * kMiB, 256 * kMiB);
     options->meta.checkpoints.reserve_bytes = options->shards.reserve_bytes;
 }

@@ -290,8 +290,9 @@ class Network {
 
 // What a thread of the pool does most of the time. Calculations run on one thread per core at most,
 // so that a durable write never queues behind the hashing of large bodies. kBackground is long
-// work that no S3 request waits for, such as a scan of all rows: it has a low priority.
-enum class WorkKind : std::uint8_t { kWaits, kComputes, kBackground };
+// work that no S3 request waits for, such as a scan of all rows: it has a low priority. kReads
+// are reads of cold metadata: however many wait, they take no thread from other work.
+enum class WorkKind : std::uint8_t { kWaits, kComputes, kBackground, kReads };
 
 // Threads for work that would block a loop. In simulation the work runs inline after a delay.
 class BlockingPool {

@@ -160,7 +160,7 @@ runtime::Task<Result<void>> Compactor::rewrite_large(SegmentRef segment) {
     std::optional<ShardId> last;
     for (;;) {
         const auto list = [&] { return core_->index->in_segment(segment->id, last, 64); };
-        auto listed = co_await core_->index->off_loop(list);
+        auto listed = co_await core_->index->read(list);
         CO_TRY_ASSIGN(const std::vector<ShardId> ids, listed);
         if (ids.empty() || core_->stopping) co_return Result<void>();
         for (const ShardId& id : ids) {

@@ -168,13 +168,16 @@ void Index::note_write(const Result<void>& written) const {
 Result<std::optional<Row>> Index::get(ShardId id) const { return as_row(store_->get(row_key(id))); }
 
 Result<std::optional<Row>> Index::peek(ShardId id) const {
-    return is_guarded() ? as_row(store_->peek(row_key(id))) : get(id);
+    if (is_guarded()) return as_row(store_->peek(row_key(id)));
+    const kv::WarmOnly attempt;
+    return get(id);
 }
 
 runtime::Task<Result<std::optional<Row>>> Index::fetch(ShardId id) const {
     auto row = peek(id);
     if (row || row.error().code != Code::kUnavailable) co_return row;
-    co_return co_await off_loop([this, id] { return get(id); });
+    const auto read_cold = [this, id] { return get(id); };
+    co_return co_await runtime::run_blocking(&world_->pool, read_cold, runtime::WorkKind::kReads);
 }
 
 // Each Change keeps it up to date.
@@ -199,7 +202,6 @@ std::shared_ptr<Index::HeldRow> Index::find_held(ShardId id) const {
 
 runtime::Task<Result<Index::Held>> Index::hold(std::span<const ShardId> ids) {
     Held held;
-    if (!is_guarded()) co_return held;
     std::vector<ShardId> cold;
     for (const ShardId& id : ids) {
         std::shared_ptr<HeldRow>& one = held.emplace_back(find_held(id));
@@ -219,8 +221,9 @@ runtime::Task<Result<Index::Held>> Index::hold(std::span<const ShardId> ids) {
         }
         return {};
     };
-    auto read = co_await off_loop(read_cold);
-    CO_TRY(read);
+    auto fetched =
+        co_await runtime::run_blocking(&world_->pool, read_cold, runtime::WorkKind::kReads);
+    CO_TRY(fetched);
     for (std::size_t i = 0; i < cold.size(); ++i) {
         const std::shared_ptr<HeldRow> one = find_held(cold[i]);
         if (!one->is_known) one->set(std::move(rows[i]));  // else a change came in between
@@ -236,7 +239,7 @@ Result<std::optional<Row>> Index::current(ShardId id) const {
 
 runtime::Task<void> Index::await_room() const {
     constexpr runtime::Micros kAskAgain = std::chrono::milliseconds(5);
-    while (is_guarded() && store_->is_behind()) co_await world_->clock.sleep(kAskAgain);
+    while (store_->is_behind()) co_await world_->clock.sleep(kAskAgain);
 }
 
 Result<std::vector<std::pair<ShardId, Row>>> Index::rows(std::optional<ShardId> after,

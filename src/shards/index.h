@@ -19,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "kv/cold_reads.h"
 #include "kv/store.h"
 #include "runtime/drives.h"
 #include "shards/record.h"
@@ -81,13 +82,18 @@ class Index {
           std::shared_ptr<runtime::Drive> drive)
         : world_(world), drive_(std::move(drive)), store_(std::move(store)) {}
 
-    // No loop may wait for a guarded drive. On any other, nothing in this group suspends.
+    // No loop may ever wait for a guarded drive. For any other it may while the store starts.
     [[nodiscard]] bool is_guarded() const { return drive_ != nullptr && drive_->is_guarded(); }
     // Runs `fn`, which may use the reads that block.
     template <class Fn>
     runtime::Task<std::invoke_result_t<Fn>> off_loop(Fn fn) const {
         if (!is_guarded()) co_return fn();
         co_return co_await runtime::run_blocking(&world_->pool, std::move(fn));
+    }
+    // The same for an `fn` as kv::read() takes it. The loop waits for no drive of any kind.
+    template <class Fn>
+    runtime::Task<std::invoke_result_t<Fn>> read(Fn fn) const {
+        return is_guarded() ? off_loop(std::move(fn)) : kv::read(&world_->pool, std::move(fn));
     }
     // kUnavailable: only fetch() can tell.
     [[nodiscard]] Result<std::optional<Row>> peek(ShardId id) const;

@@ -162,7 +162,7 @@ runtime::Task<Result<std::optional<ShardInfo>>> StoreImpl::look_up(ShardId id) {
 
 runtime::Task<Result<std::vector<ShardInfo>>> StoreImpl::page(std::optional<ShardId> after,
                                                               std::size_t limit) {
-    return core_.index->off_loop([this, after, limit] { return list(after, limit); });
+    return core_.index->read([this, after, limit] { return list(after, limit); });
 }
 
 runtime::Task<Result<std::optional<SegmentShards>>> StoreImpl::list_segment(std::uint32_t from) {
@@ -172,7 +172,7 @@ runtime::Task<Result<std::optional<SegmentShards>>> StoreImpl::list_segment(std:
 runtime::Task<Result<std::vector<std::optional<ShardInfo>>>> StoreImpl::look_up_all(
     std::vector<ShardId> ids) {
     using Found = std::vector<std::optional<ShardInfo>>;
-    return core_.index->off_loop([this, ids = std::move(ids)]() -> Result<Found> {
+    return core_.index->read([this, ids = std::move(ids)]() -> Result<Found> {
         Found found;
         for (const ShardId& id : ids) {
             TRY_ASSIGN(found.emplace_back(), find(id));
@@ -182,7 +182,7 @@ runtime::Task<Result<std::vector<std::optional<ShardInfo>>>> StoreImpl::look_up_
 }
 
 runtime::Task<Result<std::vector<ShardInfo>>> StoreImpl::shards_of(std::vector<BlobId> blobs) {
-    return core_.index->off_loop(
+    return core_.index->read(
         [this, blobs = std::move(blobs)] { return core_.index->of_blobs(blobs); });
 }
 

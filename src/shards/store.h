@@ -141,7 +141,7 @@ class Store {
         std::vector<ShardId> ids) = 0;
     // In all slots, in the order of `blobs`.
     virtual runtime::Task<Result<std::vector<ShardInfo>>> shards_of(std::vector<BlobId> blobs) = 0;
-    // As find(), but kUnavailable where it would have to wait for a guarded drive.
+    // As find(), but kUnavailable where it would have to wait for the drive.
     [[nodiscard]] virtual Result<std::optional<ShardInfo>> peek(ShardId id) const = 0;
     // Of the first segment with a number of `from` or more; nullopt: there is none. A pass from 0
     // meets each shard that is there all the time, except small ones that a compaction verifies

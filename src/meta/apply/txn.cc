@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/encoding.h"
+#include "kv/cold_reads.h"
 #include "meta/replica/blob_census.h"
 #include "meta/replica/state_sum.h"
 #include "meta/schema/keyspace.h"
@@ -136,6 +137,7 @@ Result<void> Txn::tell_census() const {
 
 Result<void> Txn::commit() {
     HAMSTER_ASSERT(whole_ == nullptr && records_.empty());  // no record is forgotten
+    TRY(kv::WarmOnly::end());  // up to here the command can be dropped, and applied again
     TRY(tell_census());
     if (ranges_.empty()) {
         staging_.take(std::move(changes_));

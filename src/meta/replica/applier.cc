@@ -6,7 +6,9 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
+#include "kv/cold_reads.h"
 #include "meta/apply/apply.h"
+#include "meta/apply/warm_up.h"
 #include "meta/view/view.h"
 
 namespace hamster::meta {
@@ -20,6 +22,27 @@ namespace {
 // On a disk that has just been filled, the node's reserve gives room within a moment. Then the
 // driver is told: a leader that applies nothing holds up the whole cluster.
 constexpr runtime::Micros kWaitForSpace = std::chrono::seconds(5);
+constexpr runtime::Micros kAskForRoomEvery = std::chrono::milliseconds(5);
+// A cold entry so soon after those that were read ahead: the next ones will be cold, too.
+constexpr std::uint64_t kColdRunEntries = 4;
+constexpr std::size_t kMostEntriesAhead = 64;
+constexpr std::size_t kWarmingThreads = 4;  // the pool keeps some for the log and the shards
+
+// Not as WorkKind::kReads: all writers would wait behind the cold reads of clients.
+runtime::Task<void> warm_entries(const ReplicaContext* context, SharedRows rows,
+                                 std::vector<Entry> entries) {
+    std::vector<runtime::Task<Result<void>>> threads;
+    for (std::size_t first = 0; first < std::min(entries.size(), kWarmingThreads); ++first) {
+        const auto work = [&, first]() -> Result<void> {
+            for (std::size_t i = first; i < entries.size(); i += kWarmingThreads) {
+                TRY(warm_up(rows, context->options.level, entries[i]));
+            }
+            return {};
+        };
+        threads.push_back(runtime::run_blocking(&context->control->pool, work));
+    }
+    co_await runtime::when_all(std::move(threads));  // apply itself judges what fails
+}
 
 bool changes_members(const Command& command) {
     return command.has_found_trust() || command.has_put_token() || command.has_admit_node() ||
@@ -76,21 +99,41 @@ Result<Answer> Applier::apply_entry(Staging& staging, const Entry& entry) {
     return answer;
 }
 
+// The first entry of those that were read ahead has been tried on these very rows. It may wait, so
+// apply goes on however small the caches are.
+std::optional<Result<Answer>> Applier::apply_if_warm(Staging& staging, const Entry& entry) {
+    if (entry.index() == read_from_ || !context_->gate.is_open())
+        return apply_entry(staging, entry);
+    const kv::WarmOnly attempt;
+    auto answer = apply_entry(staging, entry);
+    if (!attempt.was_cold()) return answer;
+    HAMSTER_ASSERT(!answer, entry.index());  // Txn::commit() has refused
+    return std::nullopt;
+}
+
 // All of them become one batch of the store, or a few when they are large.
-Result<void> Applier::apply(const std::vector<Entry>& entries, const std::vector<bool>& wanted) {
+Result<std::size_t> Applier::apply(const std::vector<Entry>& entries,
+                                   const std::vector<bool>& wanted) {
     HAMSTER_ASSERT(entries.size() == wanted.size());
     const std::shared_ptr<kv::Store> store = parts_.store->get();
+    if (context_->gate.is_open() && store->is_behind()) {
+        pause_for(await_room());
+        return 0;
+    }
     if (waits_since_) {  // it is asked often: first with nothing
         if (auto tried = store->write(*store->batch()); !tried)
             return wait_or_fail(tried.error(), entries);
     }
     Staging staging(*store, context_->options.level, &census_);
-    for (std::size_t i = 0; i < entries.size(); ++i) {
+    std::size_t i = 0;
+    for (; i < entries.size(); ++i) {
         if (entries[i].index() <= written_to_) {
             if (!wanted[i]) answers_.erase(entries[i].index());
             continue;
         }
-        auto answer = apply_entry(staging, entries[i]);
+        auto warm = apply_if_warm(staging, entries[i]);
+        if (!warm) break;
+        Result<Answer>& answer = *warm;
         if (!answer && answer.error().code == Code::kUnsupported) {
             stop_before(answer.error(), staging);
             return std::unexpected(std::move(answer).error());
@@ -102,17 +145,48 @@ Result<void> Applier::apply(const std::vector<Entry>& entries, const std::vector
     if (auto written = staging.write(); !written) return wait_or_fail(written.error(), entries);
     waits_since_.reset();
     context_->lags_behind_learners = false;
+    if (i > 0) note_written(*store, std::span(entries).first(i));
+    if (i < entries.size()) pause_for(read_ahead(std::span(entries).subspan(i)));
+    return i;
+}
+
+void Applier::note_written(const kv::Store& store, std::span<const Entry> entries) {
     if (std::exchange(is_master_key_changed_, false)) ++master_key_changes_;
     for (const Entry& entry : entries) note_applied(entry);
     commits_.add(entries.size());
-    auto state = applied(*store);
+    auto state = applied(store);
     if (state) parts_.clock->note_applied(*state);
     if (state && state->contradictions() != contradictions_) tell_contradictions();
     parts_.flusher->maybe_flush();
     if (state) checkpoint_or_flush(state->stamp_ms());
     if (std::exchange(is_changed_, false)) note_members();
     if (std::exchange(are_identities_changed_, false) && identities_changed_) identities_changed_();
-    return {};
+}
+
+// A lone voter goes on reading without a barrier only while no other node can be ahead of it.
+void Applier::pause_for(runtime::Task<void> wait) {
+    context_->lags_behind_learners = true;
+    if (!context_->driver->core().members().learners.empty()) context_->is_alone = false;
+    context_->spawn("meta apply", resume_after(std::move(wait)));
+}
+
+runtime::Task<void> Applier::resume_after(runtime::Task<void> wait) {
+    co_await std::move(wait);
+    context_->driver->resume_apply();
+}
+
+runtime::Task<void> Applier::await_room() {
+    do {
+        co_await context_->control->clock.sleep(kAskForRoomEvery);
+    } while (!context_->is_closing && parts_.store->get()->is_behind());
+}
+
+runtime::Task<void> Applier::read_ahead(std::span<const Entry> entries) {
+    read_from_ = entries.front().index();
+    const bool is_run = read_from_ > read_to_ && read_from_ <= read_to_ + kColdRunEntries;
+    entries = entries.first(is_run ? std::min(entries.size(), kMostEntriesAhead) : 1);
+    read_to_ = std::max(read_to_, entries.back().index());
+    return warm_entries(context_, parts_.store->snapshot(), {entries.begin(), entries.end()});
 }
 
 // A store whose flush has met a full disk refuses writes until a flush has succeeded. The entries

@@ -1,12 +1,16 @@
 // Applies committed entries to the store (apply/apply.h), in the order of the log and each once. It
 // keeps the answers that proposers on this node wait for, and tells the watchers what has changed.
 // Nobody hears of a change before the store has it. Control loop, unless a method says otherwise.
+//
+// The loop does not wait for the disk here. Apply pauses while the store is behind with its writes,
+// and in front of an entry that needs cold rows, until the pool has read them (docs/adr/0102).
 #pragma once
 
 #include <atomic>
 #include <functional>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -34,7 +38,8 @@ class Applier {
     // At the start: reads what the store says about itself.
     Result<void> recall_state();
     // As raft::StateMachine's.
-    Result<void> apply(const std::vector<proto::Entry>& entries, const std::vector<bool>& wanted);
+    Result<std::size_t> apply(const std::vector<proto::Entry>& entries,
+                              const std::vector<bool>& wanted);
     // Of an applied entry that was `wanted`. Once.
     proto::Answer take_answer(raft::LogIndex index);
 
@@ -53,6 +58,13 @@ class Applier {
 
   private:
     Result<proto::Answer> apply_entry(Staging& staging, const proto::Entry& entry);
+    // nullopt: it needs cold rows, and nothing of it is staged.
+    std::optional<Result<proto::Answer>> apply_if_warm(Staging& staging, const proto::Entry& entry);
+    void note_written(const kv::Store& store, std::span<const proto::Entry> entries);
+    void pause_for(runtime::Task<void> wait);
+    runtime::Task<void> resume_after(runtime::Task<void> wait);
+    runtime::Task<void> await_room();
+    runtime::Task<void> read_ahead(std::span<const proto::Entry> entries);
     std::unexpected<Error> wait_or_fail(Error error, const std::vector<proto::Entry>& entries);
     void note_applied(const proto::Entry& entry);
     void checkpoint_or_flush(std::uint64_t stamp_ms);
@@ -69,6 +81,8 @@ class Applier {
     std::string contradiction_;                 // the last of them
     std::optional<runtime::Time> waits_since_;  // for space
     std::uint64_t written_to_ = 0;              // the last entry that the store had by then
+    std::uint64_t read_from_ = 0;               // the entries that were read ahead last
+    std::uint64_t read_to_ = 0;
 
     std::function<void()> changed_;
     std::function<void()> identities_changed_;

@@ -30,8 +30,8 @@ class DriverPort final : public raft::Transport, public raft::StateMachine {
         return wire_ != nullptr && wire_->is_up(node);
     }
 
-    Result<void> apply(const std::vector<proto::Entry>& entries,
-                       const std::vector<bool>& wanted) override {
+    Result<std::size_t> apply(const std::vector<proto::Entry>& entries,
+                              const std::vector<bool>& wanted) override {
         return parts_.applier->apply(entries, wanted);
     }
     runtime::Task<Result<void>> install() override { return parts_.receiver->install(); }

@@ -35,9 +35,9 @@ struct ReplicaContext {
     std::unique_ptr<raft::Driver> driver;  // from the start on
     std::uint64_t replayed_to = 0;         // the last entry in the log when it was opened
     std::atomic<bool> is_alone{false};     // a read needs no confirmation by other nodes
-    bool lags_behind_learners = false;  // apply waits for space: they may show more than this node
-    bool is_ending = false;             // nothing waits for a leader any more
-    std::atomic<bool> is_closing{false};  // long work is to break off
+    bool lags_behind_learners = false;     // apply waits: they may show more than this node
+    bool is_ending = false;                // nothing waits for a leader any more
+    std::atomic<bool> is_closing{false};   // long work is to break off
     runtime::Gate gate;
 };
 

@@ -1,6 +1,6 @@
 // Two replicas that apply the same log, for tests and fuzzers. Whatever an entry or a row holds,
 // both must go on, give the same answer and keep the same bytes. Entries are encoded, decoded and
-// applied like real ones.
+// applied like real ones. The second replica meets cold rows, which must change nothing.
 #pragma once
 
 #include <memory>
@@ -8,11 +8,15 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "kv/cold_reads.h"
+#include "kv/scan_faults.h"
 #include "kv/store.h"
 #include "meta/apply/apply.h"
+#include "meta/apply/warm_up.h"
 #include "meta/replica/state_sum.h"
 #include "meta/schema/keyspace.h"
 #include "raft/log.h"
+#include "runtime/prng.h"
 #include "runtime/sim/simulator.h"
 
 namespace hamster::meta::testing {
@@ -21,6 +25,7 @@ class Twins {
   public:
     Twins() {
         for (One& one : twins_) sim_.run(open(&sim_.harness(), &one));
+        twins_[1].faults.is_cold = [this](std::string_view) { return chance_.below(32) == 0; };
     }
 
     // The first writes each entry by itself, the second when `writes` says so.
@@ -92,18 +97,31 @@ class Twins {
   private:
     static constexpr std::string_view kStops = "of a later release";
     struct One {
+        kv::ScanFaults faults;
         std::unique_ptr<kv::Store> store;
         std::unique_ptr<Staging> staging;
     };
     static runtime::Task<void> open(runtime::World* world, One* one) {
-        auto store = co_await kv::open(world, "store", kv::Options{});
+        const kv::Options options{.scan_faults = &one->faults};
+        auto store = co_await kv::open(world, "store", options);
         HAMSTER_ASSERT(store.has_value());
         one->store = std::move(*store);
         one->staging = std::make_unique<Staging>(*one->store);
     }
     static std::string hex(std::string_view row) { return base::hex_encode(base::as_bytes(row)); }
+    static Result<proto::Answer> apply_warm_or_cold(One& one, const proto::Entry& entry) {
+        {
+            const kv::WarmOnly attempt;
+            auto answer = apply_entry(*one.staging, entry);
+            if (!attempt.was_cold()) return answer;
+            HAMSTER_ASSERT(!answer, entry.index());
+        }
+        const auto warmed = warm_up(one.store->snapshot(), kLevel, entry);
+        HAMSTER_ASSERT(warmed || warmed.error().code == Code::kUnsupported, entry.index());
+        return apply_entry(*one.staging, entry);
+    }
     static std::string apply_to(One& one, const proto::Entry& entry) {
-        const auto answer = apply_entry(*one.staging, entry);
+        const auto answer = apply_warm_or_cold(one, entry);
         if (!answer && answer.error().code == Code::kUnsupported) return std::string(kStops);
         HAMSTER_ASSERT(answer.has_value(), entry.index());  // the replica would stop
         return answer->SerializeAsString();
@@ -111,6 +129,7 @@ class Twins {
     static void write(One& one) { HAMSTER_ASSERT(one.staging->write().has_value()); }
 
     runtime::sim::Simulator sim_{1};
+    runtime::Prng chance_{1};
     One twins_[2];
     raft::Tail tail_;
 };

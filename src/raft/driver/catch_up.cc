@@ -24,8 +24,8 @@ constexpr std::uint64_t kUnlimited = std::numeric_limits<std::uint32_t>::max();
 
 }  // namespace
 
-void CatchUp::tick(const std::map<NodeId, Progress>& progress, LogIndex base,
-                   const BytesBehind& bytes_behind) {
+void CatchUp::tick(const std::map<NodeId, Progress>& progress, const std::set<NodeId>& learners,
+                   LogIndex base, const BytesBehind& bytes_behind) {
     if (options_.keep_bytes == 0) return;
     std::erase_if(followers_, [&](const auto& known) { return !progress.contains(known.first); });
     allowance_ = kUnlimited;
@@ -41,9 +41,12 @@ void CatchUp::tick(const std::map<NodeId, Progress>& progress, LogIndex base,
         } else {
             ++follower.idle_ticks;
         }
+        const bool takes = peer.match > follower.has || follower.gets_snapshot;
+        follower.silent_ticks = takes ? 0 : follower.silent_ticks + 1;
         follower.has = std::max(follower.has, peer.match);
         const std::uint64_t bytes = bytes_behind(follower.has);
         review(follower, base, bytes);
+        if (learners.contains(id)) follower.is_waited_for = false;
         if (!follower.is_waited_for) continue;
         is_slowing_ = true;
         const std::uint64_t floor =
@@ -63,7 +66,9 @@ void CatchUp::review(Follower& follower, LogIndex base, std::uint64_t bytes) con
         return;
     }
     const bool was_lost = follower.is_lost;
-    follower.is_lost = bytes > options_.keep_bytes || follower.has < base;
+    const bool is_silent = follower.silent_ticks > kLongTicks;
+    follower.is_lost = bytes > options_.keep_bytes || follower.has < base ||
+                       (is_silent && bytes > options_.keep_for_silent_bytes);
     const bool is_awaited = follower.unawaited_ticks == 0;
     if (follower.is_lost && !was_lost && follower.had_snapshot && is_awaited) ++follower.times_lost;
     const bool moves = is_awaited && (follower.gets_snapshot || follower.idle_ticks < kIdleTicks);

@@ -1,7 +1,10 @@
 // What followers that are behind still need of the leader's log, and how fast the log may grow
 // until they have it. Pure: it is told once a tick how far everybody is.
 //
-// Catching up always ends. Let a follower take r bytes a tick, of rows or of entries, and let
+// Writers never wait for a learner: it catches up if it is faster than they are, and if its
+// snapshot arrives before they have added keep_bytes (docs/adr/0103).
+//
+// For a voter catching up always ends. Let it take r bytes a tick, of rows or of entries, and let
 // writers be as fast as they like:
 // 1. Entries behind what it has, or behind the snapshot on its way to it, are kept, up to
 //    keep_bytes. Either it comes close by itself, or half of keep_bytes fills up, or it has been
@@ -21,6 +24,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 
 #include "base/ids.h"
 #include "raft/progress.h"
@@ -30,6 +34,7 @@ namespace hamster::raft {
 struct CatchUpOptions {
     std::uint64_t keep_bytes = 0;          // of the log, for followers that are behind; 0: none
     std::uint64_t floor_bytes = 50 << 10;  // what writers may always add in a tick
+    std::uint64_t keep_for_silent_bytes = 1ULL << 30;  // at most, for who has long taken nothing
 };
 
 class CatchUp {
@@ -40,7 +45,8 @@ class CatchUp {
     explicit CatchUp(const CatchUpOptions& options) : options_(options) {}
 
     // This node leads, and a tick has passed. The log goes on from `base`.
-    void tick(const std::map<base::NodeId, Progress>& progress, base::LogIndex base,
+    void tick(const std::map<base::NodeId, Progress>& progress,
+              const std::set<base::NodeId>& learners, base::LogIndex base,
               const BytesBehind& bytes_behind);
     // This node does not lead: it knows of nobody.
     void clear();
@@ -73,6 +79,7 @@ class CatchUp {
         bool is_waited_for = false;      // writers are slowed down
         std::uint32_t times_lost = 0;    // after a snapshot
         std::uint64_t idle_ticks = 0;    // since it took anything
+        std::uint64_t silent_ticks = 0;  // the same, but a snapshot that broke off counts too
         std::uint64_t behind_ticks = 0;  // since it was close, as far as it moved
         // Neither ends because the follower seems close: that is where a snapshot would bring it.
         std::uint32_t snapshots_failed = 0;  // in a row

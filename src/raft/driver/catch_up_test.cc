@@ -45,7 +45,9 @@ class Model {
         follow();
         std::map<base::NodeId, Progress> progress;
         progress[id_].match = LogIndex{match_};
-        catch_up_.tick(progress, LogIndex{base_}, [this](LogIndex index) {
+        std::set<base::NodeId> learners;
+        if (is_learner) learners.insert(id_);
+        catch_up_.tick(progress, learners, LogIndex{base_}, [this](LogIndex index) {
             return (last_ - std::max(base_, index.value)) * kEntryBytes;
         });
     }
@@ -55,6 +57,7 @@ class Model {
     [[nodiscard]] std::uint64_t last() const { return last_; }
     [[nodiscard]] const CatchUp& catch_up() const { return catch_up_; }
     bool is_dead = false;
+    bool is_learner = false;
     bool breaks_off = false;  // each snapshot, when half of it is there
 
   private:
@@ -148,6 +151,33 @@ TEST(CatchUp, WhoseSnapshotsBreakOffIsSeldomWaitedFor) {
     model.breaks_off = false;
     for (int i = 0; i < 50'000 && !model.is_close(); ++i) model.tick();
     EXPECT_TRUE(model.is_close());
+}
+
+TEST(CatchUp, ASlowLearnerSlowsNobodyDown) {
+    Model model({.writers = 200, .follower = 50, .snapshot = 500});
+    model.is_learner = true;
+    for (int i = 0; i < 20'000; ++i) model.tick();
+    EXPECT_EQ(model.last(), 1000U + 20'000 * 200);
+    EXPECT_LE(model.longest(), 4096U + 21 * 200);
+}
+
+// Its snapshot takes 50 minutes, in which writers add 6 GiB.
+TEST(CatchUp, TheLogWaitsForALearnerThatJoins) {
+    Model model({.kept = 16 << 20, .writers = 100, .follower = 200, .snapshot = 12'000'000});
+    model.is_learner = true;
+    for (int i = 0; i < 121'000; ++i) model.tick();
+    EXPECT_TRUE(model.is_close());
+    EXPECT_EQ(model.last(), 1000U + 121'000 * 100);
+}
+
+TEST(CatchUp, LessIsKeptForTheSilent) {
+    Model model({.kept = 16 << 20, .writers = 50, .follower = 200, .snapshot = 1});
+    for (int i = 0; i < 40'000; ++i) {
+        model.is_dead = i > 10;
+        model.tick();
+    }
+    EXPECT_GE(model.longest(), 1U << 20);
+    EXPECT_LE(model.longest(), (1U << 20) + 22 * 50);
 }
 
 // Who keeps up costs nothing, however fast writers are.

@@ -17,6 +17,8 @@ namespace {
 constexpr runtime::Micros kFullDiskRetry{1'000'000};
 // Entries in memory that wait for another state, against those that wait for followers.
 constexpr std::uint64_t kMostWaiting = 4;
+// Committed entries that a follower has not applied. Its readers wait for them all.
+constexpr std::uint64_t kMostUnapplied = 4096;
 constexpr runtime::Micros kLogBehindState{2'000'000};
 constexpr runtime::Micros kLookAgain{10'000};
 constexpr runtime::Micros kBacklogGap{1'000};
@@ -24,9 +26,11 @@ constexpr runtime::Micros kBacklogGap{1'000};
 constexpr std::uint64_t kLongLogBytes = 64ULL << 20;
 
 // On a disk that is about to be full the log is no longer than this node needs it.
-bool has_room_for_others(runtime::Disk& disk, const CatchUpOptions& options) {
+bool has_room_for_others(runtime::Disk& disk, const CatchUpOptions& options,
+                         std::uint64_t needed_bytes) {
     const auto space = disk.space();
-    return space && space->free_bytes >= options.keep_bytes / 2;
+    const std::uint64_t least = std::min(options.keep_bytes, options.keep_for_silent_bytes);
+    return space && space->free_bytes >= std::max(least, needed_bytes) / 2;
 }
 
 // False: there is nothing to write.
@@ -128,12 +132,14 @@ Task<void> Driver::tick_loop() {
         co_await world_->clock.sleep(options_.tick);
         if (stopping_ || failed_) break;
         if (core_->role() == Role::kLeader) {
-            catch_up_.tick(core_->progress(), core_->log().base().index,
+            catch_up_.tick(core_->progress(), core_->members().learners, core_->log().base().index,
                            [this](LogIndex index) { return log_->bytes_behind(index); });
         } else {
             catch_up_.clear();
         }
         writers_.let_in(core_->role() == Role::kLeader);
+        fitness_.tick_apply();
+        if (fitness_.is_apply_waiting()) write_queued_.notify_all();  // is_log_far_ahead() may end
         if (installing_) continue;
         const bool was_making_way = core_->is_making_way();
         core_->tick();
@@ -141,8 +147,7 @@ Task<void> Driver::tick_loop() {
             LOG_WARN("raft",
                      "another node is to lead: this one's disk is far slower than the others'");
         }
-        const bool applies_nothing = fitness_.is_distrusted() || fitness_.is_store_full();
-        if (applies_nothing && core_->role() == Role::kLeader) {
+        if (fitness_.applies_nothing() && core_->role() == Role::kLeader) {
             hand_over({});
         } else if (fitness_.holds_back()) {
             fitness_.tick(core_.get());
@@ -154,9 +159,19 @@ Task<void> Driver::tick_loop() {
 
 // ---- to the disk ----------------------------------------------------------------------------
 
+// Then a follower acknowledges no more entries, so the leader sends no more than its window. That
+// bounds the memory, and keeps the cluster at the pace at which most voters apply. Without a leader
+// the writes go on, since a vote may be among them.
+bool Driver::is_log_far_ahead() const {
+    const bool follows = core_->role() == Role::kFollower && !core_->leader().is_zero();
+    if (!fitness_.is_apply_waiting() || !follows || installing_) return false;
+    return core_->can_apply().value > applied_.value + kMostUnapplied ||
+           cache_.bytes() > kMostWaiting * options_.cache_bytes;
+}
+
 Task<void> Driver::write_loop() {
     while (!stopping_ && !failed_) {
-        if (writes_.empty()) {
+        if (writes_.empty() || is_log_far_ahead()) {
             co_await write_queued_.wait();
             continue;
         }
@@ -365,7 +380,8 @@ Task<Result<void>> Driver::flushed(Tail at, std::optional<Tail> keep) {
     // What a follower has last stays too: the next entries are sent as those behind it.
     const auto needed = catch_up_.needed();
     const bool is_needed =
-        needed && *needed < floor.index && has_room_for_others(world_->disk, options_.catch_up);
+        needed && *needed < floor.index &&
+        has_room_for_others(world_->disk, options_.catch_up, log_->bytes_behind(*needed));
     if (floor.index.value > 0) {
         auto dropping = is_needed ? log_->drop_before(*needed) : log_->drop_up_to(floor);
         auto dropped = co_await std::move(dropping);

@@ -33,8 +33,10 @@ class StateMachine {
     // node waits: it looks for its answer when it resumes. An error ends this node's part, unless
     // the state was given up (distrust_state), or it is kConflict: ask again with the same ones.
     // kNoSpace: the same, but nobody is to wait for it any longer.
-    virtual Result<void> apply(const std::vector<proto::Entry>& entries,
-                               const std::vector<bool>& wanted) = 0;
+    // Answers how many it has applied. Fewer than all: it waits for its disk, and is not asked
+    // again before it calls Driver::resume_apply().
+    virtual Result<std::size_t> apply(const std::vector<proto::Entry>& entries,
+                                      const std::vector<bool>& wanted) = 0;
     // Puts the snapshot that was received in place of the state, durably and at once: a crash
     // leaves the one or the other. kNoSpace: the state is as it was. Any other error ends this
     // node's part.
@@ -91,7 +93,7 @@ class Driver {
     // takes no part until then.
     void end_waiting() { is_ending_ = true; }
 
-    // To be awaited before a proposal of so many bytes is made: while a follower could not catch up
+    // To be awaited before a proposal of so many bytes is made: while a voter could not catch up
     // otherwise, writers get their turns one by one. kUnavailable: that would take seconds.
     runtime::Task<Result<void>> wait_for_followers(std::uint64_t bytes);
     // Waits until the entry is applied here. kUnavailable: this node does not lead (or is not
@@ -152,6 +154,8 @@ class Driver {
     [[nodiscard]] bool has_begun() const { return core_ != nullptr; }
     [[nodiscard]] const Core& core() const { return *core_; }
     [[nodiscard]] LogIndex applied() const { return applied_; }
+    // See StateMachine::apply().
+    void resume_apply();
     // The state is not what the entries make of it. Nothing more is applied, until install() has
     // put another one in its place. It votes, and its log goes on. It leads only when nobody else
     // does for long, since it may have the longest log: then it takes no proposals and hands over.
@@ -175,6 +179,7 @@ class Driver {
     void pump();
     runtime::Task<void> send_backlog(Send send);
     void apply_committed();
+    [[nodiscard]] bool is_log_far_ahead() const;
     runtime::Task<void> tell_commit(LogIndex index);
 
     runtime::World* world_;

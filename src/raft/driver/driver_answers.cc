@@ -71,7 +71,8 @@ bool is_to_be_told(const Entry& entry, LogIndex told, const Core& core,
 
 void Driver::apply_committed() {
     bool pauses = false;
-    while (!pauses && !failed_ && !fitness_.is_distrusted() && applied_ < core_->can_apply()) {
+    while (!pauses && !failed_ && !fitness_.is_distrusted() && !fitness_.is_apply_waiting() &&
+           applied_ < core_->can_apply()) {
         if (is_to_be_told(cache_.at({applied_.value + 1}), told_, *core_, options_)) {
             if (!std::exchange(is_telling_, true)) {
                 runtime::spawn(world_->executor, gate_, "raft commit",
@@ -106,6 +107,10 @@ void Driver::apply_committed() {
             give_up(done.error());
             return;
         }
+        HAMSTER_ASSERT(*done <= entries.size(), *done, entries.size());
+        if (*done < entries.size()) fitness_.note_apply_waits();
+        if (*done == 0) break;
+        entries.resize(*done);
         applied_ = LogIndex{entries.back().index()};
         proposals_.answer(entries);
         cache_.trim(applied_);
@@ -113,6 +118,12 @@ void Driver::apply_committed() {
     if (applied_ >= core_->can_apply()) fitness_.set_store_full(core_.get(), false);  // a snapshot
     if (pauses) next_pump_.ask();
     reads_.answer(applied_);
+}
+
+void Driver::resume_apply() {
+    fitness_.note_apply_resumes(core_.get());
+    pump();
+    if (!writes_.empty()) write_queued_.notify_all();
 }
 
 // A follower takes note of a commit only as far as it is known to have the entries. Those to whom

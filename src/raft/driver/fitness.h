@@ -1,8 +1,9 @@
 // Whether this node is fit to lead. It is not while its disk is full, while its state is not
-// trusted, or while its disk is dying. The last two count only until the others have failed for
-// long to find a leader. Pure.
+// trusted, while apply is stuck, or while its disk is dying. The last three count only until the
+// others have failed for long to find a leader. Pure.
 #pragma once
 
+#include <optional>
 #include <utility>
 
 #include "raft/core.h"
@@ -11,19 +12,28 @@ namespace hamster::raft {
 
 class Fitness {
   public:
-    explicit Fitness(int election_ticks) : most_ticks_unled_(kUnledElections * election_ticks) {}
+    explicit Fitness(int election_ticks)
+        : most_ticks_unled_(kUnledElections * election_ticks),
+          most_ticks_waiting_(kStuckElections * election_ticks) {}
 
     // A write waits for space.
     [[nodiscard]] bool is_disk_full() const { return is_disk_full_; }
     // Apply has been waiting for space for long.
     [[nodiscard]] bool is_store_full() const { return is_store_full_; }
     [[nodiscard]] bool is_distrusted() const { return is_distrusted_; }
-    // It leaves elections to the others for a while.
-    [[nodiscard]] bool holds_back() const {
-        return is_distrusted_ || is_degraded_ || is_store_full_;
+    // The state machine waits for its disk.
+    [[nodiscard]] bool is_apply_waiting() const { return ticks_waiting_.has_value(); }
+    [[nodiscard]] bool applies_nothing() const {
+        return is_distrusted_ || is_store_full_ || is_apply_stuck();
     }
+    // It leaves elections to the others for a while.
+    [[nodiscard]] bool holds_back() const { return is_degraded_ || applies_nothing(); }
 
-    // The core learns of these two with the next tell().
+    // The core learns of these with the next tell().
+    void note_apply_waits() { ticks_waiting_ = 0; }
+    void tick_apply() {
+        if (ticks_waiting_ && !is_apply_stuck()) ++*ticks_waiting_;
+    }
     void note_full_disk() { is_disk_full_ = true; }
     void distrust() { is_distrusted_ = true; }
     // Tells the core whether it may campaign.
@@ -35,6 +45,11 @@ class Fitness {
     // The following tell the core at once.
     void note_written(Core* core) {
         if (std::exchange(is_disk_full_, false)) tell(core);
+    }
+    void note_apply_resumes(Core* core) {
+        const bool was_stuck = is_apply_stuck();
+        ticks_waiting_.reset();
+        if (was_stuck) tell(core);
     }
     void trust(Core* core) {
         ticks_unled_ = 0;
@@ -62,8 +77,13 @@ class Fitness {
 
   private:
     static constexpr int kUnledElections = 4;  // so long others may find a leader among themselves
+    static constexpr int kStuckElections = 4;  // so long a leader may wait for its store
+
+    [[nodiscard]] bool is_apply_stuck() const { return ticks_waiting_ > most_ticks_waiting_; }
 
     const int most_ticks_unled_;
+    const int most_ticks_waiting_;
+    std::optional<int> ticks_waiting_;  // of apply
     bool is_disk_full_ = false;
     bool is_store_full_ = false;
     bool is_distrusted_ = false;

@@ -63,6 +63,7 @@ struct Member final : Transport, StateMachine {
     std::vector<Tail> tails;
     bool flushed_is_installed = false;
     bool is_in_doubt = false;
+    bool is_store_hung = false;         // who ends it calls resume_apply()
     bool is_damaged = false;            // the next apply gives the state up
     bool is_receiving = false;          // a state for one that is in doubt
     bool is_installing = false;         // `received`, which nothing replaces meanwhile
@@ -86,7 +87,7 @@ struct Member final : Transport, StateMachine {
         ++snapshots_installed;
         co_return Result<void>{};
     }
-    Result<void> apply(const std::vector<Entry>& entries, const std::vector<bool>&) override;
+    Result<std::size_t> apply(const std::vector<Entry>& entries, const std::vector<bool>&) override;
     [[nodiscard]] bool is_up() const { return machine->is_up() && driver != nullptr; }
 };
 
@@ -142,7 +143,9 @@ struct Cluster {
     std::string broken;
 };
 
-inline Result<void> Member::apply(const std::vector<Entry>& entries, const std::vector<bool>&) {
+inline Result<std::size_t> Member::apply(const std::vector<Entry>& entries,
+                                         const std::vector<bool>&) {
+    if (is_store_hung) return 0;
     if (std::exchange(is_damaged, false)) {
         is_in_doubt = true;
         driver->distrust_state();
@@ -156,7 +159,7 @@ inline Result<void> Member::apply(const std::vector<Entry>& entries, const std::
         applied.push_back(text);
         tails.push_back({LogIndex{entry.index()}, Term{entry.term()}, entry.chain()});
     }
-    return {};
+    return entries.size();
 }
 
 inline Task<void> deliver(runtime::World* world, Member* to, proto::RaftMessage message,

@@ -21,8 +21,8 @@ ThreadPool::ThreadPool(std::size_t threads, std::size_t computing, std::size_t w
 ThreadPool::~ThreadPool() { stop(); }
 
 void ThreadPool::post(std::move_only_function<void()> work, WorkKind kind) {
-    if (kind == WorkKind::kBackground) {
-        post_background(std::move(work));
+    if (kind == WorkKind::kBackground || kind == WorkKind::kReads) {
+        post_apart(std::move(work), kind);
         return;
     }
     {
@@ -33,15 +33,19 @@ void ThreadPool::post(std::move_only_function<void()> work, WorkKind kind) {
     filled_.notify_one();
 }
 
-void ThreadPool::post_background(std::move_only_function<void()> work) {
+void ThreadPool::post_apart(std::move_only_function<void()> work, WorkKind kind) {
+    const bool reads = kind == WorkKind::kReads;
     {
         const std::lock_guard lock(mutex_);
         if (stopping_) {  // it never runs
             waits_.push_back({std::move(work), false, posted_++});
             return;
         }
-        if (!background_) background_ = std::make_unique<ThreadPool>(kBackgroundThreads, 1);
+        auto& apart = reads ? reading_ : background_;
+        if (!apart)
+            apart = std::make_unique<ThreadPool>(reads ? kReadingThreads : kBackgroundThreads, 1);
     }
+    if (reads) return reading_->post(std::move(work), WorkKind::kWaits);
     auto job = [work = std::move(work)]() mutable {
         make_way();
         work();
@@ -56,6 +60,7 @@ void ThreadPool::stop() {
     }
     filled_.notify_all();
     if (background_) background_->stop();
+    if (reading_) reading_->stop();
     for (auto& thread : threads_) {
         thread.join();
     }

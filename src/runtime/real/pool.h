@@ -21,6 +21,8 @@ class ThreadPool final : public BlockingPool {
   public:
     // Beside `threads`, from the first such job on. A short job seldom waits for a long one.
     static constexpr std::size_t kBackgroundThreads = 4;
+    // The same for WorkKind::kReads: enough to keep an SSD busy.
+    static constexpr std::size_t kReadingThreads = 16;
 
     // `computing`: of the threads, how many may calculate at the same time; at least 1.
     // `waiting`: the same for calls that wait.
@@ -40,7 +42,7 @@ class ThreadPool final : public BlockingPool {
         std::uint64_t number = 0;  // in order of arrival
     };
     void run();
-    void post_background(std::move_only_function<void()> work);
+    void post_apart(std::move_only_function<void()> work, WorkKind kind);
     std::optional<Job> next();  // under mutex_
 
     const std::size_t max_computing_;
@@ -55,6 +57,7 @@ class ThreadPool final : public BlockingPool {
     bool stopping_ = false;
     std::vector<std::thread> threads_;
     std::unique_ptr<ThreadPool> background_;  // a thread cannot get its priority back
+    std::unique_ptr<ThreadPool> reading_;
 };
 
 }  // namespace hamster::runtime::real

@@ -1,0 +1,16 @@
+// Brings into memory what an entry will read when it is applied (docs/adr/0102).
+#pragma once
+
+#include <memory>
+
+#include "kv/store.h"
+#include "proto/raft.pb.h"
+
+namespace hamster::meta {
+
+// Applies `entry` as if it came right after `rows`, and drops all changes. It blocks; any thread.
+// Errors as apply_entry()'s, which will meet them too.
+Result<void> warm_up(std::shared_ptr<const kv::Snapshot> rows, std::uint32_t level,
+                     proto::Entry entry);
+
+}  // namespace hamster::meta

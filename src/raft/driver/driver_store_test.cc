@@ -1,0 +1,55 @@
+// State machines that wait for their disks.
+#include "raft/testing/driver_steps.h"
+
+namespace hamster::raft::driver_test {
+namespace {
+
+Task<void> mend_store(Member* member) {
+    member->is_store_hung = false;
+    member->driver->resume_apply();
+    co_return;
+}
+
+void propose_burst(Cluster& cluster, Member* leader, int count) {
+    for (int i = 0; i < count; ++i) {
+        runtime::spawn(leader->machine->world().executor, *leader->gate, "propose",
+                       propose(leader, "command " + std::to_string(++cluster.proposed)));
+    }
+}
+
+TEST(DriverStore, ALeaderStaysThroughAStallAndHandsOverInAHang) {
+    Cluster cluster(3, 3);
+    ASSERT_TRUE(work_until(cluster, [&] { return cluster.proposed > 5; }));
+    Member* const first = cluster.leader();
+    const Term term = first->driver->core().term();
+    first->is_store_hung = true;
+    propose_burst(cluster, first, 1);
+    cluster.sim.run_for(Micros(1'500'000));
+    EXPECT_EQ(first->driver->core().term(), term);
+    EXPECT_EQ(why_not_read(cluster, cluster.members[(first->number + 1) % 3]), "");
+    cluster.sim.run_for(Micros(2'000'000));
+    ASSERT_NE(cluster.leader(), nullptr);
+    EXPECT_NE(cluster.leader(), first);
+    EXPECT_NE(why_not_read(cluster, *first), "");
+    ASSERT_TRUE(cluster.sim.run_on(*first->machine, mend_store(first)));
+    EXPECT_TRUE(cluster.sim.run_until([&] { return is_settled(cluster); }, Micros(5'000'000)));
+}
+
+TEST(DriverStore, AFollowerThatCannotApplyTakesOnlySoMuch) {
+    Cluster cluster(3, 3);
+    ASSERT_TRUE(work_until(cluster, [&] { return cluster.proposed > 5; }));
+    Member* const leader = cluster.leader();
+    Member& hung = cluster.members[(leader->number + 1) % 3];
+    hung.is_store_hung = true;
+    for (int i = 0; i < 100; ++i) {
+        propose_burst(cluster, leader, 20);
+        cluster.sim.run_for(Micros(100'000));
+    }
+    EXPECT_GT(leader->applied.size(), 1900U);
+    EXPECT_LT(hung.driver->core().log().last().index.value, 1000U);
+    ASSERT_TRUE(cluster.sim.run_on(*hung.machine, mend_store(&hung)));
+    EXPECT_TRUE(cluster.sim.run_until([&] { return is_settled(cluster); }, Micros(30'000'000)));
+}
+
+}  // namespace
+}  // namespace hamster::raft::driver_test
