@@ -1,4 +1,5 @@
 hamster_room(bench
     SOURCES
-        connection.cc histogram.cc options.cc plan.cc process.cc report.cc request.cc run.cc worker.cc xml.cc
+        bodies.cc connection.cc content.cc histogram.cc options.cc plan.cc process.cc
+        report.cc request.cc run.cc worker.cc xml.cc
     DEPS hamster_http hamster_s3)

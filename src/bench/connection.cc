@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstring>
 #include <utility>
 #include <vector>
 
@@ -19,7 +18,11 @@ namespace {
 
 constexpr std::size_t kSmallInput = 64 << 10;  // bytes of the read buffer
 constexpr std::size_t kLargeInput = 256 << 10;
-constexpr std::size_t kSendAtOnce = 8 << 20;  // bytes per write
+// Bytes per write: they are made just before, and stay in the processor's cache. A client holds
+// them while it waits, so many clients take fewer.
+constexpr std::size_t kSendAtOnce = 256 << 10;
+constexpr std::size_t kSendAtOnceInCrowd = 64 << 10;
+constexpr std::size_t kCrowdOfClients = 256;
 constexpr std::size_t kMaxKept = 16 << 20;  // bytes; a page of 1,000 listed keys has at most 4 MiB
 // A server that is silent for so long has failed the request.
 constexpr Micros kPatience = std::chrono::seconds(120);
@@ -39,13 +42,9 @@ bool is_success(unsigned status) { return status >= 200 && status < 300; }
 
 }  // namespace
 
-Connection::Connection(runtime::World* world, const Options* options, const Content* content,
-                       Signer* signer, std::string address)
-    : world_(world),
-      options_(options),
-      content_(content),
-      signer_(signer),
-      address_(std::move(address)) {}
+Connection::Connection(runtime::World* world, const Options* options, Signer* signer,
+                       std::string address)
+    : world_(world), options_(options), signer_(signer), address_(std::move(address)) {}
 
 Task<Result<void>> Connection::connect() {
     const runtime::Time deadline = world_->clock.now() + kPatience;
@@ -99,10 +98,11 @@ Task<Result<void>> Connection::attempt(const Request* request, Outcome* outcome)
     outcome->status = http_->head().status;
     kept_.clear();
     const bool is_object = request->op == Op::kGet && is_success(outcome->status);
+    Content expected(options_->size, request->object, 0);
     while (!http_->is_answer_done()) {
         auto piece = co_await http_->read_body();
         CO_TRY(piece);
-        CO_TRY(take(*request, *piece, is_object, outcome));
+        CO_TRY(take(&expected, *piece, is_object, outcome));
     }
     const bool checks_length = is_object && (options_->path.empty() || options_->size > 0);
     if (checks_length && outcome->bytes != options_->size) {
@@ -119,8 +119,7 @@ Task<Result<bool>> Connection::send(const Request* request) {
     head_.clear();
     const std::string own_hash = request->body.empty() ? "" : s3::sha256_hex(request->body);
     const std::string_view body_hash = own_hash.empty() ? s3::kEmptySha256 : own_hash;
-    signer_->append_head(&head_, *request,
-                         has_object ? content_->sha256(request->object) : body_hash,
+    signer_->append_head(&head_, *request, has_object ? request->object_hash : body_hash,
                          world_->clock.unix_ms());
     std::vector<base::Bytes> pieces = {base::as_bytes(head_)};
     if (!request->body.empty()) pieces.push_back(base::as_bytes(request->body));
@@ -131,13 +130,18 @@ Task<Result<bool>> Connection::send(const Request* request) {
         if (!is_wanted || !*is_wanted) co_return is_wanted;
         pieces.clear();
     }
+    const Content content(request->sends_object, request->object, request->seed);
+    const std::size_t at_once = std::min<std::uint64_t>(
+        request->sends_object,
+        options_->clients > kCrowdOfClients ? kSendAtOnceInCrowd : kSendAtOnce);
+    base::Buffer piece = has_object ? base::Buffer(at_once) : base::Buffer();
     std::uint64_t offset = 0;
     do {
-        const std::uint64_t end =
-            std::min<std::uint64_t>(offset + kSendAtOnce, request->sends_object);
-        while (offset < end) {
-            pieces.push_back(content_->at(request->object, offset, end - offset));
-            offset += pieces.back().size();
+        if (has_object) {
+            piece.resize(std::min<std::uint64_t>(at_once, request->sends_object - offset));
+            content.fill(offset, piece.writable());
+            pieces.push_back(piece.bytes());
+            offset += piece.size();
         }
         auto written = co_await http_->stream().write(std::move(pieces));
         CO_TRY(written);
@@ -147,7 +151,7 @@ Task<Result<bool>> Connection::send(const Request* request) {
     co_return true;
 }
 
-Result<void> Connection::take(const Request& request, base::Bytes content, bool is_object,
+Result<void> Connection::take(Content* expected, base::Bytes content, bool is_object,
                               Outcome* outcome) {
     if (!is_object) {
         if (kept_.size() + content.size() > kMaxKept) {
@@ -156,13 +160,8 @@ Result<void> Connection::take(const Request& request, base::Bytes content, bool 
         kept_ += base::as_text(content);
         return {};
     }
-    for (std::size_t done = 0; options_->verify && done < content.size();) {
-        const base::Bytes wanted =
-            content_->at(request.object, outcome->bytes + done, content.size() - done);
-        if (std::memcmp(wanted.data(), content.data() + done, wanted.size()) != 0) {
-            return fail(Code::kCorrupt, "wrong content");
-        }
-        done += wanted.size();
+    if (options_->verify && !expected->matches(outcome->bytes, content)) {
+        return fail(Code::kCorrupt, "wrong content");
     }
     outcome->bytes += content.size();
     return {};

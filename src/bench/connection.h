@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/bytes.h"
+#include "bench/content.h"
 #include "bench/options.h"
 #include "bench/request.h"
 #include "http/connection.h"
@@ -27,8 +28,7 @@ struct Outcome {
 class Connection {
   public:
     // Everything must outlive the connection. `address`: ip:port.
-    Connection(runtime::World* world, const Options* options, const Content* content,
-               Signer* signer, std::string address);
+    Connection(runtime::World* world, const Options* options, Signer* signer, std::string address);
 
     runtime::Task<Result<void>> connect();
     // Never fails: what went wrong is in the outcome, and the next call connects anew.
@@ -41,12 +41,10 @@ class Connection {
     runtime::Task<Result<void>> attempt(const Request* request, Outcome* outcome);
     // False: the server has answered instead of asking for the body.
     runtime::Task<Result<bool>> send(const Request* request);
-    Result<void> take(const Request& request, base::Bytes content, bool is_object,
-                      Outcome* outcome);
+    Result<void> take(Content* expected, base::Bytes content, bool is_object, Outcome* outcome);
 
     runtime::World* world_;
     const Options* options_;
-    const Content* content_;
     Signer* signer_;
     std::string address_;
     std::unique_ptr<http::Connection> http_;  // null: not connected

@@ -58,7 +58,7 @@ std::optional<Request> Plan::next(Client* client) {
     if (ticket >= tickets_) return std::nullopt;
     switch (phase_) {
         case Phase::kPrepare:
-            return on_object(Op::kPut, first_ + ticket);
+            return put(ticket);
         case Phase::kClean:
             return delete_many(first_ + ticket * kDeleteBatch);
         case Phase::kMeasure:
@@ -70,7 +70,7 @@ std::optional<Request> Plan::next(Client* client) {
 Request Plan::measured(Client* client, std::uint64_t ticket) {
     switch (options_->mode) {
         case Mode::kPut:
-            return on_object(Op::kPut, objects_ == 0 ? ticket : ticket % objects_);
+            return put(ticket);
         case Mode::kGet:
             return on_object(Op::kGet, client->prng.below(objects_));
         case Mode::kStat:
@@ -103,6 +103,18 @@ Request Plan::on_object(Op op, std::uint64_t object) const {
     return request;
 }
 
+std::uint64_t Plan::object_of_put(std::uint64_t number) const {
+    if (phase_ == Phase::kPrepare) return first_ + number;
+    if (options_->mode == Mode::kMixed) return objects_ + number;
+    return objects_ == 0 ? number : number % objects_;
+}
+
+Request Plan::put(std::uint64_t number) const {
+    Request request = on_object(Op::kPut, object_of_put(number));
+    request.number = number;
+    return request;
+}
+
 Request Plan::mixed(Client* client) {
     const std::uint64_t die = client->prng.below(100);
     if (die < kMixedGets) return on_object(Op::kGet, client->prng.below(objects_));
@@ -115,9 +127,9 @@ Request Plan::mixed(Client* client) {
     if (die >= kMixedGets + kMixedPuts && die < kMixedGets + kMixedPuts + kMixedStats) {
         return on_object(Op::kStat, client->prng.below(objects_));
     }
-    const std::uint64_t object = objects_ + added_.fetch_add(1, std::memory_order_relaxed);
-    client->own.push_back(object);
-    return on_object(Op::kPut, object);
+    Request request = put(added_.fetch_add(1, std::memory_order_relaxed));
+    client->own.push_back(request.object);
+    return request;
 }
 
 // Clients start spread over the keys and then walk them page by page, round and round.

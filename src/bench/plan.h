@@ -37,6 +37,7 @@ class Plan {
     // What a listing answered; sets where the client goes on. The number of keys in it.
     std::uint64_t take_listing(Client* client, std::string_view xml) const;
     [[nodiscard]] bool measures() const { return phase_ == Phase::kMeasure; }
+    [[nodiscard]] std::uint64_t object_of_put(std::uint64_t number) const;
     // Objects [0, this) may exist now.
     [[nodiscard]] std::uint64_t objects_end() const;
 
@@ -45,6 +46,7 @@ class Plan {
 
   private:
     Request on_object(Op op, std::uint64_t object) const;
+    Request put(std::uint64_t number) const;
     Request mixed(Client* client);
     Request listing(Client* client) const;
     Request delete_many(std::uint64_t first) const;

@@ -67,6 +67,7 @@ void Tally::merge(const Tally& other) {
     keys += other.keys;
     early += other.early;
     late += other.late;
+    hashed_meanwhile += other.hashed_meanwhile;
 }
 
 Histogram Tally::latency() const {
@@ -108,6 +109,12 @@ std::string report_text(const Options& options, const Report& report) {
     append_line(
         &text, "generator CPU",
         fmt::format("{:.1f} us/request", per(report.own_cpu_us, all.count() + tally.early)));
+    if (tally.hashed_meanwhile > 0) {
+        append_line(
+            &text, "",
+            fmt::format("{} bodies were hashed during the run; -unsigned-payload saves that",
+                        tally.hashed_meanwhile));
+    }
     if (report.server) {
         append_line(&text, "server",
                     fmt::format("{:.1f} CPU us/request, {:.0f} MiB resident, at most {:.0f}",
@@ -149,6 +156,7 @@ std::string report_json(const Options& options, const Report& report) {
         {"latency_us", latency_json(all)},
         {"operations", std::move(operations)},
         {"generator_cpu_us_per_request", per(report.own_cpu_us, all.count() + tally.early)},
+        {"bodies_hashed_during_run", tally.hashed_meanwhile},
         {"errors", std::move(errors)},
         {"first_error", tally.first_error}};
     if (report.server) {

@@ -24,6 +24,7 @@ struct Tally {
     // which are, or the slowest would be missing. Neither count for a rate.
     std::uint64_t early = 0;
     std::uint64_t late = 0;
+    std::uint64_t hashed_meanwhile = 0;  // large bodies that were not hashed before the run
 
     void merge(const Tally& other);
     [[nodiscard]] Histogram latency() const;  // of all operations

@@ -5,8 +5,6 @@
 
 #include "base/assert.h"
 #include "base/encoding.h"
-#include "crypto/digest.h"
-#include "runtime/prng.h"
 
 namespace hamster::bench {
 
@@ -26,34 +24,6 @@ void append_number(std::string* out, std::uint64_t n) {
 std::string_view name_of(Op op) {
     constexpr std::string_view kNames[kOps] = {"PUT", "GET", "STAT", "DELETE", "LIST", "ADMIN"};
     return kNames[static_cast<std::size_t>(op)];
-}
-
-Content::Content(std::uint64_t size, bool hashed)
-    : size_(size), variants_(size >= kOneVariantFrom ? 1 : kVariants) {
-    runtime::Prng prng(size);  // the same bytes in every run, so that -reuse can -verify
-    block_.resize(kBlockBytes);
-    prng.fill({reinterpret_cast<std::byte*>(block_.data()), block_.size()});
-    if (!hashed) return;
-    for (std::uint64_t variant = 0; variant < variants_; ++variant) {
-        crypto::Digest digest(crypto::DigestKind::kSha256);
-        for (std::uint64_t done = 0; done < size;) {
-            const base::Bytes piece = at(variant, done, size - done);
-            digest.update(piece);
-            done += piece.size();
-        }
-        sha256_.push_back(base::hex_encode(base::as_bytes(digest.finish())));
-    }
-}
-
-base::Bytes Content::at(std::uint64_t object, std::uint64_t offset, std::uint64_t limit) const {
-    HAMSTER_ASSERT(limit > 0);
-    const std::uint64_t start = (object % variants_ * kShift + offset) % kBlockBytes;
-    const std::uint64_t n = std::min<std::uint64_t>(kBlockBytes - start, limit);
-    return base::as_bytes(block_).subspan(start, n);
-}
-
-std::string_view Content::sha256(std::uint64_t object) const {
-    return sha256_.empty() ? s3::kUnsignedPayload : sha256_[object % variants_];
 }
 
 Signer::Signer(const Options& options)

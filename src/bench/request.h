@@ -1,11 +1,10 @@
-// Requests of the load generator as bytes: heads signed with SigV4, bodies that are generated once.
+// Requests of the load generator as bytes: heads signed with SigV4.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "base/bytes.h"
 #include "bench/options.h"
@@ -24,34 +23,12 @@ struct Request {
     std::string query;               // canonical: sorted, encoded
     std::uint64_t object = 0;        // whose content goes out, or comes back
     std::uint64_t sends_object = 0;  // bytes of it in the body
-    std::string body;                // otherwise: the body itself
+    std::uint64_t number = 0;        // among the PUTs of its phase
+    std::uint64_t seed = 0;          // of the content that goes out
+    std::string object_hash;         // of that, as in x-amz-content-sha256
+    std::string body;                // without an object: the body itself
     bool expects_continue = false;   // the body waits until the server asks for it
     std::string content_md5;         // base64; empty: none
-};
-
-// What objects consist of: object n is a window of one random block, repeated. Immutable once
-// made, shared by all loops.
-class Content {
-  public:
-    explicit Content(std::uint64_t size, bool hashed);
-    // Bytes [offset, offset + n) of an object, n as large as is at hand but at most `limit` > 0.
-    [[nodiscard]] base::Bytes at(std::uint64_t object, std::uint64_t offset,
-                                 std::uint64_t limit) const;
-    // Hex SHA-256 of the whole object; UNSIGNED-PAYLOAD when not hashed.
-    [[nodiscard]] std::string_view sha256(std::uint64_t object) const;
-    [[nodiscard]] std::uint64_t size() const { return size_; }
-
-  private:
-    static constexpr std::size_t kBlockBytes = 1 << 20;
-    static constexpr std::size_t kVariants = 16;
-    static constexpr std::size_t kShift = kBlockBytes / kVariants;
-    // Hashing the variants of large objects would take longer than the run.
-    static constexpr std::uint64_t kOneVariantFrom = 16 << 20;
-
-    std::uint64_t size_;
-    std::uint64_t variants_;
-    std::string block_;
-    std::vector<std::string> sha256_;
 };
 
 // Writes and signs heads. One loop.

@@ -97,8 +97,7 @@ Task<Result<void>> Run::connect() {
 
 Task<Result<void>> Run::ensure_bucket() {
     Signer signer(*options_);
-    Connection connection(&loops_->control(), options_, shared_->content, &signer,
-                          shared_->address);
+    Connection connection(&loops_->control(), options_, &signer, shared_->address);
     const Request head = bucket_request(*options_, "HEAD");
     const Outcome there = co_await connection.exchange(&head);
     if (there.error.empty()) co_return Result<void>{};
@@ -128,8 +127,7 @@ Task<Result<void>> Run::clean(std::uint64_t first, std::uint64_t end) {
     }
     if (!made_bucket_ || options_->keep) co_return Result<void>{};
     Signer signer(*options_);
-    Connection connection(&loops_->control(), options_, shared_->content, &signer,
-                          shared_->address);
+    Connection connection(&loops_->control(), options_, &signer, shared_->address);
     const Request drop = bucket_request(*options_, "DELETE");
     const Outcome dropped = co_await connection.exchange(&drop);
     if (!dropped.error.empty()) {
@@ -141,6 +139,8 @@ Task<Result<void>> Run::clean(std::uint64_t first, std::uint64_t end) {
 
 Task<Report> Run::run_phase(Plan* plan, Micros limit, std::string_view name) {
     runtime::World* const control = &loops_->control();
+    Bodies bodies(options_, plan, control->random.next());
+    co_await bodies.hash_ahead(control, shared_->stop.load());
     Report report;
     runtime::Gate gate;
     phase_over_ = false;
@@ -153,7 +153,8 @@ Task<Report> Run::run_phase(Plan* plan, Micros limit, std::string_view name) {
     std::vector<Task<bool>> running;
     running.reserve(workers_.size());
     for (const auto& worker : workers_) {
-        running.push_back(runtime::run_on(worker->world()->executor, worker->run(plan, span)));
+        running.push_back(
+            runtime::run_on(worker->world()->executor, worker->run(plan, &bodies, span)));
     }
     auto finished = co_await runtime::when_all(std::move(running));
     const Time end =

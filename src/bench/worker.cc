@@ -29,8 +29,7 @@ Worker::Worker(runtime::World* world, Shared* shared, std::size_t first, std::si
     : world_(world), shared_(shared), signer_(*shared->options), number_(first) {
     for (std::size_t number = first; number < clients; number += step) {
         members_.push_back(std::make_unique<Member>(
-            Client(number),
-            Connection(world_, shared_->options, shared_->content, &signer_, shared_->address)));
+            Client(number), Connection(world_, shared_->options, &signer_, shared_->address)));
     }
 }
 
@@ -42,7 +41,7 @@ Task<Result<void>> Worker::connect() {
     co_return Result<void>{};
 }
 
-Task<bool> Worker::run(Plan* plan, Span span) {
+Task<bool> Worker::run(Plan* plan, const Bodies* bodies, Span span) {
     const Options& options = *shared_->options;
     span_ = span;
     schedule_.reset();
@@ -54,7 +53,7 @@ Task<bool> Worker::run(Plan* plan, Span span) {
     done_ = moved_ = failed_ = 0;
     runtime::Gate gate;
     for (const auto& member : members_) {
-        runtime::spawn(world_->executor, gate, "bench client", serve(member.get(), plan));
+        runtime::spawn(world_->executor, gate, "bench client", serve(member.get(), plan, bodies));
     }
     co_await gate.close();
     co_return true;
@@ -70,7 +69,7 @@ Task<void> Worker::wait_until(runtime::Time time) {
 }
 
 // With an offered rate a latency begins when the request was due, also if no client was free then.
-Task<void> Worker::serve(Member* member, Plan* plan) {
+Task<void> Worker::serve(Member* member, Plan* plan, const Bodies* bodies) {
     std::optional<Request> request;
     while (!is_over()) {
         runtime::Time start = world_->clock.now();
@@ -81,6 +80,13 @@ Task<void> Worker::serve(Member* member, Plan* plan) {
         }
         if (!request) request = plan->next(&member->client);
         if (!request) break;
+        if (request->sends_object > 0 && !bodies->give_to(&*request)) {
+            auto hashing = bodies->hash_now(world_, [this] { return is_over(); }, &*request);
+            co_await std::move(hashing);
+            if (is_over()) break;
+            ++tally_.hashed_meanwhile;
+            if (!schedule_) start = world_->clock.now();
+        }
         const Outcome outcome = co_await member->connection.exchange(&*request);
         const runtime::Micros pause = pause_after(member, *plan, outcome);
         const bool tries_again =

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "bench/bodies.h"
 #include "bench/connection.h"
 #include "bench/pace.h"
 #include "bench/plan.h"
@@ -21,7 +22,6 @@ namespace hamster::bench {
 // What all loops share: written by one, read by others.
 struct Shared {
     const Options* options = nullptr;
-    const Content* content = nullptr;
     std::string address;  // ip:port of the endpoint
     runtime::Stop load_stop;
     runtime::Stop cleaning_stop;
@@ -45,7 +45,7 @@ class Worker {
     // On its own loop, like run().
     runtime::Task<Result<void>> connect();
     // Until the plan is done, the span is over or a stop was asked for.
-    runtime::Task<bool> run(Plan* plan, Span span);
+    runtime::Task<bool> run(Plan* plan, const Bodies* bodies, Span span);
 
     [[nodiscard]] runtime::World* world() const { return world_; }
     // After run().
@@ -61,7 +61,7 @@ class Worker {
         Connection connection;
         unsigned refusals = 0;  // in a row
     };
-    runtime::Task<void> serve(Member* member, Plan* plan);
+    runtime::Task<void> serve(Member* member, Plan* plan, const Bodies* bodies);
     [[nodiscard]] bool is_over() const;
     // Or until the phase is over.
     runtime::Task<void> wait_until(runtime::Time time);

@@ -10,6 +10,7 @@
 #include "cli/bench_options.h"
 #include "cli/verbs.h"
 #include "http/dial.h"
+#include "runtime/real/cgroup.h"
 #include "runtime/real/descriptors.h"
 
 namespace hamster::cli {
@@ -46,15 +47,11 @@ int run_bench(const Args& args, Terminal& terminal) {
     (void)runtime::real::raise_descriptor_limit();  // one for each client
     runtime::real::Options loop_options;
     loop_options.io_loops = options->threads;
-    loop_options.pool_threads = 1;
+    loop_options.pool_threads = runtime::real::usable_cores();  // they hash bodies
     auto loops = runtime::real::Loops::create(loop_options);
     if (!loops) return report_error(terminal, loops.error(), kExitFailed);
-    const bool hashes = !options->unsigned_payload && !options->access_key_id.empty() &&
-                        options->path.empty() && options->mode != bench::Mode::kList;
-    const bench::Content content(options->size, hashes);
     bench::Shared shared;
     shared.options = &*options;
-    shared.content = &content;
     std::optional<bench::Run> run;
     return (*loops)->run(bench_main(loops->get(), &shared, &run, &terminal), [&shared](int) {
         // The first ends the load, and what was made is cleaned up; the second ends it all.

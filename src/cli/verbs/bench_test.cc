@@ -1,11 +1,13 @@
 // The pure parts of the load generator.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <sstream>
 
 #include "base/encoding.h"
+#include "bench/bodies.h"
 #include "bench/histogram.h"
 #include "bench/options.h"
 #include "bench/pace.h"
@@ -167,26 +169,63 @@ TEST(BenchReply, Xml) {
     EXPECT_EQ(count_of(kXml, "<Contents>"), 1U);
 }
 
-TEST(BenchRequest, ContentIsTheSameHoweverItIsCutAndMatchesItsHash) {
-    const Content content((3 << 20) + 77, true);
-    for (const std::uint64_t object : {0U, 1U, 15U, 16U}) {
-        std::string whole;
-        std::string cut;
-        while (whole.size() < content.size()) {
-            whole += base::as_text(content.at(object, whole.size(), content.size() - whole.size()));
-        }
-        while (cut.size() < content.size()) {
-            const std::uint64_t n = std::min<std::uint64_t>(99'991, content.size() - cut.size());
-            cut += base::as_text(content.at(object, cut.size(), n));
-        }
-        EXPECT_TRUE(whole == cut);
-        EXPECT_EQ(whole.size(), content.size());
-        EXPECT_EQ(base::hex_encode(base::as_bytes(crypto::sha256(base::as_bytes(whole)))),
-                  content.sha256(object));
+std::string made_in_pieces(const Content& content, std::size_t size, std::size_t piece) {
+    std::string body(size, ' ');
+    for (std::size_t at = 0; at < size; at += piece) {
+        content.fill(at,
+                     {reinterpret_cast<std::byte*>(body.data()) + at, std::min(piece, size - at)});
     }
-    EXPECT_NE(content.sha256(0), content.sha256(1));
-    EXPECT_EQ(content.sha256(0), content.sha256(16));
-    EXPECT_EQ(Content(10, false).sha256(0), "UNSIGNED-PAYLOAD");
+    return body;
+}
+
+bool is_body_of(std::uint64_t object, std::string_view body, std::size_t piece) {
+    Content expected(body.size(), object, 0);
+    for (std::size_t at = 0; at < body.size(); at += piece) {
+        if (!expected.matches(at, base::as_bytes(body.substr(at, piece)))) return false;
+    }
+    return true;
+}
+
+TEST(BenchContent, IsTheSameHoweverItIsCutAndCanBeVerified) {
+    for (const std::size_t size : {1U, 7U, 16U, 4096U, 20'077U}) {
+        const Content content(size, 5, 0x0123456789ABCDEF);
+        const std::string body = made_in_pieces(content, size, size);
+        EXPECT_EQ(s3::sha256_hex(body), content.sha256());
+        for (const std::size_t piece : {3U, 9'991U}) {
+            EXPECT_TRUE(made_in_pieces(content, size, piece) == body);
+            EXPECT_TRUE(is_body_of(5, body, piece));
+            EXPECT_FALSE(is_body_of(6, body, piece));
+        }
+        for (const std::size_t at : {std::size_t{0}, size / 2, size - 1}) {
+            std::string changed = body;
+            changed[at] ^= 1;
+            EXPECT_FALSE(is_body_of(5, changed, size)) << size << " " << at;
+        }
+    }
+}
+
+// Two runs write over the same two keys.
+TEST(BenchContent, NoEightBytesComeTwiceAtAnyOffset) {
+    const auto options = options_from({"put", "-size", "16KiB"});
+    ASSERT_TRUE(options);
+    std::vector<std::uint64_t> words;
+    for (const std::uint64_t run : {1000U, 2000U}) {
+        Plan plan(&*options, Phase::kMeasure, 0, 2);
+        const Bodies bodies(&*options, &plan, run);
+        Client client(0);
+        for (int i = 0; i < 4; ++i) {
+            Request put = plan.next(&client).value_or(Request());
+            ASSERT_TRUE(bodies.give_to(&put));
+            const std::size_t size = put.sends_object;
+            const std::string body = made_in_pieces({size, put.object, put.seed}, size, size);
+            EXPECT_EQ(put.object_hash, s3::sha256_hex(body));
+            for (std::size_t at = 0; at + 8 <= size; ++at) {
+                words.push_back(base::load_le64(base::as_bytes(body).data() + at));
+            }
+        }
+    }
+    std::ranges::sort(words);
+    EXPECT_TRUE(std::ranges::adjacent_find(words) == words.end());
 }
 
 // The same signature as the signer of the s3 room computes by the book.

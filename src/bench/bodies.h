@@ -1,0 +1,44 @@
+// Gives each PUT of one phase of the load generator its own body, and the hash that is signed.
+//
+// That hash must be known before the first byte is sent, and costs the client as much as the
+// server. So the hashes of large bodies are computed before the clock starts (docs/adr/0095).
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "bench/content.h"
+#include "bench/plan.h"
+#include "runtime/stop.h"
+#include "runtime/world.h"
+
+namespace hamster::bench {
+
+class Bodies {
+  public:
+    // `seed`: random. The pointers outlive it.
+    Bodies(const Options* options, const Plan* plan, std::uint64_t seed)
+        : options_(options), plan_(plan), seed_(seed) {}
+
+    // Before the phase, on all cores. It takes a third of the phase's time, 4 s at most.
+    runtime::Task<void> hash_ahead(runtime::World* world, const runtime::Stop* stop);
+    // Completes a PUT. False: hash_now() must follow. Any loop, like that.
+    [[nodiscard]] bool give_to(Request* put) const;
+    // It does nothing if `is_over` when its turn comes; a thread of the pool asks that.
+    runtime::Task<void> hash_now(runtime::World* world, std::function<bool()> is_over,
+                                 Request* put) const;
+
+  private:
+    [[nodiscard]] std::uint64_t wanted_ahead() const;
+    [[nodiscard]] std::uint64_t seed_of(std::uint64_t put) const;
+    [[nodiscard]] std::string hash_of(std::uint64_t put) const;
+
+    const Options* options_;
+    const Plan* plan_;
+    std::uint64_t seed_;
+    std::vector<std::string> hashes_;  // of the first PUTs
+};
+
+}  // namespace hamster::bench
