@@ -2,7 +2,16 @@
 
 #include <algorithm>
 
+#include "base/bytes.h"
+#include "runtime/prng.h"
+
 namespace hamster::objects {
+
+namespace {
+
+constexpr std::size_t kKeptFilterWords = 128 * 1024;
+
+}  // namespace
 
 std::optional<base::NodeId> AwayTable::next_holder(std::optional<base::NodeId> after) const {
     base::BlobId last;
@@ -25,6 +34,29 @@ std::vector<base::BlobId> AwayTable::blobs_of(base::NodeId holder,
         blobs.push_back(at->first.blob);
     }
     return blobs;
+}
+
+std::pair<std::size_t, std::uint64_t> KeptTable::Generation::mark_of(
+    const base::BlobId& blob) const {
+    auto hash = runtime::mix64(static_cast<std::uint64_t>(ends_at.us));
+    hash = runtime::mix64(hash ^ base::load_le64(blob.raw.data()));
+    hash = runtime::mix64(hash ^ base::load_le64(blob.raw.data() + 8));
+    std::uint64_t bits = 0;
+    for (int i = 0; i < 5; ++i, hash /= 64) bits |= std::uint64_t{1} << (hash % 64);
+    return {hash % kKeptFilterWords, bits};
+}
+
+void KeptTable::Generation::add_to_filter(const base::BlobId& blob) {
+    filter.resize(kKeptFilterWords);
+    const auto [word, bits] = mark_of(blob);
+    filter[word] |= bits;
+}
+
+bool KeptTable::Generation::keeps(const base::BlobId& blob) const {
+    if (all || blobs.contains(blob)) return true;
+    if (filter.empty()) return false;
+    const auto [word, bits] = mark_of(blob);
+    return (filter[word] & bits) == bits;
 }
 
 KeptTable::KeptTable(runtime::Time now, runtime::Micros lease, bool after_start) : lease_(lease) {
@@ -53,8 +85,8 @@ void KeptTable::keep(const std::vector<base::BlobId>& blobs, runtime::Time now) 
         if (young.blobs.contains(blob)) continue;
         for (Generation& generation : generations_) blobs_ -= generation.blobs.erase(blob);
         if (blobs_ == kMaxBlobs) {
-            young.all = true;
-            return;
+            young.add_to_filter(blob);
+            continue;
         }
         young.blobs.insert(blob);
         ++blobs_;
@@ -65,9 +97,8 @@ bool KeptTable::is_kept(const base::BlobId& blob, runtime::Time now) {
     std::vector<Generation> expired;
     const std::lock_guard lock(mutex_);
     expired = expire(now);
-    return std::ranges::any_of(generations_, [&blob](const Generation& generation) {
-        return generation.all || generation.blobs.contains(blob);
-    });
+    return std::ranges::any_of(
+        generations_, [&blob](const Generation& generation) { return generation.keeps(blob); });
 }
 
 }  // namespace hamster::objects

@@ -97,9 +97,10 @@ class AwayTable {
 class KeptTable {
   public:
     static constexpr int kStepsOfLease = 12;
-    // 24 MB or so. When there is no room for a blob, everything counts as kept for as long as that
-    // one would have: garbage waits, nobody loses what he reads.
-    static constexpr std::size_t kMaxBlobs = 512 * 1024;
+    // 6 MB or so. Further blobs go into a Bloom filter of their generation, of 1 MiB. It never
+    // forgets one, and keeps a few that nobody reads: at 100,000 blobs a second, one in fifteen.
+    // Each generation errs about other blobs, so those only wait a little longer.
+    static constexpr std::size_t kMaxBlobs = 128 * 1024;
 
     // `after_start`: everything is kept at first, because what other nodes said to the process
     // before this one is forgotten.
@@ -113,14 +114,20 @@ class KeptTable {
         runtime::Time ends_at;
         bool all = false;
         std::unordered_set<base::BlobId> blobs{};  // never iterated
+        std::vector<std::uint64_t> filter{};       // empty until it is needed
+
+        // A word of the filter, and the bits in it.
+        [[nodiscard]] std::pair<std::size_t, std::uint64_t> mark_of(const base::BlobId& blob) const;
+        void add_to_filter(const base::BlobId& blob);
+        [[nodiscard]] bool keeps(const base::BlobId& blob) const;
     };
     // Answers what has expired, to be destroyed without the mutex.
     std::vector<Generation> expire(runtime::Time now);
 
     const runtime::Micros lease_;
     std::mutex mutex_;
-    std::deque<Generation> generations_;  // oldest first; a blob is in one at most
-    std::size_t blobs_ = 0;               // in all of them
+    std::deque<Generation> generations_;  // oldest first; a blob is in the set of one at most
+    std::size_t blobs_ = 0;               // in all sets
 };
 
 // What one reader has in a PinTable or AwayTable while it lives.

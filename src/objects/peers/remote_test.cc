@@ -236,7 +236,7 @@ Task<void> starts_beside_a_dead_node(SimCluster* cluster) {
 }
 TEST(Probe, ANodeThatStartsLooksWhoIsUp) { run_scene({.nodes = 3}, starts_beside_a_dead_node); }
 
-TEST(KeptTable, KeepsEverythingAtFirstAndWhenItIsFull) {
+TEST(KeptTable, KeepsEverythingAtFirstAndForgetsNothingWhenItIsFull) {
     const runtime::Time start{0};
     const Micros second = std::chrono::seconds(1);
     KeptTable table(start, std::chrono::minutes(1), true);
@@ -253,6 +253,21 @@ TEST(KeptTable, KeepsEverythingAtFirstAndWhenItIsFull) {
     EXPECT_TRUE(table.is_kept(beyond, start + 63 * second));
     EXPECT_TRUE(table.is_kept(beyond, start + 122 * second));
     EXPECT_FALSE(table.is_kept(beyond, start + 183 * second));
+}
+
+TEST(KeptTable, HeavyReadingDoesNotStopCollection) {
+    constexpr std::uint64_t kRead = 600'000;
+    KeptTable table({}, std::chrono::minutes(1), false);
+    std::vector<base::BlobId> blobs(kRead);
+    for (std::uint64_t i = 0; i < kRead; ++i) blobs[i] = blob_id(i);
+    table.keep(blobs, {});
+    const runtime::Time later{59'000'000};
+    std::uint64_t needless = 0;
+    for (std::uint64_t i = 0; i < kRead; i += kRead / 10'000) {
+        ASSERT_TRUE(table.is_kept(blob_id(i), later));
+        needless += table.is_kept(blob_id(kRead + i), later) ? 1 : 0;
+    }
+    EXPECT_LT(needless, 100U);
 }
 
 TEST(KeptTable, CountsABlobOnceHoweverOftenItIsKept) {
