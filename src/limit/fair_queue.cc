@@ -16,12 +16,24 @@ Ticket* take_first(std::deque<Ticket*>* tickets) {
 
 }  // namespace
 
+Ticket* FairQueue::Line::take_new(std::deque<Ticket*>* tickets) {
+    Ticket* const first = take_first(tickets);
+    sending -= first->is_sending ? 1 : 0;
+    return first;
+}
+
+// Among many that are sending, the others may wait as long, or they would never come to the front.
+Us FairQueue::Line::longest_wait(const Ticket& ticket) const {
+    if (new_ones() <= kShortLine) return kLongestQueueWait;
+    return ticket.is_sending || sending > kShortLine ? kSendingQueueWait : kQueueWait;
+}
+
 Ticket* FairQueue::Line::pop(Allowed allowed) {
     if (allowed == Allowed::kNothing) return nullptr;
     const bool has_new = allowed == Allowed::kAll && new_ones() > 0;
     if (has_new && (admitted.empty() || turns_since_new_one >= kTurnsUntilNewOne)) {
         turns_since_new_one = 0;
-        return take_first(retries.empty() ? &fresh : &retries);
+        return take_new(retries.empty() ? &fresh : &retries);
     }
     if (admitted.empty()) return nullptr;
     ++turns_since_new_one;
@@ -32,7 +44,8 @@ bool FairQueue::push(Ticket* ticket) {
     Line& line = lines_[ticket->user];
     if (ticket->is_admitted) {
         line.admitted.push_back(ticket);
-    } else if (line.new_ones() < kLongestLine) {
+    } else if (ticket->is_sending || line.new_ones() - line.sending < kLongestLine) {
+        line.sending += ticket->is_sending ? 1 : 0;
         (ticket->is_retry ? line.retries : line.fresh).push_back(ticket);
     } else {
         return false;
@@ -60,9 +73,9 @@ std::vector<Ticket*> FairQueue::take_overdue(Us now) {
     for (auto& [user, line] : lines_) {
         for (std::deque<Ticket*>* tickets : {&line.fresh, &line.retries}) {
             while (!tickets->empty()) {
-                const Us allowed = line.new_ones() > kShortLine ? kQueueWait : kLongestQueueWait;
+                const Us allowed = line.longest_wait(*tickets->front());
                 if (now - tickets->front()->since < allowed) break;
-                overdue.push_back(take_first(tickets));
+                overdue.push_back(line.take_new(tickets));
             }
         }
     }

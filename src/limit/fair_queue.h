@@ -20,7 +20,11 @@ inline constexpr Us kQueueWait = 3 * kSecond;
 inline constexpr std::size_t kShortLine = 64;
 // In a short line. SDKs give up after 30 s or more.
 inline constexpr Us kLongestQueueWait = 20 * kSecond;
-// New requests in one line; more are refused at once.
+// In a long line, for a request that is sending. Its refusal costs a body and a connection, and
+// brings the next body; while it waits, TCP holds its client back.
+inline constexpr Us kSendingQueueWait = 10 * kSecond;
+// New requests in one line; more are refused at once. Not those that are sending: the places for
+// connections bound them.
 inline constexpr std::size_t kLongestLine = 2048;
 
 class FairQueue {
@@ -45,10 +49,13 @@ class FairQueue {
         std::deque<Ticket*> retries;
         std::deque<Ticket*> fresh;
         std::uint64_t turns_since_new_one = 0;
+        std::size_t sending = 0;  // of the new ones
 
         [[nodiscard]] std::size_t new_ones() const { return retries.size() + fresh.size(); }
         [[nodiscard]] bool empty() const { return admitted.empty() && new_ones() == 0; }
         Ticket* pop(Allowed allowed);
+        Ticket* take_new(std::deque<Ticket*>* tickets);
+        [[nodiscard]] Us longest_wait(const Ticket& ticket) const;
     };
 
     std::map<std::uint64_t, Line> lines_;  // by user; none is empty

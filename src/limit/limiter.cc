@@ -14,6 +14,8 @@ using State = Ticket::State;
 constexpr Us kOverloadLasts = kSecond;
 // Refusals that lie further apart are not the same overload.
 constexpr Us kSheddingLasts = 10 * kSecond;
+// A node that repairs asks each second, or more often.
+constexpr Us kDisturbanceLasts = 2 * kSecond;
 
 AdaptiveLimit first_limit(Class work, const Options& options) {
     const bool is_small = work == Class::kSmallRead || work == Class::kSmallWrite;
@@ -91,6 +93,14 @@ Us Limiter::shedding_for(Us now) const {
     return std::max<Us>(now - first_refusal_at_, 1);
 }
 
+Delays Limiter::delays(bool disturbs, Us now) {
+    if (disturbs) disturbed_until_ = now + kDisturbanceLasts;
+    if (!small_turns_.has_clients(now) && !large_turns_.has_clients(now)) return {};
+    const Delays small = small_turns_.delays();
+    const Delays large = large_turns_.delays();
+    return {small.turns + large.turns, small.late + large.late};
+}
+
 bool Limiter::try_enter(Ticket* ticket, Moment moment) {
     HAMSTER_ASSERT(ticket->state == State::kOutside, std::to_underlying(ticket->state));
     const Lane& lane = lane_of(ticket->work);
@@ -124,6 +134,9 @@ void Limiter::serve_queue(Class work, Moment moment) {
     while (lane.working.size() < 2 * std::size_t{lane.limit.value()}) {
         Ticket* const next = lane.queue.pop(allowed);
         if (next == nullptr) break;
+        if (next->is_sending && moment.now - next->since >= kQueueWait) {
+            overloaded_until_ = moment.now + kOverloadLasts;  // as its refusal would have said
+        }
         begin_turn(next, moment.now);
         decided_.push_back(next);
     }
@@ -134,6 +147,11 @@ void Limiter::measure(const Ticket& ticket, Us now) {
     AdaptiveLimit& limit = lane_of(ticket.work).limit;
     const AdaptiveLimit::Turn turn{now - ticket.since - ticket.client_wait,
                                    std::min(ticket.client_wait, kClientGrace)};
+    // The time of the others says more about what was asked than about the node.
+    if (ticket.work != Class::kListing && ticket.work != Class::kControl) {
+        DelayWatch& watch = is_large(ticket.work) ? large_turns_ : small_turns_;
+        watch.add(turn.own, now, now < disturbed_until_);
+    }
     if (!options_.is_on || !limit.add(turn, now)) return;
     const bool others_are_quiet = std::ranges::all_of(lanes_, [&limit](const Lane& lane) {
         return &lane.limit == &limit || lane.working.size() <= lane.limit.range().floor;

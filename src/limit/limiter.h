@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "limit/adaptive_limit.h"
+#include "limit/delay_watch.h"
 #include "limit/fair_queue.h"
 #include "limit/ticket.h"
 
@@ -80,6 +81,9 @@ class Limiter {
     [[nodiscard]] Us overloaded_until() const { return overloaded_until_; }
     // For how long requests have been refused, with no long pause; 0: they are not.
     [[nodiscard]] Us shedding_for(Us now) const;
+    // For a node that repairs. If its repair `disturbs`, the next turns are not taken for normal.
+    // All zero: there are no clients, or too few to know what is normal.
+    Delays delays(bool disturbs, Us now);
 
   private:
     // A number for each user. Only those above 0 take memory.
@@ -118,6 +122,9 @@ class Limiter {
     std::uint32_t admitted_ = 0;
     PerUser admitted_of_;
     std::vector<Ticket*> decided_;
+    DelayWatch small_turns_;
+    DelayWatch large_turns_;
+    Us disturbed_until_ = 0;
     Us ticked_at_ = 0;
     Us overloaded_until_ = 0;
     Us first_refusal_at_ = 0;

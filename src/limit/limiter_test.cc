@@ -17,6 +17,7 @@ class LimiterTest : public ::testing::Test {
         ticket.user = user;
         ticket.work = work;
         ticket.is_retry = is_retry;
+        ticket.is_sending = are_sending;
         limiter.enter(&ticket, moment);
         return &ticket;
     }
@@ -30,6 +31,7 @@ class LimiterTest : public ::testing::Test {
 
     Limiter limiter{{.range = Range{1, 1}}};
     Moment moment{kSecond};
+    bool are_sending = false;
     std::deque<Ticket> tickets;
 };
 
@@ -68,6 +70,43 @@ TEST_F(LimiterTest, ALineHasAnEnd) {
     for (std::size_t i = 0; i <= kLongestLine; ++i) enter(1);
     EXPECT_EQ(enter(1)->state, State::kRefused);
     EXPECT_EQ(enter(2)->state, State::kQueued);
+}
+
+TEST_F(LimiterTest, BodiesOnTheirWayWaitLongerAndSoDoOthersAmongThem) {
+    enter(1);
+    enter(1);
+    are_sending = true;
+    for (std::size_t i = 0; i < 2 * kLongestLine; ++i) enter(1);
+    are_sending = false;
+    enter(1);
+    pass(kSendingQueueWait - kTick);
+    EXPECT_EQ(count(State::kRefused), 0);
+    pass(kTick);
+    EXPECT_EQ(count(State::kQueued), std::ptrdiff_t{kShortLine});
+}
+
+// Ten seconds with 200 turns in each; how many of them were late.
+std::uint64_t late_among(DelayWatch* watch, Us* now, Us took, bool is_disturbed) {
+    const std::uint64_t before = watch->delays().late;
+    for (int i = 0; i < 2000; ++i) watch->add(took, *now += 5 * kMillisecond, is_disturbed);
+    return watch->delays().late - before;
+}
+
+TEST(DelayWatch, LearnsOnlyWhileNoRepairDisturbs) {
+    DelayWatch watch;
+    Us now = 0;
+    EXPECT_FALSE(watch.has_clients(now));
+    EXPECT_EQ(late_among(&watch, &now, 10 * kMillisecond, false), 0U);
+    EXPECT_EQ(late_among(&watch, &now, 12 * kMillisecond, true), 0U);
+    EXPECT_EQ(late_among(&watch, &now, 18 * kMillisecond, true), 2000U);
+    EXPECT_LT(late_among(&watch, &now, 18 * kMillisecond, false), 1000U);
+    EXPECT_EQ(late_among(&watch, &now, 18 * kMillisecond, true), 0U);
+    EXPECT_EQ(late_among(&watch, &now, 0, false), 0U);
+    EXPECT_EQ(late_among(&watch, &now, kMillisecond, true), 0U);
+    EXPECT_EQ(late_among(&watch, &now, 10 * kMillisecond, true), 2000U);
+    EXPECT_GT(late_among(&watch, &now, 3600 * kSecond, false), 0U);
+    EXPECT_TRUE(watch.has_clients(now));
+    EXPECT_FALSE(watch.has_clients(now + 2 * kSecond));
 }
 
 TEST_F(LimiterTest, ARetryGoesFirstInItsOwnLine) {

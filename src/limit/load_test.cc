@@ -60,6 +60,18 @@ TEST_P(LoadTest, AnotherUserIsNeverRefusedAndDoesNotQueue) {
     EXPECT_TRUE(scene.is_overloaded());
 }
 
+TEST_P(LoadTest, AFloodThatNeitherPausesNorAsksWastesFewBodies) {
+    scene.servers = 2;
+    const Load& flood = scene.add({.clients = 1500, .is_sending = true});
+    scene.run_for(10 * kSecond);
+    EXPECT_GE(share_used(flood), 0.97);
+    EXPECT_EQ(flood.refused, 0);
+    EXPECT_TRUE(scene.is_overloaded());
+    const Load& more = scene.add({.clients = 1500, .is_sending = true});
+    scene.run_for(60 * kSecond);
+    EXPECT_LT(flood.refused + more.refused, flood.turns_done + more.turns_done);
+}
+
 TEST_P(LoadTest, UsersWhoAllWantMoreGetTheSame) {
     const Load& many = scene.add({.clients = 1500});
     const Load& few = scene.add({.user = 2, .clients = 64});

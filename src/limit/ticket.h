@@ -50,7 +50,8 @@ struct Ticket {
     // Set by the caller before enter().
     std::uint64_t user = 0;  // a hash of who asks
     Class work = Class::kControl;
-    bool is_retry = false;  // its client says that it has tried before
+    bool is_retry = false;    // its client says that it has tried before
+    bool is_sending = false;  // a long body is on its way unasked: a refusal wastes it
 
     // The rest belongs to the limiter.
     State state = State::kOutside;

@@ -385,6 +385,7 @@ Task<Result<void>> NodeImpl::open_stores() {
         backend_.facts.restored_to_ms || cluster_->homecoming().epoch().keeps_shards();
     options_.objects.self = identity_.node;
     options_.objects.is_overloaded = [this] { return limits_->is_overloaded(); };
+    options_.objects.delays = [this](bool disturbs) { return limits_->delays(disturbs); };
     options_.objects.founder = cluster_->founder();
     options_.objects.remote = cluster_->remote();
     data_path_ = std::make_unique<objects::DataPath>(control_, group_.get(), nullptr,

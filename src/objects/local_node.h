@@ -10,6 +10,7 @@
 
 #include "base/ids.h"
 #include "keys/key_ring.h"
+#include "limit/delays.h"
 #include "meta/group.h"
 #include "objects/local_disks.h"
 #include "objects/peers/disk_owners.h"
@@ -39,6 +40,8 @@ struct Options {
     Remote* remote = nullptr;
     // Whether requests of clients wait in a queue on this node. Any thread. Empty: never.
     std::function<bool()> is_overloaded{};
+    // As limit::Limiter::delays(). Any thread. Empty: repair minds no clients, of any node.
+    std::function<limit::Delays(bool disturbs)> delays{};
 };
 
 class LocalNode {

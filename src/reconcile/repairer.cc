@@ -194,6 +194,8 @@ struct Allowance {
     Pacer* pacer;
     std::uint64_t bytes_per_s;
     Pacer::IsHeldBack is_held_back;
+    RepairShare* share;
+    std::function<bool()> can_wait;
     FetchWindow* window;
     FetchWindow::Rank rank;
 };
@@ -237,8 +239,9 @@ struct ShardCopy {
     [[nodiscard]] Task<Result<base::Buffer>> fetch(std::uint32_t stripe) const {
         std::optional<FetchWindow::Fetch> entered;
         if (allowance != nullptr) {
-            entered = co_await allowance->window->enter(rebuild->shape().slice_length(stripe),
-                                                        allowance->rank);
+            const std::uint32_t bytes = rebuild->shape().slice_length(stripe);
+            co_await allowance->share->take(bytes, allowance->can_wait);
+            entered = co_await allowance->window->enter(bytes, allowance->rank);
         }
         Result<base::Buffer> slice = fail(Code::kUnavailable, "the node is stopping");
         if (!context->is_stopping())
@@ -279,6 +282,7 @@ Repairer::Repairer(const ReconcileContext* context, std::vector<runtime::Executo
                    base::Metrics* metrics)
     : loops_(std::move(loops)),
       pacer_(context, Pacer::Work::kRepair, nullptr, metrics),
+      share_(context->node, metrics),
       window_(&context->control->clock),
       blobs_(metrics->counter("hamster_repaired_shards_total",
                               "Shards copied from other nodes, or rebuilt")),
@@ -319,13 +323,15 @@ Task<Result<void>> Repairer::restore(const DiskContext* disk, objects::BlobPlace
     const shards::ShardId shard{blob.blob, slot};
     const bool is_pressing =
         pace == Pace::kDamaged || pace == Pace::kUrgent ||
-        (disk->overload().is_anywhere() && has_none_to_spare(*disk, blob, slot));
+        ((disk->overload().is_anywhere() || gives_way()) && has_none_to_spare(*disk, blob, slot));
     pressing_ += is_pressing ? 1 : 0;
     const std::pair work{disk->disk->id, shard};
     bool has_waited = false;
     while (under_way_.contains(work)) {
         has_waited = true;
+        hindered_ += is_pressing ? 1 : 0;
         co_await ended_.wait();
+        hindered_ -= is_pressing ? 1 : 0;
     }
     under_way_.insert(work);
     bool is_done = false;
@@ -353,13 +359,27 @@ Task<Result<void>> Repairer::restore_alone(const DiskContext* disk, objects::Blo
         return pressing_ == 0 && !disk->is_stopping() && disk->is_overload_at(rebuild.blob()) &&
                !has_none_to_spare(*disk, rebuild.blob(), slot);
     };
+    const auto is_pressing = [disk, &rebuild, slot, pace] {
+        return pace == Pace::kDamaged || has_none_to_spare(*disk, rebuild.blob(), slot);
+    };
+    const auto can_wait = [this, disk, is_pressing] {
+        return hindered_ == 0 && !disk->is_stopping() && !is_pressing();
+    };
     const Allowance allowance{
-        &pacer_, disk->options->repair_bytes_per_s, is_held_back, &window_,
+        &pacer_,
+        disk->options->repair_bytes_per_s,
+        is_held_back,
+        &share_,
+        can_wait,
+        &window_,
         pace == Pace::kBackground ? FetchWindow::Rank::kSecond : FetchWindow::Rank::kFirst};
     const ShardCopy copy{disk, &rebuild, loops_[next_loop_++ % loops_.size()],
                          pace == Pace::kUrgent ? nullptr : &allowance, &slices_};
     runtime::Semaphore& room = pace == Pace::kUrgent ? urgent_memory_ : memory_;
+    const std::size_t hindered = gives_way() && is_pressing() ? 1 : 0;
+    hindered_ += hindered;
     co_await room.acquire(memory);
+    hindered_ -= hindered;
     auto written = co_await copy.write(shard);
     room.release(memory);
     if (!written) {

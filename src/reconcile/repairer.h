@@ -11,8 +11,9 @@
 //
 // Overload never holds back what is pressing: a shard that a client waits for, one that was found
 // damaged, or one of a blob that can lose no other. While such a one is under way, no repair here
-// is held back, because it might have what the pressing one waits for. Control loop, except where
-// said.
+// is held back, because it might have what the pressing one waits for. Nor does what is pressing
+// give way to clients (share/repair_share.h), or any repair that it waits for. Control loop, except
+// where said.
 #pragma once
 
 #include <cstdint>
@@ -27,6 +28,7 @@
 #include "reconcile/context.h"
 #include "reconcile/fetch_window.h"
 #include "reconcile/pacer.h"
+#include "reconcile/share/repair_share.h"
 #include "runtime/sync.h"
 
 namespace hamster::reconcile {
@@ -74,6 +76,8 @@ class Repairer {
     // Fetched or verified. It grows within a large shard, too.
     [[nodiscard]] std::uint64_t slices() const { return slices_; }
     [[nodiscard]] bool is_held_back() const { return pacer_.holds_back(); }
+    // Whether it runs more slowly than it could, for the sake of clients.
+    [[nodiscard]] bool gives_way() const { return share_.gives_way(); }
 
   private:
     runtime::Task<Result<void>> restore_alone(const DiskContext* disk, objects::BlobPlace blob,
@@ -82,6 +86,7 @@ class Repairer {
     std::vector<runtime::Executor> loops_;  // at least one
     std::size_t next_loop_ = 0;
     Pacer pacer_;
+    RepairShare share_;
     FetchWindow window_;
     runtime::Semaphore memory_{kMemory};         // of what goes on in the background
     runtime::Semaphore urgent_memory_{kMemory};  // of what a client waits for: it passes that
@@ -89,6 +94,7 @@ class Repairer {
     std::map<base::DiskId, Totals> restored_on_;
     runtime::Signal ended_;
     std::size_t pressing_ = 0;  // calls of restore() that are
+    std::size_t hindered_ = 0;  // those that are pressing, and wait for another one
     std::uint64_t slices_ = 0;
     base::Counter& blobs_;
     base::Counter& bytes_;

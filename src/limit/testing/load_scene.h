@@ -20,6 +20,7 @@ struct Load {
     int clients = 1;
     std::vector<int> turns = {1};  // of a request; the requests take these sizes in rotation
     Us client_wait = 0;            // in each turn, before the node works
+    bool is_sending = false;       // also after a refusal, without a pause
     Us pause = 0;                  // between two requests
 
     std::int64_t turns_done = 0;
@@ -53,6 +54,7 @@ class LoadScene {
             client.number = static_cast<std::size_t>(i);
             client.user = added.user;
             client.work = added.work;
+            client.is_sending = added.is_sending;
             after(around(100 * kMillisecond), [this, &client] { begin(&client); });
         }
         return added;
@@ -116,7 +118,8 @@ class LoadScene {
         if (client->state == Ticket::State::kRefused) {
             ++client->load->refused;
             limiter.leave(client, moment());
-            after(around(kSecond), [this, client] { begin(client); });
+            after(client->is_sending ? kMillisecond : around(kSecond),
+                  [this, client] { begin(client); });
             return;
         }
         const Us wait = around(client->load->client_wait);

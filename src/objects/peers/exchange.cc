@@ -158,6 +158,27 @@ bool says_overloaded(std::string_view payload) {
     return request && request->is_overloaded();
 }
 
+std::string encode_repairing(bool disturbs) {
+    proto::KeepBlobs request;
+    request.set_repair_disturbs(disturbs);
+    return request.SerializeAsString();
+}
+std::optional<bool> says_repair_disturbs(std::string_view payload) {
+    const auto request = parse<proto::KeepBlobs>(payload);
+    if (!request || !request->has_repair_disturbs()) return std::nullopt;
+    return request->repair_disturbs();
+}
+std::string encode_delays(limit::Delays delays) {
+    proto::KeepBlobsReply reply;
+    reply.set_turns(delays.turns);
+    reply.set_late_turns(delays.late);
+    return reply.SerializeAsString();
+}
+Result<limit::Delays> decode_delays(std::string_view payload) {
+    TRY_ASSIGN(const auto reply, parse<proto::KeepBlobsReply>(payload));
+    return limit::Delays{reply.turns(), reply.late_turns()};
+}
+
 std::string encode_stopping() {
     proto::KeepBlobs request;
     request.set_is_stopping(true);

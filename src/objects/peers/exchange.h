@@ -15,6 +15,7 @@
 #include "base/parcel.h"
 #include "base/result.h"
 #include "disks/vitals.h"
+#include "limit/delays.h"
 #include "meta/schema/limits.h"
 #include "objects/peers/holding.h"
 #include "objects/shape.h"
@@ -54,6 +55,11 @@ Result<std::vector<base::BlobId>> decode_keep(std::string_view payload);
 // A keep request that names no blob, and says that its sender is overloaded.
 std::string encode_overloaded();
 bool says_overloaded(std::string_view payload);
+// One that asks how clients fare beside the sender's repair, and its answer. kInvalid, kTooLarge.
+std::string encode_repairing(bool disturbs);
+std::optional<bool> says_repair_disturbs(std::string_view payload);  // nullopt: it does not ask
+std::string encode_delays(limit::Delays delays);
+Result<limit::Delays> decode_delays(std::string_view payload);
 // The same for a sender that stops.
 std::string encode_stopping();
 bool says_stopping(std::string_view payload);

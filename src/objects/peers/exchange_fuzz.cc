@@ -41,6 +41,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (in_use) HAMSTER_ASSERT(decode_in_use(encode_in_use(*in_use)) == in_use);
     const auto intake = decode_intake(payload);
     if (intake) HAMSTER_ASSERT(decode_intake(encode_intake(*intake)) == intake);
+    const auto delays = decode_delays(payload);
+    if (delays) HAMSTER_ASSERT(decode_delays(encode_delays(*delays))->late == delays->late);
     const auto looked_up = decode_look_up(payload);
     if (looked_up) HAMSTER_ASSERT(decode_look_up(encode_look_up(*looked_up)) == looked_up);
     const auto holdings = decode_holdings(payload, 3);

@@ -113,6 +113,9 @@ Task<Result<base::Parcel>> ShardServer::serve_read(std::string payload) {
 
 Task<Result<std::string>> ShardServer::serve_keep(base::NodeId from, std::string payload) {
     CO_TRY_ASSIGN(const std::vector<base::BlobId> blobs, decode_keep(payload));
+    const auto disturbs = blobs.empty() ? says_repair_disturbs(payload) : std::nullopt;
+    if (disturbs && node_->options.delays)
+        co_return encode_delays(node_->options.delays(*disturbs));
     if (blobs.empty() && says_overloaded(payload)) overload_->note(from);
     kept_.keep(blobs, node_->control->clock.now());
     Intake intake = health_->intake();

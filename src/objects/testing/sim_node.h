@@ -122,7 +122,8 @@ struct SimNode {
     std::uint32_t level = meta::kFirstLevel;  // of the cluster that it founds
     std::string dir;                          // in front of its paths, where nodes share a disk
     bool is_overloaded = false;
-    bool encrypts = false;  // bodies; takes meta::kEncryptsFrom
+    std::function<limit::Delays(bool)> delays;  // of its clients; empty: it has none
+    bool encrypts = false;                      // bodies; takes meta::kEncryptsFrom
     std::optional<crypto::PredictableKeySource> keys;
     const crypto::SecretRing secrets{crypto::Key256()};
     std::optional<keys::KeyRing> ring;
@@ -178,6 +179,9 @@ struct SimNode {
     void start_data_path() {
         repair.reset();
         options.is_overloaded = [this] { return is_overloaded; };
+        options.delays = [this](bool disturbs) {
+            return delays ? delays(disturbs) : limit::Delays();
+        };
         objects = std::make_unique<DataPath>(world, group, shards.get(), options, &metrics);
         for (std::size_t i = 0; i < extra.size(); ++i) use_disk(i + 2);
         repair = start_repair ? start_repair(this) : std::make_unique<NoRepair>();

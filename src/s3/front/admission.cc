@@ -6,6 +6,7 @@
 #include "meta/view/usage.h"
 #include "runtime/lent_stream.h"
 #include "s3/auth/rights.h"
+#include "s3/front/frontend.h"
 #include "s3/front/operations.h"
 #include "s3/trace/reason.h"
 
@@ -100,6 +101,8 @@ bool Admission::try_enter(const Identity& who, const RequestHead& head, limit::C
     ticket_.work = work;
     rate_ = {who.requests_per_s, who.bytes_per_s};
     ticket_.is_retry = is_retry(head);
+    ticket_.is_sending =
+        !head.expect_continue && (head.chunked || head.content_length.value_or(0) > kMaxDrainBytes);
     return rate_ == limit::Rate{} && try_place();
 }
 

@@ -84,6 +84,11 @@ bool NodeLimits::is_overloaded() const {
     return until != 0 && clock_->now().us < until;
 }
 
+limit::Delays NodeLimits::delays(bool disturbs) {
+    const std::lock_guard lock(mutex_);
+    return limiter_.delays(disturbs, clock_->now().us);
+}
+
 std::uint64_t NodeLimits::shedding_s() const {
     const std::lock_guard lock(mutex_);
     const limit::Us lasted = limiter_.shedding_for(clock_->now().us);

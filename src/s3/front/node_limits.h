@@ -98,6 +98,8 @@ class NodeLimits {
     std::unique_ptr<Listening> begin_listening(const Identity& who);
     // The signal that background work follows.
     [[nodiscard]] bool is_overloaded() const;
+    // As Limiter::delays().
+    limit::Delays delays(bool disturbs);
     // For how long requests have been refused; 0: they are not.
     [[nodiscard]] std::uint64_t shedding_s() const;
 

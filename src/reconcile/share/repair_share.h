@@ -1,0 +1,56 @@
+// Gives repair what clients leave (docs/adr/0094). While repair runs, this asks all nodes how many
+// turns of their clients are late, and moves a rate so that few are. Slices are spaced evenly at
+// that rate. Without clients nothing waits, and the rate is never below kLeastRate. Control loop.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+
+#include "base/metrics.h"
+#include "limit/delays.h"
+#include "objects/local_node.h"
+#include "runtime/sync.h"
+
+namespace hamster::reconcile {
+
+class RepairShare {
+  public:
+    static constexpr double kLeastRate = 6e6;  // bytes of shards in a second
+
+    // It must live until the node's background tasks have ended.
+    RepairShare(objects::LocalNode* node, base::Metrics* metrics);
+
+    // Waits for the turn of a slice; first come, first served. `can_wait` is asked only while there
+    // are clients, and again when the turn has come.
+    runtime::Task<void> take(std::uint64_t bytes, std::function<bool()> can_wait);
+    // Whether a slice has had to wait in the last seconds.
+    [[nodiscard]] bool gives_way() const { return node_->now() < gives_way_until_; }
+
+  private:
+    static constexpr runtime::Time kLongAgo{INT64_MIN / 2};
+    struct Witness {
+        limit::Delays said;
+        runtime::Time said_at = kLongAgo;
+        runtime::Time ask_at = kLongAgo;
+    };
+
+    void look();
+    [[nodiscard]] double rate_now() const;
+    runtime::Task<void> ask(base::NodeId node, bool disturbs);
+    void note(const base::NodeId& node, limit::Delays said);
+
+    objects::LocalNode* node_;
+    std::map<base::NodeId, Witness> witnesses_;
+    limit::Delays heard_;  // since the last look
+    double rate_ = kLeastRate;
+    runtime::Time began_ = kLongAgo;  // this repair
+    runtime::Time looked_at_ = kLongAgo;
+    runtime::Time has_clients_until_ = kLongAgo;
+    runtime::Time gives_way_until_ = kLongAgo;
+    runtime::Time next_turn_ = kLongAgo;
+    runtime::Semaphore line_{1};
+    base::Counter& waits_;
+};
+
+}  // namespace hamster::reconcile
