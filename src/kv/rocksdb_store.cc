@@ -23,6 +23,7 @@
 #include "kv/rocksdb_drive.h"
 #include "kv/rocksdb_files.h"
 #include "kv/rocksdb_options.h"
+#include "kv/rocksdb_tombstones.h"
 #include "runtime/real/priority.h"
 
 namespace hamster::kv {
@@ -230,6 +231,7 @@ struct Database {
     std::unique_ptr<rocksdb::Env> env;
     std::shared_ptr<rocksdb::Cache> blocks;
     std::unique_ptr<rocksdb::DB> db;
+    std::unique_ptr<TombstoneSweeper> sweeper;  // ends before db
     std::atomic<bool> resuming{false};
 
     // The outcome of a read.
@@ -285,10 +287,14 @@ struct Database {
 
 class RocksBatch final : public Batch {
   public:
+    explicit RocksBatch(TombstoneSweeper* sweeper) : sweeper_(sweeper) {}
     void put(std::string_view key, std::string_view value) override {
         check(batch_.Put(slice(key), slice(value)));
     }
-    void erase(std::string_view key) override { check(batch_.Delete(slice(key))); }
+    void erase(std::string_view key) override {
+        check(batch_.Delete(slice(key)));
+        sweeper_->note_erase(key);
+    }
     void erase_range(std::string_view from, std::string_view to) override {
         if (from < to) {
             check(batch_.DeleteRange(slice(from), slice(to)));
@@ -303,20 +309,21 @@ class RocksBatch final : public Batch {
     static void check(const rocksdb::Status& status) {
         HAMSTER_ASSERT(status.ok(), status.ToString());
     }
+    TombstoneSweeper* sweeper_;
     rocksdb::WriteBatch batch_;
 };
 
 class RocksIterator final : public Iterator {
   public:
     RocksIterator(const Database* database, rocksdb::ReadOptions options, std::string_view end)
-        : database_(database), end_(end), bound_(end_) {
+        : database_(database), end_(end), bound_(end_), meter_(database->sweeper.get(), end_) {
         if (!end_.empty()) options.iterate_upper_bound = &bound_;
         options.auto_readahead_size = false;  // it is made for scans that never turn back
         it_.reset(database->db->NewIterator(options));
     }
-    void seek(std::string_view key) override { it_->Seek(slice(key)); }
+    void seek(std::string_view key) override { meter_.seek(*it_, key); }
     void seek_for_prev(std::string_view key) override { it_->SeekForPrev(slice(key)); }
-    void next() override { it_->Next(); }
+    void next() override { meter_.next(*it_); }
     void prev() override { it_->Prev(); }
     [[nodiscard]] bool valid() const override { return it_->Valid() && WarmOnly::check(); }
     [[nodiscard]] std::string_view key() const override { return view(it_->key()); }
@@ -327,6 +334,7 @@ class RocksIterator final : public Iterator {
     const Database* database_;
     const std::string end_;
     const rocksdb::Slice bound_;  // it_ points to it
+    TombstoneMeter meter_;
     std::unique_ptr<rocksdb::Iterator> it_;
 };
 
@@ -367,7 +375,9 @@ class RocksStore final : public Store {
     RocksStore(runtime::World* world, std::shared_ptr<Database> database, Stalls* stalls)
         : world_(world), database_(std::move(database)), stalls_(stalls) {}
 
-    std::unique_ptr<Batch> batch() override { return std::make_unique<RocksBatch>(); }
+    std::unique_ptr<Batch> batch() override {
+        return std::make_unique<RocksBatch>(database_->sweeper.get());
+    }
 
     Result<void> write(Batch& batch) override {
         const Health health = database_->listener->health();
@@ -534,6 +544,7 @@ Result<std::unique_ptr<Store>> open_rocksdb(runtime::World* world, const std::st
         tuning.table_factory->GetOptions<rocksdb::BlockBasedTableOptions>()->block_cache;
     tuning.listeners.push_back(database->listener);
     tuning.listeners.push_back(std::make_shared<YieldingListener>());
+    database->sweeper = std::make_unique<TombstoneSweeper>(&tuning);
     TRY(refuse_headless(tuning.env, path));
     rocksdb::DB* db = nullptr;
     const rocksdb::Status opened = rocksdb::DB::Open(tuning, path, &db);
@@ -546,6 +557,9 @@ Result<std::unique_ptr<Store>> open_rocksdb(runtime::World* world, const std::st
         return std::unexpected(std::move(error));
     }
     database->db.reset(db);
+    database->sweeper->start(db, [listener = database->listener] {
+        return listener->health() == Health::kGood && !listener->is_damaged();
+    });
     database->listener->note_flushed(db->GetLatestSequenceNumber());  // no log: all is in tables
     return std::make_unique<RocksStore>(world, std::move(database), options.stalls);
 }

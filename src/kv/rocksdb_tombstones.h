@@ -1,0 +1,102 @@
+// An erased row stays in RocksDB as a tombstone, and each scan steps over it until a compaction
+// takes it to the last level. This finds the ranges where that costs time, and compacts them
+// (docs/adr/0096). It never changes what a read answers. Private to the room.
+#pragma once
+
+#include <rocksdb/db.h>
+
+#include <array>
+#include <atomic>
+#include <chrono>
+#include <condition_variable>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "runtime/real/drives/threads.h"
+
+namespace hamster::kv {
+
+// Keys from `first` to `last`, both included.
+struct TombstoneRange {
+    std::string first;
+    std::string last;
+    std::uint64_t steps = 0;  // over its tombstones, by all scans
+    bool has_rows = false;    // between the two keys; there may be any number
+
+    void add(const TombstoneRange& other);
+};
+
+// Any thread. It has a thread of its own while there is work.
+class TombstoneSweeper {
+  public:
+    // Adds what it needs to the options with which the store will be opened.
+    explicit TombstoneSweeper(rocksdb::Options* options);
+    // Breaks off all background work of the store, which must be closed next.
+    ~TombstoneSweeper();
+    // Before anything is noted. `may_write` is asked before each compaction.
+    void start(rocksdb::DB* db, std::function<bool()> may_write);
+
+    void note_erase(std::string_view key);
+    void note_scan(TombstoneRange range);
+
+  private:
+    class Borders;
+    struct Sample {
+        std::string key;
+        std::uint64_t erased = 0;  // in its table, when it was last looked at
+    };
+
+    void wake();  // under the mutex
+    void run();
+    std::vector<std::string> take_calm_samples();
+    std::vector<TombstoneRange> take_due_ranges();
+    void look_around(const std::string& key);
+    [[nodiscard]] bool can_afford(const TombstoneRange& range) const;
+    void compact(const TombstoneRange& range);
+    // False: no work is left, or the store closes.
+    bool rest(std::chrono::microseconds worked);
+
+    const std::shared_ptr<Borders> borders_;
+    rocksdb::DB* db_ = nullptr;
+    std::function<bool()> may_write_;
+    std::array<std::atomic<std::uint64_t>, 256> erased_{};  // by table: the first byte of a key
+    std::atomic<bool> is_closing_{false};
+
+    std::mutex mutex_;  // guards what follows; never held during a call of RocksDB
+    std::condition_variable closing_;
+    std::map<std::uint8_t, Sample> samples_;  // by table
+    std::vector<TombstoneRange> ranges_;
+    std::uint64_t due_steps_;  // from so many on, a range is compacted
+    bool is_running_ = false;
+    runtime::real::LazyThreads thread_{"tombstones", 1};
+};
+
+// Moves one iterator forward, and tells the sweeper of the tombstones on its way.
+class TombstoneMeter {
+  public:
+    // `end`: the bound of the iterator; empty: none. Both outlive it.
+    TombstoneMeter(TombstoneSweeper* sweeper, std::string_view end);
+    TombstoneMeter(const TombstoneMeter&) = delete;
+    TombstoneMeter& operator=(const TombstoneMeter&) = delete;
+    ~TombstoneMeter();
+
+    void seek(rocksdb::Iterator& it, std::string_view key);
+    void next(rocksdb::Iterator& it);
+
+  private:
+    void note_move(const rocksdb::Iterator& it, std::string_view from, std::uint64_t steps);
+
+    TombstoneSweeper* sweeper_;
+    std::string_view end_;
+    std::string from_;  // of next(); kept for its memory
+    std::uint64_t moves_ = 0;
+    TombstoneRange scattered_;  // all but the long runs
+};
+
+}  // namespace hamster::kv
