@@ -82,6 +82,9 @@ class CachedSnapshot final : public Snapshot {
     [[nodiscard]] std::unique_ptr<Iterator> skim_below(std::string_view end) const override {
         return inner_->skim_below(end);
     }
+    [[nodiscard]] bool is_large(std::string_view key) const override {
+        return cache_->is_large(RowCache::Key(key));
+    }
     void note_damage() const override { inner_->note_damage(); }
     [[nodiscard]] bool is_store_damaged() const override { return inner_->is_store_damaged(); }
 

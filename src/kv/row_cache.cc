@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::uint64_t kRowOverheadBytes = 192;  // a place in a half-empty map, and rounding
 constexpr std::uint64_t kFewestRowsInPart = 4;    // a larger row is not kept
+constexpr std::size_t kLargeRowBytes = 64 << 10;  // a copy costs more than a seek
 
 }  // namespace
 
@@ -31,6 +32,9 @@ bool RowCache::find(const Key& key, std::uint64_t state, Value* value) {
 
 void RowCache::keep(const Key& key, std::uint64_t state, const Value& value) {
     const std::size_t size = key.bytes.size() + (value ? value->size() : 0);
+    if (const bool is_now = size >= kLargeRowBytes; is_now != is_large(key)) {
+        large_[key.hash % kLarge].store(is_now ? key.hash : 0);
+    }
     const std::uint64_t cost = kRowOverheadBytes + size;
     if (cost > part_bytes_ / kFewestRowsInPart) return;
     if (state < table_forgotten_[first_byte_of(key.bytes)].load()) return;

@@ -35,6 +35,10 @@ class RowCache {
     // `value` was read in `state`. A row is kept when it is offered for the second time: most rows
     // are read only once.
     void keep(const Key& key, std::uint64_t state, const Value& value);
+    // Whether the value was large when it was last offered. It may have been forgotten.
+    [[nodiscard]] bool is_large(const Key& key) const {
+        return large_[key.hash % kLarge].load() == key.hash;
+    }
 
     // The write with this number will change the row whose key has this hash.
     void forget(std::uint64_t hash, std::uint64_t write);
@@ -44,6 +48,7 @@ class RowCache {
   private:
     static constexpr std::size_t kParts = 256;   // each has a lock of its own
     static constexpr std::size_t kOffered = 64;  // keys that a part has seen once
+    static constexpr std::size_t kLarge = 512;   // keys that are known to have large values
 
     struct Row {
         std::string bytes;        // the key, then the value: one miss of the processor's cache
@@ -66,6 +71,7 @@ class RowCache {
     const std::uint64_t part_bytes_;
     std::array<Part, kParts> parts_;
     std::array<std::atomic<std::uint64_t>, 256> table_forgotten_{};  // by this write
+    std::array<std::atomic<std::uint64_t>, kLarge> large_{};         // hashes
 };
 
 // What forget_table() calls the table of this key.

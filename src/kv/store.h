@@ -58,6 +58,8 @@ class Snapshot {
     [[nodiscard]] virtual std::unique_ptr<Iterator> skim_below(std::string_view end) const {
         return iterate_below(end);
     }
+    // A hint: get() has lately found a large value there. An iterator shows it without a copy.
+    [[nodiscard]] virtual bool is_large(std::string_view /*key*/) const { return false; }
     // The reader has found that rows are missing. A store from open() is damaged from then on.
     virtual void note_damage() const {}
     [[nodiscard]] virtual bool is_store_damaged() const { return false; }

@@ -28,7 +28,7 @@ hamster_room(meta
         transfer/accounts.cc transfer/doubts.cc
         transfer/foreign.cc transfer/news.cc transfer/imports.cc transfer/links.cc transfer/owed.cc transfer/remotes.cc
         transfer/site.cc transfer/site_news.cc view/site.cc
-        view/feed.cc view/feed_targets.cc view/imports.cc view/links.cc view/named_versions.cc
+        view/feed.cc view/feed_targets.cc view/imports.cc view/links.cc view/named_versions.cc view/outline.cc
         transfer/following.cc view/following.cc view/key_uses.cc
         schema/site_versions.cc transfer/harms.cc transfer/site_expiry.cc transfer/site_guard.cc
         transfer/from_site.cc transfer/site_links.cc transfer/withheld.cc view/site_buckets.cc view/site_links.cc
@@ -59,5 +59,5 @@ hamster_test(meta
         schema/held_buckets_test.cc schema/keyspace_test.cc schema/layout_test.cc schema/level_test.cc
         schema/level_table_test.cc schema/lifecycle_test.cc schema/object_lock_test.cc
         schema/retention_limit_test.cc schema/steady_time_test.cc
-        transfer/site_test.cc transfer/transfer_test.cc view/view_test.cc)
+        transfer/site_test.cc transfer/transfer_test.cc view/outline_test.cc view/view_test.cc)
 hamster_fuzz(command SOURCE apply/command_fuzz.cc DEPS hamster_meta)

@@ -110,6 +110,7 @@ Result<RetentionPage> retention_page(const meta::View& view, const RetentionRequ
         if (!after_version) return fail(Code::kInvalid, std::string(kBadCursor));
     }
     TRY_ASSIGN(const base::BucketId id, locked_bucket(view, request.bucket));
+    query.only_heads = true;
     TRY_ASSIGN(const auto listed, view.list_versions(id, query, after_version));
     TRY_ASSIGN(const meta::View::Times times, view.times());
     RetentionPage page;

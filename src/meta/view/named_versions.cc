@@ -1,16 +1,15 @@
 #include "meta/view/named_versions.h"
 
+#include "meta/view/outline.h"
 #include "meta/view/view_rows.h"
 
 namespace hamster::meta {
 
 Result<std::optional<proto::Version>> named_version(const View& view, const BucketId& bucket,
                                                     std::string_view key, const VersionId& name) {
-    TRY_ASSIGN(auto version, view.version(bucket, key, name));
-    if (name.is_zero() || (version && !version->has_origin())) return version;
-    TRY_ASSIGN(const auto id, id_of_foreign(view, bucket, key, name));
-    if (!id) return std::nullopt;
-    return view.version(bucket, key, *id);
+    TRY_ASSIGN(auto outline, VersionOutline::find(view, bucket, key, name));
+    if (!outline) return std::nullopt;
+    return std::move(*outline).take_whole();
 }
 
 Result<std::optional<VersionId>> id_of_foreign(const View& view, const BucketId& bucket,

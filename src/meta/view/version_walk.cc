@@ -4,6 +4,7 @@
 
 #include "base/assert.h"
 #include "meta/apply/txn.h"
+#include "meta/view/outline.h"
 
 namespace hamster::meta {
 
@@ -49,12 +50,18 @@ Result<bool> VersionWalk::at_new_key() {
     return true;
 }
 
+bool VersionWalk::parse(std::string_view value, proto::Version* version) const {
+    if (!only_heads_) return version->ParseFromArray(value.data(), static_cast<int>(value.size()));
+    auto outline = VersionOutline::parse(value);
+    if (outline) *version = std::move(*outline).take_head();
+    return outline.has_value();
+}
+
 Result<void> VersionWalk::load_null() {
     const std::string row = version_row(bucket_, key_, VersionId{});
     TRY_ASSIGN(const auto bytes, snapshot_.get(row));
     if (!bytes) return {};
-    null_.emplace();
-    if (!null_->ParseFromString(*bytes)) return Txn::contradiction(row);
+    if (!parse(*bytes, &null_.emplace())) return Txn::contradiction(row);
     return {};
 }
 
@@ -123,9 +130,7 @@ Result<std::optional<VersionEntry>> VersionWalk::take() {
         return std::nullopt;
     }
     proto::Version version;
-    if (!version.ParseFromArray(it_->value().data(), static_cast<int>(it_->value().size()))) {
-        return Txn::contradiction(it_->key());
-    }
+    if (!parse(it_->value(), &version)) return Txn::contradiction(it_->key());
     it_->next();
     return entry(std::move(version));
 }

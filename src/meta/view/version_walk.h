@@ -18,11 +18,15 @@ namespace hamster::meta {
 
 class VersionWalk {
   public:
-    // `snapshot` outlives it.
-    VersionWalk(const kv::Snapshot& snapshot, const BucketId& bucket)
+    // `snapshot` outlives it. It sees no row behind the keys with `prefix`. `only_heads`: as in
+    // ListQuery.
+    VersionWalk(const kv::Snapshot& snapshot, const BucketId& bucket, std::string_view prefix = {},
+                bool only_heads = false)
         : snapshot_(snapshot),
           bucket_(bucket),
-          it_(snapshot.iterate_below(after_prefix(versions_of_bucket(bucket)))) {}
+          only_heads_(only_heads),
+          it_(snapshot.iterate_below(
+              after_prefix(versions_of_bucket(bucket) + escape_prefix(prefix)))) {}
 
     // The next entry in front of the row `end`; nullopt: there is none. Begins where rows() stands,
     // or where resume() went.
@@ -47,6 +51,7 @@ class VersionWalk {
     Result<std::optional<VersionEntry>> take();
 
   private:
+    [[nodiscard]] bool parse(std::string_view value, proto::Version* version) const;
     Result<void> load_null();
     [[nodiscard]] bool null_is_newer_than(const VersionId& id) const {
         return null_ && null_->order() > id.view();
@@ -55,6 +60,7 @@ class VersionWalk {
 
     const kv::Snapshot& snapshot_;
     BucketId bucket_;
+    bool only_heads_;
     std::unique_ptr<kv::Iterator> it_;
     bool in_key_ = false;
     std::string key_;

@@ -2,6 +2,7 @@
 
 #include "base/assert.h"
 #include "base/encoding.h"
+#include "meta/view/outline.h"
 #include "meta/view/view_rows.h"
 #include "proto/commands.pb.h"
 
@@ -57,19 +58,9 @@ Result<std::optional<proto::BucketSetting>> View::setting(
 
 Result<std::optional<proto::Version>> View::newest(const BucketId& bucket,
                                                    std::string_view key) const {
-    // Without versioning the null version is all there is: one read finds it.
-    TRY_ASSIGN(auto null, load<proto::Version>(*snapshot_, version_row(bucket, key, VersionId{})));
-    if (null && !null->noncurrent()) return null;
-    const std::string prefix = version_prefix(bucket, key);
-    const auto it = snapshot_->skim_below(after_prefix(prefix));
-    it->seek(prefix);
-    TRY(it->status());
-    if (!it->valid()) return std::nullopt;
-    proto::Version first;
-    if (!first.ParseFromArray(it->value().data(), static_cast<int>(it->value().size()))) {
-        return corrupt_view_row(it->key());
-    }
-    return first;
+    TRY_ASSIGN(auto outline, VersionOutline::find(*this, bucket, key, std::nullopt));
+    if (!outline) return std::nullopt;
+    return std::move(*outline).take_whole();
 }
 
 Result<std::optional<proto::Version>> View::version(const BucketId& bucket, std::string_view key,

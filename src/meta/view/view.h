@@ -62,6 +62,7 @@ struct ListQuery {
     std::string after;             // exclusive start key; empty: from the beginning
     bool after_is_prefix = false;  // skip all that starts with `after` too
     std::size_t limit = 1000;
+    bool only_heads = false;  // of versions: without their further parts (outline.h)
 };
 
 // How a visited page ended; as in Page.

@@ -146,8 +146,7 @@ static Result<Page<VersionEntry>> page_of_versions(const kv::Snapshot& snapshot,
                                                    const BucketId& bucket, const ListQuery& query,
                                                    std::optional<VersionId> after_version) {
     const std::string base = versions_of_bucket(bucket);
-    const std::string end = after_prefix(base + escape_prefix(query.prefix));
-    VersionWalk walk(snapshot, bucket);
+    VersionWalk walk(snapshot, bucket, query.prefix, query.only_heads);
     kv::Iterator& rows = walk.rows();
     if (after_version && !query.after_is_prefix && query.after.starts_with(query.prefix)) {
         TRY(walk.resume_listing(query.after, *after_version));
@@ -156,7 +155,7 @@ static Result<Page<VersionEntry>> page_of_versions(const kv::Snapshot& snapshot,
     }
     PageBuilder<VersionEntry> page(query.limit);
     bool more = false;
-    while (!more && rows.valid() && rows.key() < end) {
+    while (!more && rows.valid()) {
         TRY_ASSIGN(const bool is_new, walk.at_new_key());
         const std::string_view common = is_new ? common_prefix(query, walk.key()) : "";
         if (page.full()) {

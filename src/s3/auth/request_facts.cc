@@ -9,7 +9,7 @@
 #include "base/encoding.h"
 #include "base/letters.h"
 #include "meta/schema/origin.h"
-#include "meta/view/named_versions.h"
+#include "meta/view/outline.h"
 #include "s3/auth/principals.h"
 #include "s3/auth/signature_checks.h"
 #include "s3/front/forwarded.h"
@@ -245,7 +245,7 @@ RequestFacts::Values RequestFacts::from(const FactSource& source, std::string_vi
 std::string RequestFacts::version_as_shown(const base::VersionId& name) const {
     if (about_.view != nullptr) {
         const auto found =
-            meta::named_version(*about_.view, about_.bucket, about_.question->key, name);
+            meta::version_head(*about_.view, about_.bucket, about_.question->key, name);
         if (!found) failure_ = found.error();
         if (found && *found) return ops::shown_version(**found);
     }
@@ -275,9 +275,7 @@ RequestFacts::Values RequestFacts::of_upload(std::string_view key) const {
 RequestFacts::Values RequestFacts::stored_tag(std::string_view name) const {
     const Question& question = *about_.question;
     const std::string key(question.key);
-    const auto found =
-        question.version ? meta::named_version(*about_.view, about_.bucket, key, *question.version)
-                         : about_.view->newest(about_.bucket, key);
+    const auto found = meta::version_head(*about_.view, about_.bucket, key, question.version);
     Values out;
     if (!found) failure_ = found.error();
     if (!found || !*found) return out;

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "meta/view/named_versions.h"
+#include "meta/view/outline.h"
 #include "s3/auth/acl.h"
 #include "s3/front/operations.h"
 #include "s3/ops/multipart/uploads.h"
@@ -27,7 +27,7 @@ bool StoredAcls::owns_replaced_object() const {
         !operation.has(Traits::kDescribesObject | Traits::kCommitsObject)) {
         return true;
     }
-    const auto newest = about_.view->newest(about_.bucket, std::string(about_.question->key));
+    const auto newest = meta::version_head(*about_.view, about_.bucket, about_.question->key);
     if (!newest) return false;
     return !*newest || (*newest)->delete_marker() ||
            (*newest)->owner() == about_.request->identity().user.view();
@@ -53,8 +53,7 @@ bool StoredAcls::allows_of_object(proto::Acl::Permission needed) const {
     if (needed == proto::Acl::NOTHING) return false;
     const std::string key(about_.question->key);
     const auto& id = about_.question->version;
-    const auto version = id ? meta::named_version(*about_.view, about_.bucket, key, *id)
-                            : about_.view->newest(about_.bucket, key);
+    const auto version = meta::version_head(*about_.view, about_.bucket, key, id);
     if (!version) return false;
     // Who may list the bucket may know that the key is missing.
     if (!*version || (*version)->delete_marker()) return allows_in_bucket(proto::Acl::READ);

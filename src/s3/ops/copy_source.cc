@@ -11,6 +11,7 @@
 #include "s3/ops/conditions.h"
 #include "s3/ops/encryption.h"
 #include "s3/ops/object/read_object.h"
+#include "s3/ops/range.h"
 #include "s3/ops/version_ids.h"
 
 namespace hamster::s3::ops {
@@ -36,6 +37,21 @@ S3Result<> check_source_conditions(const RequestHead& head, const proto::Version
     return std::unexpected(precondition_failed(conditions.if_none_match
                                                    ? "x-amz-copy-source-If-None-Match"
                                                    : "x-amz-copy-source-If-Modified-Since"));
+}
+
+// A range that is wrong is refused later, in its turn.
+Result<void> take_source_version(meta::VersionOutline outline, const CopySource& source,
+                                 CopyOrigin* origin) {
+    const auto range = plan_copy_range(source.range, outline.head().size());
+    if (!range || range->length == outline.head().size()) {
+        TRY_ASSIGN(origin->version, std::move(outline).take_whole());
+        return {};
+    }
+    TRY_ASSIGN(const meta::PartSpan span, outline.parts_with(range->offset, range->length));
+    origin->version = std::move(outline).take_head();
+    origin->version.mutable_parts()->Assign(span.parts.begin(), span.parts.end());
+    origin->parts_offset = span.offset;
+    return {};
 }
 
 }  // namespace
@@ -84,19 +100,22 @@ runtime::Task<S3Result<CopyOrigin>> open_copy_source(Context* context,
                                    request->header(kCopySourceHeader).value_or(""),
                                    "Invalid version id specified");
     }
-    auto found = find_version(access, source->key, source->version);
+    auto found = find_outline(access, source->key, source->version);
     if (!found && found.error().code == ErrorCode::kMethodNotAllowed) {
         co_return refuse(ErrorCode::kInvalidRequest,
                          "The source of a copy request may not specifically refer to a delete "
                          "marker by version id.");
     }
-    CO_TRY_ASSIGN(proto::Version version, found);
+    CO_TRY_ASSIGN(meta::VersionOutline outline, found);
+    const proto::Version& version = outline.head();
     CO_TRY(check_source_conditions(request->head(), version, context->world->clock.unix_ms()));
     CO_TRY(check_key_use(access, source->key, version.encryption(), KeyUse::kDecrypt));
     CO_TRY_ASSIGN(const auto key, reading_key(*context, request->head(), version.encryption(),
                                               KeyFor::kCopySource));
-    co_return CopyOrigin{std::move(access.view), std::move(access.bucket), std::move(version), key,
-                         source->pace};
+    CopyOrigin origin{access.view, std::move(access.bucket), {}, key, source->pace};
+    const auto taken = take_source_version(std::move(outline), *source, &origin);
+    if (!taken) co_return std::unexpected(from_error(taken.error()));
+    co_return origin;
 }
 
 std::vector<std::string> blobs_of(const proto::Version& version) {

@@ -15,9 +15,10 @@ namespace hamster::s3::ops {
 struct CopyOrigin {
     meta::View view;  // the version was read from
     proto::Bucket bucket;
-    proto::Version version;
+    proto::Version version;  // with CopySource::range, it may lack the parts outside of that
     std::optional<crypto::Key256> key;  // the client's, if that is what opens its bodies
     Pace* pace = nullptr;               // as in CopySource
+    std::uint64_t parts_offset = 0;     // where its parts begin in the object
 };
 
 // What x-amz-copy-source names. Parsed once: authorization and reading use the same values.
@@ -27,6 +28,7 @@ struct CopySource {
     std::optional<base::VersionId> version;
     Pace* pace = nullptr;         // of the request that reads it; null: it has no limits
     std::string version_id = {};  // `version` as clients write it
+    std::optional<std::string_view> range = {};  // x-amz-copy-source-range: no more will be read
 };
 // [/]bucket/key[?versionId=id], bucket and key as in a query: '+' is a space, and %2B a plus. The
 // '?' is looked for before decoding: an encoded one belongs to the key. Pure.

@@ -62,7 +62,7 @@ runtime::Task<S3Result<Reply>> put_acl(Context* context, const VerifiedRequest* 
     CO_TRY(access.authorize_with(sent));
     std::optional<proto::Version> version;
     if (!request->key().empty()) {
-        CO_TRY_ASSIGN(version, find_version(access, request->key(), id, request->head().method));
+        CO_TRY_ASSIGN(version, find_head(access, request->key(), id, request->head().method));
     }
     const AclOwners whose{
         version ? owner_in(access.bucket, version->owner()) : access.bucket.owner(),

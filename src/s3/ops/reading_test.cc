@@ -130,7 +130,7 @@ TEST(Conditions, OfWrites) {
               ErrorCode::kInvalidArgument);
 }
 
-proto::Version multipart_version() {
+meta::VersionOutline multipart_version() {
     proto::Version version;
     version.set_size(15);
     version.set_etag("e-2");
@@ -138,11 +138,11 @@ proto::Version multipart_version() {
     version.set_modified_ms(kMs);
     version.add_parts()->set_size(10);
     version.add_parts()->set_size(5);
-    return version;
+    return meta::VersionOutline(version);
 }
 
 TEST(ReadPlan, PartsCountFromOne) {
-    const proto::Version version = multipart_version();
+    const auto version = multipart_version();
     const auto plan = plan_read(head_with({}, {{"partNumber", "2", true}}), version, 0);
     ASSERT_TRUE(plan);
     EXPECT_EQ(plan->status, 206);
@@ -154,7 +154,7 @@ TEST(ReadPlan, PartsCountFromOne) {
 }
 
 TEST(ReadPlan, ConditionsComeBeforeRanges) {
-    const proto::Version version = multipart_version();
+    const auto version = multipart_version();
     const auto plan =
         plan_read(head_with({{"if-none-match", "\"e-2\""}, {"range", "bytes=99-"}}), version, 0);
     ASSERT_FALSE(plan);
@@ -162,7 +162,7 @@ TEST(ReadPlan, ConditionsComeBeforeRanges) {
 }
 
 TEST(ReadPlan, ChecksumsOnlyOfWhatTheyCover) {
-    const proto::Version version = multipart_version();
+    const auto version = multipart_version();
     const Header mode{"x-amz-checksum-mode", "ENABLED"};
     EXPECT_TRUE(plan_read(head_with({mode}), version, 0)->with_checksum);
     EXPECT_FALSE(plan_read(head_with({mode, {"range", "bytes=0-1"}}), version, 0)->with_checksum);

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/assert.h"
 #include "base/encoding.h"
 #include "base/log.h"
 #include "crypto/digest.h"
@@ -147,6 +148,8 @@ runtime::Task<S3Result<Stored>> store_copy(Context* context, const CopyOrigin* f
                                            objects::ByteRange range,
                                            proto::ChecksumAlgorithm algorithm,
                                            std::optional<keys::Sealer> sealer) {
+    HAMSTER_ASSERT(range.offset >= from->parts_offset, range.offset, from->parts_offset);
+    range.offset -= from->parts_offset;
     CO_TRY_ASSIGN(const bool was_sealed, has_sealed_bytes(*from, range));
     if (was_sealed && !sealer) {  // no copy puts onto a disk what encryption has kept from it
         const auto prepared = co_await context->keys->prepare(from->view);

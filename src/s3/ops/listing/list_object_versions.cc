@@ -132,6 +132,7 @@ runtime::Task<S3Result<Reply>> list_object_versions(Context* context,
     if (listing.limit > 0) {
         meta::ListQuery query{listing.prefix, listing.delimiter, listing.from.after,
                               listing.from.is_prefix, listing.limit};
+        query.only_heads = true;
         auto found = access.view.list_versions(access.id, query, marker);
         if (!found) co_return std::unexpected(from_error(found.error()));
         page = std::move(*found);

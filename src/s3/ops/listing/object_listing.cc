@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "meta/view/outline.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
 #include "s3/ops/listing/listed_metadata.h"
@@ -72,7 +73,7 @@ class Renderer final : public meta::CurrentVisitor {
 
   private:
     [[nodiscard]] S3Result<std::string> metadata_of_row(std::string_view key) const {
-        const auto version = access_->view.newest(access_->id, key);
+        const auto version = meta::version_head(access_->view, access_->id, key);
         if (!version) return std::unexpected(from_error(version.error()));
         if (!*version) return refuse(ErrorCode::kInternalError);
         return listed_metadata(*access_, key, **version, true);

@@ -61,7 +61,7 @@ runtime::Task<S3Result<std::optional<CopiedPart>>> copy_part_once(Context* conte
     CO_TRY_ASSIGN(const CopyOrigin origin, origin_opened);
     CO_TRY(check_repeated_headers(target, *request, upload));
     CO_TRY_ASSIGN(const objects::ByteRange range,
-                  plan_copy_range(head.header("x-amz-copy-source-range"), origin.version.size()));
+                  plan_copy_range(source->range, origin.version.size()));
     CO_TRY(check_put_size(range.length));
     CO_TRY(check_room_for_part(target, id, number, range.length));
 
@@ -113,6 +113,7 @@ runtime::Task<S3Result<Reply>> upload_part_copy(Context* context, const Verified
     CO_TRY_ASSIGN(CopySource source,
                   parse_copy_source(head.header("x-amz-copy-source").value_or("")));
     source.pace = body->pace();
+    source.range = head.header("x-amz-copy-source-range");
     if (context->objects->refuses_bodies()) co_return refuse(ErrorCode::kInsufficientStorage);
     for (int attempt = 0; attempt < kMaxCopyAttempts; ++attempt) {
         const bool by_value = attempt + 1 == kMaxCopyAttempts;

@@ -1,8 +1,6 @@
 #include "s3/ops/object/get_object.h"
 
-#include <iterator>
 #include <utility>
-#include <vector>
 
 #include "s3/ops/access.h"
 #include "s3/ops/encryption.h"
@@ -12,26 +10,19 @@
 
 namespace hamster::s3::ops {
 
-namespace {
-
-std::vector<proto::Part> take_parts(proto::Version& version) {
-    auto* parts = version.mutable_parts();
-    return {std::make_move_iterator(parts->begin()), std::make_move_iterator(parts->end())};
-}
-
-}  // namespace
-
 runtime::Task<S3Result<Reply>> get_object(Context* context, const VerifiedRequest* request,
                                           RequestBody* body) {
     CO_TRY_ASSIGN(const auto wanted, requested_version(request->head()));
     auto opened = co_await open_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess& access, opened);
-    CO_TRY_ASSIGN(proto::Version && version, find_version(access, request->key(), wanted));
+    CO_TRY_ASSIGN(auto&& outline, find_outline(access, request->key(), wanted));
+    const proto::Version& version = outline.head();
     CO_TRY(check_unsigned_read(*request, version));
     CO_TRY_ASSIGN(const ReadPlan& plan,
-                  plan_read(request->head(), version, context->world->clock.unix_ms()));
+                  plan_read(request->head(), outline, context->world->clock.unix_ms()));
     if (Pace* const pace = body->pace(); pace != nullptr && !pace->may_read(plan.range.length)) {
         // The blobs of this view may be collected while it waits, so it begins anew.
+        outline = {};
         auto entered = co_await pace->wait_as_large_read();
         CO_TRY(entered);
         auto again = co_await get_object(context, request, body);
@@ -46,7 +37,11 @@ runtime::Task<S3Result<Reply>> get_object(Context* context, const VerifiedReques
     add_encryption_headers(reply, request->head(), encryption, access.bucket.region());
     if (!wanted) add_expiration_header(reply, expiration_of(access, request->key(), version));
     if (plan.range.length == 0) co_return reply;
-    auto reader = co_await context->objects->open(access.view, take_parts(version), plan.range,
+    auto span = plan.part ? *plan.part : outline.parts_with(plan.range.offset, plan.range.length);
+    if (!span) co_return std::unexpected(from_error(span.error()));
+    outline = {};  // it is not kept across a wait
+    const objects::ByteRange within{plan.range.offset - span->offset, plan.range.length};
+    auto reader = co_await context->objects->open(access.view, std::move(span->parts), within,
                                                   key ? &*key : nullptr);
     if (!reader) co_return std::unexpected(key_error(*context, access.view, reader.error()));
     reply.stream = std::move(*reader);

@@ -16,7 +16,7 @@ runtime::Task<S3Result<Reply>> get_object_acl(Context* context, const VerifiedRe
     CO_TRY_ASSIGN(const auto wanted, requested_version(request->head()));
     auto opened = co_await open_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess access, opened);
-    CO_TRY_ASSIGN(const proto::Version version, find_version(access, request->key(), wanted));
+    CO_TRY_ASSIGN(const proto::Version version, find_head(access, request->key(), wanted));
     const proto::Acl* const acl =
         access.bucket.has_acls() && version.has_acl() ? &version.acl() : nullptr;
     CO_TRY_ASSIGN(std::string text,

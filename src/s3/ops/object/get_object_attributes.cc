@@ -46,27 +46,30 @@ S3Result<> take_attributes(std::string_view list, Attributes& out) {
 }
 
 // Single parts are shown only when they have checksums of their own.
-void write_parts(XmlWriter& xml, const Attributes& wanted, const proto::Version& version) {
-    const auto count = static_cast<std::uint32_t>(version.parts_size());
+S3Result<> write_parts(XmlWriter& xml, const Attributes& wanted,
+                       const meta::VersionOutline& outline) {
+    const auto count = static_cast<std::uint32_t>(outline.part_count());
     xml.open("ObjectParts");
     xml.element("PartsCount", count);
     const std::uint32_t first = std::min(wanted.part_marker, count);
     const std::uint32_t end = first + std::min(count - first, wanted.max_parts);
-    if (version.checksum().algorithm() != proto::CHECKSUM_NONE) {
+    if (outline.head().checksum().algorithm() != proto::CHECKSUM_NONE) {
         xml.element("PartNumberMarker", wanted.part_marker);
         xml.element("NextPartNumberMarker", end > first ? end : 0);
         xml.element("MaxParts", wanted.max_parts);
         xml.element("IsTruncated", end < count);
-        for (std::uint32_t i = first; i < end; ++i) {
-            const proto::Part& part = version.parts(static_cast<int>(i));
+        const auto span = outline.parts_from(first, end - first);
+        if (!span) return std::unexpected(from_error(span.error()));
+        for (std::uint32_t number = first; const proto::Part& part : span->parts) {
             xml.open("Part");
             add_checksum_element(xml, part.checksum(), 0);
-            xml.element("PartNumber", i + 1);
+            xml.element("PartNumber", ++number);
             xml.element("Size", part.size());
             xml.close();
         }
     }
     xml.close();
+    return {};
 }
 
 }  // namespace
@@ -91,7 +94,9 @@ S3Result<Attributes> parse_attributes(const RequestHead& head) {
     return out;
 }
 
-std::string render_attributes(const Attributes& wanted, const proto::Version& version) {
+S3Result<std::string> render_attributes(const Attributes& wanted,
+                                        const meta::VersionOutline& outline) {
+    const proto::Version& version = outline.head();
     XmlWriter xml;
     xml.open_root("GetObjectAttributesResponse");
     if (wanted.etag) xml.element("ETag", version.etag());  // unquoted, unlike everywhere else
@@ -101,7 +106,9 @@ std::string render_attributes(const Attributes& wanted, const proto::Version& ve
         xml.element("ChecksumType", type_name(version.checksum().type()));
         xml.close();
     }
-    if (wanted.parts && version.multipart()) write_parts(xml, wanted, version);
+    if (wanted.parts && version.multipart()) {
+        TRY(write_parts(xml, wanted, outline));
+    }
     if (wanted.storage_class) xml.element("StorageClass", storage_class_of(version.headers()));
     if (wanted.size) xml.element("ObjectSize", version.size());
     xml.close();
@@ -114,10 +121,12 @@ runtime::Task<S3Result<Reply>> get_object_attributes(Context* context,
     CO_TRY_ASSIGN(const auto id, requested_version(request->head()));
     auto opened = co_await open_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess access, opened);
-    CO_TRY_ASSIGN(const proto::Version version, find_version(access, request->key(), id));
+    CO_TRY_ASSIGN(const auto& outline, find_outline(access, request->key(), id));
+    const proto::Version& version = outline.head();
     CO_TRY(authorize_key_use(access, request->key(), version.encryption(), KeyUse::kDecrypt));
     CO_TRY(reading_key(*context, request->head(), version.encryption()));
-    Reply reply = xml_reply(render_attributes(wanted, version));
+    CO_TRY_ASSIGN(std::string xml, render_attributes(wanted, outline));
+    Reply reply = xml_reply(std::move(xml));
     reply.header("Last-Modified", base::http_date(version.modified_ms()));
     add_version_header(reply, version, access.bucket);
     co_return reply;

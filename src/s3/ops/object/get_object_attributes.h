@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "meta/view/outline.h"
 #include "s3/front/context.h"
 #include "s3/ops/listing/listing.h"
 
@@ -24,6 +25,8 @@ struct Attributes {
 };
 // x-amz-object-attributes and its companions. Pure.
 S3Result<Attributes> parse_attributes(const RequestHead& head);
-std::string render_attributes(const Attributes& wanted, const proto::Version& version);  // pure
+// Pure.
+S3Result<std::string> render_attributes(const Attributes& wanted,
+                                        const meta::VersionOutline& outline);
 
 }  // namespace hamster::s3::ops

@@ -13,7 +13,7 @@ runtime::Task<S3Result<Reply>> get_object_tagging(Context* context, const Verifi
     auto opened = co_await open_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess access, opened);
     CO_TRY_ASSIGN(const proto::Version version,
-                  find_version(access, request->key(), wanted, "GET", ReadOf::kTags));
+                  find_head(access, request->key(), wanted, "GET", ReadOf::kTags));
     Reply reply = xml_reply(render_tags(version.headers().tags()));
     add_version_header(reply, version, access.bucket);
     co_return reply;

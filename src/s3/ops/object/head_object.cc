@@ -13,9 +13,10 @@ runtime::Task<S3Result<Reply>> head_object(Context* context, const VerifiedReque
     CO_TRY_ASSIGN(const auto wanted, requested_version(request->head()));
     auto opened = co_await open_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess& access, opened);
-    CO_TRY_ASSIGN(const proto::Version& version, find_version(access, request->key(), wanted));
+    CO_TRY_ASSIGN(const auto& outline, find_outline(access, request->key(), wanted));
+    const proto::Version& version = outline.head();
     CO_TRY_ASSIGN(const ReadPlan& plan,
-                  plan_read(request->head(), version, context->world->clock.unix_ms()));
+                  plan_read(request->head(), outline, context->world->clock.unix_ms()));
     if (plan.with_checksum) {  // AWS keeps checksums encrypted
         CO_TRY(authorize_key_use(access, request->key(), version.encryption(), KeyUse::kDecrypt));
     }

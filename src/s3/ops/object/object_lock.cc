@@ -37,7 +37,7 @@ runtime::Task<S3Result<Locked>> open_locked(Context* context, const VerifiedRequ
         co_return refuse(ErrorCode::kInvalidRequest, "Bucket is missing Object Lock Configuration");
     }
     CO_TRY_ASSIGN(proto::Version version,
-                  find_version(access, request->key(), id, request->head().method));
+                  find_head(access, request->key(), id, request->head().method));
     co_return Locked{std::move(access), std::move(version)};
 }
 

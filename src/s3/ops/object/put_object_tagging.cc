@@ -17,7 +17,7 @@ runtime::Task<S3Result<Reply>> replace_tags(Context* context, const VerifiedRequ
     auto opened = co_await open_bucket(context, request, &sent);
     CO_TRY_ASSIGN(const BucketAccess access, opened);
     CO_TRY_ASSIGN(const proto::Version version,
-                  find_version(access, request->key(), wanted, request->head().method));
+                  find_head(access, request->key(), wanted, request->head().method));
     proto::Command command;
     proto::PutTags& put = *command.mutable_put_tags();
     put.set_bucket_id(access.bucket.bucket_id());

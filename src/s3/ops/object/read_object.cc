@@ -6,7 +6,6 @@
 #include "base/encoding.h"
 #include "meta/schema/origin.h"
 #include "meta/view/links.h"
-#include "meta/view/named_versions.h"
 #include "s3/audit/notes.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
@@ -71,18 +70,18 @@ S3Error part_out_of_reach(std::uint32_t wanted, std::size_t count) {
 
 // partNumber counts the parts of the finished object from 1, whatever numbers they were uploaded
 // under; an object that is not multipart is one part.
-S3Result<> plan_numbered_part(std::string_view text, const proto::Version& version,
+S3Result<> plan_numbered_part(std::string_view text, const meta::VersionOutline& outline,
                               ReadPlan& plan) {
+    const proto::Version& version = outline.head();
     TRY_ASSIGN(const std::uint32_t number, part_number_argument(text));
-    const std::size_t count =
-        version.multipart() ? static_cast<std::size_t>(version.parts_size()) : 1;
+    const std::size_t count = version.multipart() ? outline.part_count() : 1;
     if (number > count) return std::unexpected(part_out_of_reach(number, count));
     plan.range = {0, version.size()};
     if (version.multipart()) {
-        const int index = static_cast<int>(number) - 1;
-        for (int i = 0; i < index; ++i) plan.range.offset += version.parts(i).size();
-        plan.range.length = version.parts(index).size();
-        plan.part = static_cast<std::size_t>(index);
+        auto span = outline.parts_from(number - 1, 1);
+        if (!span) return std::unexpected(from_error(span.error()));
+        plan.range = {span->offset, span->parts.front().size()};
+        plan.part = std::move(*span);
         plan.with_parts_count = true;
     }
     plan.status = plan.range.length > 0 ? 206 : 200;  // no range names zero bytes
@@ -92,22 +91,20 @@ S3Result<> plan_numbered_part(std::string_view text, const proto::Version& versi
 void add_checksum(Reply& reply, const ReadPlan& plan, const proto::Version& version) {
     if (plan.part) {
         // The part's own value: clients hold it against the bytes they get.
-        proto::Checksum own = version.parts(static_cast<int>(*plan.part)).checksum();
+        proto::Checksum own = plan.part->parts.front().checksum();
         own.set_type(version.checksum().type());
         add_checksum_headers(reply, own, 0);
     } else {
-        add_checksum_headers(reply, version.checksum(),
-                             static_cast<std::size_t>(version.parts_size()));
+        add_checksum_headers(reply, version.checksum(), plan.part_count);
     }
 }
 
-S3Result<proto::Version> look_up_version(const BucketAccess& access, const std::string& key,
-                                         const std::optional<base::VersionId>& id,
-                                         std::string_view method, ReadOf read_of) {
-    auto found = id ? meta::named_version(access.view, access.id, key, *id)
-                    : access.view.newest(access.id, key);
+S3Result<meta::VersionOutline> look_up_version(const BucketAccess& access, const std::string& key,
+                                               const std::optional<base::VersionId>& id,
+                                               std::string_view method, ReadOf read_of) {
+    auto found = meta::VersionOutline::find(access.view, access.id, key, id);
     if (!found) return std::unexpected(from_error(found.error()));
-    const bool is_missing = !*found || (!id && (*found)->delete_marker());
+    const bool is_missing = !*found || (!id && (*found)->head().delete_marker());
     if (is_missing && access.hides_missing(key)) {
         static const SharedReason why = reason_saying(
             "There is no such key or version. The caller may read it, but lacks s3:ListBucket for "
@@ -125,8 +122,8 @@ S3Result<proto::Version> look_up_version(const BucketAccess& access, const std::
         }
         return std::unexpected(std::move(error));
     }
-    proto::Version& version = **found;
-    if (!version.delete_marker()) return std::move(version);
+    const proto::Version& version = (*found)->head();
+    if (!version.delete_marker()) return std::move(**found);
     if (!id && method == "GET" && read_of != ReadOf::kTags) {
         S3Error error = delete_marker(ErrorCode::kNoSuchKey, version);
         error.details.emplace_back("Key", key);
@@ -164,23 +161,33 @@ S3Error no_such_key(const std::string& key) {
     return error;
 }
 
-S3Result<proto::Version> find_version(const BucketAccess& access, const std::string& key,
-                                      const std::optional<base::VersionId>& id,
-                                      std::string_view method, ReadOf read_of) {
+S3Result<meta::VersionOutline> find_outline(const BucketAccess& access, const std::string& key,
+                                            const std::optional<base::VersionId>& id,
+                                            std::string_view method, ReadOf read_of) {
     if (id) {
         TRY(check_requested_version(access.request->head(), access.bucket));
     }
     auto found = look_up_version(access, key, id, method, read_of);
     if (access.bucket.records_reads() &&
         (access.is_read || access.request->head().method == "GET")) {
-        note_read(*access.context, *access.request, access.bucket, key, found);
+        note_read(*access.context, *access.request, access.bucket, key,
+                  found.transform([](const auto& outline) { return outline.head(); }));
     }
     return found;
 }
 
-S3Result<ReadPlan> plan_read(const RequestHead& head, const proto::Version& version,
+S3Result<proto::Version> find_head(const BucketAccess& access, const std::string& key,
+                                   const std::optional<base::VersionId>& id,
+                                   std::string_view method, ReadOf read_of) {
+    TRY_ASSIGN(auto outline, find_outline(access, key, id, method, read_of));
+    return std::move(outline).take_head();
+}
+
+S3Result<ReadPlan> plan_read(const RequestHead& head, const meta::VersionOutline& outline,
                              std::uint64_t now_ms) {
+    const proto::Version& version = outline.head();
     ReadPlan plan;
+    plan.part_count = outline.part_count();
     const auto part = head.param("partNumber");
     const auto range = head.header("range");
     if (part && range) {
@@ -190,7 +197,7 @@ S3Result<ReadPlan> plan_read(const RequestHead& head, const proto::Version& vers
     TRY_ASSIGN(plan.overrides, response_overrides(head));
     TRY(check_conditions(head, version, now_ms));
     if (part) {
-        TRY(plan_numbered_part(*part, version, plan));
+        TRY(plan_numbered_part(*part, outline, plan));
     } else {
         const bool applies = range && range_applies(head, version);
         TRY_ASSIGN(const RangePlan bytes,
@@ -219,7 +226,7 @@ Reply read_reply(const ReadPlan& plan, const proto::Version& version, const prot
     reply.header("ETag", quoted_etag(version.etag()));
     if (plan.with_checksum) add_checksum(reply, plan, version);
     if (plan.with_parts_count) {
-        reply.header("x-amz-mp-parts-count", std::to_string(version.parts_size()));
+        reply.header("x-amz-mp-parts-count", std::to_string(plan.part_count));
     }
     add_version_header(reply, version, bucket);
     reply.header("Accept-Ranges", "bytes");

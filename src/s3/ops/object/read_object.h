@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "meta/view/outline.h"
 #include "objects/service.h"
 #include "s3/ops/access.h"
 #include "s3/ops/object_headers.h"
@@ -22,15 +23,20 @@ enum class ReadOf : std::uint8_t { kAny, kTags };
 // The version asked for, or the newest. NoSuchKey, NoSuchVersion. A delete marker is
 // MethodNotAllowed, which tells the method. But to a read that names no version it is NoSuchKey,
 // unless the read is about tags: so it is in AWS.
-S3Result<proto::Version> find_version(const BucketAccess& access, const std::string& key,
-                                      const std::optional<base::VersionId>& id,
-                                      std::string_view method = "GET",
-                                      ReadOf read_of = ReadOf::kAny);
+S3Result<meta::VersionOutline> find_outline(const BucketAccess& access, const std::string& key,
+                                            const std::optional<base::VersionId>& id,
+                                            std::string_view method = "GET",
+                                            ReadOf read_of = ReadOf::kAny);
+// Its head alone.
+S3Result<proto::Version> find_head(const BucketAccess& access, const std::string& key,
+                                   const std::optional<base::VersionId>& id,
+                                   std::string_view method = "GET", ReadOf read_of = ReadOf::kAny);
 
 struct ReadPlan {
     int status = 200;  // or 206
     objects::ByteRange range;
-    std::optional<std::size_t> part;  // of a multipart object: index into its parts
+    std::optional<meta::PartSpan> part;  // of a multipart object: the one that was asked for
+    std::size_t part_count = 0;
     bool with_parts_count = false;
     bool with_checksum = false;   // of the part when there is one, else of the whole
     ResponseOverrides overrides;  // views into the request
@@ -38,7 +44,7 @@ struct ReadPlan {
 
 // Conditions, partNumber, Range (If-Range) and response-*. NotModified, PreconditionFailed,
 // InvalidRange, InvalidPartNumber. Pure.
-S3Result<ReadPlan> plan_read(const RequestHead& head, const proto::Version& version,
+S3Result<ReadPlan> plan_read(const RequestHead& head, const meta::VersionOutline& outline,
                              std::uint64_t now_ms);
 
 // Status and headers; the caller adds the body. Pure.

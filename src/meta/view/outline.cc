@@ -1,0 +1,232 @@
+// Protobuf writes fields in the order of their numbers, so the parts of a version lie together.
+// A row that looks otherwise is left to protobuf's own parser.
+#include "meta/view/outline.h"
+
+#include <google/protobuf/io/coded_stream.h>
+
+#include <utility>
+
+#include "base/assert.h"
+#include "meta/view/named_versions.h"
+#include "meta/view/view_rows.h"
+
+namespace hamster::meta {
+
+namespace {
+
+constexpr int kWireNumber = 0;
+constexpr int kWireBytes = 2;
+constexpr char wire_tag(int field, int type) { return static_cast<char>(field * 8 + type); }
+constexpr char kPartsTag = wire_tag(proto::Version::kPartsFieldNumber, kWireBytes);
+
+// Reads protobuf's wire format. After a step that has failed, its place means nothing.
+struct WireCursor {
+    explicit WireCursor(std::string_view bytes) : at(bytes.data()), end(at + bytes.size()) {}
+    [[nodiscard]] std::size_t left() const { return static_cast<std::size_t>(end - at); }
+
+    bool take_tag(char tag) {
+        if (at == end || *at != tag) return false;
+        ++at;
+        return true;
+    }
+    [[gnu::always_inline]] bool take_number(std::uint64_t* number) {
+        *number = 0;
+        for (unsigned shift = 0; shift < 64 && at != end; shift += 7) {
+            const auto byte = static_cast<std::uint8_t>(*at++);
+            *number |= std::uint64_t{byte & 0x7FU} << shift;
+            if (byte < 0x80) return true;
+        }
+        return false;
+    }
+    [[gnu::always_inline]] bool take_bytes(std::string_view* bytes) {
+        std::uint64_t size = 0;
+        if (!take_number(&size) || size > left()) return false;
+        *bytes = {at, size};
+        at += size;
+        return true;
+    }
+
+    const char* at;
+    const char* end;
+};
+
+bool pass_first_part(WireCursor& row) {
+    std::uint64_t tag = 0;
+    std::uint64_t number = 0;
+    std::string_view bytes;
+    while (row.take_number(&tag)) {
+        if (tag % 8 == kWireNumber && row.take_number(&number)) continue;
+        if (tag % 8 != kWireBytes || !row.take_bytes(&bytes)) return false;
+        if (tag == kPartsTag) return true;
+    }
+    return false;
+}
+
+struct UnparsedParts {
+    std::string_view bytes;
+    std::size_t count = 0;
+};
+
+UnparsedParts parts_behind_first(std::string_view value) {
+    WireCursor row(value);
+    if (!pass_first_part(row)) return {};
+    const char* const begin = row.at;
+    std::size_t count = 0;
+    for (const char* field = row.at; row.take_tag(kPartsTag); field = row.at) {
+        std::string_view part;
+        if (!row.take_bytes(&part)) return {};
+        ++count;
+        // Most parts are as long as the one before. Stepping by that length, the processor need not
+        // wait for one part to know where the next begins.
+        const std::size_t stride = 2 + part.size();
+        if (row.at != field + stride) continue;
+        for (; row.left() >= stride && row.at[0] == kPartsTag && row.at[1] == field[1]; ++count) {
+            row.at += stride;
+        }
+    }
+    return {{begin, row.at}, count};
+}
+
+bool merge_fields(std::string_view fields, google::protobuf::MessageLite* message) {
+    google::protobuf::io::CodedInputStream in(reinterpret_cast<const std::uint8_t*>(fields.data()),
+                                              static_cast<int>(fields.size()));
+    return message->MergeFromCodedStream(&in) && in.ConsumedEntireMessage();
+}
+
+// False: it does not begin with a number, a blob and a size, as all but empty parts do.
+[[gnu::always_inline]] inline bool peek_part_size(std::string_view bytes, std::uint64_t* size) {
+    WireCursor part(bytes);
+    std::string_view blob;
+    return part.take_tag(wire_tag(proto::Part::kNumberFieldNumber, kWireNumber)) &&
+           part.take_number(size) &&
+           part.take_tag(wire_tag(proto::Part::kBlobIdFieldNumber, kWireBytes)) &&
+           part.take_bytes(&blob) &&
+           part.take_tag(wire_tag(proto::Part::kSizeFieldNumber, kWireNumber)) &&
+           part.take_number(size);
+}
+
+std::unexpected<Error> unreadable_part() {
+    return fail(Code::kCorrupt, "a part of a version cannot be read");
+}
+
+}  // namespace
+
+std::optional<VersionOutline> VersionOutline::parse(std::string_view row) {
+    std::optional<VersionOutline> out(std::in_place);
+    const UnparsedParts parts = parts_behind_first(row);
+    if (parts.count > 0) {
+        const auto begin = static_cast<std::size_t>(parts.bytes.data() - row.data());
+        if (merge_fields(row.substr(0, begin), &out->head_) &&
+            merge_fields(row.substr(begin + parts.bytes.size()), &out->head_) &&
+            out->head_.parts_size() == 1) {
+            out->unparsed_ = parts.bytes;
+            out->unparsed_count_ = parts.count;
+            return out;
+        }
+    }
+    if (!out->head_.ParseFromArray(row.data(), static_cast<int>(row.size()))) out.reset();
+    return out;
+}
+
+VersionOutline::Found VersionOutline::read_at(std::unique_ptr<kv::Iterator> it) {
+    auto outline = parse(it->value());
+    if (!outline) return corrupt_view_row(it->key());
+    if (outline->unparsed_count_ > 0) outline->owner_ = std::move(it);
+    return outline;
+}
+
+VersionOutline::Found VersionOutline::read(const kv::Snapshot& rows, const std::string& row) {
+    if (rows.is_large(row)) {
+        auto it = rows.skim_below(row + '\0');
+        it->seek(row);
+        TRY(it->status());
+        if (it->valid()) return read_at(std::move(it));
+    }
+    TRY_ASSIGN(auto value, rows.get(row));
+    if (!value) return std::nullopt;
+    auto owner = std::make_shared<const std::string>(std::move(*value));
+    auto outline = parse(*owner);
+    if (!outline) return corrupt_view_row(row);
+    outline->owner_ = std::move(owner);
+    return outline;
+}
+
+VersionOutline::Found VersionOutline::find(const View& view, const BucketId& bucket,
+                                           std::string_view key,
+                                           const std::optional<VersionId>& name) {
+    // Without versioning the null version is all there is: one read finds it.
+    Found found = read(view.rows(), version_row(bucket, key, name.value_or(VersionId{})));
+    if (!found) return found;
+    const std::optional<VersionOutline>& outline = *found;
+    if (name) {
+        if (name->is_zero() || (outline && !outline->head_.has_origin())) return found;
+        TRY_ASSIGN(const auto id, id_of_foreign(view, bucket, key, *name));
+        if (!id) return std::nullopt;
+        return read(view.rows(), version_row(bucket, key, *id));
+    }
+    if (outline && !outline->head_.noncurrent()) return found;
+    const std::string prefix = version_prefix(bucket, key);
+    auto it = view.rows().skim_below(after_prefix(prefix));
+    it->seek(prefix);
+    TRY(it->status());
+    if (!it->valid()) return std::nullopt;
+    return read_at(std::move(it));
+}
+
+Result<proto::Version> VersionOutline::take_whole() && {
+    if (unparsed_count_ > 0 && !merge_fields(unparsed_, &head_)) return unreadable_part();
+    return std::move(head_);
+}
+
+// Both get the index of a part: `is_before` with where it ends, `is_behind` with where it begins.
+template <class IsBefore, class IsBehind>
+Result<PartSpan> VersionOutline::parts_between(IsBefore is_before, IsBehind is_behind) const {
+    PartSpan span;
+    WireCursor rest(unparsed_);
+    const auto parsed = static_cast<std::size_t>(head_.parts_size());
+    const std::size_t count = part_count();
+    std::uint64_t offset = 0;
+    for (std::size_t index = 0; index < count && !is_behind(index, offset); ++index) {
+        std::string_view bytes;
+        if (index >= parsed) {
+            const bool is_there = rest.take_tag(kPartsTag) && rest.take_bytes(&bytes);
+            HAMSTER_ASSERT(is_there);  // parse() has counted it
+            std::uint64_t size = 0;
+            if (peek_part_size(bytes, &size) && is_before(index, offset + size)) {
+                offset += size;
+                continue;
+            }
+        }
+        if (span.parts.empty()) span.offset = offset;
+        proto::Part& part = span.parts.emplace_back();
+        if (index < parsed) {
+            part = head_.parts(static_cast<int>(index));
+        } else if (!part.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
+            return unreadable_part();
+        }
+        offset += part.size();
+        if (is_before(index, offset)) span.parts.pop_back();
+    }
+    return span;
+}
+
+Result<PartSpan> VersionOutline::parts_from(std::size_t index, std::size_t count) const {
+    return parts_between([=](std::size_t at, std::uint64_t) { return at < index; },
+                         [=](std::size_t at, std::uint64_t) { return at >= index + count; });
+}
+
+Result<PartSpan> VersionOutline::parts_with(std::uint64_t offset, std::uint64_t length) const {
+    return parts_between(
+        [=](std::size_t, std::uint64_t end) { return end <= offset; },
+        [=](std::size_t, std::uint64_t begin) { return begin >= offset + length; });
+}
+
+Result<std::optional<proto::Version>> version_head(const View& view, const BucketId& bucket,
+                                                   std::string_view key,
+                                                   const std::optional<VersionId>& name) {
+    TRY_ASSIGN(auto outline, VersionOutline::find(view, bucket, key, name));
+    if (!outline) return std::nullopt;
+    return std::move(*outline).take_head();
+}
+
+}  // namespace hamster::meta
