@@ -51,24 +51,21 @@ test-tsan: tools ## threaded code and a real cluster under TSan
 test-arm64: tools ## the cross build for arm64, under qemu
 	@scripts/test arm64
 
-bench: build ## one table: this build, the release, MinIO, Garage, SeaweedFS; options: BENCH=--help
+bench: setup build ## measure all of docs/internals/performance.md, beside other stores; options: BENCH=--help
 	@scripts/setup bench
-	@python3 tests/bench/compare.py $(BENCH)
-	@$(if $(BENCH),true,python3 tests/bench/importing.py)
-	@$(if $(BENCH),true,python3 tests/bench/disks.py)
+	@python3 tests/bench/run.py $(BENCH)
 
-bench-all: setup bench ## also joins, erasure coding, the costs of features, and overload
+bench-all: bench ## also print the costs of erasure coding, of features and of an import
 	@scripts/build release hamster-erasure-bench hamster-micro-bench
-	@python3 tests/bench/join.py build/release/hamster
 	@python3 tests/bench/erasure.py build/release/hamster
 	@python3 tests/bench/versions.py
 	@python3 tests/bench/encryption.py build/release/hamster
 	@python3 tests/bench/access.py build/release/hamster
-	@python3 tests/bench/overload.py build/release/hamster
+	@python3 tests/bench/importing.py
 
-bench-size: setup ## one node with ten million objects, for docs/guides/sizing.md: about an hour
-	@scripts/build release hamster
-	@python3 tests/bench/size.py build/release/hamster
+bench-size: build ## one node with 100 million objects, for docs/guides/sizing.md; options: BENCH=--help
+	@scripts/build release hamster-large-store
+	@python3 tests/bench/size.py build/release/hamster $(BENCH)
 
 lint: tools ## format, rules and linters, clang-tidy among them
 	@scripts/lint

@@ -88,7 +88,7 @@ def seeds(count: int, after: int = 0) -> str:
     return f"--first {FIRST + after} --seeds {count}"
 
 
-BUILD_BINARY = Step(BINARY, RELEASE, build("release", "hamster"))
+BUILD_BINARY = Step(BINARY, RELEASE, build("release", "hamster hamster-large-store"))
 INSTALL_CLIENTS = Step(CLIENTS, PROCESSES, "scripts/setup test")
 INSTALL_PROGRAMS = Step(PROGRAMS, PROCESSES, "scripts/setup full", (CLIENTS,))
 UNIT = [

@@ -2,8 +2,8 @@
 """Measures what policies cost on one node: judging alone, and small GETs with and without them.
 
 usage: tests/bench/access.py BINARY        (part of make bench-all)
-Prints the table and writes its section of docs/internals/performance.md.
-  BENCH_QUICK=1     a short run, to see that everything works; the document stays as it is
+Prints the table.
+  BENCH_QUICK=1     a short run, to see that everything works
 Exit code 0 when everything could be measured; a promise that is missed is no failure.
 """
 
@@ -15,7 +15,7 @@ import sys
 
 import page
 from encryption import row
-from nodes import Node, bench, running, say, write_section
+from nodes import Node, bench, running, say
 
 TURNS = 2 if page.QUICK else 30
 POLICIES, STATEMENTS = 10, 20
@@ -82,7 +82,7 @@ def document(rows: list[str]) -> str:
 def main() -> None:
     with running(sys.argv[1]) as cluster:
         rows = [judging(cluster.binary), reading(cluster.nodes[0])]
-    write_section("access.py", document(rows))
+    print(document(rows))
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Measures today's build beside the release, MinIO, Garage and SeaweedFS, and prints one table.
+"""Measures this build beside MinIO, Garage and SeaweedFS, and prints one table.
 
-This is `make bench`. Each figure is kept in build/bench/compare.json until it is measured again.
+A step of `make bench`. Each figure is kept in build/bench/compare.json until it is measured again.
 Once that file has them all, the table also goes into docs/internals/performance.md, and the chart
 beside it. BENCH_QUICK=1 makes a tiny run with files of its own, and leaves docs/ as it is.
 Exit code 1 when something could not be measured; an aim that is missed is no failure.
@@ -16,7 +16,6 @@ import json
 import os
 import pathlib
 import shutil
-import subprocess
 import sys
 import time
 import traceback
@@ -45,12 +44,12 @@ def parse() -> argparse.Namespace:
     keys = [*(row.key for row in rows.ROWS), *rows.LIMITS]
     parser = argparse.ArgumentParser(description=__doc__, epilog="rows: " + " ".join(keys))
     add = parser.add_argument
-    add("--stores", nargs="+", choices=STORES, default=STORES, help="hamster is both builds")
+    add("--stores", nargs="+", choices=STORES, default=STORES)
     add("--rows", nargs="+", default=["*"], metavar="PATTERN", help="such as 'six-*' '*-get-1MiB'")
     add("--missing", action="store_true", help="only what has failed, or is not measured yet")
     add("--draw", action="store_true", help="measure nothing: show and write what is kept")
     add("--binary", default=f"{page.ROOT}/build/release/hamster", help="today's; makes all loads")
-    add("--release", help=f"the binary to compare with; else that of {rows.RELEASE_COMMIT}")
+    add("--release", help="another Hamster, which takes turns with it; not shown in docs/")
     options = parser.parse_args()
     for pattern in options.rows:
         if not fnmatch.filter(keys, pattern):
@@ -61,15 +60,6 @@ def parse() -> argparse.Namespace:
         if not os.access(binary, os.X_OK):
             parser.error(f"{binary} is no program; `make build` makes today's")
     return options
-
-
-def enter_own_network(options: argparse.Namespace) -> None:
-    words = []
-    if TODAY in options.stores and not options.release:
-        script = f"{page.ROOT}/scripts/released"
-        built = subprocess.check_output([script, "--optimized", rows.RELEASE_COMMIT], text=True)
-        words += ["--release", built.strip()]
-    run_in_own_network(DATA, *words)
 
 
 def say(text: str) -> None:
@@ -111,6 +101,9 @@ class Run:
 
     def keep(self, key: str, cells: dict[str, Cell]) -> None:
         trial = "A trial run: the figures mean nothing. " if page.QUICK else ""
+        if TODAY in cells:  # they have taken turns with another run
+            for store in RELEASE, RELEASE + ALONE:
+                self.results.get(key, {}).pop(store, None)
         for store, cell in cells.items():
             say(f"{key}, {store}: {progress(cell)}")
             self.has_failed |= not table.is_good(cell)
@@ -157,11 +150,12 @@ class Run:
 
     def hamster(self) -> None:
         def builds(row: Row) -> list[str]:
-            return [store for store in row.stores if store not in OTHERS]
+            ours = (TODAY, RELEASE) if self.options.release else (TODAY,)
+            return [store for store in row.stores if store.removesuffix(ALONE) in ours]
 
         for batch in batches([row for row in rows.ROWS if self.is_wanted(row.key, builds(row))]):
             if batch[0].mode == rows.REPAIR:
-                for name in TODAY, RELEASE:
+                for name in builds(batch[0]):
                     self.keep(batch[0].key, {name: self.repair(name)})
             else:
                 self.contests(max(map(builds, batch), key=len), [batch], turns.IN_TURNS)
@@ -203,13 +197,9 @@ class Run:
 
 
 METHOD = """
-**Release** is Hamster {release} (commit {rows.RELEASE_COMMIT}). Both builds run at the same time.
-After {pair.warm_up_s:g} s of warm-up they take turns, {pair.turns} times for {pair.turn_s:g} s
-(large PUTs: up to {pair.large_put_s:g} s). Rates are medians. *Faster* and *less CPU* compare each
-turn with that of the release, and are the median of these ratios.
-
-**CPU time** is what all nodes of today's build need for one request, in user space and in the
-kernel. Where the disk limits the rate, only this shows a difference.
+**Hamster** runs each row {pair.turns} times for {pair.turn_s:g} s (large PUTs: up to
+{pair.large_put_s:g} s), after {pair.warm_up_s:g} s of warm-up. The figures are medians.
+**CPU time** is what all its nodes need for one request, in user space and in the kernel.
 
 **The other stores** run one after the other, each row once for {single.turn_s:g} s (large PUTs: up
 to {single.large_put_s:g} s) after the warm-up. The speed of a machine drifts, so small differences
@@ -220,19 +210,18 @@ request is signed, with its body. Reads come from the page cache. Clients use th
 the row says otherwise.
 
 **Memory** is the resident peak of the node that needs most; the uploads are cut off after
-{turns.MEMORY_S} s. **Repair** is measured once for each build: a new node replaces a lost one, and
+{turns.MEMORY_S} s. **Repair** is measured once: a new node replaces a lost one, and
 a client sends small requests at a fixed rate meanwhile.
 """
 
 
 def section(results: Results) -> str:
+    results = table.without_release(results)
     loads = (
         f"{rows.size_text(size)}: {rows.CLIENTS[size]} clients, {count:,} objects"
         for size, count in turns.OBJECTS.items()
     )
     method = METHOD.format(
-        release=table.noted(results, "version", RELEASE),
-        rows=rows,
         turns=turns,
         pair=turns.IN_TURNS,
         single=turns.BY_ITSELF,
@@ -252,7 +241,7 @@ def show(results: Results) -> None:
     print(table.table(results, is_for_terminal=True), *table.remarks(results), sep="\n")
     is_for_docs = table.is_complete(results) and not page.QUICK
     chart = CHART if is_for_docs else KEPT.with_suffix(".svg")
-    chart.write_text(compare_chart.draw(results), encoding="utf-8")
+    chart.write_text(compare_chart.draw(results, compare_chart.kept_groups(OUT)), encoding="utf-8")
     if is_for_docs:
         page.write_section("compare.py", section(results))
         say(f"wrote {os.path.relpath(page.PAGE)} and {os.path.relpath(chart)}")
@@ -264,7 +253,7 @@ def show(results: Results) -> None:
 def main() -> int:
     options = parse()
     if not options.draw and INSIDE not in os.environ:
-        enter_own_network(options)
+        run_in_own_network(DATA)
     OUT.mkdir(parents=True, exist_ok=True)
     with open(OUT / "compare.lock", "w") as lock:
         try:

@@ -26,9 +26,17 @@ class Line:
     others: tuple[str, ...] = ("",) * len(OTHERS)
     aim: str = ""
 
-    def texts(self, with_aim: bool) -> list[str]:
-        *ours, others, aim = dataclasses.astuple(self)
-        return [*ours, *others, aim] if with_aim else [*ours, *others]
+    def texts(self, with_release: bool, with_aim: bool) -> list[str]:
+        both = self.release, self.ratio, self.cpu, self.cpu_ratio
+        shown = [self.work, self.today, *(both if with_release else [self.cpu]), *self.others]
+        return [*shown, self.aim] if with_aim else shown
+
+
+def without_release(results: Results) -> Results:
+    return {
+        key: {store: cell for store, cell in cells.items() if RELEASE not in store}
+        for key, cells in results.items()
+    }
 
 
 def is_good(cell: Cell | None) -> bool:
@@ -82,11 +90,6 @@ def lines_of_rate(row: Row, cells: dict[str, Cell]) -> Iterator[Line]:
     line = Line(row.title, rate(TODAY), rate(RELEASE), times(faster), cpu_ratio=times(cheaper))
     line.cpu = time_text(median(today, "cpu_us")) if is_good(today) else ""
     line.others = tuple(rate(store) if store in row.stores else "" for store in OTHERS)
-    if row.aim and faster is not None:
-        line.aim = verdict(f"{row.aim:g}x", faster >= row.aim)
-        may_wait_for_disk = row.mode == "put" and row.size >= MIB
-        if may_wait_for_disk and faster < row.aim <= (cheaper or 0):
-            line.aim = f"{row.aim:g}x: met in CPU time"
     yield line
     if row.is_through_follower:
         ours, theirs = (ratio(cells.get(s), cells.get(s + ALONE)) for s in (TODAY, RELEASE))
@@ -112,8 +115,7 @@ def lines_of_repair(row: Row, cells: dict[str, Cell]) -> Iterator[Line]:
         row.title, *(shown(cell, lambda c: rate_text(c["mib_per_s"], MIB)) for cell in both)
     )
     if is_good(today) and is_good(release):
-        faster = today["mib_per_s"] / release["mib_per_s"]
-        line.ratio, line.aim = times(faster), verdict(f"{row.aim:g}x", faster >= row.aim)
+        line.ratio = times(today["mib_per_s"] / release["mib_per_s"])
     yield line
     slower = (shown(cell, lambda c: times(slowing(c))) for cell in both)
     line = Line("p99 of clients, compared with before", *slower)
@@ -142,7 +144,8 @@ def lines(results: Results) -> Iterator[Line]:
 
 def table(results: Results, is_for_terminal: bool) -> str:
     """The terminal gets columns that line up, and the aims."""
-    grid = [line.texts(is_for_terminal) for line in lines(results)]
+    has_release = results != without_release(results)
+    grid = [line.texts(has_release, is_for_terminal) for line in lines(results)]
     if is_for_terminal:
         widths = [max(map(len, column)) for column in zip(*grid, strict=True)]
         grid = [
@@ -164,7 +167,7 @@ def remarks(results: Results) -> Iterator[str]:
 
 
 def is_complete(results: Results) -> bool:
-    wanted = [(row.key, store) for row in rows.ROWS for store in row.stores]
+    wanted = [(row.key, store) for row in rows.ROWS for store in row.stores if RELEASE not in store]
     wanted += [(key, MACHINE) for key in rows.LIMITS]
     return all(store in results.get(key, {}) for key, store in wanted)
 

@@ -1,43 +1,45 @@
 #!/usr/bin/env python3
-"""Measures one node with several disks beside MinIO, and one with one disk beside a release.
+"""Measures one node with several disks beside MinIO.
 
-Writes its section of docs/internals/performance.md, unless BENCH_QUICK=1 or --disks is given.
+Writes its section of docs/internals/performance.md, and its rates for the chart, unless
+BENCH_QUICK=1 or --disks is given.
 """
 
 import argparse
 import contextlib
+import dataclasses
 import json
 import os
 import pathlib
 import shutil
-import subprocess
 import time
 from collections.abc import Iterator
+from typing import Any
 
 import compare_table as table
 import compare_turns as turns
 import nodes
 import page
 import store_processes
-from compare_rows import GIB, KIB, MIB, ONE, RELEASE, TODAY, Row
+from compare_rows import GIB, KIB, MIB, ONE, TODAY, Row
 from compare_stores import ADDRESS, INSIDE, Store, run_in_own_network
 from ports import free_port
 
 DATA = pathlib.Path(nodes.OUT, "disks")
-LAST_WITH_ONE_DISK = "3eee90b"
 PROFILES = {4: (2, 1), 12: (8, 3)}
 IDLE_DISKS = 60
-IDLE_S = 1 if page.QUICK else 20
-SIZES = 4 * KIB, MIB, 64 * MIB
+IDLE_S = 1 if page.QUICK else 8
+SIZES = 4 * KIB, 64 * MIB
+PACE = dataclasses.replace(turns.IN_TURNS, turns=min(2, turns.IN_TURNS.turns))
 METHOD = """The disks are directories of one file system. So this compares the work of the programs,
 and shows nothing of what more devices gain. Both have the same parity. MinIO writes to all its
-disks (3+1 and 9+3); Hamster leaves one out (2+1 and 8+3), and so writes more bytes. One disk is
-compared with Hamster 0.15.0. Loads and turns are as [above](#beside-other-stores)."""
+disks (3+1 and 9+3); Hamster leaves one out (2+1 and 8+3), and so writes more bytes. The two take
+turns, twice. The loads are as [above](#beside-other-stores)."""
 
 
 class HamsterOnDisks(Store):
-    def __init__(self, program: str, client: str, disks: int) -> None:
-        super().__init__(program, ONE, client)
+    def __init__(self, program: str, disks: int) -> None:
+        super().__init__(program, ONE, program)
         self.paths = [f"{self.home}/d{number}" for number in range(disks)]
 
     def start_nodes(self) -> None:
@@ -47,8 +49,7 @@ class HamsterOnDisks(Store):
         self.env["HAMSTER_ACCESS_KEY_ID"] = self.access_key
         self.env["HAMSTER_SECRET_ACCESS_KEY"] = self.secret_key
         flags = ["-s3", f"{ADDRESS}:{self.ports[0]}", "-listen", f"127.0.0.1:{free_port()}"]
-        if more:
-            flags += ["-disks", ",".join(more), "-same-device"]
+        flags += ["-disks", ",".join(more), "-same-device"]
         self.spawn(self.program, "serve", "-init", "-data-dir", first, *flags)
 
     def start(self) -> None:
@@ -67,32 +68,32 @@ class MinioOnDisks(Store):
         store_processes.start_minio(self, self.disks, PROFILES[self.disks][1])
 
 
-def line_of(disks: int, row: Row, ours: table.Cell, theirs: table.Cell) -> str:
-    faster = table.ratio(ours, theirs)
-    if faster is None:
-        raise RuntimeError(f"{row.title}: {ours.get('failed') or theirs.get('failed')}")
-    rates = [table.rate_text(table.median(cell), row.size) for cell in (ours, theirs)]
-    cheaper = table.ratio(theirs, ours, "cpu_us")
-    cells = [str(disks), row.title, *rates, table.times(faster), table.times(cheaper)]
-    aim = 3 if disks > 1 and row.size < MIB else 1
+def figures_of(work: str, row: Row, ours: table.Cell, theirs: table.Cell) -> dict[str, Any]:
+    """As the chart takes them, and `line` for the table."""
+    if not table.is_good(ours) or not table.is_good(theirs):
+        raise RuntimeError(f"{work}: {ours.get('failed') or theirs.get('failed')}")
+    rates = {TODAY: table.median(ours), "minio": table.median(theirs)}
+    faster, cheaper = rates[TODAY] / rates["minio"], table.ratio(theirs, ours, "cpu_us")
+    texts = (table.rate_text(rate, row.size) for rate in rates.values())
+    cells = [work, *texts, table.times(faster), table.times(cheaper)]
+    aim, scale, unit = (3, 1, "requests/s") if row.size < MIB else (1, row.size // MIB, "MiB/s")
     page.print_aim(", ".join(cells), f"{aim}x", faster >= aim)
-    return f"| {' | '.join(cells)} |"
+    scaled = {store: rate * scale for store, rate in rates.items()}
+    return {"work": work, "unit": unit, "line": f"| {' | '.join(cells)} |", **scaled}
 
 
-def compare(binary: str, release: str, disks: int) -> Iterator[str]:
-    name = RELEASE if disks == 1 else "minio"
+def compare(binary: str, disks: int) -> Iterator[dict[str, Any]]:
     for size in SIZES:
-        other = HamsterOnDisks(release, binary, 1) if disks == 1 else MinioOnDisks(binary, disks)
-        stores = {TODAY: HamsterOnDisks(binary, binary, disks), name: other}
-        with contextlib.closing(turns.Contest(stores, turns.IN_TURNS)) as contest:
+        stores = {TODAY: HamsterOnDisks(binary, disks), "minio": MinioOnDisks(binary, disks)}
+        with contextlib.closing(turns.Contest(stores, PACE)) as contest:
             contest.start()
             for row in Row(ONE, "get", size), Row(ONE, "put", size):
                 cells = contest.measure(row)
-                yield line_of(disks, row, cells[TODAY], cells[name])
+                yield figures_of(f"{disks} disks: {row.title}", row, cells[TODAY], cells["minio"])
 
 
 def idle_cost(binary: str) -> str:
-    with contextlib.closing(HamsterOnDisks(binary, binary, IDLE_DISKS)) as store:
+    with contextlib.closing(HamsterOnDisks(binary, IDLE_DISKS)) as store:
         store.start()
         for size in 4 * KIB, MIB:
             turns.fill(Row(ONE, "put", size), store, f"{size}/")
@@ -109,29 +110,26 @@ def idle_cost(binary: str) -> str:
 
 
 def main() -> None:
-    counts = 1, *PROFILES, IDLE_DISKS
+    counts = *PROFILES, IDLE_DISKS
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--binary", default=f"{page.ROOT}/build/release/hamster")
-    parser.add_argument("--release", help=f"for one disk; else that of {LAST_WITH_ONE_DISK}")
     parser.add_argument("--disks", nargs="+", type=int, choices=counts, default=counts)
     options = parser.parse_args()
     if INSIDE not in os.environ:
-        build = f"{page.ROOT}/scripts/released", "--optimized", LAST_WITH_ONE_DISK
-        release = options.release or subprocess.check_output(build, text=True).strip()
         shutil.rmtree(DATA, ignore_errors=True)  # what a killed run has left
         DATA.mkdir(parents=True)
-        run_in_own_network(DATA, "--release", os.path.abspath(release))
+        run_in_own_network(DATA)
     binary = os.path.abspath(options.binary)
-    lines = [
-        "| disks | work | Hamster | the other | faster | less CPU |",
-        "|---|---|" + "---:|" * 4,
-    ]
-    for disks in options.disks:
-        is_idle = disks == IDLE_DISKS
-        lines += ["", idle_cost(binary)] if is_idle else compare(binary, options.release, disks)
+    rows = [row for disks in options.disks if disks in PROFILES for row in compare(binary, disks)]
+    lines = ["| work | Hamster | MinIO | faster | less CPU |", "|---|" + "---:|" * 4]
+    lines += [row["line"] for row in rows]
+    if IDLE_DISKS in options.disks:
+        lines += ["", idle_cost(binary)]
     parts = "## Several disks", page.measured_with(), page.paragraph(METHOD), "\n".join(lines)
     if options.disks == counts:
         nodes.write_section("disks.py", "\n\n".join(parts))
+        if not page.QUICK:
+            DATA.with_suffix(".json").write_text(json.dumps({"rows": rows}, indent=1))
 
 
 if __name__ == "__main__":

@@ -2,8 +2,8 @@
 """Measures what encryption costs on one node: requests for a bucket with it and for one without.
 
 usage: tests/bench/encryption.py BINARY        (part of make bench-all)
-Prints the table and writes its section of docs/internals/performance.md.
-  BENCH_QUICK=1     a short run, to see that everything works; the document stays as it is
+Prints the table.
+  BENCH_QUICK=1     a short run, to see that everything works
 Exit code 0 when everything could be measured; a promise that is missed is no failure.
 """
 
@@ -18,7 +18,7 @@ from collections.abc import Callable
 from typing import Any
 
 import page
-from nodes import Node, bench, running, say, write_section
+from nodes import Node, bench, running, say
 
 # The speed of a shared machine changes by more than encryption costs, from second to second: so
 # the turns are short, and there are many.
@@ -202,7 +202,7 @@ def main() -> None:
         # Small GETs first: all other work leaves garbage that must be freed.
         rows = [small(node, "get"), small(node, "put"), large_get(node), large_put(node)]
     stolen, passed = (now - then for now, then in zip(cpu_ticks(), before, strict=True))
-    write_section("encryption.py", document(rows, stolen / passed))
+    print(document(rows, stolen / passed))
 
 
 if __name__ == "__main__":

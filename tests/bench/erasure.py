@@ -2,8 +2,8 @@
 """Measures the kernels of the erasure code beside ISA-L, and reads that must reconstruct.
 
 usage: tests/bench/erasure.py BINARY        (part of make bench-all)
-Prints the tables and writes its section of docs/internals/performance.md.
-  BENCH_QUICK=1     a short run, to see that everything works; the document stays as it is
+Prints the tables.
+  BENCH_QUICK=1     a short run, to see that everything works
 Exit code 0 when everything could be measured.
 """
 
@@ -15,7 +15,7 @@ import sys
 from collections.abc import Iterator
 
 import page
-from nodes import QUICK, Node, bench, running, say, write_section
+from nodes import QUICK, Node, bench, running, say
 
 GIB = 1 << 30
 ROUNDS, SECONDS, OBJECTS = (1, 1, 2) if QUICK else (3, 5, 16)
@@ -78,4 +78,4 @@ def document() -> str:
 
 
 if __name__ == "__main__":
-    write_section("erasure.py", document())
+    print(document())

@@ -123,8 +123,6 @@ def main() -> None:
     ]
     text = "\n\n".join(["## Import", page.measured_with(), page.paragraph(METHOD), "\n".join(rows)])
     print(text)
-    if not page.QUICK:
-        page.write_section("importing.py", text)
 
 
 if __name__ == "__main__":

@@ -2,8 +2,8 @@
 """Measures a key with many versions, and many objects of which some expire, on one node.
 
 usage: tests/bench/versions.py      (part of make bench-all; needs a release build)
-Prints the tables and writes its section of docs/internals/performance.md.
-  BENCH_QUICK=1     a short run, to see that everything works; the document stays as it is
+Prints the tables.
+  BENCH_QUICK=1     a short run, to see that everything works
 Exit code 0 when everything could be measured.
 """
 
@@ -146,8 +146,6 @@ def main() -> None:
         times = versions(cluster)
         text = document(times, expiry(cluster))
     print(text)
-    if not page.QUICK:
-        page.write_section("versions.py", text)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 """The table and the chart of `make bench`, from made-up results."""
 
+import json
 import os
 import sys
 from xml.etree import ElementTree
@@ -13,6 +14,7 @@ import compare
 import compare_chart
 import compare_rows as rows
 import compare_table as table
+import run
 
 
 def turns(*rates, cpu_us=100):
@@ -41,8 +43,9 @@ def line(results, work):
     return next(line for line in table.lines(results) if line.work == work)
 
 
-def drawn(results):
-    return [element.text for element in ElementTree.fromstring(compare_chart.draw(results))]
+def drawn(results, more=None):
+    picture = ElementTree.fromstring(compare_chart.draw(results, more or {}))
+    return [element.text for element in picture]
 
 
 def test_ratios_are_taken_turn_by_turn(results):
@@ -50,19 +53,17 @@ def test_ratios_are_taken_turn_by_turn(results):
         "hamster": turns(1000, 3000, 4000, cpu_us=50),
         "release": turns(500, 3000, 2000, cpu_us=150),
     }
-    shown = line(results, "GET 4 KiB").texts(with_aim=False)
+    shown = line(results, "GET 4 KiB").texts(with_release=True, with_aim=False)
     assert shown[1:6] == ["3,000/s", "2,000/s", "2.00x", "50.0 us", "3.00x"]
 
 
 def test_each_kind_of_row_has_its_figures_and_its_aim(results):
     results["one-put-64MiB"] |= {"hamster": turns(5, cpu_us=100_000), "release": turns(5)}
-    assert line(results, "PUT 64 MiB").aim == "1.6x: missed"
-    results["one-put-64MiB"]["release"] = turns(5, cpu_us=200_000)
     for work, today, release, aim in [
-        ("PUT 64 MiB", "320 MiB/s", "320 MiB/s", "1.6x: met in CPU time"),
+        ("PUT 64 MiB", "320 MiB/s", "320 MiB/s", ""),
         ("the same, compared with one node", "2.00x", "1.00x", "0.85x: met"),
         ("memory, 256 PUTs of 1 GiB", "300 MiB", "600 MiB", "512 MiB: met"),
-        ("repair of a lost node", "100 MiB/s", "50.0 MiB/s", "3x: missed"),
+        ("repair of a lost node", "100 MiB/s", "50.0 MiB/s", ""),
         ("p99 of clients, compared with before", "2.00x", "4.00x", "1.5x: missed"),
         ("disk: durable writes of 8 MiB", "400 MiB/s", "", ""),
     ]:
@@ -82,6 +83,32 @@ def test_the_chart_shows_where_hamster_loses(results):
     results["six-get-64MiB"]["minio"] = turns(400)
     results["one-put-1MiB"]["garage"] = turns(200.1)
     assert {"▼ 0.50×", "25,600 MiB/s", "▼ 0.99×"} <= set(drawn(results))
+
+
+def test_the_page_needs_no_other_release_and_shows_none(results):
+    assert "release" in table.table(results, is_for_terminal=True)
+    assert "release" not in compare.section(results).lower()
+    alone = table.without_release(results)
+    assert table.is_complete(alone)
+    assert "not measured" not in table.table(alone, is_for_terminal=True)
+
+
+def test_the_chart_has_what_was_measured_on_disks(results, tmp_path):
+    kept = [
+        {"work": "PUT", "unit": "MB/s", "hamster": 30, "minio": 120},
+        {"work": "GET", "unit": "requests/s", "hamster": 777, "minio": 111},
+        {"work": "scrub", "unit": "MB/s", "hamster": 80, "minio": None},
+    ]
+    (tmp_path / "hard_disk.json").write_text(json.dumps({"rows": kept}))
+    texts = drawn(results, compare_chart.kept_groups(tmp_path))
+    assert {"▼ 0.25×", "120 MB/s", "777/s", "7.0×"} <= set(texts)
+    assert texts.count("not measured") == 1 and "scrub" not in texts
+
+
+def test_a_step_that_fails_stops_no_other(tmp_path):
+    steps = {"first": ["false"], "second": ["touch", tmp_path / "ran"]}
+    assert run.failed_of(steps) == ["first"]
+    assert (tmp_path / "ran").exists()
 
 
 def test_what_failed_or_is_missing_is_not_left_out(results):

@@ -165,6 +165,9 @@ Objects add_metadata(const std::string& dir, std::uint64_t count) {
     const Traits second = model.stored(rows, 1);
     check_model(model, rows, second);
     set_counts(&rows, kModels + count);
+    // The first start counts the blobs again.
+    std::erase_if(
+        rows, [](const auto& row) { return row.first.starts_with(meta::system_row("census/")); });
     const Objects objects(count, second.stamp_ms);
     plan.tables = {
         [=](std::uint64_t at, Row* row) mutable { model.version(traits_of(objects, at), row); },

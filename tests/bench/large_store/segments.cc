@@ -89,6 +89,10 @@ void add_shards(const std::string& dir, const Objects& objects) {
     StorePlan plan;
     plan.path = dir + "/shards/index";
     Rows rows = read_store(plan.path);
+    // The sums of the partitions. The first start makes them again.
+    std::erase_if(rows, [](const auto& row) {
+        return row.first.starts_with('p') || row.first.starts_with('n');
+    });
     for (const Row& segment : segments) rows[segment.key] = segment.value;
     plan.options.write_buffer_bytes = shards::share_of({}, 1).memtable_bytes;
     plan.tables = {[&objects](std::uint64_t rank, Row* row) {
