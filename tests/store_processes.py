@@ -141,7 +141,8 @@ def start_minio(store: Servers, disks: int = 1, parity: int = 2) -> None:
     }
     drives = [f"{store.home}/n{port}" for port in store.ports]
     if len(drives) > 1:
-        drives = [f"http://{store.host}:{p}{d}" for p, d in zip(store.ports, drives, strict=True)]
+        host = ("https://" if (store.home / "public.crt").exists() else "http://") + store.host
+        drives = [f"{host}:{p}{d}" for p, d in zip(store.ports, drives, strict=True)]
     elif disks > 1:
         drives = [f"{drives[0]}-{number}" for number in range(disks)]
     if len(drives) > 1:
