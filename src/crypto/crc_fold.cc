@@ -10,6 +10,7 @@
 #include <immintrin.h>
 #define HAMSTER_CRC_TARGET __attribute__((target("sse4.2")))
 #define HAMSTER_FOLD_TARGET __attribute__((target("pclmul,sse4.2")))
+#define HAMSTER_WIDE_TARGET __attribute__((target("vpclmulqdq,avx2,pclmul,sse4.2")))
 #elif defined(__aarch64__)
 #include <arm_acle.h>
 #include <arm_neon.h>
@@ -132,6 +133,43 @@ HAMSTER_FOLD_TARGET T fold_all(T state, const std::byte* p, std::size_t size) {
     return kAdvance(kAdvance(0, last, sizeof(last)), p, size);
 }
 
+#if defined(__x86_64__)
+
+// Two lanes in each register. What is left in the registers has the same CRC as all that went in.
+template <class T, T kPoly, Advance<T> kAdvance>
+HAMSTER_WIDE_TARGET T fold_wide(T state, const std::byte* p, std::size_t size) {
+    using Pair = std::uint64_t __attribute__((vector_size(32)));
+    constexpr unsigned kPairs = 8;
+    constexpr unsigned kStep = kPairs * sizeof(Pair);
+    constexpr auto kNarrow = fold_all<T, kPoly, kAdvance>;
+    if (size < 2UL * kStep) return kNarrow(state, p, size);
+    constexpr std::uint64_t kFirst = FoldBy<T, kPoly>::first(8 * kStep);
+    constexpr std::uint64_t kRest = FoldBy<T, kPoly>::rest(8 * kStep);
+    const auto by = reinterpret_cast<__m256i>(Pair{kFirst, kRest, kFirst, kRest});
+
+    __m256i pairs[kPairs];
+    std::memcpy(pairs, p, kStep);
+    pairs[0] ^= reinterpret_cast<__m256i>(Pair{state, 0, 0, 0});
+    for (p += kStep, size -= kStep; size >= kStep; p += kStep, size -= kStep) {
+#pragma unroll
+        for (unsigned i = 0; i < kPairs; ++i) {
+            pairs[i] = _mm256_clmulepi64_epi128(pairs[i], by, 0x00) ^
+                       _mm256_clmulepi64_epi128(pairs[i], by, 0x11) ^
+                       _mm256_loadu_si256(reinterpret_cast<const __m256i_u*>(p) + i);
+        }
+    }
+    std::byte left[kStep];
+    std::memcpy(left, pairs, kStep);
+    return kNarrow(kNarrow(0, left, kStep), p, size);
+}
+
+constexpr CrcKernel kCrcByWideFolding = {
+    "wide folding", fold_wide<std::uint32_t, kCrc32Poly, advance_crc32>,
+    fold_wide<std::uint32_t, kCrc32cPoly, advance_crc32c>,
+    fold_wide<std::uint64_t, kCrc64NvmePoly, Crc64NvmeTable::advance>};
+
+#endif
+
 constexpr CrcKernel kCrcByTables = {"tables", Crc32Table::advance, Crc32cTable::advance,
                                     Crc64NvmeTable::advance};
 constexpr CrcKernel kCrcByInstructions = {"instructions", advance_crc32, advance_crc32c,
@@ -146,7 +184,8 @@ constexpr CrcKernel kCrcByFolding = {
 CrcInstructions crc_instructions() {
 #if defined(__x86_64__)
     return {.crc = __builtin_cpu_supports("sse4.2") != 0,
-            .carry_less = __builtin_cpu_supports("pclmul") != 0};
+            .carry_less = __builtin_cpu_supports("pclmul") != 0,
+            .wide = __builtin_cpu_supports("vpclmulqdq") && __builtin_cpu_supports("avx2")};
 #else
     const std::uint64_t has = ::getauxval(AT_HWCAP);
     return {.crc = (has & HWCAP_CRC32) != 0, .carry_less = (has & HWCAP_PMULL) != 0};
@@ -155,6 +194,9 @@ CrcInstructions crc_instructions() {
 
 const CrcKernel& crc_kernel(CrcInstructions has) {
     if (!has.crc) return kCrcByTables;
+#if defined(__x86_64__)
+    if (has.carry_less && has.wide) return kCrcByWideFolding;
+#endif
     return has.carry_less ? kCrcByFolding : kCrcByInstructions;
 }
 

@@ -107,6 +107,7 @@ struct CrcKernel {
 struct CrcInstructions {
     bool crc = false;         // x86-64: SSE4.2. arm64: CRC32
     bool carry_less = false;  // x86-64: PCLMULQDQ. arm64: PMULL, which a Raspberry Pi 4 lacks
+    bool wide = false;        // x86-64: VPCLMULQDQ and AVX2
 };
 CrcInstructions crc_instructions();  // of this processor
 

@@ -85,7 +85,10 @@ TEST(CrcKernels, InstructionsEqualTheTablesAtAllLengthsAndAlignments) {
 }
 
 TEST(CrcKernels, FoldingEqualsTheTablesAtAllLengthsAndAlignments) {
-    const CrcKernel& kernel = crc_kernel(crc_instructions());
+    CrcInstructions has = crc_instructions();
+    if (has.wide) expect_equals_the_tables(crc_kernel(has));
+    has.wide = false;
+    const CrcKernel& kernel = crc_kernel(has);
     if (kernel.name != "folding") GTEST_SKIP() << "this processor has no carry-less multiplication";
     expect_equals_the_tables(kernel);
 }
