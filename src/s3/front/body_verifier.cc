@@ -15,6 +15,10 @@ namespace {
 
 // Below this many bytes a trip to the pool costs more than it saves.
 constexpr std::uint64_t kMinPoolBytes = 64 * 1024;
+// A lane for a single digest costs a copy. It pays for a long body, and only while so few come in
+// that cores are idle.
+constexpr std::uint64_t kMinSingleLaneBytes = 4 * 1024 * 1024;
+constexpr std::size_t kMostSingleLanes = 4;
 // Bytes digested on the loop at a time, so that they are still in the cache.
 constexpr std::size_t kLoopPiece = 256 * 1024;
 
@@ -144,16 +148,29 @@ void BodyVerifier::start() {
     if (needs_md5 && is_large && batchers_ != nullptr) {
         const bool does_both = needs_sha256 && batchers_->with_sha256->does_sha256();
         lane_.emplace(world_, does_both ? batchers_->with_sha256 : batchers_->md5);
-        if (does_both) return;
+        if (does_both) needs_sha256 = false;
     } else if (needs_md5) {
         want(crypto::DigestKind::kMd5);
     }
     if (needs_sha256) want(crypto::DigestKind::kSha256);
+    if (lane_ && expected_.length.value_or(0) >= kMinSingleLaneBytes) move_slow_digests_to_pool();
+}
+
+void BodyVerifier::move_slow_digests_to_pool() {
+    using enum crypto::DigestKind;
+    for (const crypto::DigestKind kind : {kSha512, kSha256, kSha1, kMd5}) {
+        const auto digest = std::ranges::find(digests_, kind, &crypto::Digest::kind);
+        if (digest == digests_.end()) continue;
+        if (batchers_->single->open_bodies() >= kMostSingleLanes) return;
+        single_lanes_.emplace_back(world_, batchers_->single, std::move(*digest));
+        digests_.erase(digest);
+    }
 }
 
 std::unexpected<Error> BodyVerifier::fail_with(S3Error error) {
     failure_ = std::move(error);
     lane_.reset();
+    single_lanes_.clear();
     return fail(Code::kInvalid, std::string(row_of(failure_->code).name));
 }
 
@@ -188,6 +205,7 @@ runtime::Task<Result<std::size_t>> BodyVerifier::read(base::MutableBytes out) {
     if (!filled) co_return fail_with(std::move(filled).error());
     if (*filled > 0) {
         if (lane_) co_await lane_->update(out.first(*filled));
+        for (DigestLane& lane : single_lanes_) co_await lane.update(out.first(*filled));
         co_return *filled;
     }
     auto right = co_await verify();
@@ -209,6 +227,10 @@ runtime::Task<S3Result<>> BodyVerifier::verify() {
         co_return refuse(ErrorCode::kIncompleteBody);
     }
     if (bytes_ < expected_.min_bytes) co_return refuse(ErrorCode::kEntityTooSmall);
+    for (DigestLane& lane : single_lanes_) {
+        crypto::Digest digest = co_await lane.finish_single();
+        digests_.push_back(std::move(digest));
+    }
     for (crypto::Digest& digest : digests_) values_.emplace_back(digest.kind(), digest.finish());
     if (lane_) {
         crypto::LaneDigests both = co_await lane_->finish();

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <list>
 #include <optional>
 #include <string>
 #include <utility>
@@ -63,6 +64,7 @@ class BodyVerifier final : public RequestBody {
     std::unexpected<Error> fail_with(S3Error error);
     void want(crypto::DigestKind kind);
     void start();
+    void move_slow_digests_to_pool();
     runtime::Task<S3Result<std::size_t>> fill(base::MutableBytes out);
     runtime::Task<S3Result<>> verify();
     S3Result<> check_checksum() const;
@@ -77,6 +79,7 @@ class BodyVerifier final : public RequestBody {
     proto::ChecksumAlgorithm wanted_ = proto::CHECKSUM_NONE;
     bool wants_md5_ = false;
     std::optional<DigestLane> lane_;       // of a large body, until its end
+    std::list<DigestLane> single_lanes_;   // of a long body: its other slow digests
     std::vector<crypto::Digest> digests_;  // the others; each kind once
     std::vector<std::pair<crypto::DigestKind, std::string>> values_;  // after the end
     std::string md5_;

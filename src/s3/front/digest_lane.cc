@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <deque>
+#include <optional>
 #include <utility>
 
 #include "base/assert.h"
@@ -16,6 +17,10 @@ namespace {
 constexpr std::size_t kBatchBytes = 128 * 1024;
 // Then a job queues again: others wait for the same threads.
 constexpr int kBatchesPerJob = 16;
+constexpr std::size_t kMostBytesAlone = DigestBatcher::kSharedBytes / 2;
+// The reader of the only body is woken when there is room for so much: each wake-up passes on to
+// the client and to the threads that write, and any of them may take the core that hashes.
+constexpr std::size_t kRoomToWakeBytes = 4 * DigestBatcher::kPieceBytes;
 constexpr runtime::Micros kLingerStep = std::chrono::milliseconds(3);
 
 }  // namespace
@@ -27,6 +32,7 @@ struct DigestBatcher::Body {
     runtime::BlockingPool* const pool;
     runtime::Signal has_come;  // the loop's
     crypto::LaneState state;   // the batch's while `is_taken`; the loop's without pieces
+    std::optional<crypto::Digest> single;  // in its place, without a kernel
 
     // Under mutex_:
     std::deque<base::Buffer> pieces;
@@ -42,6 +48,11 @@ struct DigestBatcher::Body {
 std::size_t DigestBatcher::memory_bytes() {
     const std::lock_guard lock(mutex_);
     return memory_bytes_;
+}
+
+std::size_t DigestBatcher::open_bodies() {
+    const std::lock_guard lock(mutex_);
+    return open_;
 }
 
 std::shared_ptr<DigestBatcher::Body> DigestBatcher::open(runtime::World* world) {
@@ -71,7 +82,7 @@ void DigestBatcher::add(const std::shared_ptr<Body>& body, base::Buffer piece) {
 
 bool DigestBatcher::may_linger(const Body& body) {
     const std::lock_guard lock(mutex_);
-    return !body.pieces.empty() && hashed_ >= kDiskQueue && bodies_.size() < kernel_->lanes;
+    return !body.pieces.empty() && hashed_ >= kDiskQueue && bodies_.size() < lanes_;
 }
 
 void DigestBatcher::note_hashed(Body& body) {
@@ -91,11 +102,17 @@ void DigestBatcher::close(const std::shared_ptr<Body>& body) {
 
 bool DigestBatcher::has_come(const Body& body, Wait wait) const {
     if (body.pieces.empty()) return true;
-    return wait == Wait::kRoom && body.memory_bytes < kMostBytes && memory_bytes_ < kSharedBytes;
+    const std::size_t most = open_ == 1 ? kMostBytesAlone : kMostBytes;
+    return wait == Wait::kRoom && body.memory_bytes < most && memory_bytes_ < kSharedBytes;
+}
+
+bool DigestBatcher::should_wake(const Body& body) const {
+    return body.wait != Wait::kNothing && has_come(body, body.wait) &&
+           body.memory_bytes <= kMostBytesAlone - kRoomToWakeBytes;
 }
 
 bool DigestBatcher::is_due(const Body& body) const {
-    return body.wait != Wait::kNothing || body.memory_bytes >= kDueBytes ||
+    return lanes_ == 1 || body.wait != Wait::kNothing || body.memory_bytes >= kDueBytes ||
            (open_ == 1 && hashed_ < kDiskQueue) || memory_bytes_ >= kSharedBytes;
 }
 
@@ -105,16 +122,16 @@ std::size_t DigestBatcher::jobs_needed() const {
     if (memory_bytes_ < kSharedBytes) {  // else all are, and they may be thousands
         for (const auto& body : bodies_) due -= is_due(*body) ? 0U : 1U;
     }
-    return (due + kernel_->lanes - 1) / kernel_->lanes;
+    return (due + lanes_ - 1) / lanes_;
 }
 
 // Those that are due first.
 DigestBatcher::Batch DigestBatcher::take_batch() {
     Batch batch;
-    batch.reserve(kernel_->lanes);
+    batch.reserve(lanes_);
     for (const bool only_due : {true, false}) {
         for (const auto& body : bodies_) {
-            if (batch.size() == kernel_->lanes) break;
+            if (batch.size() == lanes_) break;
             if (body->is_taken || (only_due && !is_due(*body))) continue;
             body->is_taken = true;
             batch.push_back(body);
@@ -167,7 +184,11 @@ bool DigestBatcher::hash_batch() {
         bytes = std::min(bytes, rest.size());
     }
     lock.unlock();
-    kernel_->advance(lanes.data(), lanes.size(), bytes / crypto::kLaneBlock);
+    if (std::optional<crypto::Digest>& single = batch.front()->single) {
+        single->update({static_cast<const std::byte*>(lanes.front().blocks), bytes});
+    } else {
+        kernel_->advance(lanes.data(), lanes.size(), bytes / crypto::kLaneBlock);
+    }
     give_back(batch, bytes);
     return true;
 }
@@ -182,7 +203,7 @@ void DigestBatcher::give_back(const Batch& batch, std::size_t hashed_bytes) {
         body->hashed_bytes += hashed_bytes;
         if (body->hashed_bytes == body->pieces.front().size()) drop_piece(*body);
         while (body->is_closed && !body->pieces.empty()) drop_piece(*body);
-        if (body->wait == Wait::kNothing || !has_come(*body, body->wait)) continue;
+        if (!should_wake(*body)) continue;
         body->wait = Wait::kNothing;
         woken.push_back(body);
     }
@@ -194,6 +215,13 @@ void DigestBatcher::give_back(const Batch& batch, std::size_t hashed_bytes) {
 
 DigestLane::DigestLane(runtime::World* world, std::shared_ptr<DigestBatcher> batcher)
     : clock_(&world->clock), batcher_(std::move(batcher)), body_(batcher_->open(world)) {}
+
+DigestLane::DigestLane(runtime::World* world, std::shared_ptr<DigestBatcher> batcher,
+                       crypto::Digest digest)
+    : DigestLane(world, std::move(batcher)) {
+    HAMSTER_ASSERT(batcher_->kernel_ == nullptr);
+    body_->single = std::move(digest);
+}
 
 DigestLane::~DigestLane() { batcher_->close(body_); }
 
@@ -215,7 +243,7 @@ runtime::Task<void> DigestLane::update(base::Bytes bytes) {
     tail_.append(reinterpret_cast<const char*>(bytes.data()), bytes.size());
 }
 
-runtime::Task<crypto::LaneDigests> DigestLane::finish() {
+runtime::Task<void> DigestLane::await_end() {
     for (runtime::Micros waited{0};
          waited < DigestBatcher::kLongestLinger && batcher_->may_linger(*body_);
          waited += kLingerStep) {
@@ -225,6 +253,19 @@ runtime::Task<crypto::LaneDigests> DigestLane::finish() {
         co_await body_->has_come.wait();
     }
     batcher_->note_hashed(*body_);
+}
+
+runtime::Task<crypto::Digest> DigestLane::finish_single() {
+    co_await await_end();
+    std::optional<crypto::Digest> digest = std::exchange(body_->single, std::nullopt);
+    HAMSTER_ASSERT(digest.has_value());
+    digest->update(base::as_bytes(tail_));
+    co_return std::move(*digest);
+}
+
+runtime::Task<crypto::LaneDigests> DigestLane::finish() {
+    HAMSTER_ASSERT(batcher_->kernel_ != nullptr);
+    co_await await_end();
     co_return crypto::finish_lane(*batcher_->kernel_, body_->state, base::as_bytes(tail_), length_);
 }
 

@@ -7,6 +7,8 @@
 // have waiting. So a slow client holds up nobody. A reader waits for company only at the end of its
 // body, briefly, and only while it would otherwise queue for the disk. The bytes of a body are
 // hashed in order, by one batch at a time.
+//
+// A slow digest that no kernel does can have a lane too. Its batches are of one body.
 #pragma once
 
 #include <cstddef>
@@ -18,6 +20,7 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "crypto/digest.h"
 #include "crypto/lanes.h"
 #include "runtime/world.h"
 
@@ -28,7 +31,8 @@ namespace hamster::s3 {
 class DigestBatcher : public std::enable_shared_from_this<DigestBatcher> {
   public:
     // A body can always have one piece waiting. It can have more, up to kMostBytes, while all
-    // bodies together have less than kSharedBytes.
+    // bodies together have less than kSharedBytes. The only body can have half of that, so that its
+    // hashing goes on while its reader waits for the disk.
     static constexpr std::size_t kPieceBytes = 256 * 1024;
     static constexpr std::size_t kMostBytes = 10 * kPieceBytes;
     static constexpr std::size_t kSharedBytes = 64 * kPieceBytes;
@@ -39,9 +43,12 @@ class DigestBatcher : public std::enable_shared_from_this<DigestBatcher> {
     static constexpr std::size_t kDiskQueue = 8;
     static constexpr runtime::Micros kLongestLinger = std::chrono::milliseconds(30);
 
-    explicit DigestBatcher(const crypto::LaneKernel* kernel) : kernel_(kernel) {}
+    // Null: each lane names its digest.
+    explicit DigestBatcher(const crypto::LaneKernel* kernel)
+        : kernel_(kernel), lanes_(kernel != nullptr ? kernel->lanes : 1) {}
 
-    [[nodiscard]] bool does_sha256() const { return kernel_->does_sha256; }
+    [[nodiscard]] bool does_sha256() const { return kernel_ != nullptr && kernel_->does_sha256; }
+    [[nodiscard]] std::size_t open_bodies();
     // Of all pieces that wait.
     [[nodiscard]] std::size_t memory_bytes();
 
@@ -66,12 +73,14 @@ class DigestBatcher : public std::enable_shared_from_this<DigestBatcher> {
 
     // Under mutex_:
     [[nodiscard]] bool has_come(const Body& body, Wait wait) const;
+    [[nodiscard]] bool should_wake(const Body& body) const;
     [[nodiscard]] bool is_due(const Body& body) const;
     [[nodiscard]] std::size_t jobs_needed() const;
     Batch take_batch();
     void drop_piece(Body& body);
 
     const crypto::LaneKernel* const kernel_;
+    const std::size_t lanes_;
     std::mutex mutex_;
     std::list<std::shared_ptr<Body>> bodies_;  // those with pieces; first who has waited longest
     std::size_t open_ = 0;                     // bodies, with pieces or without
@@ -80,12 +89,13 @@ class DigestBatcher : public std::enable_shared_from_this<DigestBatcher> {
     std::size_t jobs_ = 0;  // on the pool, running or not
 };
 
-// The two of a node.
+// Those of a node.
 struct DigestBatchers {
     std::shared_ptr<DigestBatcher> md5 =
         std::make_shared<DigestBatcher>(&crypto::lane_kernel(false));
     std::shared_ptr<DigestBatcher> with_sha256 =
         std::make_shared<DigestBatcher>(&crypto::lane_kernel(true));
+    std::shared_ptr<DigestBatcher> single = std::make_shared<DigestBatcher>(nullptr);
 };
 
 // One body. It copies what it is given, so callers may reuse their bytes at once, and may destroy
@@ -93,6 +103,9 @@ struct DigestBatchers {
 class DigestLane {
   public:
     DigestLane(runtime::World* world, std::shared_ptr<DigestBatcher> batcher);
+    // For a batcher without a kernel. It ends with finish_single().
+    DigestLane(runtime::World* world, std::shared_ptr<DigestBatcher> batcher,
+               crypto::Digest digest);
     DigestLane(const DigestLane&) = delete;
     DigestLane& operator=(const DigestLane&) = delete;
     ~DigestLane();
@@ -101,8 +114,11 @@ class DigestLane {
     runtime::Task<void> update(base::Bytes bytes);
     // Of all that was given. The last call. The lane should live until the body is stored.
     runtime::Task<crypto::LaneDigests> finish();
+    runtime::Task<crypto::Digest> finish_single();
 
   private:
+    runtime::Task<void> await_end();
+
     runtime::Clock* clock_;
     std::shared_ptr<DigestBatcher> batcher_;
     std::shared_ptr<DigestBatcher::Body> body_;

@@ -9,11 +9,13 @@
 #include <optional>
 #include <thread>
 
+#include "base/encoding.h"
 #include "crypto/digest.h"
 #include "runtime/prng.h"
 #include "runtime/real/pool.h"
 #include "runtime/sim/simulator.h"
 #include "runtime/sync.h"
+#include "s3/front/body_verifier.h"
 
 namespace hamster::s3::digest_lane_test {
 namespace {
@@ -171,6 +173,75 @@ TEST(DigestLane, TheOnlyBodyIsHashedWhileItComes) {
     sim.run(give(&lane, content(kPiece)));
     sim.run(sim.harness().clock.sleep(std::chrono::seconds(1)));
     EXPECT_EQ(batcher->memory_bytes(), 0U);
+}
+
+Task<void> count_waits(DigestLane* lane, const int* batches, int* waits) {
+    for (int i = 0; i < 64; ++i) {
+        const int before = *batches;
+        co_await lane->update(content(kPiece));
+        if (*batches != before) ++*waits;
+    }
+    (void)co_await lane->finish();
+}
+
+TEST(DigestLane, TheOnlyBodyIsReadWellAheadAndInBursts) {
+    runtime::sim::Simulator sim(1);
+    const Batcher batcher = watched_batcher();
+    int batches = 0;
+    int waits = 0;
+    std::size_t most = 0;
+    in_batch = [&](std::size_t, std::size_t) {
+        ++batches;
+        most = std::max(most, batcher->memory_bytes());
+    };
+    DigestLane lane(&sim.harness(), batcher);
+    sim.run(count_waits(&lane, &batches, &waits));
+    EXPECT_EQ(most, DigestBatcher::kSharedBytes / 2);
+    EXPECT_LE(waits, 8);
+}
+
+struct GivenBytes final : ByteSource {
+    explicit GivenBytes(base::Bytes all) : rest(all) {}
+    Task<S3Result<std::size_t>> read_some(base::MutableBytes out) override {
+        const std::size_t n = std::min(out.size(), rest.size());
+        std::ranges::copy(rest.first(n), out.begin());
+        rest = rest.subspan(n);
+        co_return n;
+    }
+    base::Bytes rest;
+};
+
+Task<void> verify_beside(World* world, base::Bytes bytes, BodyExpectations expected,
+                         std::optional<ErrorCode> refusal) {
+    DigestBatchers batchers;
+    batchers.with_sha256 = batchers.md5;  // as on a processor without SHA instructions
+    GivenBytes source(bytes);
+    BodyVerifier body(world, &batchers, &source, nullptr, std::move(expected));
+    body.want_md5();
+    base::Buffer room(kPiece);
+    for (;;) {
+        const auto n = co_await body.read(room.spare().first(200'001));
+        if (!n || *n == 0) break;
+        EXPECT_EQ(batchers.single->open_bodies(), 2U);
+    }
+    EXPECT_EQ(body.md5(), crypto::md5(bytes));
+    EXPECT_EQ(batchers.single->memory_bytes(), 0U);
+    EXPECT_EQ(body.failure().transform([](const S3Error& error) { return error.code; }), refusal);
+}
+
+TEST(DigestLane, EachSlowDigestOfALongBodyHasALaneAndIsChecked) {
+    runtime::sim::Simulator sim(1);
+    const base::Bytes bytes = content(17 * kPiece + 33);
+    BodyExpectations expected;
+    expected.length = bytes.size();
+    expected.sha256_hex = base::hex_encode(base::as_bytes(crypto::sha256(bytes)));
+    expected.algorithm = proto::CHECKSUM_SHA1;
+    expected.checksum = crypto::sha1(bytes);
+    sim.run(verify_beside(&sim.harness(), bytes, expected, std::nullopt));
+    expected.checksum[0] ^= 1;
+    sim.run(verify_beside(&sim.harness(), bytes, expected, ErrorCode::kBadDigest));
+    expected.sha256_hex[0] ^= 1;
+    sim.run(verify_beside(&sim.harness(), bytes, expected, ErrorCode::kXAmzContentSha256Mismatch));
 }
 
 TEST(DigestLane, ClientsThatStandStillHoldUpNobodyAndLittleMemory) {
