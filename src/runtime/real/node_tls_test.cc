@@ -3,11 +3,13 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
+#include <list>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "runtime/real/tls_outbox.h"
 #include "runtime/testing/loops.h"
 
 namespace hamster::runtime::real::node_tls_test {
@@ -214,6 +216,63 @@ Task<std::string> read_all(Stream* stream) {
         received.append(chunk, 0, *n);
     }
 }
+
+Task<std::pair<StreamPtr, StreamPtr>> connected_pair(Scene* scene) {
+    Accepted accepted;
+    Gate gate;
+    scene->accept(&gate, &accepted, scene->soon());
+    auto stream =
+        co_await scene->world->network.connect_node(scene->address, scene->tls, scene->soon());
+    expect_ok(stream);
+    co_await gate.close();
+    co_return std::pair(std::move(*stream), std::move(accepted.stream));
+}
+
+// Of a head and three records, which a new socket takes at once.
+Task<std::uint64_t> count_sends(Scene* scene) {
+    const auto pair = co_await connected_pair(scene);
+    const std::string body(40'000, 'b');
+    std::vector<Bytes> pieces{base::as_bytes("head"), base::as_bytes(body)};
+    const std::uint64_t before = TlsOutbox::sends();
+    auto written = co_await pair.first->write(std::move(pieces));
+    expect_ok(written);
+    const std::uint64_t sends = TlsOutbox::sends() - before;
+    co_await pair.first->shutdown();
+    const std::string got = co_await read_all(pair.second.get());
+    EXPECT_TRUE(got == "head" + body);
+    co_return sends;
+}
+
+Task<void> send_beside_others(Scene* scene) {
+    std::list<TlsOutbox> others;
+    while (others.size() < TlsOutbox::kMostCollecting) others.emplace_back(nullptr).collect();
+    const std::uint64_t apart = co_await count_sends(scene);
+    EXPECT_EQ(apart, 4U);
+    others.pop_back();
+    for (int i = 0; i < 2; ++i) {
+        const std::uint64_t together = co_await count_sends(scene);
+        EXPECT_EQ(together, 1U);
+    }
+}
+
+TEST(NodeTls, RecordsLeaveTogetherWhileThereIsMemoryForThat) { run_scene(send_beside_others); }
+
+Task<void> write_to_a_sleeper(Scene* scene) {
+    const auto pair = co_await connected_pair(scene);
+    const std::string body(1 << 20, 'b');
+    pair.first->set_deadline(scene->world->clock.now() + Micros(50'000));
+    auto written = co_await pair.first->write(std::vector<Bytes>(64, base::as_bytes(body)));
+    EXPECT_EQ(written.error().code, Code::kTimeout);
+    pair.first->set_deadline(scene->soon());
+    co_await expect_sent(pair.second.get(), pair.first.get(), "an early answer");
+    written = co_await pair.first->write(std::vector<Bytes>(1, base::as_bytes("behind a gap")));
+    EXPECT_EQ(written.error().code, Code::kClosed);
+    pair.first->close();
+    const std::string got = co_await read_all(pair.second.get());
+    EXPECT_EQ(got.find_first_not_of('b'), std::string::npos);
+}
+
+TEST(NodeTls, NothingFollowsAWriteThatWasCutOff) { run_scene(write_to_a_sleeper); }
 
 // Sends `bytes` over plain TCP; the server's handshake must fail. Answers what came back.
 Task<std::string> send_garbage(Scene* scene, std::string bytes, Accepted* accepted) {

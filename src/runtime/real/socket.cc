@@ -27,6 +27,11 @@ std::string to_text(const tcp::endpoint& endpoint) {
 }
 
 void prepare(Socket& socket) {
+    // Left alone the kernel takes megabytes that it cannot send yet, and they have left the
+    // processor's cache when it can. Bytes on their way do not count, so far peers lose nothing.
+    constexpr int kMostUnsentBytes = 128 * 1024;
+    (void)::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &kMostUnsentBytes,
+                       sizeof kMostUnsentBytes);
     ErrorCode ignored;  // a connection that is gone already says so at its first operation
     socket.set_option(tcp::no_delay(true), ignored);
     socket.native_non_blocking(true, ignored);

@@ -97,7 +97,7 @@ class Ticker : public std::enable_shared_from_this<Ticker> {
 
 Time steady_now();
 std::string to_text(const tcp::endpoint& endpoint);
-// Common settings of every connection: TCP_NODELAY, non-blocking.
+// Common settings of every connection: TCP_NODELAY, few unsent bytes, non-blocking.
 void prepare(Socket& socket);
 // For a TCP connection whose other end is known.
 void fit_to_peer(Socket& socket, const tcp::endpoint& peer);

@@ -1,29 +1,32 @@
 #include "runtime/real/tls.h"
 
-#include <netinet/tcp.h>
 #include <openssl/err.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
-#include <optional>
+#include <span>
 #include <utility>
 
 #include "base/assert.h"
 #include "runtime/real/os.h"
+#include "runtime/real/tls_outbox.h"
 
 namespace hamster::runtime::real {
 
 namespace {
 
 struct TlsConnection {
-    TlsConnection(ConnectionPtr on, SslPtr with) : connection(std::move(on)), ssl(std::move(with)) {
-        SSL_set_fd(ssl.get(), connection->socket.native_handle());
+    TlsConnection(ConnectionPtr on, SslPtr with)
+        : connection(std::move(on)), outbox(connection.get()), ssl(std::move(with)) {
+        SSL_set_rfd(ssl.get(), connection->socket.native_handle());
+        SSL_set0_wbio(ssl.get(), outbox.make_bio());
     }
     TlsConnection(const TlsConnection&) = delete;
     TlsConnection& operator=(const TlsConnection&) = delete;
 
     ConnectionPtr connection;
+    TlsOutbox outbox;
     SslPtr ssl;
     bool failed = false;       // OpenSSL forbids further calls after a fatal error
     std::string failure = {};  // one that no caller has been told yet
@@ -145,45 +148,44 @@ Task<Result<void>> write_piece(TlsPtr on, Bytes piece) {
     co_return Result<void>();
 }
 
-// OpenSSL gives the kernel each record on its own. While this lives the kernel joins them, and
-// sends, and wakes the other side, a quarter as often.
-class Cork {
-  public:
-    explicit Cork(ConnectionPtr on) : on_(std::move(on)) { set(1); }
-    Cork(const Cork&) = delete;
-    Cork& operator=(const Cork&) = delete;
-    ~Cork() { set(0); }
-
-  private:
-    void set(int is_in) {
-        if (!on_->is_open()) return;
-        (void)::setsockopt(on_->socket.native_handle(), IPPROTO_TCP, TCP_CORK, &is_in,
-                           sizeof is_in);
+// Takes the next bytes for one call of OpenSSL off `pieces`. Small neighbours share a record.
+Bytes take_piece(TlsConnection& on, std::span<Bytes>& pieces) {
+    if (pieces.front().size() >= kTlsRecord || pieces.size() == 1) {
+        Bytes& rest = pieces.front();
+        const Bytes part = rest.first(std::min(rest.size(), TlsOutbox::kPlainBytes - kTlsRecord));
+        rest = rest.subspan(part.size());
+        if (rest.empty()) pieces = pieces.subspan(1);
+        return part;
     }
-    ConnectionPtr on_;
-};
+    if (on.gathered.capacity() == 0) on.gathered = base::Buffer(kTlsRecord);
+    on.gathered.resize(0);
+    while (!pieces.empty() && pieces.front().size() <= on.gathered.spare().size()) {
+        on.gathered.append(pieces.front());
+        pieces = pieces.subspan(1);
+    }
+    return on.gathered.bytes();
+}
 
-// Small neighbours share a record; large pieces go as they are.
+// A handshake waits for answers to its records, so these are never collected.
 Task<Result<void>> write_tls(TlsPtr on, std::vector<Bytes> pieces) {
-    std::optional<Cork> cork;
-    const auto is_long = [](Bytes piece) { return piece.size() >= kTlsRecord; };
-    if (std::ranges::any_of(pieces, is_long)) cork.emplace(on->connection);
-    std::size_t at = 0;
-    while (at < pieces.size()) {
-        if (pieces[at].size() >= kTlsRecord || at + 1 == pieces.size()) {
-            auto written = co_await write_piece(on, pieces[at++]);
-            CO_TRY(std::move(written));
-            continue;
+    TlsOutbox& outbox = on->outbox;
+    std::size_t total = 0;
+    for (const Bytes piece : pieces) total += piece.size();
+    if (total > kTlsRecord && SSL_is_init_finished(on->ssl.get()) != 0) outbox.collect();
+    Result<void> written;
+    std::size_t collected = 0;
+    for (std::span<Bytes> rest = pieces; !rest.empty() && written;) {
+        const Bytes piece = take_piece(*on, rest);
+        if (collected + piece.size() > TlsOutbox::kPlainBytes) {
+            written = co_await outbox.send();
+            collected = 0;
         }
-        if (on->gathered.capacity() == 0) on->gathered = base::Buffer(kTlsRecord);
-        on->gathered.resize(0);
-        while (at < pieces.size() && pieces[at].size() <= on->gathered.spare().size()) {
-            on->gathered.append(pieces[at++]);
-        }
-        auto written = co_await write_piece(on, on->gathered.bytes());
-        CO_TRY(std::move(written));
+        if (written) written = co_await write_piece(on, piece);
+        collected += piece.size();
     }
-    co_return Result<void>();
+    if (written && outbox.is_collecting()) written = co_await outbox.send();
+    outbox.stop_collecting();
+    co_return written;
 }
 
 Task<Result<void>> shake_hands(TlsPtr on) {

@@ -1,5 +1,6 @@
-// TLS over a non-blocking socket: OpenSSL reads and writes the descriptor itself, the loop only
-// waits for readiness. The handshake happens inside the first read or write, or in handshake().
+// TLS over a non-blocking socket: OpenSSL reads the descriptor itself and writes through a
+// TlsOutbox; the loop only waits for readiness.
+// The handshake happens inside the first read or write, or in handshake().
 // Contexts are made in tls_context.cc (for clients and their servers) and node_tls.cc (between
 // nodes).
 #pragma once

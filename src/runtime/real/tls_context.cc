@@ -35,9 +35,9 @@ Result<SslContextPtr> make_tls_context(const SSL_METHOD* method) {
     SSL_CTX_set_options(context.get(), SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE);
     // Nothing is unpacked for a peer that has not proved who it is.
     SSL_CTX_set_options(context.get(), SSL_OP_NO_RX_CERTIFICATE_COMPRESSION);
-    // Whole records per system call, several when they come fast.
+    // A record and the head of the next one per system call. With a larger buffer OpenSSL would
+    // move all that it has read ahead, before each record.
     SSL_CTX_set_read_ahead(context.get(), 1);
-    SSL_CTX_set_default_read_buffer_len(context.get(), 2 * kTlsRecord);
     SSL_CTX_set_mode(context.get(), SSL_MODE_RELEASE_BUFFERS);
     return context;
 }
