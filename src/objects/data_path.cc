@@ -86,7 +86,7 @@ Task<void> DataPath::stop() {
     server_.give_up_all_writes();
     co_await local_.repair().stop();
     co_await node_.background().close();
-    // No loop is added any more: open() refuses from now on, and requests have been drained.
+    // No work is added any more: open() refuses from now on, and requests have been drained.
     co_await loops_.stop();
 }
 

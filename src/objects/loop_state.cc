@@ -30,9 +30,14 @@ LoopState* LoopStates::of(const runtime::Executor& executor) {
     return &loops_.emplace_back(executor, clock_);  // a deque: addresses stay
 }
 
+// A read that is still under way may add the loop that carries its slices.
 Task<void> LoopStates::stop() {
-    for (LoopState& loop : loops_) {
-        co_await runtime::run_on(loop.executor, loop.gate.close());
+    const auto at = [this](std::size_t i) {
+        const std::lock_guard lock(mutex_);
+        return i < loops_.size() ? &loops_[i] : nullptr;
+    };
+    for (std::size_t i = 0; LoopState* const loop = at(i); ++i) {
+        co_await runtime::run_on(loop->executor, loop->gate.close());
     }
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/hash.h"
 #include "base/log.h"
 #include "jobs/backoff.h"
 
@@ -148,7 +149,8 @@ BodyLinks::BodyLinks(runtime::World* control, Peers* peers, const std::vector<ru
     : inbox_(std::make_shared<Inbox>(control->executor)),
       peers_(peers),
       most_(most),
-      answerer_(std::move(answerer)) {
+      answerer_(std::move(answerer)),
+      carriers_(io.size()) {
     HAMSTER_ASSERT(!io.empty());
     loops_.reserve(io.size());
     for (runtime::World* world : io) loops_.push_back(std::make_unique<Loop>(this, world));
@@ -157,6 +159,21 @@ BodyLinks::BodyLinks(runtime::World* control, Peers* peers, const std::vector<ru
 }
 
 BodyLinks::~BodyLinks() = default;
+
+// The carriers of a node are neighbours, from a loop on that its id chooses. So they stay carriers
+// when there come to be more of them.
+const runtime::Executor* BodyLinks::carrier(const runtime::Executor& loop,
+                                            base::NodeId node) const {
+    const std::size_t all = loops_.size();
+    const std::size_t carriers = carriers_.load();
+    if (carriers == all) return nullptr;
+    const std::size_t first = base::xxh3_64(base::as_bytes(node.view())) % all;
+    for (std::size_t i = carriers; i < all; ++i) {
+        if (loops_[(first + i) % all]->executor() != loop) continue;
+        return &loops_[(first + i % carriers) % all]->executor();
+    }
+    return nullptr;
+}
 
 std::shared_ptr<Connection> BodyLinks::find(const runtime::Executor& loop, base::NodeId node) {
     for (const auto& one : loops_) {
@@ -167,6 +184,9 @@ std::shared_ptr<Connection> BodyLinks::find(const runtime::Executor& loop, base:
 
 // One at a time to each node: its port greets only so many at once, and the other lanes need it.
 void BodyLinks::dial(Loop* loop, base::NodeId node) {
+    const std::size_t nodes = std::max<std::size_t>(1, peers_->nodes(Lane::kBulk));
+    carriers_ = std::clamp<std::size_t>(most_ / nodes, 1, loops_.size());
+    if (carrier(loop->executor(), node) != nullptr) return;
     std::deque<Loop*>& waiting = dials_[node];
     if (std::ranges::count(waiting, loop) > 0) return;
     waiting.push_back(loop);

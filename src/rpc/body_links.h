@@ -5,6 +5,8 @@
 //   decided in one place. They come here afterwards.
 // - They only make things faster. Where a loop has none, the caller takes the bulk lane: to an
 //   older release, until the dial is done, and when there are too many.
+// - Where there is no room for one from each loop to each node, every node gets an equal share, and
+//   the loops that have them carry the slices of the others.
 // - Requests go from the side that dialled. It closes the connection when it has long had none.
 #pragma once
 
@@ -38,6 +40,9 @@ class BodyLinks {
     BodyLinks& operator=(const BodyLinks&) = delete;
     ~BodyLinks();
 
+    // The loop on which `loop` shall ask this node. Null: on itself. Any loop.
+    [[nodiscard]] const runtime::Executor* carrier(const runtime::Executor& loop,
+                                                   base::NodeId node) const;
     // The connection of the calling loop to a node. Null: there is none yet. Any loop.
     std::shared_ptr<Connection> find(const runtime::Executor& loop, base::NodeId node);
     [[nodiscard]] std::size_t loops() const { return loops_.size(); }
@@ -66,6 +71,7 @@ class BodyLinks {
     std::map<base::NodeId, std::deque<Loop*>> dials_;  // the first one is under way
     std::size_t first_turn_ = 0;
     bool is_stopping_ = false;
+    std::atomic<std::size_t> carriers_;  // for each node: from 1 to all loops
     std::atomic<std::size_t> dialled_{0};
     std::atomic<std::size_t> accepted_{0};
 };

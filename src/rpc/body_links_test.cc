@@ -215,5 +215,46 @@ TEST(RpcReal, EachLoopHasItsOwnConnectionForBodies) {
     runtime::real::run_main(*loops, send_from_all(&loops->control(), loops->io()));
 }
 
+Task<bool> gets_own_link(runtime::World* loop, BodyLinks* links, NodeId to) {
+    while (links->carrier(loop->executor, to) == nullptr) {
+        if (links->find(loop->executor, to) != nullptr) co_return true;
+        co_await loop->clock.sleep(milliseconds(1));
+    }
+    EXPECT_EQ(links->carrier(*links->carrier(loop->executor, to), to), nullptr);
+    co_return false;
+}
+
+Task<void> share_four_links(runtime::World* control, std::vector<runtime::World*> io) {
+    std::deque<Node> nodes;
+    std::vector<std::unique_ptr<BodyLinks>> links;
+    for (std::uint8_t i = 1; i <= 3; ++i) {
+        Node& node = nodes.emplace_back(control, i, speak_bodies, "127.0.0.1:0");
+        links.push_back(links_of(&node, io, 4));
+        if (i == 1) continue;
+        nodes[0].book[node.id] = "127.0.0.1:" + std::to_string(node.listener->port());
+        const Answer met =
+            co_await nodes[0].peers->call(node.id, Lane::kBulk, kEcho, "", Time::never());
+        EXPECT_EQ(met, "re:");
+    }
+    for (std::size_t to = 1; to < nodes.size(); ++to) {
+        int carriers = 0;
+        for (runtime::World* loop : io) {
+            auto asking = gets_own_link(loop, links[0].get(), nodes[to].id);
+            const bool has_own = co_await runtime::run_on(loop->executor, std::move(asking));
+            carriers += has_own ? 1 : 0;
+        }
+        EXPECT_EQ(carriers, 2);
+    }
+    EXPECT_EQ(links[0]->connections(), 4U);
+    for (Node& node : nodes) co_await Node::stop(&node);
+    for (const auto& one : links) co_await one->stop();
+}
+
+TEST(RpcReal, NodesShareTooFewConnectionsEqually) {
+    const runtime::real::TempDir dir;
+    const auto loops = runtime::real::make_loops(dir.path(), 5);
+    runtime::real::run_main(*loops, share_four_links(&loops->control(), loops->io()));
+}
+
 }  // namespace
 }  // namespace hamster::rpc::testing

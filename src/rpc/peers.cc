@@ -85,6 +85,11 @@ bool Peers::dial_bodies(base::NodeId to, BodyTaker taker, std::function<void(Con
     return true;
 }
 
+std::size_t Peers::nodes(Lane lane) const {
+    const auto is_on_it = [lane](const auto& link) { return link.first.second == lane; };
+    return static_cast<std::size_t>(std::ranges::count_if(links_, is_on_it));
+}
+
 // The newest: an older one may be half dead.
 Peers::ConnectionPtr Peers::accepted_from(base::NodeId node, Lane lane) const {
     for (auto at = live_.rbegin(); at != live_.rend(); ++at) {

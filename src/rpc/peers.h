@@ -73,6 +73,8 @@ class Peers {
     [[nodiscard]] bool is_connected(base::NodeId node, Lane lane) const;
     // Incoming and outgoing, also those that end.
     [[nodiscard]] std::size_t connections() const { return live_.size(); }
+    // That were called on this lane, and not forgotten since.
+    [[nodiscard]] std::size_t nodes(Lane lane) const;
     [[nodiscard]] const ConnectionLimits& limits() const { return endpoint_.limits; }
 
   private:

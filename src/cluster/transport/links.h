@@ -111,6 +111,10 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     std::optional<runtime::Task<Result<base::Parcel>>> call_directly(
         const runtime::Executor& loop, NodeId holder, objects::RemoteMethod what,
         base::Parcel* request) override;
+    [[nodiscard]] const runtime::Executor* carrier(const runtime::Executor& loop,
+                                                   NodeId holder) const override {
+        return bodies_->carrier(loop, holder);
+    }
     [[nodiscard]] std::size_t direct_loops() const override { return bodies_->loops(); }
     [[nodiscard]] std::size_t body_connections() const { return bodies_->connections(); }
     // What this room asks of others.

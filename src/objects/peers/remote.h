@@ -48,6 +48,11 @@ class Remote {
         base::Parcel* /*request*/) {
         return std::nullopt;
     }
+    // The loop that has such a connection in place of `loop`. Null: none does. Any loop.
+    [[nodiscard]] virtual const runtime::Executor* carrier(const runtime::Executor& /*loop*/,
+                                                           base::NodeId /*holder*/) const {
+        return nullptr;
+    }
     // How many loops may have such connections. Any loop.
     [[nodiscard]] virtual std::size_t direct_loops() const { return 1; }
 };

@@ -100,6 +100,12 @@ Task<Result<base::Parcel>> ShardClient::ask(base::DiskId disk, RemoteMethod what
     LoopState* const loop = loops_->of(co_await runtime::asio::this_coro::executor);
     const std::size_t share = std::max(kLeastWindowBytes, kWindowBytes / remote->direct_loops());
     const base::NodeId node = node_->node_of(disk);
+    // With the windows of that loop: they keep its connection from overflowing.
+    if (const runtime::Executor* const carrier = remote->carrier(loop->executor, node)) {
+        auto there = ask(disk, what, std::move(request), weight, std::move(cancelled));
+        auto carried = co_await runtime::run_on(*carrier, std::move(there));
+        co_return carried;
+    }
     // An only disk has the loop's whole share. Several together have what one connection bears.
     const bool has_several = node_->owners.has_several(node);
     runtime::Semaphore* const own =
