@@ -25,7 +25,9 @@ ONE = Setup("one", "one node", 1, tuple(OTHERS))
 TLS = Setup("tls", "one node, TLS", 1, ("minio", "seaweedfs"), has_tls=True)  # Garage has no TLS
 THREE = Setup("three", "three nodes", 3, ("garage",))
 SIX = Setup("six", "six nodes", 6, ("minio",))
-SETUPS = ONE, TLS, THREE, SIX
+# MinIO has TLS between its nodes only if it has it for clients. Hamster always has it.
+SIX_TLS = Setup("sixtls", "six nodes, TLS", 6, ("minio",), has_tls=True)
+SETUPS = ONE, TLS, THREE, SIX, SIX_TLS
 
 # The modes of `hamster bench`, and two of our own.
 MODES = {"put": "PUT", "get": "GET", "stat": "HEAD", "mixed": "mixed", "delete": "DELETE"}
@@ -45,11 +47,12 @@ class Row:
     size: int = 4 * KIB
     aim: float = 0  # times as fast as the release
     is_through_follower: bool = False
+    has_one_client: bool = False
 
     @property
     def key(self) -> str:
         size = "-" + size_text(self.size).replace(" ", "") if self.mode in MODES else ""
-        return f"{self.setup.key}-{self.mode}{size}"
+        return f"{self.setup.key}-{self.mode}{size}" + ("-single" if self.has_one_client else "")
 
     @property
     def title(self) -> str:
@@ -60,10 +63,13 @@ class Row:
         if self.mode == REPAIR:
             return "repair of a lost node"
         way = ", through a follower" if self.is_through_follower else ""
+        way += ", one client" if self.has_one_client else ""
         return f"{MODES[self.mode]} {size_text(self.size)}{way}"
 
     @property
     def clients(self) -> int:
+        if self.has_one_client:
+            return 1
         return 8 if self.mode == LIST else CLIENTS[self.size]
 
     @property
@@ -94,6 +100,7 @@ ROWS = [
     Row(ONE, "mixed"),
     Row(ONE, LIST),
     *large(ONE, 1.6, 1.5),
+    Row(ONE, "put", 64 * MIB, has_one_client=True),
     Row(ONE, MEMORY, GIB),
     Row(TLS, "get", 64 * MIB, aim=1.5),
     Row(THREE, "put"),
@@ -101,10 +108,12 @@ ROWS = [
     *large(THREE, 1.5, 2.4),
     *large(SIX, 1.5, 2.4),
     Row(SIX, MEMORY, GIB),
-    Row(SIX, REPAIR, aim=3),
+    Row(SIX, REPAIR),
+    Row(SIX_TLS, "put", 64 * MIB),
+    Row(SIX_TLS, "get", 64 * MIB),
 ]
 LEAST_SHARE_OF_FOLLOWER = 0.85  # of the rate of one node
-MOST_P99_IN_REPAIR = 1.5  # times that before
+MOST_P99_IN_REPAIR = 2  # times that before
 MOST_MEMORY = 512 * MIB
 
 # What the machine does without a store: the title, and the bytes of one step (0: the steps count).

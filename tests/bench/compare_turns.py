@@ -159,7 +159,7 @@ class Contest:
         def written() -> int:
             return store.written_bytes() - before
 
-        flags = "-size", row.size, "-clients", row.clients, "-duration", "1h"
+        flags = "-size", row.size, "-clients", row.clients, "-duration", "1h", "-unsigned-payload"
         with store.begin_load("put", *flags) as generator:
             try:
                 store.wait_for("bytes on the disk", lambda: written() > 16 * MIB)
