@@ -72,6 +72,12 @@ std::optional<StripeRead> StripeCursor::next() {
     const std::uint64_t take = std::min(shape.body_length(stripe) - skip, extent.length - done_);
     HAMSTER_ASSERT(take > 0, position, extent.length);
     StripeRead read{extent.blob, stripe, skip, take};
+    // All disks of a blob read ahead at once, so each takes a shorter run.
+    const std::uint32_t run = shards::Ahead::kLongestRun / std::min(shape.k(), 4U);
+    const auto first = static_cast<std::uint32_t>(extent.offset / stripe_bytes);
+    const auto last =
+        static_cast<std::uint32_t>((extent.offset + extent.length - 1) / stripe_bytes);
+    read.ahead = shards::Ahead::in_runs(stripe - first, last + 1 - first, run);
     done_ += take;
     if (done_ == extent.length) {
         ++at_;

@@ -13,6 +13,7 @@
 #include "objects/service.h"
 #include "objects/shape.h"
 #include "proto/records.pb.h"
+#include "shards/store.h"
 
 namespace hamster::objects {
 
@@ -46,6 +47,7 @@ struct StripeRead {
     std::uint32_t stripe = 0;
     std::uint64_t skip = 0;
     std::uint64_t take = 0;
+    shards::Ahead ahead{};  // never beyond the range that is read
 };
 
 // What of one data slice: `take` bytes after the first `skip`.

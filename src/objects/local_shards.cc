@@ -9,10 +9,10 @@ namespace hamster::objects {
 using runtime::Task;
 
 Task<Result<base::Buffer>> LocalShards::read(base::DiskId disk, shards::ShardId shard,
-                                             std::uint32_t stripe) {
+                                             std::uint32_t stripe, shards::Ahead ahead) {
     const LocalDiskPtr own = node_->disks.find(disk);
     if (own == nullptr) co_return std::unexpected(out_of_use(disk));
-    auto slice = co_await own->shards->read(shard, stripe);
+    auto slice = co_await own->shards->read(shard, stripe, ahead);
     if (!slice && own->is_out()) co_return std::unexpected(out_of_use(disk));
     co_return slice;
 }

@@ -24,7 +24,7 @@ class LocalShards {
 
     // As Store::read(). kUnavailable if the disk is out of use, or goes out of use meanwhile.
     runtime::Task<Result<base::Buffer>> read(base::DiskId disk, shards::ShardId shard,
-                                             std::uint32_t stripe);
+                                             std::uint32_t stripe, shards::Ahead ahead = {});
     // What the disk has of each. All are kUnknown if it is out of use, or is one of several and
     // hangs. Control loop.
     runtime::Task<std::vector<Holding>> look_up(base::DiskId disk,

@@ -64,7 +64,7 @@ Task<Result<Pieces>> read_stripe(const StripeFetch::Context* context, LoopState*
                                  StripeRead read, std::function<void()> before_waiting = {}) {
     if (const LocalDiskPtr disk = only_disk_of(*context->node, *read.blob)) {
         const shards::ShardId shard{read.blob->id, base::Slot{0}};
-        auto slice = co_await disk->shards->read(shard, read.stripe);
+        auto slice = co_await disk->shards->read(shard, read.stripe, read.ahead);
         if (slice && slice->size() == read.blob->shape.slice_length(read.stripe)) {
             Pieces pieces;
             pieces.push_back(cut(std::move(*slice), parts_of(read).front()));

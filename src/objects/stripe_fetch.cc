@@ -182,11 +182,14 @@ void StripeFetch::ask(std::uint32_t slot) {
 
 Task<Result<base::Buffer>> StripeFetch::fetch_from(base::DiskId disk, std::uint32_t slot) {
     const shards::ShardId shard{read_.blob->id, base::Slot{static_cast<std::uint8_t>(slot)}};
+    // A disk that stands in for a slow one is hardly asked for the next stripe too.
+    const shards::Ahead ahead = count(State::kSlow) > 0 ? shards::Ahead{} : read_.ahead;
     if (!context_->node->is_local(disk)) {
-        auto away = co_await context_->client->read_remote(disk, {shard, read_.stripe}, length_);
+        const SliceAddress address{.shard = shard, .stripe = read_.stripe, .ahead = ahead};
+        auto away = co_await context_->client->read_remote(disk, address, length_);
         co_return away;
     }
-    auto here = co_await context_->local->read(disk, shard, read_.stripe);
+    auto here = co_await context_->local->read(disk, shard, read_.stripe, ahead);
     if (here && here->size() != length_) {
         here = fail(Code::kCorrupt, "a slice does not have the length its blob says");
     }

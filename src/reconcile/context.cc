@@ -84,7 +84,7 @@ runtime::Task<Result<base::Buffer>> ReconcileContext::read_slice(base::DiskId fr
     if (local == nullptr) co_return std::unexpected(objects::out_of_use(from));
     if (has_several_disks() && local->hangs())
         co_return fail(Code::kUnavailable, "disk " + local->name + " hangs");
-    auto read = co_await local->shards->read(address.shard, address.stripe);
+    auto read = co_await local->shards->read(address.shard, address.stripe, address.ahead);
     if (read && read->size() != length) {
         read = fail(Code::kCorrupt, "a slice does not have the length its blob says");
     }

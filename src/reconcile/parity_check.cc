@@ -53,7 +53,7 @@ ParityCheck::ParityCheck(const ReconcileContext* context, base::Metrics* metrics
                                        "Stripes whose parity did not fit their data")) {}
 
 bool ParityCheck::is_due(const ShardId& shard, const Turns& turns) const {
-    if (shard.slot.value != 0 || turns.count == 0 || !context_->is_spread()) return false;
+    if (turns.count == 0 || !context_->is_spread()) return false;
     const std::uint64_t turn = base::load_le64(shard.blob.raw.data() + sizeof(std::uint64_t));
     const std::uint64_t ago = (turns.now + turns.count - turn % turns.count) % turns.count;
     return ago < turns.now - turns.before;
@@ -78,9 +78,29 @@ std::optional<ParityCheck::Known> ParityCheck::look_up(const base::BlobId& blob)
     return Known{std::move(**row), std::move(*place)};
 }
 
-Task<bool> ParityCheck::fits(base::BlobId id, Pacer* pacer, std::uint64_t bytes_per_s) {
-    const std::optional<Known> known = look_up(id);
+Task<bool> ParityCheck::fits(const DiskContext* disk, ShardId shard, Pacer* pacer,
+                             std::uint64_t bytes_per_s) {
+    const auto find = [this, shard] { return look_up(shard.blob); };
+    const std::optional<Known> known =
+        co_await runtime::run_blocking(&context_->control->pool, find);
     if (!known) co_return true;
+    const objects::Shape& shape = known->place.shape;
+    if (shape.k() == 1 && shape.stripes() == 1 && known->row.hash() != 0) {
+        auto own = co_await disk->shards->read(shard, 0);
+        if (!own || own->size() != shape.slice_length(0)) co_return true;
+        std::vector<base::Buffer> copy;
+        copy.push_back(std::move(*own));
+        if (has_hash(known->row, shape, copy)) {
+            compared_.add();
+            co_return true;
+        }
+    } else if (shard.slot.value != 0) {
+        co_return true;
+    }
+    co_return co_await stripe_fits(&*known, pacer, bytes_per_s);
+}
+
+Task<bool> ParityCheck::stripe_fits(const Known* known, Pacer* pacer, std::uint64_t bytes_per_s) {
     const objects::Shape& shape = known->place.shape;
     const auto stripe =
         static_cast<std::uint32_t>(context_->control->random.below(shape.stripes()));
@@ -105,7 +125,7 @@ Task<bool> ParityCheck::fits(base::BlobId id, Pacer* pacer, std::uint64_t bytes_
     if (is_right && is_consistent(shape, std::move(slices))) co_return true;
     contradictions_.add();
     LOG_ERROR("objects", "stripe {} of blob {}: parity and data contradict each other", stripe,
-              id.hex());
+              known->place.blob.hex());
     co_return false;
 }
 

@@ -1,6 +1,8 @@
 // Checks that the shards of a blob agree with each other. Checksums cannot show this: a node with
 // faulty memory can compute wrong bytes and give them a valid checksum. So now and then the node of
-// the first slot fetches one stripe from all nodes and computes its parity again. Control loop.
+// the first slot fetches one stripe from all nodes and computes its parity again.
+// A small blob has only copies: each disk holds its own against the hash of the body, which costs
+// no other disk a seek. Control loop.
 #pragma once
 
 #include <cstdint>
@@ -22,10 +24,11 @@ class ParityCheck {
         std::uint64_t now = 0;
         std::uint64_t count = 0;
     };
-    // Whether its turn has come since then, and it is for this node to look at it.
+    // Whether its turn has come since then.
     [[nodiscard]] bool is_due(const shards::ShardId& shard, const Turns& turns) const;
     // False: the slices contradict each other. What cannot be fetched now is no contradiction.
-    runtime::Task<bool> fits(base::BlobId blob, Pacer* pacer, std::uint64_t bytes_per_s);
+    runtime::Task<bool> fits(const DiskContext* disk, shards::ShardId shard, Pacer* pacer,
+                             std::uint64_t bytes_per_s);
 
   private:
     struct Known {
@@ -34,6 +37,7 @@ class ParityCheck {
     };
     // Nullopt: there is nothing to compare now.
     [[nodiscard]] std::optional<Known> look_up(const base::BlobId& blob) const;
+    runtime::Task<bool> stripe_fits(const Known* known, Pacer* pacer, std::uint64_t bytes_per_s);
     runtime::Task<Result<base::Buffer>> read(const objects::BlobPlace* blob, base::Slot slot,
                                              std::uint32_t stripe);
 

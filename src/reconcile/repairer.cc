@@ -74,7 +74,11 @@ class Rebuild {
     };
 
     Task<Result<base::Buffer>> read_from(DiskId disk, Slot slot, std::uint32_t stripe) {
-        return context_->read_slice(disk, {{blob_.blob, slot}, stripe},
+        // Shards are restored in the order of their age, which is that on their sources.
+        constexpr std::uint32_t kRun = 16;
+        shards::Ahead ahead = shards::Ahead::in_runs(stripe, blob_.shape.stripes(), kRun);
+        ahead.neighbours = blob_.shape.stripes() == 1;
+        return context_->read_slice(disk, {{blob_.blob, slot}, stripe, {}, ahead},
                                     blob_.shape.slice_length(stripe));
     }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "kv/cold_reads.h"
 #include "proto/objects.pb.h"
 
 namespace hamster::reconcile {
@@ -14,7 +15,8 @@ using shards::ShardId;
 
 namespace {
 
-constexpr std::size_t kListedAtOnce = 256;  // shards listed at a time
+constexpr std::size_t kListedAtOnce = 1024;      // rows of the index
+constexpr std::uint64_t kPacedAtOnce = 1 << 20;  // bytes
 // A pass begins so many times a period at most, however little there is to read.
 constexpr std::uint64_t kPassesPerPeriod = 7;
 constexpr runtime::Micros kLeastScrubRest = std::chrono::milliseconds(200);
@@ -43,7 +45,8 @@ jobs::Spec Scrubber::job() {
             .resign = [this] { return save(); }};
 }
 
-// One page. After a failure the pass goes on at the same shard, so its end means that all was read.
+// One page or segment. After a failure the pass goes on at the same one, so its end means that all
+// was read.
 jobs::Step Scrubber::step(jobs::Job* job) {
     pass_.begin(job);
     if (!std::exchange(is_loaded_, true)) {
@@ -53,15 +56,17 @@ jobs::Step Scrubber::step(jobs::Job* job) {
     if (!std::exchange(is_in_pass_, true)) {
         begun_ = context_->now();
         begun_ms_ = context_->control->clock.unix_ms();
+        new_segments_ = context_->shards->next_segment();
         begin_turns();
     }
     if (std::exchange(is_asked_, false)) {
         after_.reset();
         segment_ = 0;
         begun_ms_ = context_->control->clock.unix_ms();
+        new_segments_ = context_->shards->next_segment();
         is_hurried_ = true;
     }
-    auto reading = context_->has_several_disks() ? next_segment() : page();
+    auto reading = segment_ > 0 ? next_segment() : page();
     auto read = co_await std::move(reading);
     CO_TRY_ASSIGN(const bool is_at_end, read);
     if (!is_at_end || is_asked_) {
@@ -80,59 +85,96 @@ jobs::Step Scrubber::step(jobs::Job* job) {
     co_return jobs::Next::idle().after(std::max(kLeastScrubRest, next - context_->now()));
 }
 
-// True at the end of the shards.
+// Damage in the index is found by reading it. Never true: the segments follow.
 Task<Result<bool>> Scrubber::page() {
     const auto listed = co_await context_->shards->page(after_, kListedAtOnce);
     CO_TRY(listed);
-    for (const shards::ShardInfo& shard : *listed) {
-        co_await scrub(shard);
-        if (context_->is_stopping()) co_return false;
-        after_ = shard.id;
-        pass_.note_work();
-        pass_.note_partition(base::partition_of(shard.id.blob));
+    report_.percent = 0;
+    if (!listed->empty()) pass_.note_work();
+    co_await pace(listed->size() * kRowBytes);
+    if (listed->size() == kListedAtOnce) {
+        after_ = listed->back().id;
+    } else {
+        after_.reset();
+        segment_ = 1;
     }
-    // Ids are random: how far it is in their range tells how far it is in the bytes.
-    if (after_) report_.percent = std::to_integer<std::uint32_t>(after_->blob.raw[0]) * 100 / 256;
-    co_return listed->size() < kListedAtOnce;
+    co_return false;
 }
 
-// The same. What was written during the pass is left to the next one, or it might never end.
+// True at the end. What was written during the pass is left to the next one, or it might never end.
+// A pass that was asked for also follows the small shards that a compaction has moved.
 Task<Result<bool>> Scrubber::next_segment() {
-    auto listed = co_await context_->shards->list_segment(segment_);
+    const std::uint32_t small_below = is_hurried_ ? UINT32_MAX : new_segments_;
+    auto listed = co_await context_->shards->list_segment(segment_, small_below);
     CO_TRY_ASSIGN(const std::optional<shards::SegmentShards> next, listed);
     if (!next) co_return true;
     report_.percent = next->percent;
     const std::uint64_t all = context_->shards->stats().live_bytes;
     std::uint64_t done = all / 100 * next->percent;
-    for (const shards::ShardInfo& shard : next->shards) {
+    pass_.note_work();
+    pass_.note_look(jobs::Progress{done, all, "bytes"});
+    if (next->read_bytes > 0) co_await go_through_small(&*next);
+    for (const shards::ShardInfo& shard : next->unread) {
         // A time in the future is from a clock that was wrong.
         const bool is_new =
             shard.sealed_ms > begun_ms_ && shard.sealed_ms <= context_->control->clock.unix_ms();
-        if (!is_new) co_await scrub(shard);
-        if (context_->is_stopping() || is_asked_) co_return false;
+        if (!is_new) co_await scrub(shard, Part::kSlices);
+        if (is_interrupted()) break;
         done = std::min(all, done + shard.bytes);
-        pass_.note_work();
         pass_.note_look(jobs::Progress{done, all, "bytes"});
     }
-    segment_ = next->segment + 1;
+    if (!is_interrupted()) segment_ = next->segment + 1;
     co_return false;
+}
+
+// The store has read it in one go. The time for that is spent afterwards.
+Task<void> Scrubber::go_through_small(const shards::SegmentShards* segment) {
+    for (const shards::ShardInfo& shard : segment->doubtful) {
+        if (is_interrupted()) co_return;
+        co_await scrub(shard, Part::kHome);
+    }
+    for (const shards::ShardInfo& shard : segment->sound) {
+        if (is_interrupted()) co_return;
+        bytes_.add(shard.bytes);
+        report_.bytes += shard.bytes;
+        passed_by_.erase({shard.id, Part::kHome});
+        if (parity_->is_due(shard.id, turns_)) co_await check_parity(shard.id);
+    }
+    std::uint64_t owed = segment->segment < new_segments_ ? segment->read_bytes : 0;
+    while (owed > 0 && !is_interrupted()) {
+        const std::uint64_t bytes = std::min(owed, kPacedAtOnce);
+        co_await pace(bytes);
+        owed -= bytes;
+    }
+}
+
+Task<void> Scrubber::pace(std::uint64_t bytes) {
+    return pacer_.take(bytes, bytes_per_s(), [this] { return context_->overload().is_here(); });
+}
+
+Task<void> Scrubber::check_parity(ShardId shard) {
+    const bool fits = co_await parity_->fits(context_, shard, &pacer_, bytes_per_s());
+    if (!fits) findings_.on_contradiction(shard.blob);
 }
 
 // What was written a moment ago, and is not committed or not known here yet, is read in the next
 // pass.
-Task<void> Scrubber::scrub(shards::ShardInfo shard) {
-    const Result<bool> needed = context_->needs(context_->metadata->here(), shard.id);
+Task<void> Scrubber::scrub(shards::ShardInfo shard, Part part) {
+    const auto needs = [this, shard] {
+        return context_->needs(context_->metadata->here(), shard.id);
+    };
+    const Result<bool> needed = co_await kv::read(&context_->control->pool, needs);
     if (needed && !*needed) co_return;
-    const auto verified = co_await verify(shard);
+    if (part == Part::kHome) co_await pace(kLeastRead);
+    auto verifying = part == Part::kHome ? context_->shards->verify_home(shard.id) : verify(shard);
+    const auto verified = co_await std::move(verifying);
     if (context_->is_stopping()) co_return;
     if (verified) {
-        passed_by_.erase(shard.id);
-        if (!parity_->is_due(shard.id, turns_)) co_return;
-        const bool fits = co_await parity_->fits(shard.id.blob, &pacer_, bytes_per_s());
-        if (!fits) findings_.on_contradiction(shard.id.blob);
+        passed_by_.erase({shard.id, part});
+        if (parity_->is_due(shard.id, turns_)) co_await check_parity(shard.id);
         co_return;
     }
-    if (!is_damage(shard.id, verified.error())) co_return;
+    if (!is_damage(shard.id, part, verified.error())) co_return;
     const bool is_alarm = co_await is_harmful(shard.id);
     if (!is_alarm) co_return;
     damaged_.add();
@@ -153,9 +195,10 @@ void Scrubber::begin_turns() {
 // False: its file cannot be opened now, so nobody looked at it, and the next pass does. The second
 // time in a row it counts as damaged. So it does at once in a pass that was asked for, whose end
 // says that everything was read.
-bool Scrubber::is_damage(const ShardId& shard, const Error& error) {
-    if (error.code != Code::kUnavailable || passed_by_.erase(shard) > 0 || is_hurried_) return true;
-    if (passed_by_.size() < context_->share_of(kMaxPassedBy)) passed_by_.insert(shard);
+bool Scrubber::is_damage(const ShardId& shard, Part part, const Error& error) {
+    if (error.code != Code::kUnavailable || passed_by_.erase({shard, part}) > 0 || is_hurried_)
+        return true;
+    if (passed_by_.size() < context_->share_of(kMaxPassedBy)) passed_by_.emplace(shard, part);
     LOG_WARN("objects", "scrub: blob {} slot {} is passed by: {}", shard.blob.hex(),
              shard.slot.value, error.context);
     return false;
@@ -172,16 +215,13 @@ Task<bool> Scrubber::is_harmful(ShardId shard) {
 }
 
 Task<Result<void>> Scrubber::verify(shards::ShardInfo shard) {
-    auto home = co_await context_->shards->verify_home(shard.id);
-    CO_TRY(home);
-    const Pacer::IsHeldBack is_held_back = [this] { return context_->overload().is_here(); };
+    constexpr shards::Ahead kInOrder{.neighbours = true};
     for (std::uint32_t i = 0; i < shard.slices && !context_->is_stopping(); ++i) {
-        auto read = co_await context_->shards->read(shard.id, i);
+        auto read = co_await context_->shards->read(shard.id, i, kInOrder);
         CO_TRY(read);
         bytes_.add(read->size());
         report_.bytes += read->size();
-        co_await pacer_.take(std::max<std::uint64_t>(kLeastRead, read->size()), bytes_per_s(),
-                             is_held_back);
+        co_await pace(std::max<std::uint64_t>(kLeastRead, read->size()));
     }
     co_return Result<void>{};
 }
@@ -189,7 +229,10 @@ Task<Result<void>> Scrubber::verify(shards::ShardInfo shard) {
 // So that all of it is read in the period.
 std::uint64_t Scrubber::bytes_per_s() const {
     const shards::Stats stats = context_->shards->stats();
-    const std::uint64_t all = stats.live_bytes + stats.shards * kLeastRead;
+    // Removed records are read too. A short last slice, or the parity check, costs a shard at most
+    // as much again as it is long.
+    const std::uint64_t all = stats.disk_bytes + stats.shards * kRowBytes +
+                              std::min(stats.live_bytes, stats.shards * kLeastRead);
     const std::uint64_t period_s =
         std::max<std::uint64_t>(1, context_->options->scrub_period_ms / 1000);
     const std::uint64_t hurried = is_hurried_ ? context_->options->repair_bytes_per_s : 1;

@@ -2,12 +2,12 @@
 // other shards are still there to repair it. Now and then it also compares parity with data
 // (parity_check.h).
 //
-// It skips shards that the metadata does not need here: their damage would raise an alarm that no
+// It ignores shards that the metadata does not need here: their damage would raise an alarm that no
 // repair ends. It may read from the page cache, because data there is too young for the damage that
 // matters.
 //
-// A node with several disks reads them segment by segment, which spares hard disks most seeks. A
-// node with one disk follows the ids.
+// A pass reads the index of shards, then segment after segment in the order of the disk. Small
+// shards cost no look-up unless they are damaged.
 //
 // Its position is saved in a file now and then, so a node that restarts often still gets through
 // all shards. After a crash some shards are read twice. Control loop.
@@ -31,7 +31,8 @@ inline constexpr std::string_view kScrubFile = "scrub";
 
 class Scrubber {
   public:
-    // A read counts for so many bytes at least: a disk does not read small records much faster.
+    // A row of the index counts for so many bytes, and a slice of a large shard at least for those.
+    static constexpr std::uint64_t kRowBytes = 1024;
     static constexpr std::uint64_t kLeastRead = 64 * 1024;
 
     // Who is told what it finds.
@@ -61,9 +62,14 @@ class Scrubber {
     jobs::Step step(jobs::Job* job);
     runtime::Task<Result<bool>> page();
     runtime::Task<Result<bool>> next_segment();
-    runtime::Task<void> scrub(shards::ShardInfo shard);
+    runtime::Task<void> go_through_small(const shards::SegmentShards* segment);
+    enum class Part : std::uint8_t { kHome, kSlices };
+    runtime::Task<void> scrub(shards::ShardInfo shard, Part part);
+    runtime::Task<void> check_parity(shards::ShardId shard);
+    runtime::Task<void> pace(std::uint64_t bytes);
+    [[nodiscard]] bool is_interrupted() const { return context_->is_stopping() || is_asked_; }
     void begin_turns();
-    bool is_damage(const shards::ShardId& shard, const Error& error);
+    bool is_damage(const shards::ShardId& shard, Part part, const Error& error);
     runtime::Task<bool> is_harmful(shards::ShardId shard);
     runtime::Task<Result<void>> verify(shards::ShardInfo shard);
     [[nodiscard]] std::uint64_t bytes_per_s() const;
@@ -75,16 +81,18 @@ class Scrubber {
     Pacer pacer_;
     bool is_loaded_ = false;
     bool is_in_pass_ = false;
-    runtime::Time begun_;  // this pass, or the last
-    std::optional<shards::ShardId> after_;
-    std::uint32_t segment_ = 0;
-    std::uint64_t begun_ms_ = 0;  // by the clock of this machine
+    runtime::Time begun_;                   // this pass, or the last
+    std::optional<shards::ShardId> after_;  // in the index
+    std::uint32_t segment_ = 0;             // 0: the index is being read
+    std::uint32_t new_segments_ = 0;        // those from here on were made during this pass
+    std::uint64_t begun_ms_ = 0;            // by the clock of this machine
     runtime::Time saved_at_{INT64_MIN / 2};
     bool is_asked_ = false;    // somebody wants a pass, and it has not begun
     bool is_hurried_ = false;  // the pass under way is such a one
     Report report_;
     ParityCheck::Turns turns_;
-    std::set<shards::ShardId> passed_by_;  // whose files could not be opened; bounded
+    std::set<std::pair<shards::ShardId, Part>>
+        passed_by_;  // whose files could not be opened; bounded
     base::Counter& bytes_;
     base::Counter& damaged_;
 };

@@ -10,12 +10,19 @@
 
 namespace hamster::runtime {
 
+struct FileRange {
+    std::uint64_t offset = 0;
+    std::uint64_t bytes = 0;
+    bool operator==(const FileRange&) const = default;
+};
+
 // Three ranges of a file, one behind the other.
 struct Framing {
     std::uint64_t offset = 0;
     std::size_t head_bytes = 0;
     std::size_t payload_bytes = 0;
     std::size_t tail_bytes = 0;
+    FileRange ahead{};  // advice: the device is asked for this first, into the page cache
 
     [[nodiscard]] std::size_t bytes() const { return head_bytes + payload_bytes + tail_bytes; }
 };

@@ -6,5 +6,5 @@ hamster_room(shards
 hamster_test(shards
     SOURCES crash_test.cc files_test.cc index_check_test.cc many_segments_test.cc missing_test.cc record_test.cc
             damage_test.cc replace_test.cc segment_test.cc store_test.cc
-            drive_test.cc large_sync_test.cc trapped_space_test.cc)
+            drive_test.cc hard_disk_test.cc large_sync_test.cc trapped_space_test.cc)
 hamster_fuzz(segment SOURCE segment_fuzz.cc DEPS hamster_shards)

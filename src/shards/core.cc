@@ -10,9 +10,14 @@ void Core::note_written(std::uint64_t bytes, runtime::Time begun, std::uint64_t 
     hang_watch.wrote(now);
 }
 
-runtime::Task<Result<void>> Core::sync(SegmentRef segment, OpenFile file) {
-    const std::uint64_t needed =
-        segment->syncs_begun + 1;  // one that runs may have begun too early
+bool Core::lies_on_hard_disk() const {
+    const auto drive = world->disk.drive_of(segments_dir);
+    return drive != nullptr && drive->device().is_rotational;
+}
+
+runtime::Task<Result<void>> Core::sync(SegmentRef segment, OpenFile file, std::uint64_t after) {
+    HAMSTER_ASSERT(after <= segment->syncs_begun, after, segment->syncs_begun);
+    const std::uint64_t needed = after + 1;
     while (segment->syncs_ended < needed && !segment->poisoned) {
         if (segment->syncs_ended < segment->syncs_begun) {
             co_await sync_ended.wait();

@@ -15,6 +15,7 @@
 #include "shards/segment.h"
 #include "shards/share.h"
 #include "shards/space.h"
+#include "shards/sweep.h"
 
 namespace hamster::shards {
 
@@ -44,6 +45,8 @@ struct Core {
     const std::unique_ptr<IndexTie> tie;  // null: the index lies beside the segments
     const Options options;
     const Share share = share_of(options, options.stores);
+    const bool is_rotational = lies_on_hard_disk();
+    Sweep sweep;
     Meters meters;
     Files files;
     SegmentTable table;
@@ -62,10 +65,11 @@ struct Core {
     [[nodiscard]] Change change() { return {index.get(), &table, &meters}; }
     // A durable write of so many small records has ended well.
     void note_written(std::uint64_t bytes, runtime::Time begun, std::uint64_t records);
-    // Makes durable what was written to it before the call; those who wait share a sync. The
-    // kernel tells a failure only once, so each sync of a segment in use must go through here: then
-    // it fails all who had written something.
-    runtime::Task<Result<void>> sync(SegmentRef segment, OpenFile file);
+    // Makes durable what had been written to it when its `syncs_begun` was `after`; those who wait
+    // share a sync. The kernel tells a failure only once, so each sync of a segment in use must go
+    // through here: then it fails all who had written something.
+    runtime::Task<Result<void>> sync(SegmentRef segment, OpenFile file, std::uint64_t after);
+    [[nodiscard]] bool lies_on_hard_disk() const;
     void note_damaged(ShardId id);
     // Takes it out of use after a failed write. Logged and counted, unless the disk was only full.
     void poison(Segment* segment, const Error& error);

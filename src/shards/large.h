@@ -17,9 +17,54 @@
 
 namespace hamster::shards {
 
+class LargeWrite;
+
+// The order of the writes of all shards. On a hard disk they take turns: one shard is written in a
+// long run while the slices of the others gather, and shards that end together share one sync.
+// Invariant: while a shard waits in the line, a write is in flight, whose end serves the line.
+class WriteTurns {
+  public:
+    static constexpr std::size_t kMostQueued = 64 * std::size_t{kMaxSpan};  // bytes of one shard
+    // One turn of all who wait. Well below the time after which a body gives up a disk.
+    static constexpr runtime::Micros kRound = std::chrono::milliseconds(500);
+
+    explicit WriteTurns(Core* core) : core_(core) {}
+
+    // Virtual disks often claim to rotate, so the measured rate counts too.
+    [[nodiscard]] bool are_taken() const { return core_->is_rotational && rate_ < kFastestRate; }
+    // Whether the disk can write in one round what has gathered.
+    [[nodiscard]] bool has_room() const;
+    [[nodiscard]] std::size_t in_flight() const { return in_flight_; }
+    void line_up(std::shared_ptr<LargeWrite> write);
+    void serve();
+    void begin_write();
+    void end_write(std::uint64_t bytes);
+    // Before the last sync of a shard of so many bytes: waits a little for those that end soon.
+    runtime::Task<void> await_company(std::uint64_t bytes);
+    // A shard is whole, and waits for its last writes; and these have ended.
+    void begin_drain() { ++draining_; }
+    void end_drain();
+
+  private:
+    static constexpr std::uint64_t kFastestRate = 350;
+    static constexpr std::size_t kMostInFlight = 8;
+
+    Core* core_;
+    std::deque<std::shared_ptr<LargeWrite>> line_;  // the first one has its turn
+    std::optional<runtime::Time> turn_begun_;
+    std::size_t in_flight_ = 0;     // writes
+    std::size_t draining_ = 0;      // shards
+    std::uint64_t departures_ = 0;  // from await_company(): one takes all others along
+    runtime::Signal changed_;
+    std::uint64_t rate_ = 150;  // bytes per microsecond while writes are in flight
+    runtime::Time counted_until_;
+    runtime::Micros busy_{0};  // these two since the rate was set
+    std::uint64_t written_ = 0;
+};
+
 class LargeLane {
   public:
-    explicit LargeLane(Core* core) : core_(core) {}
+    explicit LargeLane(Core* core) : turns(core), core_(core) {}
 
     struct Room {
         SegmentRef segment;
@@ -30,7 +75,7 @@ class LargeLane {
     // segment is pinned for the caller. kNoSpace, kIo.
     runtime::Task<Result<Room>> reserve(std::uint64_t least, std::uint64_t want);
 
-    std::size_t writes_in_flight = 0;  // of all shards
+    WriteTurns turns;
 
   private:
     runtime::Task<Result<Room>> reserve_in_turn(std::uint64_t least, std::uint64_t want);
@@ -73,6 +118,11 @@ class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
     [[nodiscard]] ShardId id() const { return id_; }
     [[nodiscard]] bool is_idle() const { return in_flight_ == 0; }
 
+    // For WriteTurns.
+    enum class Turn : std::uint8_t { kWrote, kGathers, kDone };
+    Turn take_turn();
+    [[nodiscard]] bool ends_soon() const;
+
     // The owner's handle is gone. Any loop.
     void abandon() { abandoned_ = true; }
     [[nodiscard]] bool is_abandoned() const { return abandoned_; }
@@ -88,7 +138,10 @@ class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
     runtime::Task<Result<void>> find_room(std::uint32_t span);
     void place(Piece piece);
     [[nodiscard]] bool should_write() const;
+    [[nodiscard]] bool is_queue_full() const;
     void pump();
+    void begin_write();
+    void fail_if_stopping();
     static runtime::Task<void> write(std::shared_ptr<LargeWrite> self, std::vector<Piece> pieces);
     runtime::Task<Result<void>> write_pieces(const std::vector<Piece>* pieces);
     runtime::Task<void> sync_written();
@@ -111,7 +164,11 @@ class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
     LargeLane::Room room_;           // not used yet
     std::uint64_t want_slices_ = 4;  // of the next reservation; doubles
     std::set<SegmentRef> pinned_;
-    std::map<std::uint32_t, SegmentRef> unsynced_;  // by id: where writes have ended since a sync
+    struct Unsynced {
+        SegmentRef segment;
+        std::uint64_t syncs_begun = 0;  // there, when the last write ended
+    };
+    std::map<std::uint32_t, Unsynced> unsynced_;  // by id: where writes have ended since a sync
     std::uint64_t unsynced_bytes_ = 0;
     std::deque<Piece> queue_;
     std::size_t queued_bytes_ = 0;

@@ -1,9 +1,77 @@
 #include <algorithm>
+#include <utility>
 
 #include "base/assert.h"
 #include "shards/large.h"
 
 namespace hamster::shards {
+
+bool WriteTurns::has_room() const {
+    const std::uint64_t in_a_round = rate_ * static_cast<std::uint64_t>(kRound.count());
+    return are_taken() && core_->write_budget.available() + in_a_round > core_->share.write_bytes;
+}
+
+void WriteTurns::line_up(std::shared_ptr<LargeWrite> write) {
+    if (std::ranges::find(line_, write) == line_.end()) line_.push_back(std::move(write));
+    serve();
+}
+
+// A write that fails at once calls this again, from inside take_turn().
+void WriteTurns::serve() {
+    while (!line_.empty() && in_flight_ < kMostInFlight) {
+        const runtime::Time now = core_->world->clock.now();
+        if (turn_begun_ && now - *turn_begun_ > kRound / std::ssize(line_)) {
+            line_.push_back(line_.front());
+            line_.pop_front();
+            turn_begun_.reset();
+        }
+        if (!turn_begun_) turn_begun_ = now;
+        const std::shared_ptr<LargeWrite> first = line_.front();
+        const LargeWrite::Turn turn = first->take_turn();
+        if (turn == LargeWrite::Turn::kGathers) break;
+        if (turn == LargeWrite::Turn::kWrote) continue;
+        line_.pop_front();
+        turn_begun_.reset();
+    }
+    HAMSTER_ASSERT(line_.empty() || in_flight_ > 0, line_.size());
+}
+
+void WriteTurns::begin_write() {
+    if (in_flight_++ == 0) counted_until_ = core_->world->clock.now();
+}
+
+void WriteTurns::end_write(std::uint64_t bytes) {
+    HAMSTER_ASSERT(in_flight_ > 0);
+    --in_flight_;
+    const runtime::Time now = core_->world->clock.now();
+    busy_ += now - std::exchange(counted_until_, now);
+    written_ += bytes;
+    if (busy_ >= kRound) {
+        rate_ = std::exchange(written_, 0) / static_cast<std::uint64_t>(busy_.count());
+        busy_ = {};
+    }
+    changed_.notify_all();
+}
+
+void WriteTurns::end_drain() {
+    HAMSTER_ASSERT(draining_ > 0);
+    --draining_;
+    changed_.notify_all();
+}
+
+runtime::Task<void> WriteTurns::await_company(std::uint64_t bytes) {
+    // About four times as long as its own bytes took, so a short shard is not held up for long.
+    constexpr std::uint64_t kBytesPerMicro = 32;
+    const runtime::Time until =
+        core_->world->clock.now() + std::min(kRound, runtime::Micros(bytes / kBytesPerMicro));
+    const std::uint64_t departures = departures_;
+    while (are_taken() && departures == departures_ && core_->world->clock.now() < until &&
+           (draining_ > 0 || std::ranges::any_of(line_, &LargeWrite::ends_soon))) {
+        co_await changed_.wait();
+    }
+    ++departures_;
+    changed_.notify_all();
+}
 
 runtime::Task<Result<LargeLane::Room>> LargeLane::reserve(std::uint64_t least, std::uint64_t want) {
     HAMSTER_ASSERT(least > 0 && least % base::kBlock == 0 && least <= kMaxSpan, least);

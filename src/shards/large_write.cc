@@ -34,7 +34,7 @@ runtime::Task<Result<void>> LargeWrite::add(base::Buffer slice, std::uint64_t ha
         geometry_.slice_bytes = static_cast<std::uint32_t>(slice.size());
     }
     if (unsynced_bytes_ >= kMaxUnsyncedBytes) co_await sync_written();
-    while (queued_bytes_ >= kWriteBytes && !error_) {
+    while (is_queue_full() && !error_) {
         co_await changed_.wait();
     }
     const std::uint32_t span = large_span(static_cast<std::uint32_t>(slice.size()));
@@ -118,38 +118,70 @@ void LargeWrite::place(Piece piece) {
     queue_.push_back(std::move(piece));
 }
 
-// Slices gather while the disk is busy anyway: a write may cost a seek. Those of a slow client may
-// then lie here for long, so they never hold more than half of the budget.
+// Slices gather while the disk is busy anyway, or many more are to come: a write may cost a seek.
+// Those of a slow client may then lie here for long, so they never hold more than half of the
+// budget.
 bool LargeWrite::should_write() const {
     if (draining_ || queued_bytes_ >= kWriteBytes) return true;
     if (in_flight_ > 0) return false;
-    return lane_->writes_in_flight == 0 ||
+    const bool has_far_to_go = expected_bytes_ >= geometry_.bytes + kWriteBytes;
+    return (lane_->turns.in_flight() == 0 && !has_far_to_go) ||
            core_->write_budget.available() < core_->share.write_bytes / 2;
 }
 
+bool LargeWrite::is_queue_full() const {
+    return queued_bytes_ >= (lane_->turns.has_room() ? WriteTurns::kMostQueued : kWriteBytes);
+}
+
+void LargeWrite::fail_if_stopping() {
+    if (core_->gate.is_open() || error_) return;
+    error_ = Error{Code::kUnavailable, "stopping"};
+    changed_.notify_all();
+}
+
 void LargeWrite::pump() {
-    while (!queue_.empty() && in_flight_ < kInFlight && !error_) {
-        if (!should_write() || !core_->gate.is_open()) break;
-        std::vector<Piece> pieces;
-        std::uint64_t bytes = 0;
-        while (!queue_.empty()) {
-            const Piece& next = queue_.front();
-            const bool joins =
-                pieces.empty() || (next.segment == pieces.back().segment &&
-                                   next.offset == pieces.back().offset + pieces.back().span &&
-                                   bytes + next.span <= kWriteBytes);
-            if (!joins) break;
-            bytes += next.span;
-            pieces.push_back(std::move(queue_.front()));
-            queue_.pop_front();
-        }
-        queued_bytes_ -= bytes;
-        ++in_flight_;
-        ++lane_->writes_in_flight;
-        runtime::spawn(core_->world->executor, core_->gate, "shards large write",
-                       write(shared_from_this(), std::move(pieces)));
+    fail_if_stopping();
+    if (lane_->turns.are_taken()) {
+        if (!queue_.empty()) lane_->turns.line_up(shared_from_this());
+        return;
     }
-    if (!core_->gate.is_open() && !error_) error_ = Error{Code::kUnavailable, "stopping"};
+    while (!queue_.empty() && in_flight_ < kInFlight && !error_ && should_write()) begin_write();
+}
+
+// It keeps its turn while its client keeps up with the disk.
+LargeWrite::Turn LargeWrite::take_turn() {
+    fail_if_stopping();
+    if (error_) return Turn::kDone;
+    if (!should_write()) return in_flight_ > 0 ? Turn::kGathers : Turn::kDone;
+    if (queue_.empty()) return Turn::kDone;
+    begin_write();
+    return Turn::kWrote;
+}
+
+bool LargeWrite::ends_soon() const {
+    return !draining_ && expected_bytes_ > 0 &&
+           expected_bytes_ <= geometry_.bytes + WriteTurns::kMostQueued;
+}
+
+void LargeWrite::begin_write() {
+    std::vector<Piece> pieces;
+    std::uint64_t bytes = 0;
+    while (!queue_.empty()) {
+        const Piece& next = queue_.front();
+        const bool joins =
+            pieces.empty() || (next.segment == pieces.back().segment &&
+                               next.offset == pieces.back().offset + pieces.back().span &&
+                               bytes + next.span <= kWriteBytes);
+        if (!joins) break;
+        bytes += next.span;
+        pieces.push_back(std::move(queue_.front()));
+        queue_.pop_front();
+    }
+    queued_bytes_ -= bytes;
+    ++in_flight_;
+    lane_->turns.begin_write();
+    runtime::spawn(core_->world->executor, core_->gate, "shards large write",
+                   write(shared_from_this(), std::move(pieces)));
 }
 
 runtime::Task<Result<void>> LargeWrite::write_pieces(const std::vector<Piece>* pieces) {
@@ -169,7 +201,7 @@ runtime::Task<Result<void>> LargeWrite::write_pieces(const std::vector<Piece>* p
     }
     auto written = co_await file->write_direct(pieces->front().offset, std::move(parts));
     if (written) {
-        unsynced_.emplace(segment->id, segment);
+        unsynced_[segment->id] = {segment, segment->syncs_begun};
         unsynced_bytes_ += bytes;
         core_->meters.wrote_unsynced(bytes);
         core_->hang_watch.wrote(core_->world->clock.now());
@@ -183,39 +215,43 @@ runtime::Task<Result<void>> LargeWrite::write_pieces(const std::vector<Piece>* p
 
 runtime::Task<void> LargeWrite::write(std::shared_ptr<LargeWrite> self, std::vector<Piece> pieces) {
     auto written = co_await self->write_pieces(&pieces);
-    for (const Piece& piece : pieces) {
-        self->core_->write_budget.release(piece.span);
-    }
+    std::uint64_t bytes = 0;
+    for (const Piece& piece : pieces) bytes += piece.span;
+    self->core_->write_budget.release(bytes);
     pieces.clear();
     if (!written && !self->error_) self->error_ = written.error();
     HAMSTER_ASSERT(self->in_flight_ > 0);
     --self->in_flight_;
-    --self->lane_->writes_in_flight;
+    self->lane_->turns.end_write(bytes);
     self->pump();
+    self->lane_->turns.serve();
     self->changed_.notify_all();
 }
 
 runtime::Task<void> LargeWrite::sync_written() {
     const auto segments = std::exchange(unsynced_, {});
     unsynced_bytes_ = 0;
-    for (const auto& [id, segment] : segments) {
+    for (const auto& [id, one] : segments) {
         if (error_) break;
-        auto opened = co_await core_->files.open(segment->file);
+        auto opened = co_await core_->files.open(one.segment->file);
         if (!opened) {
             error_ = opened.error();
             break;
         }
-        const auto synced = co_await core_->sync(segment, std::move(*opened));
+        const auto synced = co_await core_->sync(one.segment, std::move(*opened), one.syncs_begun);
         if (!synced) error_ = synced.error();
     }
 }
 
 runtime::Task<Result<void>> LargeWrite::drain() {
     draining_ = true;
+    lane_->turns.begin_drain();
     pump();
-    while (in_flight_ > 0) {
+    while (in_flight_ > 0 || (!queue_.empty() && !error_)) {
         co_await changed_.wait();
     }
+    lane_->turns.end_drain();
+    if (!error_) co_await lane_->turns.await_company(geometry_.bytes);
     co_await sync_written();
     if (error_) co_return std::unexpected(*error_);
     HAMSTER_ASSERT(queue_.empty() && unsynced_.empty(), queue_.size(), unsynced_.size());

@@ -34,14 +34,31 @@ SlicePlace locate_home(const Row& row) {
             Lane::kSmall,     row.large ? Kind::kSeal : Kind::kSlice};
 }
 
+runtime::FileRange locate_run(const Row& row, std::uint32_t stripe, std::uint32_t more) {
+    if (!row.large || more == 0) return {};
+    std::uint32_t end = 0;
+    for (const Extent& extent : row.large->extents) {
+        end += extent.slices;
+        if (stripe >= end) continue;
+        more = std::min({more, end - 1 - stripe, Ahead::kLongestRun - 1});
+        if (more == 0) break;
+        const std::uint64_t stride = large_span(row.large->slice_bytes);
+        return {extent.offset + (stripe + extent.slices - end) * stride,
+                more * stride + large_span(row.large->slice_length(stripe + more))};
+    }
+    return {};
+}
+
 runtime::Task<Result<SliceRead>> read_record(OpenFile file, std::shared_ptr<const Segment> segment,
-                                             SlicePlace place, ShardId id, std::uint32_t stripe) {
+                                             SlicePlace place, ShardId id, std::uint32_t stripe,
+                                             runtime::FileRange ahead) {
     const bool small = place.lane == Lane::kSmall;
     const runtime::Framing framing{
         .offset = place.offset,
         .head_bytes = small ? kHeaderBytes : 0,
         .payload_bytes = place.length,
-        .tail_bytes = small ? 0 : large_span(place.length) - place.length};
+        .tail_bytes = small ? 0 : large_span(place.length) - place.length,
+        .ahead = ahead};
     SliceRead out;
     auto got = co_await runtime::read_framed(file.get(), framing);
     CO_TRY_ASSIGN(std::optional<runtime::Framed> read, got);
@@ -66,7 +83,8 @@ namespace {
 
 // `stripe` nullopt: the home record.
 runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
-                                                  std::optional<std::uint32_t> stripe) {
+                                                  std::optional<std::uint32_t> stripe,
+                                                  Ahead ahead) {
     std::optional<SlicePlace> tried;
     std::shared_ptr<const Segment> tried_in;
     std::optional<Error> unopened;  // what was tried last
@@ -93,7 +111,12 @@ runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
             unopened = opened.error();
             continue;
         }
-        auto read = co_await read_record(*opened, segment, *place, id, stripe.value_or(0));
+        runtime::FileRange run;
+        if (core->is_rotational) {
+            run = ahead.neighbours ? core->sweep.note_read(place->segment, place->offset)
+                                   : locate_run(*row, stripe.value_or(0), ahead.slices);
+        }
+        auto read = co_await read_record(*opened, segment, *place, id, stripe.value_or(0), run);
         if (!read && read.error().code == Code::kIo) {
             unread = read.error();
             continue;
@@ -121,12 +144,13 @@ runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
 
 }  // namespace
 
-runtime::Task<Result<base::Buffer>> read_slice(Core* core, ShardId id, std::uint32_t stripe) {
-    return read_verified(core, id, stripe);
+runtime::Task<Result<base::Buffer>> read_slice(Core* core, ShardId id, std::uint32_t stripe,
+                                               Ahead ahead) {
+    return read_verified(core, id, stripe, ahead);
 }
 
 runtime::Task<Result<base::Buffer>> read_home(Core* core, ShardId id) {
-    return read_verified(core, id, std::nullopt);
+    return read_verified(core, id, std::nullopt, {});
 }
 
 }  // namespace hamster::shards

@@ -124,7 +124,7 @@ runtime::Task<bool> Reclaimer::punch_segment(SegmentRef segment, const std::vect
     }
     if (!is_changed) co_return true;
     // No writer relies on the syncs of a poisoned one, and Core::sync() makes none.
-    auto sync = segment->poisoned ? file->sync() : core_->sync(segment, file);
+    auto sync = segment->poisoned ? file->sync() : core_->sync(segment, file, segment->syncs_begun);
     (void)co_await std::move(sync);  // a failure poisons it
     co_return true;
 }

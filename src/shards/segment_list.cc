@@ -8,24 +8,8 @@ namespace hamster::shards {
 
 namespace {
 
-constexpr std::size_t kListedPerTurn = 128;       // records, before others get the loop
+constexpr std::size_t kListedPerTurn = 1024;      // records, before others get the loop
 constexpr std::size_t kRowsPerListingJob = 4096;  // so that a stop does not wait long
-
-struct Listing {
-    std::uint32_t segment = 0;
-    std::shared_ptr<const kv::Snapshot> rows;
-    std::uint64_t homes = 0;                                  // found in the segment, seals too
-    std::vector<std::pair<std::uint32_t, ShardInfo>> shards;  // with their offsets
-
-    void take(ShardId id, const Row& row) {
-        if (row.home.segment == segment) ++homes;
-        if (!row.large && row.home.segment == segment) {
-            shards.emplace_back(row.home.offset, row.info(id));
-        } else if (row.large && row.large->extents.front().segment == segment) {
-            shards.emplace_back(row.large->extents.front().offset, row.info(id));
-        }
-    }
-};
 
 template <class Fn>
 runtime::Task<Result<void>> list_on_pool(Core* core, Fn fn) {
@@ -35,71 +19,143 @@ runtime::Task<Result<void>> list_on_pool(Core* core, Fn fn) {
 }
 
 // What is moved meanwhile goes to a segment with a higher number.
-Result<void> list_extents(const Index* index, Listing* out) {
+Result<void> list_extents(const Index* index, SegmentShards* out) {
     TRY_ASSIGN(const auto ids, index->in_segment(out->segment, std::nullopt, SIZE_MAX));
+    std::multimap<std::uint32_t, ShardInfo> by_offset;
     for (const ShardId& id : ids) {
         TRY_ASSIGN(const std::optional<Row> row, index->get(id));
-        if (row) out->take(id, *row);
+        if (!row || !row->large || row->large->extents.front().segment != out->segment) continue;
+        by_offset.emplace(row->large->extents.front().offset, row->info(id));
     }
+    for (const auto& [offset, shard] : by_offset) out->unread.push_back(shard);
     return {};
 }
 
-// No row leads from a small segment to its shards, but its records name them.
-runtime::Task<Result<void>> list_records(Core* core, SegmentRef segment, Listing* out) {
-    Window window(&core->files, segment, kSegmentStart, segment->end);
-    std::vector<Header> headers;
-    const auto take_live = [&]() -> Result<void> {
-        for (const Header& header : std::exchange(headers, {})) {
-            const ShardId id{header.blob, header.slot};
-            TRY_ASSIGN(const std::optional<Row> row, row_in(*out->rows, id));
-            if (row && row->sequence == header.sequence) out->take(id, *row);
-        }
-        return {};
-    };
-    std::uint64_t turn = kSegmentStart;  // where this one began
-    for (bool has_more = true; has_more;) {
-        auto step = co_await window.next();
-        const std::optional<ScanRecord> record =
-            step.value_or(std::nullopt);  // the count will tell
-        has_more = record.has_value();
-        if (record) {
-            headers.push_back(record->header);
-            if (headers.size() < kListedPerTurn && record->next - turn < Window::kWindowBytes)
-                continue;
-            turn = record->next;
-        }
-        auto taken = co_await list_on_pool(core, take_live);
-        CO_TRY(taken);
-    }
-    co_return Result<void>();
-}
+// The last record that was found in a segment.
+struct ChainEnd {
+    std::uint64_t next = kSegmentStart;
+    std::optional<std::uint64_t> sequence{};
+    bool is_padded = false;
 
-// Some records are damaged, and those are the ones that a scrub must get.
-runtime::Task<Result<void>> list_by_all_rows(Core* core, Listing* out) {
-    out->shards.clear();
-    std::optional<ShardId> last;
-    bool has_more = true;
-    const auto take_some = [&]() -> Result<void> {
-        TRY_ASSIGN(const auto rows, core->index->rows(last, kRowsPerListingJob));
-        for (const auto& [id, row] : rows) out->take(id, row);
-        has_more = rows.size() == kRowsPerListingJob;
-        if (has_more) last = rows.back().first;
-        return {};
-    };
-    for (;;) {
-        auto taken = co_await list_on_pool(core, take_some);
-        if (!taken || !has_more) co_return taken;
+    // Whether no record lay between it and one with this place and number. Records are numbered
+    // without gaps, but that each new segment takes a number.
+    [[nodiscard]] bool leads_to(std::uint64_t offset, std::uint64_t number) const {
+        if (offset < next + kHeaderBytes || sequence == number - 1) return true;
+        return sequence == number - 2 && is_padded && offset == base::round_up(next, base::kBlock);
     }
-}
+};
+
+// Of a small segment as it is when this is made.
+class SmallListing {
+  public:
+    SmallListing(Core* core, SegmentRef segment, SegmentShards* out)
+        : core_(core), segment_(std::move(segment)), out_(out) {}
+
+    runtime::Task<Result<void>> run() {
+        const std::uint64_t homes = segment_->records;
+        const bool is_unbroken = co_await read_records();
+        const bool has_all = is_unbroken && found_.size() >= homes;
+        if (has_all) std::erase_if(found_, [](const Found& one) { return one.is_sound; });
+        for (std::size_t at = 0; at < found_.size(); at += kListedPerTurn) {
+            const auto work = [this, at] { return look_up(at); };
+            auto done = co_await list_on_pool(core_, work);
+            CO_TRY(done);
+        }
+        if (has_all || live_ == homes || segment_->records == 0) co_return Result<void>();
+        co_return co_await search_all_rows();
+    }
+
+  private:
+    struct Found {
+        ShardId id;
+        bool is_sound = false;
+        std::uint32_t offset = 0;
+    };
+
+    // False: a record may be missing.
+    runtime::Task<bool> read_records() {
+        const std::uint64_t last_sequence = segment_->last_sequence;
+        Window window(&core_->files, segment_, kSegmentStart, end_);
+        out_->read_bytes = end_;
+        ChainEnd chain;
+        bool is_unbroken = true;
+        while (!core_->stopping) {
+            auto step = co_await window.next();
+            if (!step) break;
+            const std::optional<ScanRecord> record = *step;
+            if (!record) co_return is_unbroken&& chain.leads_to(end_, last_sequence + 1);
+            const Header& header = record->header;
+            is_unbroken = is_unbroken && chain.leads_to(header.offset, header.sequence);
+            chain = {record->next, header.sequence, window.is_padded()};
+            const ShardId id{header.blob, header.slot};
+            // A block that cannot be read counts as zeros, which the payload may have there.
+            const bool is_sound =
+                record->payload_ok && !touches(window.bad_blocks(), header.offset, record->next);
+            found_.push_back({id, is_sound, header.offset});
+            if (is_sound && header.kind == Kind::kSlice) {
+                out_->sound.push_back({id, header.length, 1, header.sealed_ms});
+            }
+            const bool ends_window =
+                header.offset / Window::kWindowBytes != record->next / Window::kWindowBytes;
+            if (ends_window || found_.size() % kListedPerTurn == 0) {
+                co_await core_->world->clock.sleep(runtime::Micros(0));
+            }
+        }
+        co_return false;
+    }
+
+    Result<void> look_up(std::size_t first) {
+        for (std::size_t i = first; i < std::min(found_.size(), first + kListedPerTurn); ++i) {
+            const Found& one = found_[i];
+            TRY_ASSIGN(const std::optional<Row> row, row_in(*rows_, one.id));
+            if (!row || row->home.segment != segment_->id || row->home.offset != one.offset)
+                continue;
+            ++live_;
+            if (!one.is_sound) out_->doubtful.push_back(row->info(one.id));
+        }
+        return {};
+    }
+
+    // Headers are damaged, and no row leads from a small segment to its shards.
+    runtime::Task<Result<void>> search_all_rows() {
+        std::optional<ShardId> last;
+        bool has_more = true;
+        const auto take_some = [&]() -> Result<void> {
+            TRY_ASSIGN(const auto rows, core_->index->rows(last, kRowsPerListingJob));
+            for (const auto& [id, row] : rows) {
+                if (row.home.segment != segment_->id || row.home.offset >= end_) continue;
+                if (std::ranges::binary_search(found_, row.home.offset, {}, &Found::offset))
+                    continue;
+                out_->doubtful.push_back(row.info(id));
+            }
+            has_more = rows.size() == kRowsPerListingJob;
+            if (has_more) last = rows.back().first;
+            return {};
+        };
+        for (;;) {
+            auto taken = co_await list_on_pool(core_, take_some);
+            if (!taken || !has_more) co_return taken;
+        }
+    }
+
+    Core* core_;
+    const SegmentRef segment_;
+    SegmentShards* out_;
+    const std::uint64_t end_ = segment_->end;
+    const std::shared_ptr<const kv::Snapshot> rows_ = core_->index->store()->snapshot();
+    std::vector<Found> found_;  // by offset
+    std::uint64_t live_ = 0;    // of those that were looked up
+};
 
 }  // namespace
 
 runtime::Task<Result<std::optional<SegmentShards>>> list_next_segment(Core* core,
-                                                                      std::uint32_t from) {
+                                                                      std::uint32_t from,
+                                                                      std::uint32_t small_below) {
     SegmentRef segment;
     std::uint64_t before = 0;
     for (const auto& [id, one] : core->table.all()) {
-        if (id >= from && one->live > 0) {
+        if (id >= from && one->live > 0 && (one->lane == Lane::kLarge || id < small_below)) {
             segment = one;
             break;
         }
@@ -107,22 +163,16 @@ runtime::Task<Result<std::optional<SegmentShards>>> list_next_segment(Core* core
     }
     if (segment == nullptr) co_return std::nullopt;
     const std::uint64_t all = std::max(core->meters.stats().live_bytes, before + segment->live);
-    SegmentShards out{segment->id, static_cast<std::uint32_t>(before * 100 / all), {}};
-    Listing listing{segment->id, core->index->store()->snapshot(), 0, {}};
-    const std::uint64_t homes = segment->records;  // of the same moment as the snapshot
+    SegmentShards out{segment->id, static_cast<std::uint32_t>(before * 100 / all)};
     Result<void> listed;
     if (segment->lane == Lane::kLarge) {
-        const auto work = [&] { return list_extents(core->index.get(), &listing); };
+        const auto work = [&] { return list_extents(core->index.get(), &out); };
         listed = co_await list_on_pool(core, work);
     } else {
-        listed = co_await list_records(core, segment, &listing);
-        const bool lacks_some = listing.homes != homes && segment->records > 0;
-        if (listed && lacks_some) listed = co_await list_by_all_rows(core, &listing);
+        SmallListing listing(core, segment, &out);
+        listed = co_await listing.run();
     }
     CO_TRY(listed);
-    std::ranges::sort(listing.shards, {}, [](const auto& entry) { return entry.first; });
-    out.shards.reserve(listing.shards.size());
-    for (const auto& [offset, shard] : listing.shards) out.shards.push_back(shard);
     co_return out;
 }
 

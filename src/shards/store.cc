@@ -136,8 +136,8 @@ runtime::Task<Result<bool>> StoreImpl::compact_one() {
     co_return done;
 }
 
-runtime::Task<Result<base::Buffer>> StoreImpl::read(ShardId id, std::uint32_t stripe) {
-    return read_slice(&core_, id, stripe);
+runtime::Task<Result<base::Buffer>> StoreImpl::read(ShardId id, std::uint32_t stripe, Ahead ahead) {
+    return read_slice(&core_, id, stripe, ahead);
 }
 
 runtime::Task<Result<void>> StoreImpl::verify_home(ShardId id) {
@@ -165,8 +165,9 @@ runtime::Task<Result<std::vector<ShardInfo>>> StoreImpl::page(std::optional<Shar
     return core_.index->read([this, after, limit] { return list(after, limit); });
 }
 
-runtime::Task<Result<std::optional<SegmentShards>>> StoreImpl::list_segment(std::uint32_t from) {
-    return on_control(list_next_segment(&core_, from));
+runtime::Task<Result<std::optional<SegmentShards>>> StoreImpl::list_segment(
+    std::uint32_t from, std::uint32_t small_below) {
+    return on_control(list_next_segment(&core_, from, small_below));
 }
 
 runtime::Task<Result<std::vector<std::optional<ShardInfo>>>> StoreImpl::look_up_all(

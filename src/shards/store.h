@@ -4,6 +4,7 @@
 // docs/formats/segments.md. Methods may be called from any loop of the node.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -35,6 +36,20 @@ struct ShardId {
 enum class Mode : std::uint8_t {
     kNew,      // it stays: kAlreadyExists
     kReplace,  // it is read until the new one is finished, which then takes its place in one step
+};
+
+// What a reader is going to read next. A hard disk fetches it now, while its head is there.
+struct Ahead {
+    static constexpr std::uint32_t kLongestRun = 64;  // slices; a seek adds a fourteenth to them
+
+    std::uint32_t slices = 0;  // that follow in this shard
+    bool neighbours = false;   // the shards that were written at about the same time
+    bool operator==(const Ahead&) const = default;
+
+    // For slice `at` of `count` that are read in order: the first of each `run` names the others.
+    static Ahead in_runs(std::uint32_t at, std::uint32_t count, std::uint32_t run) {
+        return {.slices = at % run == 0 ? std::min(run, count - at) - 1 : 0};
+    }
 };
 
 struct Options {
@@ -81,11 +96,16 @@ struct ShardInfo {
     std::uint64_t sealed_ms = 0;  // this machine's clock when it became durable
 };
 
-// The shards that begin in one segment, in the order in which they lie there.
+// What lies in one segment, in that order.
 struct SegmentShards {
     std::uint32_t segment = 0;
     std::uint32_t percent = 0;  // of the store's live bytes lie in segments before it
-    std::vector<ShardInfo> shards;
+    // Of a large segment: the shards that begin in it. None of their slices was read.
+    std::vector<ShardInfo> unread{};
+    // Of a small segment, which was read.
+    std::uint64_t read_bytes = 0;
+    std::vector<ShardInfo> sound{};     // small shards that verify, removed ones too
+    std::vector<ShardInfo> doubtful{};  // shards whose home should lie here and did not verify
 };
 
 // Writes one shard of several slices. Owned by one task at a time. Destroying it without finish()
@@ -119,7 +139,8 @@ class Store {
                                                                   Mode mode = Mode::kNew) = 0;
     // One verified slice payload. kNotFound, kCorrupt (counted and logged), kIo. kUnavailable: its
     // file cannot be opened now, which says nothing about the slice.
-    virtual runtime::Task<Result<base::Buffer>> read(ShardId id, std::uint32_t stripe) = 0;
+    virtual runtime::Task<Result<base::Buffer>> read(ShardId id, std::uint32_t stripe,
+                                                     Ahead ahead = {}) = 0;
     // Reads and verifies the record that makes the shard exist: what a scrub must look at beside
     // the slices, because a lost index is rebuilt from it. kNotFound, kCorrupt (counted and
     // logged), kIo, kUnavailable.
@@ -143,11 +164,13 @@ class Store {
     virtual runtime::Task<Result<std::vector<ShardInfo>>> shards_of(std::vector<BlobId> blobs) = 0;
     // As find(), but kUnavailable where it would have to wait for the drive.
     [[nodiscard]] virtual Result<std::optional<ShardInfo>> peek(ShardId id) const = 0;
-    // Of the first segment with a number of `from` or more; nullopt: there is none. A pass from 0
-    // meets each shard that is there all the time, except small ones that a compaction verifies
-    // meanwhile. A segment of small shards is read for this, in one go.
+    // Of the first segment with a number of `from` or more; nullopt: there is none. Small segments
+    // count only below `small_below`. A pass from 0 meets each shard and seal that is there all the
+    // time, except those in the small lane that a compaction verifies meanwhile.
     virtual runtime::Task<Result<std::optional<SegmentShards>>> list_segment(
-        std::uint32_t from) = 0;
+        std::uint32_t from, std::uint32_t small_below = UINT32_MAX) = 0;
+    // The number that the next new segment gets. Control loop.
+    [[nodiscard]] virtual std::uint32_t next_segment() const = 0;
     // Options::stores has changed. Control loop.
     virtual void share_among(std::size_t stores) = 0;
     // Options::reserve_bytes has changed. Control loop.

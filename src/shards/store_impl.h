@@ -25,7 +25,8 @@ class StoreImpl final : public Store {
     runtime::Task<Result<void>> put(ShardId id, base::Buffer slice, Mode mode) override;
     runtime::Task<Result<std::unique_ptr<Writer>>> create(ShardId id, std::uint64_t expected_bytes,
                                                           Mode mode) override;
-    runtime::Task<Result<base::Buffer>> read(ShardId id, std::uint32_t stripe) override;
+    runtime::Task<Result<base::Buffer>> read(ShardId id, std::uint32_t stripe,
+                                             Ahead ahead) override;
     runtime::Task<Result<void>> verify_home(ShardId id) override;
     runtime::Task<Result<void>> remove(std::vector<ShardId> ids) override;
     [[nodiscard]] Result<std::optional<ShardInfo>> find(ShardId id) const override;
@@ -34,7 +35,9 @@ class StoreImpl final : public Store {
     runtime::Task<Result<std::optional<ShardInfo>>> look_up(ShardId id) override;
     runtime::Task<Result<std::vector<ShardInfo>>> page(std::optional<ShardId> after,
                                                        std::size_t limit) override;
-    runtime::Task<Result<std::optional<SegmentShards>>> list_segment(std::uint32_t from) override;
+    runtime::Task<Result<std::optional<SegmentShards>>> list_segment(
+        std::uint32_t from, std::uint32_t small_below) override;
+    [[nodiscard]] std::uint32_t next_segment() const override { return core_.next_segment; }
     runtime::Task<Result<std::vector<std::optional<ShardInfo>>>> look_up_all(
         std::vector<ShardId> ids) override;
     runtime::Task<Result<std::vector<ShardInfo>>> shards_of(std::vector<BlobId> blobs) override;

@@ -1,6 +1,8 @@
 #include "shards/window.h"
 
 #include <algorithm>
+#include <array>
+#include <cstring>
 
 #include "base/assert.h"
 
@@ -23,6 +25,17 @@ runtime::Task<Result<void>> Window::load() {
     buffer_.resize(size);
     last_ = size < want || start_ + want >= to_;
     co_return Result<void>();
+}
+
+bool Window::is_padded() const {
+    constexpr std::uint64_t kSector = 512;
+    const std::uint64_t end = base::round_up(at_, base::kBlock);
+    if (end > start_ + buffer_.size()) return false;
+    const auto are_zeros = [this](std::uint64_t from, std::uint64_t to) {
+        static constexpr std::array<std::byte, base::kBlock> kZeros{};
+        return std::memcmp(buffer_.data() + (from - start_), kZeros.data(), to - from) == 0;
+    };
+    return are_zeros(at_, end) && !are_zeros(at_ / kSector * kSector, at_);
 }
 
 runtime::Task<Result<std::optional<ScanRecord>>> Window::next() {

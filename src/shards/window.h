@@ -20,6 +20,9 @@ class Window {
     // The next record whose header verifies; its payload view lives until the next call. nullopt:
     // the end. kIo, kUnavailable: the file cannot be opened.
     runtime::Task<Result<std::optional<ScanRecord>>> next();
+    // Whether zeros follow the record that next() has just returned to the end of its block, and
+    // were written so: they begin in a sector that has other bytes too.
+    [[nodiscard]] bool is_padded() const;
     // Met so far. They count as zeros.
     [[nodiscard]] const BadBlocks& bad_blocks() const { return bad_; }
 

@@ -129,6 +129,8 @@ std::string encode_read(const SliceAddress& address) {
     request.set_blob_id(std::string(address.shard.blob.view()));
     request.set_slot(address.shard.slot.value);
     request.set_stripe(address.stripe);
+    request.set_slices_ahead(address.ahead.slices);
+    request.set_reads_neighbours(address.ahead.neighbours);
     name_disk(address.disk, &request);
     return request.SerializeAsString();
 }
@@ -137,6 +139,7 @@ Result<SliceAddress> decode_read(std::string_view payload) {
     TRY_ASSIGN(const auto request, parse<proto::ReadSlice>(payload));
     TRY_ASSIGN(const shards::ShardId shard, shard_of(request));
     SliceAddress address{shard, request.stripe()};
+    address.ahead = {request.slices_ahead(), request.reads_neighbours()};
     TRY(read_disk(request, &address.disk));
     return address;
 }

@@ -41,6 +41,7 @@ struct SliceAddress {
     shards::ShardId shard;
     std::uint32_t stripe = 0;
     base::DiskId disk{};
+    shards::Ahead ahead{};  // only of a read
     bool operator==(const SliceAddress&) const = default;
 };
 

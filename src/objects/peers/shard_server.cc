@@ -99,7 +99,7 @@ Task<Result<base::Parcel>> ShardServer::serve_read(std::string payload) {
         room = co_await memory_->grow(&share, disk->served->limit() / kSlicesBeyondServed);
     }
     CO_TRY(room);
-    auto read = co_await local_->read(disk->id, address.shard, address.stripe);
+    auto read = co_await local_->read(disk->id, address.shard, address.stripe, address.ahead);
     for (std::uint8_t i = 0; i < meta::kMaxSlots && !read; ++i) {
         if (!base::planted(base::Bug::kReadWrongSlot)) break;
         const shards::ShardId other{address.shard.blob, base::Slot{i}};

@@ -369,6 +369,14 @@ class RealFile final : public FramingFile {
         return read_at(file_, runner_.pool, offset, out);
     }
     Task<FramedRead> read_framed(Framing framing) override {
+        // A shorter run is not worth a change of threads: the cache may have it.
+        const std::uint64_t least_run = runner_.is_guarded() ? 1 : 2 << 20;
+        if (framing.ahead.bytes >= least_run && runner_.calls != nullptr) {
+            return runner_.run([file = file_, calls = runner_.calls, framing] {
+                return calls->read_ahead().with(file->buffered.get(), framing.ahead,
+                                                [&] { return read_framed_now(*file, framing); });
+            });
+        }
         if (!runner_.is_guarded()) return read_and_unframe(this, framing);
         return runner_.run([file = file_, framing] { return read_framed_now(*file, framing); });
     }

@@ -17,6 +17,7 @@
 #include <utility>
 #include <vector>
 
+#include "runtime/real/drives/read_ahead.h"
 #include "runtime/real/drives/threads.h"
 #include "runtime/real/os.h"
 #include "runtime/real/priority.h"
@@ -102,6 +103,7 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     void close();
     // As it was a moment ago, and after the last call that changes it.
     Result<DiskSpace> space();
+    ReadAhead& read_ahead() { return read_ahead_; }
     // So far. Each call changes threads twice, and each borrow is a copy.
     [[nodiscard]] std::uint64_t calls_made() const { return next_call_; }
     [[nodiscard]] std::uint64_t borrows() const { return borrows_; }
@@ -133,6 +135,7 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     std::atomic<bool> is_measuring_{false};
     std::atomic<std::uint64_t> next_call_{0};
     std::atomic<std::uint64_t> borrows_{0};
+    ReadAhead read_ahead_;
     std::shared_mutex borrowed_;
     mutable std::mutex mutex_;  // guards what follows
     std::string why_;
