@@ -20,6 +20,8 @@ constexpr char kChainTag = (5 << 3) | 1;
 constexpr std::size_t kChainBytes = 9;
 static_assert(proto::Entry::kChainFieldNumber == 5);
 
+constexpr std::uint64_t kRecoveryStride = 16'384;  // entries: several times what one read brings
+
 std::uint64_t chain_of(std::uint64_t previous, base::Bytes entry) {
     std::string bytes;
     bytes.reserve(sizeof(previous) + entry.size());
@@ -179,7 +181,7 @@ runtime::Task<Result<void>> Log::recover(std::optional<Tail> base) {
     }
     const bool follows_base = base_ && base_->index.value + 1 == wal_->first();
     if (follows_base) opened_terms_ = TermMap({base_->index, base_->term});
-    auto read = co_await this->read(first_index(), {wal_->next()}, [&](const proto::Entry& e) {
+    const auto note = [&](const proto::Entry& e) {
         durable_ = Tail{{e.index()}, {e.term()}, e.chain()};
         if (e.index() > 1 && e.index() == first_index().value && !follows_base) {
             opened_terms_ = TermMap({durable_.index, durable_.term});
@@ -187,7 +189,24 @@ runtime::Task<Result<void>> Log::recover(std::optional<Tail> base) {
             opened_terms_.append(durable_.term);
         }
         return Result<void>{};
-    });
+    };
+    // Of the entries that the store has, only the terms are needed, and terms never fall. Their
+    // checksums were verified when the files were opened.
+    const std::uint64_t applied = std::min(base_ ? base_->index.value : 0, wal_->next());
+    std::uint64_t next = first_index().value;
+    for (; next + kRecoveryStride < applied; next += kRecoveryStride) {
+        const std::uint64_t end = next + kRecoveryStride;
+        bool is_one_term = false;
+        const auto compare = [&](const proto::Entry& e) {
+            is_one_term = e.term() == durable_.term.value;
+            return Result<void>{};
+        };
+        auto read = co_await this->read({end - 1}, {end}, compare);
+        if (read && !is_one_term) read = co_await this->read({next}, {end}, note);
+        CO_TRY(read);
+        while (opened_terms_.last().index.value + 1 < end) opened_terms_.append(durable_.term);
+    }
+    auto read = co_await this->read({next}, {wal_->next()}, note);
     CO_TRY(read);
     tail_ = durable_;
     co_await chains_->load();
