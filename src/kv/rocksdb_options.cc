@@ -97,6 +97,7 @@ rocksdb::Options tuned(const Options& options, rocksdb::Env* env) {
     // It would ask for 4 MiB ahead for a manifest. ext4 gives it all that is left of a disk that is
     // nearly full, and the next file gets nothing.
     out.allow_fallocate = false;
+    out.max_manifest_file_size = 8 << 20;  // each copy of the tables holds it in memory
     out.info_log_level = rocksdb::WARN_LEVEL;
     out.info_log = std::make_shared<ForwardingLogger>();
     out.stats_dump_period_sec = 0;

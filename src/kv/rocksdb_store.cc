@@ -24,6 +24,7 @@
 #include "kv/rocksdb_files.h"
 #include "kv/rocksdb_options.h"
 #include "kv/rocksdb_tombstones.h"
+#include "kv/table_pin.h"
 #include "runtime/real/priority.h"
 
 namespace hamster::kv {
@@ -436,6 +437,12 @@ class RocksStore final : public Store {
         auto work = [database = database_] { return database->verify(); };
         co_return co_await runtime::run_blocking(&world_->pool, std::move(work),
                                                  runtime::WorkKind::kBackground);
+    }
+
+    [[nodiscard]] Result<std::shared_ptr<TableSet>> pin_tables() const override {
+        auto set = std::make_shared<TableSet>();
+        TRY(database_->judge(pin_tables_of(database_->db.get(), set.get())));
+        return set;
     }
 
     [[nodiscard]] std::uint64_t disk_bytes() const override {

@@ -25,6 +25,7 @@ hamster_room(meta
         schema/layout.cc schema/level.cc schema/level_table.cc schema/lifecycle.cc schema/node_rules.cc
         schema/object_lock.cc schema/quota.cc schema/restore.cc schema/retention_limit.cc schema/steady_time.cc
         schema/origin.cc schema/replication.cc
+        tables/table_check.cc tables/table_copies.cc tables/table_files.cc tables/table_transfer.cc
         transfer/accounts.cc transfer/doubts.cc
         transfer/foreign.cc transfer/news.cc transfer/imports.cc transfer/links.cc transfer/owed.cc transfer/remotes.cc
         transfer/site.cc transfer/site_news.cc view/site.cc
@@ -36,7 +37,7 @@ hamster_room(meta
         apply/disk_rows.cc schema/disks.cc
         view/version_walk.cc view/view.cc view/view_access.cc view/view_cluster.cc view/view_layout.cc
         view/past_walk.cc view/restores.cc view/temporary_keys.cc view/usage.cc view/view_list.cc view/view_secrets.cc
-    COLD "recovery/|apply/rehearsal|apply/apply_(access|bucket|cluster|identity|level|loss|quota|recovery|rotation)|transfer/(imports|remotes)"
+    COLD "recovery/|tables/table_(copies|files|transfer)|apply/rehearsal|apply/apply_(access|bucket|cluster|identity|level|loss|quota|recovery|rotation)|transfer/(imports|remotes)"
     BUT recovery/checkpoint_file
     UNITS apply/|feed/|transfer/
     DEPS hamster_raft hamster_shards hamster_placement hamster_crypto)
@@ -59,5 +60,6 @@ hamster_test(meta
         schema/held_buckets_test.cc schema/keyspace_test.cc schema/layout_test.cc schema/level_test.cc
         schema/level_table_test.cc schema/lifecycle_test.cc schema/object_lock_test.cc
         schema/retention_limit_test.cc schema/steady_time_test.cc
+        tables/tables_test.cc
         transfer/site_test.cc transfer/transfer_test.cc view/outline_test.cc view/view_test.cc)
 hamster_fuzz(command SOURCE apply/command_fuzz.cc DEPS hamster_meta)

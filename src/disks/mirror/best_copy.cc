@@ -92,7 +92,8 @@ bool is_tallied(std::string_view path) {
 
 Task<SeatPtr> best_copy(Seats mirrors, std::string path, Tally tally, CheckpointCheck is_whole) {
     if (is_log_file(path)) co_return co_await best_log_file(mirrors, path);
-    if (!is_checkpoint(path)) co_return co_await best_small_file(mirrors, path, std::move(tally));
+    if (!is_of_checkpoint(path))
+        co_return co_await best_small_file(mirrors, path, std::move(tally));
     for (std::size_t i = 0; is_whole && i < mirrors.size(); ++i) {
         const bool is_good = co_await is_whole(mirrors[i]->disk(), path);
         if (is_good) co_return mirrors[i];

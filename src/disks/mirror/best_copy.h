@@ -15,6 +15,13 @@ using CheckpointCheck = std::function<runtime::Task<bool>(runtime::Disk*, std::s
 
 inline bool is_log_file(std::string_view path) { return path.ends_with(".wal"); }
 inline bool is_checkpoint(std::string_view path) { return path.ends_with(".checkpoint"); }
+inline bool is_copied_table(std::string_view path) {
+    return path.starts_with("checkpoints") && path.ends_with(".sst");
+}
+// It never changes, and CheckpointCheck can judge it.
+inline bool is_of_checkpoint(std::string_view path) {
+    return is_checkpoint(path) || is_copied_table(path);
+}
 // Whether the tally has its sum.
 bool is_tallied(std::string_view path);
 

@@ -119,6 +119,7 @@ enum class Cure : std::uint8_t { kStart, kScrub, kNewMirror };
 void harm_and_cure(std::uint32_t number, std::string path, Harm harm, Cure cure) {
     UsedScene scene(1, 3);
     ASSERT_EQ(scene.run(scene.put("checkpoints", "1.checkpoint", base::with_sum("rows"))), "");
+    ASSERT_EQ(scene.run(scene.put("checkpoints", "a-1.sst", base::with_sum("table"))), "");
     if (cure != Cure::kStart) scene.sim.run_for(cure == Cure::kScrub ? 25h : 1h);
     const std::uint64_t offset = path.empty() ? base::kBlock + 40 : 0;  // in the last group
     if (path.empty()) path = log_file(scene);
@@ -140,7 +141,8 @@ void harm_and_cure(std::uint32_t number, std::string path, Harm harm, Cure cure)
 }
 
 TEST(Mirrors, DamageIsMendedAndNeverSpreads) {
-    for (const char* path : {"", "meta/vote", "cluster.secret", "checkpoints/1.checkpoint"}) {
+    for (const char* path :
+         {"", "meta/vote", "cluster.secret", "checkpoints/1.checkpoint", "checkpoints/a-1.sst"}) {
         for (std::uint32_t i = 0; i < 24; ++i) {
             SCOPED_TRACE(
                 fmt::format("{} on {}, harm {}, cure {}", path, 1 + i % 2, i / 2 % 4, i / 8));

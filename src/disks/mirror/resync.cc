@@ -128,7 +128,7 @@ Task<Blamed<>> restore_identity(SeatPtr mirror, Seats disks, Tally tally, const 
 
 // The log is kept from the oldest checkpoint on, so each of them can make the store.
 Task<bool> is_spare_checkpoint(SeatPtr seat, std::string path, CheckpointCheck is_whole) {
-    if (!is_checkpoint(path) || !is_whole) co_return false;
+    if (!is_of_checkpoint(path) || !is_whole) co_return false;
     const auto names = co_await seat->disk()->list("checkpoints");
     if (!names) co_return false;
     for (const std::string& name : *names) {
@@ -235,8 +235,15 @@ Task<Blamed<>> Resync::level_tree(Seats mirrors, Reach reach, bool is_thorough) 
         return std::ranges::any_of(trees,
                                    [&](const Tree& tree) { return !tree.files.contains(path); });
     });
-    const std::uint64_t most = is_thorough ? UINT64_MAX : kAlwaysComparedBytes;
+    std::uint64_t left_for_tables = kAlwaysComparedBytes;  // they count as one file
     for (const std::string& path : paths) {
+        std::uint64_t most = is_thorough ? UINT64_MAX : kAlwaysComparedBytes;
+        if (!is_thorough && is_copied_table(path) && mirrors.size() > 1) {
+            most = left_for_tables;
+            std::uint64_t size = 0;
+            if (most > 0) size = co_await size_on(mirrors.front(), path);
+            left_for_tables -= std::min(most, size);
+        }
         const bool agree = co_await copies_agree(mirrors, path, most, &is_over_);
         if (agree) continue;
         auto mended = co_await mend(mirrors, path, false);
@@ -259,7 +266,7 @@ Task<Blamed<>> Resync::mend(Seats mirrors, std::string path, bool is_open) {
         const std::uint64_t size = co_await size_on(seat, path);
         const Copying what{best, seat, path, &is_over_};
         const bool is_large =
-            is_log_file(path) || is_checkpoint(path) || size > kMostSmallFileBytes;
+            is_log_file(path) || is_of_checkpoint(path) || size > kMostSmallFileBytes;
         // A patch makes no file. Those of the identity are written under another name.
         const bool is_lost = size == 0 && reach_of(path) == Reach::kAll && !path.ends_with(".tmp");
         auto copying =
@@ -324,7 +331,10 @@ Task<Blamed<std::uint64_t>> Resync::catch_up_file(Seats mirrors, SeatPtr seat, s
         if (!copied && mirrors.size() == 1 && copied.error().seat == what.from &&
             copied.error().error.code != Code::kNotFound) {
             what.skips_bad_sectors = co_await is_spare_checkpoint(what.from, path, is_whole_);
-            if (!what.skips_bad_sectors && is_checkpoint(path)) unreadable_checkpoint_ = path;
+            // Later checkpoints would take a table over as it is.
+            if (is_copied_table(path) || (!what.skips_bad_sectors && is_checkpoint(path))) {
+                unreadable_checkpoint_ = path;
+            }
             if (what.skips_bad_sectors) copied = co_await replace_copy(what);
         }
         CO_TRY(copied);
@@ -420,7 +430,7 @@ Task<Result<void>> Resync::scrub() {
     }
     for (const std::string& path : paths) {
         // The first look is beside the changes, and may be wrong. A checkpoint never changes.
-        const bool pauses = !is_checkpoint(path);
+        const bool pauses = !is_of_checkpoint(path);
         if (pauses && is_within(path, "checkpoints")) continue;
         const bool agree =
             co_await copies_agree(holders_of(*ledger_, path), path, UINT64_MAX, &is_over_);

@@ -89,10 +89,15 @@ Task<void> Keeper::measure() {
     if (!tree) co_return;
     std::uint64_t all = 0;
     std::uint64_t largest = 0;
+    std::map<std::string, std::uint64_t> sides;  // the tables of one checkpoint begin alike
     for (const std::string& path : tree->files) {
         const std::uint64_t size = co_await size_on(mirrors.front(), path);
         all += size;
         if (is_checkpoint(path)) largest = std::max(largest, size);
+        if (!is_copied_table(path)) continue;
+        std::uint64_t& side = sides[path.substr(0, path.rfind('/') + 2)];
+        side += size;
+        largest = std::max(largest, side);
     }
     wishes_.mirror_bytes = all;
     checkpoint_bytes_ = largest;

@@ -8,6 +8,7 @@
 #include "base/encoding.h"
 #include "base/hash.h"
 #include "meta/replica/part_reader.h"
+#include "meta/tables/table_copies.h"
 #include "wal/patient_read.h"
 
 namespace hamster::meta {
@@ -18,14 +19,14 @@ using runtime::Task;
 namespace {
 
 constexpr std::string_view kCheckpointMagic = "hamster metadata";  // 16 bytes
-enum class FrameKind : std::uint32_t { kHead = 1, kRows = 2, kEnd = 3 };
+enum class FrameKind : std::uint32_t { kHead = 1, kRows = 2, kEnd = 3, kTables = 4 };
+constexpr std::uint32_t kRowsFormat = 1;
+constexpr std::uint32_t kTablesFormat = 2;
 constexpr std::size_t kFrameHeadBytes = 8;  // length and kind
 constexpr std::size_t kFrameSumBytes = 8;
 // A part ends with the row that fills it; the longest row has some megabytes (kMaxParts).
 constexpr std::uint64_t kMaxFrameBytes = 64ULL << 20;
 constexpr std::uint64_t kMaxEndFrameBytes = 256;
-// So that a sync of the log never waits for more than this.
-constexpr std::uint64_t kSyncEveryBytes = 8ULL << 20;
 constexpr runtime::Micros kLongestPause = std::chrono::seconds(1);  // whoever stops waits for it
 
 // The checksum counts from the frame's place: one that was moved does not verify.
@@ -83,7 +84,14 @@ class FrameWriter {
         auto synced = co_await file_->sync();
         co_return synced;
     }
-    [[nodiscard]] std::uint64_t total() const { return total_; }
+    Task<Result<void>> end(std::uint64_t rows) {
+        proto::CheckpointEnd end;
+        end.set_rows(rows);
+        end.set_checksum(total_);
+        auto ended = co_await add(FrameKind::kEnd, end.SerializeAsString());
+        CO_TRY(ended);
+        co_return co_await file_->sync();
+    }
 
   private:
     runtime::File* file_;
@@ -92,26 +100,9 @@ class FrameWriter {
     std::uint64_t unsynced_ = 0;
 };
 
-// After a part that was begun at `since`.
-Task<Result<void>> pause_after(runtime::World* world, Pace pace, runtime::Time since) {
-    if (pace.rest > 0) {
-        const runtime::Micros wanted = (world->clock.now() - since) * pace.rest;
-        co_await world->clock.sleep(std::min(wanted, kLongestPause));
-    }
-    if (pace.is_over != nullptr && pace.is_over->load()) {
-        co_return fail(Code::kUnavailable, "the metadata is stopping");
-    }
-    if (pace.reserve_bytes == 0) co_return Result<void>{};
-    CO_TRY_ASSIGN(const runtime::DiskSpace space, world->disk.space());
-    if (space.free_bytes < pace.reserve_bytes) {
-        co_return fail(Code::kNoSpace, "the disk is nearly full");
-    }
-    co_return Result<void>{};
-}
-
-proto::CheckpointHead head_of(const OutgoingSnapshot& from) {
+proto::CheckpointHead head_of(const CheckpointInfo& from) {
     proto::CheckpointHead head;
-    head.set_format(kCheckpointFormat);
+    head.set_format(from.tables ? kTablesFormat : kRowsFormat);
     head.set_index(from.at.index.value);
     head.set_term(from.at.term.value);
     head.set_chain(from.at.chain);
@@ -125,7 +116,8 @@ Task<Result<void>> write_frames(runtime::World* world, runtime::File* file, Outg
     FrameWriter out(file);
     auto begun = co_await out.begin();
     CO_TRY(begun);
-    auto headed = co_await out.add(FrameKind::kHead, head_of(from).SerializeAsString());
+    const CheckpointInfo info{from.at, from.members, from.stamp_ms};
+    auto headed = co_await out.add(FrameKind::kHead, head_of(info).SerializeAsString());
     CO_TRY(headed);
     PartReader reader(world, std::move(from), pace.is_over);
     std::uint64_t rows = 0;
@@ -143,16 +135,43 @@ Task<Result<void>> write_frames(runtime::World* world, runtime::File* file, Outg
         auto paused = co_await pause_after(world, pace, since);
         CO_TRY(paused);
     }
-    proto::CheckpointEnd end;
-    end.set_rows(rows);
-    end.set_checksum(out.total());
-    auto ended = co_await out.add(FrameKind::kEnd, end.SerializeAsString());
-    CO_TRY(ended);
-    auto synced = co_await file->sync();
-    co_return synced;
+    co_return co_await out.end(rows);
 }
 
 }  // namespace
+
+Task<Result<void>> pause_after(runtime::World* world, Pace pace, runtime::Time since) {
+    if (pace.rest > 0) {
+        const runtime::Micros wanted = (world->clock.now() - since) * pace.rest;
+        co_await world->clock.sleep(std::min(wanted, kLongestPause));
+    }
+    if (pace.is_over != nullptr && pace.is_over->load()) {
+        co_return fail(Code::kUnavailable, "the metadata is stopping");
+    }
+    if (pace.reserve_bytes == 0) co_return Result<void>{};
+    CO_TRY_ASSIGN(const runtime::DiskSpace space, world->disk.space());
+    if (space.free_bytes < pace.reserve_bytes) {
+        co_return fail(Code::kNoSpace, "the disk is nearly full");
+    }
+    co_return Result<void>{};
+}
+
+Task<Result<void>> write_table_list(runtime::Disk* disk, std::string path, CheckpointInfo info) {
+    {
+        auto opened = co_await disk->open(path, runtime::Disk::Mode::kCreate);
+        CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file, opened);
+        FrameWriter out(file.get());
+        auto done = co_await file->truncate(0);  // a leftover
+        if (done) done = co_await out.begin();
+        if (done) done = co_await out.add(FrameKind::kHead, head_of(info).SerializeAsString());
+        if (done) done = co_await out.add(FrameKind::kTables, info.tables->SerializeAsString());
+        if (done) done = co_await out.end(0);
+        CO_TRY(done);
+    }
+    auto read = co_await CheckpointReader::open(disk, path);
+    CO_TRY(read);
+    co_return Result<void>{};
+}
 
 Task<Result<void>> write_checkpoint(runtime::World* world, std::string path, OutgoingSnapshot from,
                                     Pace pace) {
@@ -183,6 +202,9 @@ Task<Result<std::unique_ptr<CheckpointReader>>> CheckpointReader::open(runtime::
     auto read = co_await reader->read_head();
     CO_TRY(read);
     auto whole = co_await check_not_cut(reader->file_.get(), size);
+    if (const auto* tables = reader->info_.tables.get(); whole && tables != nullptr) {
+        whole = co_await find_copies(disk, dir_of_checkpoint(reader->path_), tables);
+    }
     if (!whole) co_return fail(std::move(whole).error(), reader->path_);
     co_return reader;
 }
@@ -202,14 +224,27 @@ Task<Result<void>> CheckpointReader::read_head() {
         !head.ParseFromString(frame.payload)) {
         co_return damaged("no head");
     }
-    if (head.format() > kCheckpointFormat) {
+    if (head.format() > kTablesFormat) {
         co_return fail(Code::kUnsupported, path_ + " was written by a newer hamster");
     }
     if (head.index() == 0) co_return damaged("no log entry");
     info_.at = {{head.index()}, {head.term()}, head.chain()};
     info_.members = std::move(*head.mutable_members());
     info_.stamp_ms = head.stamp_ms();
-    co_return Result<void>{};
+    if (head.format() != kTablesFormat) co_return Result<void>{};
+    co_return co_await read_tables();
+}
+
+Task<Result<void>> CheckpointReader::read_tables() {
+    auto framed = co_await read_frame();
+    CO_TRY_ASSIGN(const Frame frame, framed);
+    auto list = std::make_shared<proto::TableList>();
+    if (frame.kind != static_cast<std::uint32_t>(FrameKind::kTables) ||
+        !list->ParseFromString(frame.payload) || (list->side() != 1 && list->side() != 2)) {
+        co_return damaged("no list of tables");
+    }
+    info_.tables = std::move(list);
+    co_return co_await read_end();
 }
 
 Task<Result<CheckpointReader::Frame>> CheckpointReader::read_frame() {
@@ -269,6 +304,14 @@ Task<Result<CheckpointInfo>> verify_checkpoint(runtime::World* world, runtime::D
                                                std::string path, Pace pace) {
     auto opened = co_await CheckpointReader::open(disk, path);
     CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader, opened);
+    if (const SharedTableList list = reader->info().tables) {
+        for (const proto::TableList::Table& table : list->tables()) {
+            const std::string copy = dir_of_checkpoint(path) + copy_name(list->side(), table);
+            auto verified = co_await verify_copy(world, disk, copy, pace);
+            CO_TRY(verified);
+        }
+        co_return reader->info();
+    }
     RowCheck check;
     for (bool is_last = false; !is_last;) {
         const runtime::Time since = world->clock.now();

@@ -14,10 +14,12 @@ using runtime::Task;
 namespace {
 
 constexpr std::string_view kCheckpointSuffix = ".checkpoint";
-constexpr std::string_view kUnfinishedCheckpoint = "/unfinished";
 constexpr std::size_t kCheckpointsKept = 2;
 // Each start reads it: some seconds.
 constexpr std::uint64_t kMostLogBetween = 1ULL << 30;
+constexpr std::uint64_t kMostLogBetweenTables = 512ULL << 20;  // they cost only what has changed
+// Files that do not change can still rot. In units of CheckpointOptions::after_ms.
+constexpr std::uint64_t kReadAllAfterDays = 7;
 constexpr runtime::Micros kTryCheckpointAgain = std::chrono::minutes(10);
 constexpr runtime::Micros kTryVitalCheckpointAgain = std::chrono::seconds(30);
 constexpr int kCheckpointRest = 3;  // a quarter of one disk's and one thread's time at most
@@ -55,7 +57,7 @@ Task<Result<std::vector<Checkpoint>>> list_checkpoints(runtime::Disk* disk, std:
             continue;
         }
         const CheckpointInfo& info = (*reader)->info();
-        found.push_back({path, info.at, info.stamp_ms});
+        found.push_back({path, info.at, info.stamp_ms, false, info.tables});
     }
     std::ranges::sort(found, std::ranges::greater(),
                       [](const Checkpoint& c) { return c.at.index; });
@@ -73,12 +75,24 @@ Task<void> Checkpoints::open(raft::Log* log) {
     }
     for (const Checkpoint& checkpoint : *found) {
         const bool is_of_use = co_await goes_on_from(log, checkpoint.at);
-        if (is_of_use && kept_.size() < kCheckpointsKept) kept_.push_back(checkpoint);
+        const bool is_replaced =
+            checkpoint.tables && std::ranges::contains(kept_, checkpoint.side(), &Checkpoint::side);
+        if (is_of_use && !is_replaced && kept_.size() < kCheckpointsKept)
+            kept_.push_back(checkpoint);
     }
     const std::string end = checkpoint_name(log->last_index());
+    // The log has lost its end, and this one could not be read: perhaps somebody can.
+    const auto is_ahead = [&end](const std::string& name) {
+        return name.ends_with(kCheckpointSuffix) && name > end;
+    };
+    is_one_ahead_ = std::ranges::any_of(*names, is_ahead);
     for (const std::string& name : *names) {
-        // The log has lost its end, and this one could not be read: perhaps somebody can.
-        if (name.ends_with(kCheckpointSuffix) && name > end) continue;
+        if (is_ahead(name)) continue;
+        if (side_of_copy(name) != 0) {
+            may_have_copies_ = true;
+            spared_copies_.insert(name);
+            continue;
+        }
         const std::string path = dir() + "/" + name;
         const auto is_it = [&path](const Checkpoint& kept) { return kept.path == path; };
         if (name.ends_with(kCheckpointSuffix) && std::ranges::none_of(*found, is_it)) {
@@ -88,7 +102,18 @@ Task<void> Checkpoints::open(raft::Log* log) {
         }
     }
     if (!kept_.empty()) since_ms_ = kept_.front().stamp_ms;
+    if (unusable_.empty() && !is_one_ahead_) spared_copies_.clear();
+    co_await remove_unused_copies();
     co_await make_room();
+}
+
+void Checkpoints::note_unreadable(const std::string& path) {
+    unreadable_ = path;
+    const std::uint32_t side = side_of_copy(path.substr(path.rfind('/') + 1));
+    if (side == 0) return;
+    doubted_sides_.insert(side);
+    const auto owner = std::ranges::find(kept_, side, &Checkpoint::side);
+    if (owner != kept_.end()) unreadable_ = owner->path;
 }
 
 bool Checkpoints::is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
@@ -106,13 +131,19 @@ bool Checkpoints::is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
         if (affordable() < kCheckpointsKept) return true;
     }
     if (log_bytes <= wanted_bytes_) return false;
-    wanted_bytes_ = std::max(options_.after_bytes, std::min(metadata_bytes(), kMostLogBetween));
+    const bool has_tables = !kept_.empty() && kept_.front().tables;
+    const std::uint64_t most = has_tables ? kMostLogBetweenTables : kMostLogBetween;
+    wanted_bytes_ = std::max(options_.after_bytes, std::min(metadata_bytes(), most));
     return log_bytes > wanted_bytes_;
 }
 
-Task<Result<void>> Checkpoints::make(OutgoingSnapshot from, const std::atomic<bool>* is_over) {
-    HAMSTER_ASSERT(making_ && *making_ == from.at, from.at.index.value);
-    auto written = co_await write(std::move(from), is_over);
+Task<Result<void>> Checkpoints::make(Result<OutgoingSnapshot> from,
+                                     const std::atomic<bool>* is_over) {
+    HAMSTER_ASSERT(making_ && (!from || making_->index <= from->at.index));
+    Result<void> written = from.transform([](const OutgoingSnapshot&) {});
+    if (written) written = co_await write(std::move(*from), is_over);
+    making_side_ = 0;
+    if (!written) co_await remove_unused_copies();
     if (std::exchange(is_making_void_, false)) co_await keep(0);
     making_.reset();
     wanted_bytes_ = options_.after_bytes;
@@ -122,21 +153,24 @@ Task<Result<void>> Checkpoints::make(OutgoingSnapshot from, const std::atomic<bo
 }
 
 Task<Result<void>> Checkpoints::write(OutgoingSnapshot from, const std::atomic<bool>* is_over) {
-    const Checkpoint made{dir() + "/" + checkpoint_name(from.at.index), from.at, from.stamp_ms,
-                          true};
+    Checkpoint made{dir() + "/" + checkpoint_name(from.at.index), from.at, from.stamp_ms, true};
     auto there = co_await world_->disk.make_dir(dir());
     CO_TRY(there);
     auto known = co_await world_->disk.sync_dir("");
     CO_TRY(known);
-    CO_TRY_ASSIGN(const runtime::DiskSpace space, world_->disk.space());
-    const std::uint64_t kept_free =
-        are_vital(options_) ? options_.reserve_bytes / 8 : 2 * options_.reserve_bytes;
-    if (space.free_bytes < kept_free) {
-        co_return fail(Code::kNoSpace, "the disk is nearly full");
+    if (!has_room_for(0)) co_return fail(Code::kNoSpace, "the disk is nearly full");
+    const std::string unfinished = dir() + "/" + std::string(kUnfinishedName);
+    const Pace pace{is_over, kept_free(), kCheckpointRest};
+    std::size_t count = kCheckpointsKept;
+    std::string cost;
+    Result<void> written;
+    if (from.tables) {
+        const CopyPlan plan = plan_copy(made, *from.tables->set, &count);
+        auto copied = co_await write_tables(std::move(from), plan, pace, &made);
+        written = copied.transform([&cost](const std::string& text) { cost = text; });
+    } else {
+        written = co_await write_checkpoint(world_, unfinished, std::move(from), pace);
     }
-    const std::string unfinished = dir() + std::string(kUnfinishedCheckpoint);
-    const Pace pace{is_over, kept_free, kCheckpointRest};
-    auto written = co_await write_checkpoint(world_, unfinished, std::move(from), pace);
     if (!written) {
         co_await remove_checkpoint(&world_->disk, unfinished);
         co_return written;
@@ -148,18 +182,106 @@ Task<Result<void>> Checkpoints::write(OutgoingSnapshot from, const std::atomic<b
     CO_TRY(synced);
     since_ms_ = made.stamp_ms;
     std::erase_if(kept_, [&made](const Checkpoint& kept) { return kept.path == made.path; });
-    const auto is_unreadable = [this](const Checkpoint& kept) { return kept.path == unreadable_; };
-    if (std::erase_if(kept_, is_unreadable) > 0) unusable_.push_back(unreadable_);
+    std::erase_if(kept_, [&](const Checkpoint& kept) {
+        const bool goes = kept.path == unreadable_ || (made.tables && kept.side() == made.side());
+        if (goes) unusable_.push_back(kept.path);
+        return goes;
+    });
     unreadable_.clear();
     std::erase(unusable_, made.path);
     kept_.insert(kept_.begin(), made);
-    co_await keep(kCheckpointsKept);
+    making_side_ = 0;
+    co_await keep(count);
+    LOG_INFO("meta", "wrote a checkpoint of the metadata up to entry {}{}", made.at.index.value,
+             cost);
     co_return Result<void>{};
 }
 
+std::uint64_t Checkpoints::kept_free() const {
+    return are_vital(options_) ? options_.reserve_bytes / 8 : 2 * options_.reserve_bytes;
+}
+
+bool Checkpoints::has_room_for(std::uint64_t bytes) const {
+    const auto space = world_->disk.space();
+    return !space || space->free_bytes >= kept_free() + bytes;
+}
+
+// Lowers *count, the checkpoints to keep, if there is room only to bring the newest up to date.
+CopyPlan Checkpoints::plan_copy(const Checkpoint& made, const kv::TableSet& tables,
+                                std::size_t* count) const {
+    const auto stays = std::ranges::find_if(kept_, [&](const Checkpoint& kept) {
+        return kept.path != unreadable_ && kept.path != made.path;
+    });
+    CopyPlan plan;
+    if (stays != kept_.end()) plan.newest = stays->tables;
+    const auto goes = std::ranges::find_if(
+        kept_, [&](const Checkpoint& kept) { return kept.tables && kept.tables != plan.newest; });
+    if (goes != kept_.end()) plan.replaced = goes->tables;
+    const std::uint64_t bytes = kv::bytes_of(
+        plan.replaced ? kv::tables_only_in(tables, *set_of(*plan.replaced)) : tables.tables);
+    if (plan.newest && (affordable() < kCheckpointsKept || !has_room_for(bytes))) {
+        plan.replaced = plan.newest;
+        *count = 1;
+    }
+    if (!plan.replaced) {
+        plan.side = plan.newest && plan.newest->side() == 1 ? 2 : 1;
+    } else {
+        plan.side = plan.replaced->side();
+    }
+    HAMSTER_ASSERT(*count == 1 || !plan.newest || plan.newest->side() != plan.side, plan.side);
+    const SharedTableList& last = plan.replaced ? plan.replaced : plan.newest;
+    plan.reads_all = !plan.newest || *count == 1 || doubted_sides_.contains(plan.side) ||
+                     made.stamp_ms >= last->read_ms() + kReadAllAfterDays * options_.after_ms;
+    return plan;
+}
+
+Task<Result<std::string>> Checkpoints::write_tables(OutgoingSnapshot from, CopyPlan plan, Pace pace,
+                                                    Checkpoint* made) {
+    making_side_ = plan.side;
+    may_have_copies_ = true;
+    doubted_sides_.erase(plan.side);
+    auto copied = co_await copy_tables(world_, dir() + "/", from.tables, plan, pace);
+    if (!copied) doubted_sides_.insert(plan.side);
+    CO_TRY(copied);
+    if (copied->doubts_newest) doubted_sides_.insert(plan.newest->side());
+    const SharedTableList& last = plan.replaced ? plan.replaced : plan.newest;
+    copied->list.set_read_ms(plan.reads_all ? from.stamp_ms : last->read_ms());
+    made->tables = std::make_shared<proto::TableList>(std::move(copied->list));
+    made->is_verified = plan.reads_all || !plan.replaced;
+    const CheckpointInfo info{from.at, from.members, from.stamp_ms, made->tables};
+    const std::string unfinished = dir() + "/" + std::string(kUnfinishedName);
+    auto listed = co_await write_table_list(&world_->disk, unfinished, info);
+    CO_TRY(listed);
+    co_return fmt::format(": {} rows were read, {} of {} bytes were copied", copied->rows_read,
+                          copied->bytes, kv::bytes_of(from.tables->set->tables));
+}
+
+// A checkpoint can be begun or ended at each co_await, so each name is judged right before it goes.
+Task<void> Checkpoints::remove_unused_copies() {
+    if (!may_have_copies_) co_return;
+    auto synced = co_await world_->disk.sync_dir(dir());  // what has named them does not come back
+    auto names = co_await world_->disk.list(dir());
+    if (!synced || !names) co_return;
+    std::vector<SharedTableList> lists;
+    std::set<std::string> used = spared_copies_;
+    for (const std::string& name : *names) {
+        for (const Checkpoint& kept : kept_) {
+            if (!kept.tables || std::ranges::contains(lists, kept.tables)) continue;
+            lists.push_back(kept.tables);
+            for (const auto& table : kept.tables->tables())
+                used.insert(copy_name(kept.side(), table));
+        }
+        const std::uint32_t side = side_of_copy(name);
+        if (side == 0 || side == making_side_ || used.contains(name)) continue;
+        co_await remove_checkpoint(&world_->disk, dir() + "/" + name);
+    }
+    if (kept_.empty() && !making_) may_have_copies_ = false;
+}
+
 // One from an earlier run may lack rows. It must not stay in the place of an older, whole one.
+// Copies of tables have all rows, and are read again by plan_copy().
 Task<void> Checkpoints::drop_damaged(Pace pace) {
-    while (!kept_.empty() && !kept_.front().is_verified) {
+    while (!kept_.empty() && !kept_.front().is_verified && !kept_.front().tables) {
         const std::string path = kept_.front().path;
         auto verified = co_await verify_checkpoint(world_, &world_->disk, path, pace);
         if (verified || verified.error().code != Code::kCorrupt) co_return;
@@ -179,6 +301,8 @@ Task<void> Checkpoints::keep(std::size_t count) {
     }
     const std::vector<std::string> unusable = std::exchange(unusable_, {});
     for (const std::string& path : unusable) co_await remove_checkpoint(&world_->disk, path);
+    if (!is_one_ahead_) spared_copies_.clear();
+    co_await remove_unused_copies();
 }
 
 // Writes stop at the reserve: before they do, they get this space.

@@ -3,19 +3,22 @@
 // acknowledged, and one damaged file loses nothing. Until it has two, a new node keeps its whole
 // log.
 //
-// A checkpoint is named <log index, 20 digits>.checkpoint. Any other file in their directory is one
-// that is still being written. Control loop.
+// A checkpoint is named <log index, 20 digits>.checkpoint. One of a large store names copies of
+// table files. It takes over those of the checkpoint that it replaces, and never those of the one
+// that stays. Any other file in their directory is one that is still being written. Control loop.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "meta/group.h"
 #include "meta/recovery/checkpoint_file.h"
+#include "meta/tables/table_copies.h"
 #include "raft/log.h"
 
 namespace hamster::meta {
@@ -25,6 +28,9 @@ struct Checkpoint {
     raft::Tail at;
     std::uint64_t stamp_ms = 0;
     bool is_verified = false;  // all of it was read since the start
+    SharedTableList tables = nullptr;
+
+    [[nodiscard]] std::uint32_t side() const { return tables ? tables->side() : 0; }
 };
 
 // The newest first. Those whose head or end cannot be read are left out.
@@ -50,17 +56,20 @@ class Checkpoints {
     // Whether it is time for another one. `metadata_bytes` is asked only when it matters.
     [[nodiscard]] bool is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
                               const std::function<std::uint64_t()>& metadata_bytes);
-    // Makes another one due. The error may pass, so this one and its log stay until then.
-    void note_unreadable(const std::string& path) { unreadable_ = path; }
+    // Makes another one due. The error may pass, so this one and its log stay until then. `path`
+    // may be that of one of its tables.
+    void note_unreadable(const std::string& path);
     // Of the newest one; 0: there is none.
     [[nodiscard]] base::LogIndex newest() const {
         return kept_.empty() ? base::LogIndex{} : kept_.front().at.index;
     }
-    // One up to `at` is about to be made: from here on it is not due, and the log behind it stays.
+    // One up to `at` or further is about to be made: it is not due, and the log behind `at` stays.
     void begin(const raft::Tail& at) { making_ = at; }
+    [[nodiscard]] bool has_room_for(std::uint64_t bytes) const;
     // After begin(): writes it beside all other work, and lets go of the third. Errors as
-    // write_checkpoint()'s; it is tried again after a while.
-    runtime::Task<Result<void>> make(OutgoingSnapshot from, const std::atomic<bool>* is_over);
+    // write_checkpoint()'s; it is tried again after a while, also if there is no `from`.
+    runtime::Task<Result<void>> make(Result<OutgoingSnapshot> from,
+                                     const std::atomic<bool>* is_over);
 
     // On a disk that is nearly full: make_room() has something to give up, or has just done so and
     // the log can lose what it was kept for.
@@ -82,6 +91,13 @@ class Checkpoints {
     [[nodiscard]] std::size_t affordable() const;  // how many the disk has room for
     runtime::Task<void> keep(std::size_t count);   // the newest ones
     runtime::Task<Result<void>> write(OutgoingSnapshot from, const std::atomic<bool>* is_over);
+    [[nodiscard]] std::uint64_t kept_free() const;
+    [[nodiscard]] CopyPlan plan_copy(const Checkpoint& made, const kv::TableSet& tables,
+                                     std::size_t* count) const;
+    // Answers what it has cost, for people.
+    runtime::Task<Result<std::string>> write_tables(OutgoingSnapshot from, CopyPlan plan, Pace pace,
+                                                    Checkpoint* made);
+    runtime::Task<void> remove_unused_copies();
     runtime::Task<void> drop_damaged(Pace pace);
     [[nodiscard]] std::string dir() const { return std::string(options_.dir); }
 
@@ -94,6 +110,11 @@ class Checkpoints {
     bool is_log_too_long_ = false;       // since make_room()
     std::optional<raft::Tail> making_;
     bool is_making_void_ = false;
+    std::uint32_t making_side_ = 0;          // none of its copies is removed; 0: no side
+    std::set<std::uint32_t> doubted_sides_;  // the next checkpoint there reads all
+    std::set<std::string> spared_copies_;  // one that is unusable or ahead of the log may need them
+    bool is_one_ahead_ = false;
+    bool may_have_copies_ = false;
     runtime::Time next_look_{};   // at the free space
     std::uint64_t wanted_bytes_;  // of the log, for the next one, as far as is known
     std::uint64_t since_ms_ = 0;  // cluster time of the newest, or when there was none; 0: not yet

@@ -10,6 +10,7 @@
 #include "meta/recovery/log_salvage.h"
 #include "meta/recovery/restore_older.h"
 #include "meta/schema/keyspace.h"
+#include "meta/tables/table_copies.h"
 #include "meta/view/view.h"
 #include "wal/patient_read.h"
 
@@ -122,6 +123,23 @@ Result<void> note_row(const proto::SnapshotPart::Row& row, base::ClusterId clust
     return {};
 }
 
+// Blocking: nothing else runs during `recover`.
+Result<NodeRows> nodes_in_tables(kv::PlacedTables tables, base::ClusterId cluster) {
+    TRY_ASSIGN(const auto rows, kv::TableReader::open(std::move(tables)));
+    NodeRows nodes;
+    for (const Table table : {Table::kSystem, Table::kNode}) {
+        const auto it = rows->iterate_below(after_prefix(table_prefix(table)));
+        for (it->seek(table_prefix(table)); it->valid(); it->next()) {
+            proto::SnapshotPart::Row row;
+            row.set_key(std::string(it->key()));
+            row.set_value(std::string(it->value()));
+            TRY(note_row(row, cluster, &nodes));
+        }
+        TRY(it->status());
+    }
+    return nodes;
+}
+
 }  // namespace
 
 Task<Result<InspectedGroup>> inspect_group(runtime::World* control, std::string dir,
@@ -145,8 +163,11 @@ Task<Result<InspectedGroup>> inspect_group(runtime::World* control, std::string 
 
 Task<Result<NodeRows>> nodes_in_checkpoint(runtime::Disk* disk, std::string path,
                                            base::ClusterId cluster) {
-    auto opened = co_await CheckpointReader::open(disk, std::move(path));
+    auto opened = co_await CheckpointReader::open(disk, path);
     CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader, opened);
+    if (const SharedTableList list = reader->info().tables) {
+        co_return nodes_in_tables(placed_copies(disk, dir_of_checkpoint(path), *list), cluster);
+    }
     NodeRows nodes;
     for (bool is_last = false; !is_last;) {
         auto part = co_await reader->next();

@@ -23,11 +23,34 @@ Result<void> check_belongs(const kv::Store& store, const GroupOptions& options) 
     return fail(Code::kInvalid, "the metadata belongs to another cluster than this data directory");
 }
 
+Task<Result<std::string>> store_copies(runtime::World* control, std::string dir,
+                                       GroupOptions options, StartingPoint origin,
+                                       SharedTableList list) {
+    auto name = co_await free_store_name(&control->disk, dir);
+    CO_TRY(name);
+    const std::string path = dir + "/" + *name;
+    auto restored =
+        co_await restore_copies(control, origin.disk, dir_of_checkpoint(origin.path), list, path);
+    CO_TRY(restored);
+    auto store = co_await kv::open(control, path, options.store);
+    CO_TRY(store);
+    CO_TRY_ASSIGN(const proto::Applied state, applied(**store));
+    const raft::Tail at = origin.rows_at.value_or(origin.at);
+    if (state.index() != at.index.value || state.chain() != at.chain) {
+        co_return fail(Code::kCorrupt, origin.path + " does not hold what it says");
+    }
+    CO_TRY(check_belongs(**store, options));
+    co_return *name;
+}
+
 // Answers the name of the new store.
 Task<Result<std::string>> store_checkpoint(runtime::World* control, std::string dir,
                                            GroupOptions options, StartingPoint origin) {
     auto opened = co_await CheckpointReader::open(origin.disk, origin.path);
     CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader, opened);
+    if (reader->info().tables) {
+        co_return co_await store_copies(control, dir, options, origin, reader->info().tables);
+    }
     proto::SnapshotPart first;
     const raft::Tail at = origin.rows_at.value_or(origin.at);
     first.set_index(at.index.value);

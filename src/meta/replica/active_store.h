@@ -24,6 +24,8 @@ class ActiveStore {
 
     [[nodiscard]] std::shared_ptr<kv::Store> get() const;
     [[nodiscard]] SharedRows snapshot() const;
+    // That of get(), unless is_installing().
+    [[nodiscard]] std::string dir() const { return context_->dir + "/" + store_dir_.store; }
     [[nodiscard]] const raft::Tail& last_applied() const { return last_applied_; }
     void set_last_applied(const raft::Tail& entry) { last_applied_ = entry; }
 

@@ -58,16 +58,26 @@ void Checkpointer::maybe_checkpoint(std::uint64_t stamp_ms) {
     // An older release did not say where in the log it was: soon an entry does.
     if (!taken || taken->at.term.value == 0 || taken->at.chain == 0) return;
     checkpoints_->begin(taken->at);
-    context_->spawn("meta checkpoint", checkpoint(std::move(*taken)));
+    context_->spawn("meta checkpoint",
+                    checkpoint(std::move(taken), parts_.store->get(), parts_.store->dir()));
 }
 
-Task<void> Checkpointer::checkpoint(OutgoingSnapshot from) {
-    const raft::LogIndex index = from.at.index;
+Task<void> Checkpointer::checkpoint(Result<OutgoingSnapshot> from, std::shared_ptr<kv::Store> store,
+                                    std::string dir) {
+    runtime::World* const world = context_->control;
+    // A flush that finds no space would hold up writes.
+    if (goes_as_tables(&world->disk, dir, *store, context_->options) &&
+        checkpoints_->has_room_for(0)) {
+        const raft::LogIndex least = from->at.index;
+        from = co_await take_tables(world, store, dir, from->members);
+        if (from && from->at.index < least) {
+            from = fail(Code::kCorrupt, "the files of the metadata store lack what was flushed");
+        }
+    }
     auto made = co_await checkpoints_->make(std::move(from), &context_->is_closing);
     if (!are_wanted()) co_await checkpoints_->give_up();
-    if (made) {
-        LOG_INFO("meta", "wrote a checkpoint of the metadata up to entry {}", index.value);
-    } else if (made.error().code == Code::kNoSpace) {
+    if (made) co_return;
+    if (made.error().code == Code::kNoSpace) {
         LOG_INFO("meta", "no checkpoint of the metadata: {}", made.error().context);
     } else if (!context_->is_closing) {
         LOG_WARN("meta", "no checkpoint of the metadata was written: {}", made.error().context);

@@ -1,6 +1,6 @@
 // Decides when a replica writes a checkpoint (recovery/checkpoints.h), and how
 // much of the log must stay for the checkpoints. Only a sound store gets one. Also writes the
-// backups that the operator asks for, which have the same format. Control loop.
+// backups that the operator asks for, which always have the rows. Control loop.
 #pragma once
 
 #include <optional>
@@ -42,7 +42,8 @@ class Checkpointer {
   private:
     [[nodiscard]] bool are_wanted() const;
     [[nodiscard]] bool may_checkpoint() const;
-    runtime::Task<void> checkpoint(OutgoingSnapshot from);
+    runtime::Task<void> checkpoint(Result<OutgoingSnapshot> from, std::shared_ptr<kv::Store> store,
+                                   std::string dir);
     runtime::Task<Result<CheckpointInfo>> write_backup(std::string path);
 
     ReplicaContext* context_;

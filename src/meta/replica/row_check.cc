@@ -87,6 +87,13 @@ void RowCheck::add(std::string_view key, std::string_view value) {
     }
 }
 
+bool RowCheck::only_sums(std::string_view key) {
+    if (key.empty() || key.front() == '\xFF' || !is_counted(key)) return false;
+    const auto table = static_cast<Table>(key.front());
+    return table != Table::kSystem && table != Table::kCursor && table != Table::kLink &&
+           table != Table::kImport;
+}
+
 // Sequences leap at a recovery. Only the chain tells that from a gap.
 void RowCheck::add_record(std::string_view key, std::string_view value) {
     if (key.size() != kNumberedRowBytes) return;

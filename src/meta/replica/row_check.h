@@ -18,6 +18,9 @@ class RowCheck {
   public:
     // In the order of their keys.
     void add(std::string_view key, std::string_view value);
+    // The table of this row may be left out, if the sum of all rows is set in the end.
+    static bool only_sums(std::string_view key);
+    void set_sum(std::uint64_t sum) { sum_ = sum; }
     // After the last row. kCorrupt. `what` names the rows, for people.
     [[nodiscard]] Result<void> verdict(std::string_view what) const;
     // The same of rows that were read from `source`. The tables that no other row counts are read

@@ -7,6 +7,7 @@
 #include "meta/apply/apply.h"
 #include "meta/replica/row_check.h"
 #include "meta/schema/keyspace.h"
+#include "meta/tables/table_transfer.h"
 
 namespace hamster::meta {
 
@@ -69,19 +70,38 @@ Task<Result<std::unique_ptr<IncomingSnapshot>>> IncomingSnapshot::begin(runtime:
     incoming->members_ = std::move(*members);
     auto name = co_await free_store_name(&world->disk, dir);
     CO_TRY_ASSIGN(incoming->name_, name);
-    auto store = co_await kv::open(world, dir + "/" + incoming->name_, options);
+    incoming->path_ = dir + "/" + incoming->name_;
+    incoming->options_ = options;
+    if (first.has_piece()) {
+        auto made = co_await world->disk.make_dir(incoming->path_);
+        CO_TRY(made);
+        incoming->tables_ = std::make_shared<IncomingTables>(world, incoming->path_, first.piece());
+        co_return incoming;
+    }
+    auto store = co_await kv::open(world, incoming->path_, options);
     CO_TRY_ASSIGN(incoming->store_, store);
     co_return incoming;
+}
+
+bool IncomingSnapshot::is_of(const SnapshotPart& part) const {
+    if (at_ != raft::Tail{{part.index()}, {part.term()}, part.chain()}) return false;
+    return tables_ ? part.has_piece() && tables_->is_of(part.piece()) : !part.has_piece();
 }
 
 SnapshotReply IncomingSnapshot::reply() const {
     SnapshotReply reply;
     reply.set_rows(rows_);
     reply.set_after(last_);
+    if (tables_) reply.set_offset(tables_->offset());
     return reply;
 }
 
 Task<Result<SnapshotReply>> IncomingSnapshot::take(SnapshotPart part) {
+    if (tables_) {
+        auto taken = co_await tables_->take(std::move(*part.mutable_piece()));
+        CO_TRY_ASSIGN(is_complete_, taken);
+        co_return reply();
+    }
     HAMSTER_ASSERT(store_ != nullptr);
     const bool follows = part.rows_before() == rows_ && !is_complete_;
     if (!follows || part.rows().empty()) co_return reply();
@@ -101,9 +121,14 @@ Task<Result<SnapshotReply>> IncomingSnapshot::take(SnapshotPart part) {
 
 Task<Result<void>> IncomingSnapshot::finish() {
     HAMSTER_ASSERT(is_complete_);
-    CO_TRY(check_->verdict("the snapshot"));
-    auto flushed = co_await store_->flush();
-    CO_TRY(flushed);
+    if (tables_) {
+        auto opened = co_await kv::open(world_, path_, options_);
+        CO_TRY_ASSIGN(store_, opened);
+    } else {
+        CO_TRY(check_->verdict("the snapshot"));
+        auto flushed = co_await store_->flush();
+        CO_TRY(flushed);
+    }
     CO_TRY_ASSIGN(const auto state, applied(*store_));
     const bool fits = state.index() == at_.index.value && state.chain() == at_.chain;
     if (!fits) co_return fail(Code::kCorrupt, "a snapshot does not hold what it says");

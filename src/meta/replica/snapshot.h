@@ -1,5 +1,6 @@
 // Takes a snapshot of the rows, and writes its parts (part_reader.h) into a new store. That runs on
-// the pool, so the control loop never waits for it.
+// the pool, so the control loop never waits for it. A large store goes as its table files instead
+// (tables/table_transfer.h).
 //
 // Two replicas at the same entry hold the same rows. So a transfer that broke off can go on where
 // it stopped, as long as the sender still has the snapshot.
@@ -17,7 +18,9 @@
 
 namespace hamster::meta {
 
+class IncomingTables;
 class RowCheck;
+struct PinnedTables;
 
 // Rows in one part, in bytes; at least one row.
 inline constexpr std::size_t kSnapshotPartBytes = 512U << 10U;
@@ -27,7 +30,8 @@ struct OutgoingSnapshot {
     std::shared_ptr<const kv::Snapshot> rows;
     raft::Tail at;
     proto::Membership members;
-    std::uint64_t stamp_ms = 0;  // cluster time of that entry
+    std::uint64_t stamp_ms = 0;                            // cluster time of that entry
+    std::shared_ptr<const PinnedTables> tables = nullptr;  // in place of `rows`
 };
 
 // Takes one of `store`. `otherwise`: who votes where the rows do not say it, as those of a node
@@ -40,6 +44,7 @@ class IncomingSnapshot {
   public:
     static runtime::Task<Result<std::unique_ptr<IncomingSnapshot>>> begin(
         runtime::World* world, std::string dir, kv::Options options, proto::SnapshotPart first);
+    [[nodiscard]] bool is_of(const proto::SnapshotPart& part) const;
     // Rows that do not follow what is there change nothing: the reply says where to go on. One call
     // at a time.
     runtime::Task<Result<proto::SnapshotReply>> take(proto::SnapshotPart part);
@@ -61,6 +66,9 @@ class IncomingSnapshot {
     raft::Tail at_;
     raft::Members members_;
     std::string name_;
+    std::string path_;
+    kv::Options options_;
+    std::shared_ptr<IncomingTables> tables_;  // null: it comes as rows
     std::shared_ptr<kv::Store> store_;
     std::shared_ptr<RowCheck> check_;  // of the rows so far
     std::uint64_t rows_ = 0;

@@ -24,6 +24,14 @@ Result<void> past_return(Result<void> done) {
     return fail(Code::kUnavailable, done.error().context);
 }
 
+void tell_of_refusal(const Error& error) {
+    if (error.code != Code::kCorrupt) return;
+    LOG_ERROR("meta",
+              "{}. It is not installed. If that happens again, let another node lead, and "
+              "check the disk of the one that leads now",
+              error.context);
+}
+
 raft::Tail tail_of(const SnapshotPart& part) {
     return {{part.index()}, {part.term()}, part.chain()};
 }
@@ -41,6 +49,7 @@ Task<Result<std::string>> SnapshotReceiver::receive_part(SnapshotPart part) {
         reply->set_is_installed(true);
     } else {
         reply = co_await incoming_->take(std::move(part));
+        if (!reply) tell_of_refusal(reply.error());
         if (reply && incoming_->is_complete()) {
             auto finished = co_await finish_incoming();
             if (finished) reply->set_is_installed(true);
@@ -69,13 +78,14 @@ Task<Result<bool>> SnapshotReceiver::prepare_incoming(const SnapshotPart* part) 
         HAMSTER_ASSERT(!*known, at.index.value);
         co_return false;
     }
-    if (incoming_ && incoming_->at() == at) co_return true;
+    if (incoming_ && incoming_->is_of(*part)) co_return true;
     co_await drop_incoming();
     SnapshotPart first;
     first.set_index(part->index());
     first.set_term(part->term());
     first.set_chain(part->chain());
     *first.mutable_members() = part->members();
+    if (part->has_piece()) *first.mutable_piece() = part->piece();
     auto begun = co_await IncomingSnapshot::begin(context_->control, context_->dir,
                                                   context_->options.store, std::move(first));
     CO_TRY_ASSIGN(incoming_, begun);
@@ -85,12 +95,7 @@ Task<Result<bool>> SnapshotReceiver::prepare_incoming(const SnapshotPart* part) 
 
 Task<Result<void>> SnapshotReceiver::finish_incoming() {
     auto finished = co_await incoming_->finish();
-    if (!finished && finished.error().code == Code::kCorrupt) {
-        LOG_ERROR("meta",
-                  "{}. It is not installed. If that happens again, let another node lead, and "
-                  "check the disk of the one that leads now",
-                  finished.error().context);
-    }
+    if (!finished) tell_of_refusal(finished.error());
     CO_TRY(finished);
     CO_TRY(check_level(incoming_->store(), context_->options.level));
     // Now a whole store is known. If this one has gone on meanwhile, the next snapshot will do.

@@ -7,6 +7,7 @@
 #include "jobs/backoff.h"
 #include "meta/replica/part_reader.h"
 #include "meta/replica/replica.h"
+#include "meta/tables/table_transfer.h"
 
 namespace hamster::meta {
 
@@ -97,8 +98,9 @@ Task<Result<LogIndex>> SnapshotSender::stream_parts(base::NodeId to) {
     const LogIndex needed = context_->driver->core().log().base().index;
     if (kept != outgoing_.end() && kept->second.at.index < needed) outgoing_.erase(kept);
     if (!outgoing_.contains(to)) {
-        CO_TRY_ASSIGN(OutgoingSnapshot taken, take_snapshot(store_->snapshot()));
-        outgoing_.emplace(to, std::move(taken));
+        auto taken = co_await take();
+        CO_TRY(taken);
+        outgoing_.emplace(to, std::move(*taken));
     }
     const OutgoingSnapshot from = outgoing_.at(to);
     SnapshotPart question;
@@ -106,16 +108,72 @@ Task<Result<LogIndex>> SnapshotSender::stream_parts(base::NodeId to) {
     question.set_term(from.at.term.value);
     question.set_chain(from.at.chain);
     *question.mutable_members() = from.members;
-    LOG_INFO("meta", "a snapshot up to entry {} for node {}", from.at.index.value, to.hex());
-    const bool needs_log = context_->driver->snapshot_began(to, from.at.index);
-    auto reply = co_await send_part(to, std::move(question));
-    PartReader reader(context_->control, from, &context_->is_closing);
-    while (reply && !reply->is_installed()) {
-        if (!context_->gate.is_open()) co_return std::unexpected(kStopping);
-        if (state_->is_in_doubt()) co_return fail(Code::kUnavailable, "these rows are in doubt");
-        if (needs_log && from.at.index < context_->driver->core().log().base().index) {
-            co_return fail(Code::kUnavailable, "the log has gone on without it; a new one begins");
+    LOG_INFO("meta", "a snapshot up to entry {} for node {}{}", from.at.index.value, to.hex(),
+             from.tables ? ", as table files" : "");
+    const Transfer transfer{to, from, std::move(question),
+                            context_->driver->snapshot_began(to, from.at.index)};
+    auto task = from.tables ? stream_tables(transfer) : stream_rows(transfer);
+    auto sent = co_await std::move(task);
+    if (!sent && from.tables) {
+        co_await examine_original(context_->control, from.tables, sent.error(),
+                                  &context_->is_closing);
+        if (from.tables->store->is_damaged()) outgoing_.erase(to);
+    }
+    CO_TRY(sent);
+    outgoing_.erase(to);
+    co_return from.at.index;
+}
+
+Task<Result<OutgoingSnapshot>> SnapshotSender::take() {
+    const std::shared_ptr<kv::Store> store = store_->get();
+    if (state_->is_sound() && !store_->is_installing() &&
+        goes_as_tables(&context_->control->disk, store_->dir(), *store, context_->options)) {
+        auto taken = co_await take_tables(context_->control, store, store_->dir(), std::nullopt);
+        if (state_->is_in_doubt() || store != store_->get()) {
+            co_return fail(Code::kUnavailable, "these rows are in doubt");
         }
+        // Rows need no flush, and so no space.
+        if (taken || taken.error().code != Code::kNoSpace) co_return taken;
+    }
+    co_return take_snapshot(store_->snapshot());
+}
+
+Result<void> SnapshotSender::may_go_on(const Transfer& transfer) const {
+    if (!context_->gate.is_open()) return std::unexpected(kStopping);
+    if (state_->is_in_doubt()) return fail(Code::kUnavailable, "these rows are in doubt");
+    const LogIndex needed = context_->driver->core().log().base().index;
+    if (transfer.needs_log && transfer.from.at.index < needed) {
+        return fail(Code::kUnavailable, "the log has gone on without it; a new one begins");
+    }
+    return {};
+}
+
+Task<Result<void>> SnapshotSender::stream_tables(Transfer transfer) {
+    OutgoingTables tables(&context_->control->disk, transfer.from.tables);
+    *transfer.question.mutable_piece() = tables.question();
+    auto reply = co_await send_part(transfer.to, transfer.question);
+    while (reply && !reply->is_installed()) {
+        CO_TRY(may_go_on(transfer));
+        auto piece = co_await tables.read(reply->offset());
+        SnapshotPart part = transfer.question;
+        CO_TRY_ASSIGN(*part.mutable_piece(), piece);
+        part.set_is_last(part.piece().bytes().empty());
+        const std::uint64_t end = reply->offset() + part.piece().bytes().size();
+        reply = co_await send_part(transfer.to, std::move(part));
+        if (reply && !reply->is_installed() && reply->offset() < end) {
+            co_return fail(Code::kUnavailable, "the follower began anew");
+        }
+    }
+    CO_TRY(reply);
+    co_return Result<void>{};
+}
+
+Task<Result<void>> SnapshotSender::stream_rows(Transfer transfer) {
+    const base::NodeId to = transfer.to;
+    auto reply = co_await send_part(to, transfer.question);
+    PartReader reader(context_->control, transfer.from, &context_->is_closing);
+    while (reply && !reply->is_installed()) {
+        CO_TRY(may_go_on(transfer));
         const std::uint64_t rows = reply->rows();
         auto part = co_await reader.read(rows, reply->after());
         CO_TRY(part);
@@ -128,8 +186,7 @@ Task<Result<LogIndex>> SnapshotSender::stream_parts(base::NodeId to) {
         }
     }
     CO_TRY(reply);
-    outgoing_.erase(to);
-    co_return from.at.index;
+    co_return Result<void>{};
 }
 
 Task<Result<SnapshotReply>> SnapshotSender::send_part(base::NodeId to, SnapshotPart part) {

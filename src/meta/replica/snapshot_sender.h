@@ -34,9 +34,20 @@ class SnapshotSender {
         std::uint32_t snapshots = 0;
     };
 
+    struct Transfer {
+        base::NodeId to;
+        OutgoingSnapshot from;
+        proto::SnapshotPart question;  // without rows
+        bool needs_log = false;
+    };
+
     runtime::Task<void> stream_to_follower(base::NodeId to);
     runtime::Task<void> stream_to_doubter(base::NodeId to);
     runtime::Task<Result<raft::LogIndex>> stream_parts(base::NodeId to);
+    runtime::Task<Result<OutgoingSnapshot>> take();
+    [[nodiscard]] Result<void> may_go_on(const Transfer& transfer) const;
+    runtime::Task<Result<void>> stream_rows(Transfer transfer);
+    runtime::Task<Result<void>> stream_tables(Transfer transfer);
     runtime::Task<Result<proto::SnapshotReply>> send_part(base::NodeId to,
                                                           proto::SnapshotPart part);
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "meta/recovery/checkpoint_file.h"
+#include "meta/tables/table_copies.h"
 
 namespace hamster::node {
 
@@ -10,6 +11,10 @@ namespace {
 
 runtime::Task<bool> is_whole_checkpoint(runtime::World* process, runtime::Disk* disk,
                                         std::string path) {
+    if (meta::side_of_copy(path.substr(path.rfind('/') + 1)) != 0) {
+        const auto read = co_await meta::verify_copy(process, disk, std::move(path));
+        co_return read.has_value();
+    }
     const auto verified = co_await meta::verify_checkpoint(process, disk, std::move(path));
     co_return verified.has_value();
 }

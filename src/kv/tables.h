@@ -1,0 +1,67 @@
+// A store as its files: a manifest, and tables that never change. Copies of them are the same
+// store, and can be read under any names. Only a store on RocksDB has them. docs/adr/0100
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "kv/store.h"
+
+namespace hamster::kv {
+
+struct TableFile {
+    std::uint64_t number = 0;  // by which the manifest knows it
+    std::uint64_t bytes = 0;
+    std::uint64_t id = 0;  // a store that is made anew uses numbers again, but not these
+    std::string name;
+};
+
+struct TableSet {
+    std::string manifest;
+    std::vector<TableFile> tables;    // by number
+    std::shared_ptr<const void> pin;  // of Store::pin_tables()
+};
+
+// In the directory of a store.
+std::string table_name(std::uint64_t number);
+// Makes a store of `dir`, which has the tables of this manifest, synced and under those names.
+runtime::Task<Result<void>> write_manifest(runtime::Disk* disk, std::string dir,
+                                           std::string manifest);
+
+// A set and where it lies. Made on the loop of `disk`, used on any thread.
+struct PlacedTables {
+    PlacedTables(runtime::Disk* disk, const std::string& dir, std::shared_ptr<const TableSet> files)
+        : path(disk->real_path(dir)), drive(disk->drive_of(dir)), set(std::move(files)) {}
+    std::string path;
+    std::shared_ptr<runtime::Drive> drive;
+    std::shared_ptr<const TableSet> set;
+};
+
+class KeyChanges {
+  public:
+    virtual ~KeyChanges() = default;
+    // Reads so many more keys, and visits those that may have changed. True: it is at the end.
+    virtual Result<bool> read(std::uint64_t keys,
+                              const std::function<Result<void>(std::string_view)>& visit) = 0;
+};
+
+// The rows of a set. It changes no file, and confirms no scan. All calls block. kCorrupt, kIo.
+class TableReader : public Snapshot {
+  public:
+    static Result<std::unique_ptr<TableReader>> open(PlacedTables tables);
+    // The checksum of each block.
+    [[nodiscard]] virtual Result<void> verify(const TableFile& table) const = 0;
+    // Reads the tables that only one of the two has, for each key that was written, lost or altered
+    // since `before`. Not for those that only a range erases. Both outlive the result.
+    [[nodiscard]] virtual std::unique_ptr<KeyChanges> changes_since(
+        const TableReader& before) const = 0;
+};
+
+// The tables of `set` that `other` lacks.
+std::vector<TableFile> tables_only_in(const TableSet& set, const TableSet& other);
+std::uint64_t bytes_of(const std::vector<TableFile>& tables);
+
+}  // namespace hamster::kv
