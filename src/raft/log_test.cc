@@ -501,6 +501,45 @@ struct ChainScene : Scene {
     std::vector<proto::Entry> entries;
 };
 
+Task<void> open_long_log(runtime::World* world) {
+    constexpr std::uint64_t kEntries = 70'000;
+    constexpr std::uint64_t kUnneeded = 20'000;  // it does not parse
+    const auto term_of = [](std::uint64_t index) { return index < 40'000 ? 1U : 3U; };
+    const wal::Options options{.file_bytes = 4 << 20};
+    base::Metrics metrics;
+    std::vector<std::string> records;
+    Tail last;
+    for (std::uint64_t index = 1; index <= kEntries; ++index) {
+        proto::Entry entry;
+        entry.set_index(index);
+        entry.set_term(term_of(index));
+        records.push_back(encode_entry(entry, last.chain));
+        last = {{index}, {entry.term()}, entry.chain()};
+    }
+    records[kUnneeded] = "?";
+    auto files = co_await wal::Wal::open(world, "long/log", options, &metrics);
+    expect_ok(co_await (*files)->append_all(1, std::move(records)));
+    co_await (*files)->stop();
+    const Vote vote{{3}, node()};
+    expect_ok(co_await store_vote(&world->disk, "long/vote", vote));
+    auto log = co_await Log::open(world, "long", options, &metrics, std::nullopt);
+    EXPECT_FALSE(log);
+    log = co_await Log::open(world, "long", options, &metrics, last);
+    expect_ok(log);
+    if (!log) co_return;
+    EXPECT_EQ((*log)->last_index(), last.index);
+    for (std::uint64_t index = 1; index <= kEntries; ++index) {
+        EXPECT_EQ((*log)->opened_terms().term_at({index}), Term{term_of(index)});
+    }
+    co_await (*log)->stop();
+}
+
+TEST(LongLog, OfEntriesThatTheStoreHasOnlyTheTermsAreLookedUp) {
+    Simulator sim(1);
+    Machine& machine = sim.machine("m");
+    EXPECT_TRUE(sim.run_on(machine, open_long_log(&machine.boot())));
+}
+
 TEST(Chains, OutlastTheirEntriesWhereverPowerFails) {
     bool has_crashed = true;
     for (std::uint64_t boundary = 1; has_crashed; ++boundary) {

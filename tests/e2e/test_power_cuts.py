@@ -14,6 +14,8 @@ import pytest
 from faulty_disk import MIB, ClusterOnDisks, cut_power, needs_faulty_disks, run
 from hamster_process import MORE_ENVIRONMENT
 from ledger import Ledger
+from test_metadata_checkpoints import flip_tables
+from test_table_files import make_large
 
 from cluster import Node, wait_for
 
@@ -133,6 +135,20 @@ def test_no_acknowledged_write_is_lost(tmp_path, kind, size):
             trial.cut_during_start()
             assert trial.losses() == []
         trial.check_health()
+
+
+def test_nor_by_a_store_from_tables_that_were_copied_between_cuts(tmp_path):
+    with trial_on(tmp_path, ["ext4"]) as trial:
+        (node,) = trial.nodes
+        make_large(node)
+        for _ in range(ROUNDS):
+            trial.cut_under_load(writes_checkpoint)
+            assert trial.losses() == []
+        copies = node.log().count("bytes were copied")
+        trial.cut_under_load(lambda _: node.log().count("bytes were copied") > copies)
+        flip_tables(node)
+        assert trial.losses() == []
+        assert "made anew from checkpoints/" in node.log()
 
 
 def test_nor_on_a_disk_that_is_nearly_full(tmp_path, kind):
