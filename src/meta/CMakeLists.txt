@@ -14,7 +14,7 @@ hamster_room(meta
         recovery/backup_state.cc recovery/checkpoint_file.cc recovery/checkpoints.cc recovery/log_check.cc
         recovery/open_without_store.cc recovery/rebuild_store.cc recovery/restore_older.cc recovery/lost_store.cc
         recovery/log_salvage.cc recovery/lone_vote.cc recovery/sole_voter.cc recovery/starting_points.cc
-        replica/active_store.cc replica/applier.cc replica/blob_census.cc
+        replica/active_store.cc replica/applier.cc replica/blob_census.cc replica/census_rows.cc
         replica/checkpointer.cc replica/confirmed_reader.cc
         replica/damage_handler.cc replica/flusher.cc replica/log_anchor.cc replica/open_group.cc
         replica/proposal.cc replica/proposer.cc replica/replica_clock.cc replica/replica_impl.cc replica/sealed_proposal.cc

@@ -23,6 +23,7 @@
 #include "feed/readers.h"
 #include "meta/recovery/rebuild_store.h"
 #include "meta/recovery/restore_older.h"
+#include "meta/replica/blob_census.h"
 #include "node/addresses.h"
 #include "node/aside.h"
 #include "node/console_site.h"
@@ -383,6 +384,9 @@ Task<Result<void>> NodeImpl::open_stores() {
     CO_TRY_ASSIGN(backend_.facts.restored_to_ms, rescued);
     options_.reconcile.keeps_unknown_shards =
         backend_.facts.restored_to_ms || cluster_->homecoming().epoch().keeps_shards();
+    options_.reconcile.census = &group_->census();
+    if (const std::uint64_t blobs = options_.reconcile.large_partition_blobs; blobs > 0)
+        group_->census().set_large_from(blobs);
     options_.objects.self = identity_.node;
     options_.objects.is_overloaded = [this] { return limits_->is_overloaded(); };
     options_.objects.delays = [this](bool disturbs) { return limits_->delays(disturbs); };

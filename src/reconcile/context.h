@@ -88,10 +88,14 @@ struct Sharing {
     runtime::Semaphore twin_reading{1};  // surplus.h: many disks may have their twins on one
 };
 
+class PartitionCheck;
+
 // For the work on one disk. There, "here" means this disk.
 struct DiskContext : ReconcileContext {
     shards::Store* shards;
     Sharing* sharing;
+    PartitionCheck* sums = nullptr;
+    base::Counter* compared_rows = nullptr;  // read because no sums could stand for them
 
     // Any loop.
     [[nodiscard]] bool is_here(const base::DiskId& id) const {

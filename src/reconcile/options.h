@@ -5,6 +5,10 @@
 
 #include "runtime/world.h"
 
+namespace hamster::meta {
+class BlobCensus;
+}
+
 namespace hamster::reconcile {
 
 struct Options {
@@ -16,8 +20,11 @@ struct Options {
     std::uint64_t reconcile_interval_ms = 5'000;
     runtime::Micros time_slice{2000};  // see time_slice.h; 0: pages are as short as they can be
     std::uint64_t orphan_scan_interval_ms = 600'000;
-    // Every blob is held against the index of shards this often, besides when there is a reason.
+    // Every partition is held against the index of shards this often, and when there is a reason.
     std::uint64_t full_walk_interval_ms = 600'000;
+    // Large partitions are compared by their sums (disks/partition_check.h). Null: all are read.
+    const meta::BlobCensus* census = nullptr;
+    std::uint64_t large_partition_blobs = 0;  // 0: BlobCensus::kLargeFrom
     // The most of this node's repair, bytes of shards.
     std::uint64_t repair_bytes_per_s = 400'000'000;
     // All shards are read in this time, at the least rate or faster.

@@ -14,6 +14,7 @@
 // Extra shards: of a live blob, on a disk that is neither the slot's nor a source of it. They go
 // after the grace of garbage, which readers with an older view have, by a view that was taken after
 // a barrier. The slot may come back to this disk: its walk, and the removal, take turns.
+// The shards of a slot that has left altogether have one grace, however many of them are deleted.
 // Before that their blob must be found whole without them (surplus.h), under the same row of the
 // partition: so no two disks can each count on the shard of the other. A disk that is leaving keeps
 // them, unless it needs the space. Nothing of this asks whether two disks are of one node, and a
@@ -26,11 +27,14 @@
 #include "base/log.h"
 #include "base/partitions.h"
 #include "base/planted.h"
+#include "kv/cold_reads.h"
 #include "meta/schema/limits.h"
+#include "meta/view/blob_walk.h"
 #include "reconcile/age.h"
 #include "reconcile/disks/member_disks.h"
+#include "reconcile/disks/partition_check.h"
+#include "reconcile/expected_shards.h"
 #include "reconcile/surplus.h"
-#include "reconcile/time_slice.h"
 
 namespace hamster::reconcile {
 
@@ -39,14 +43,27 @@ using shards::ShardId;
 
 namespace {
 
-// Shards that are remembered, 12 MB or so; others are once there is room.
-constexpr std::size_t kMaxUnneeded = 128 * 1024;
-constexpr std::size_t kOrphanPage = 128;  // shards for one view and one barrier
-constexpr std::size_t kHurriedPage = 512;
+constexpr std::size_t kNamedUnneeded = 16;  // of each kind in a partition: 4 MB for all
+// Unneeded shards of the partition in work, 12 MB. Others have their turn when these are gone.
+constexpr std::size_t kMostListed = 256 * 1024;
+constexpr std::size_t kOrphanPage = 128;     // shards that are read in one go
+constexpr std::size_t kStepsAtOnce = 512;    // shards and partitions for one view
+constexpr std::size_t kRemovedAtOnce = 512;  // shards for one barrier
 // A full disk that has found nothing to remove looks for one part of the time in so many.
 constexpr std::uint64_t kFullScanShare = 10;
 // A disk that goes out of use must not stand in line behind one that reads for hours.
 constexpr std::uint64_t kLookForTurnMs = 100;
+
+// A slot that no blob has gets none.
+std::uint64_t bit_of(const ShardId& shard) {
+    return shard.slot.value < meta::kMaxSlots ? std::uint64_t{1} << shard.slot.value : 0;
+}
+
+std::optional<ShardId> last_before(std::uint16_t partition) {
+    if (partition == 0) return std::nullopt;
+    const auto last = base::BlobId::from_bytes(std::string(16, '\xff')).value_or(base::BlobId{});
+    return ShardId{base::in_partition(last, partition - 1), base::Slot{UINT8_MAX}};
+}
 
 }  // namespace
 
@@ -70,21 +87,35 @@ jobs::Spec OrphanScan::job() {
             .step = [this](jobs::Job* job) { return step(job); }};
 }
 
+Backlog OrphanScan::extra() const {
+    Backlog all;
+    for (const auto& [partition, known] : unneeded_) all += known.going;
+    return all;
+}
+
 jobs::Step OrphanScan::step(jobs::Job* job) {
-    if (std::exchange(is_asked_, false) || is_due()) {
+    CO_TRY_ASSIGN(const proto::Layout layout, context_->metadata->here().layout());
+    const decltype(seen_layout_) layout_now{layout.version(), layout.unsettled()};
+    const auto has_ended = [now_ms = context_->metadata->stamp_now()](const auto& one) {
+        return one.second.due_ms <= now_ms;
+    };
+    Scan scan{std::exchange(is_asked_, false) || is_due(), TimeSlice(context_)};
+    if (scan.is_of_all || layout_now != seen_layout_ || std::ranges::any_of(unneeded_, has_ended)) {
         pass_.begin(job);
         const runtime::Time begun = context_->now();
         is_making_space_ |= context_->shards->is_full();
-        extra_so_far_ = {};
-        has_overflown_ = false;
-        const auto scanned = co_await scan();
+        seen_layout_ = layout_now;
+        const auto scanned = co_await run(&scan);
+        if (context_->is_stopping()) co_return jobs::Next::idle();
+        is_asked_ |= !scanned;
         if (!scanned) co_return context_->wait_or_fail(scanned.error());
-        extra_ = extra_so_far_;
-        is_making_space_ &= extra_.blobs > 0;
-        took_ms_ = context_->ms_since(begun);
-        ended_ = context_->now();
+        is_making_space_ &= extra().blobs > 0;
+        if (scan.is_of_all) {
+            took_ms_ = context_->ms_since(begun);
+            ended_ = context_->now();
+        }
     }
-    if (extra_.blobs == 0) co_return jobs::Next::idle();
+    if (extra().blobs == 0) co_return jobs::Next::idle();
     co_return jobs::Next::waits_for("its next scan, to remove shards that have moved away");
 }
 
@@ -93,26 +124,139 @@ bool OrphanScan::is_due() const {
     if (!ended_ || is_making_space_) return true;
     const std::uint64_t rested_ms = context_->ms_since(*ended_);
     if (rested_ms >= context_->options->orphan_scan_interval_ms) return true;
-    // One of several disks remembers fewer shards, and makes up for it.
-    const bool is_behind = has_overflown_ && context_->has_several_disks();
-    return (is_behind || context_->shards->is_full()) && context_->is_spread() &&
+    return context_->shards->is_full() && context_->is_spread() &&
            rested_ms >= kFullScanShare * took_ms_;
 }
 
-Task<Result<void>> OrphanScan::scan() {
-    std::optional<ShardId> after;
-    ++scan_;
-    while (true) {
-        auto next = co_await page(after);
-        CO_TRY_ASSIGN(after, next);
-        if (!after) break;
-        pass_.note_partition(base::partition_of(after->blob));
-        const bool go_on = co_await context_->pause_in(&context_->sharing->scan_rest,
-                                                       std::max(kPageGapMs, rest_ms_));
-        if (!go_on) co_return Result<void>{};
+Task<Result<void>> OrphanScan::run(Scan* scan) {
+    if (scan->is_of_all) read_anyway_.advance(context_->control->clock.unix_ms());
+    CO_TRY_ASSIGN(scan->keeps_extra, keeps_extra(context_->metadata->here()));
+    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+        if (context_->shards->sum_of(partition).shards == 0) {
+            forget(partition);
+            continue;
+        }
+        auto done = co_await look_at(partition, scan);
+        if (done && scan->suspects.size() >= kRemovedAtOnce) done = co_await remove_suspects(scan);
+        if (done) done = co_await rest(scan);
+        CO_TRY(done);
+        pass_.note_partition(partition);
     }
-    std::erase_if(unneeded_, [this](const auto& entry) { return entry.second.scan != scan_; });
+    co_return co_await remove_suspects(scan);
+}
+
+// After a step, if it is time.
+Task<Result<void>> OrphanScan::rest(Scan* scan) {
+    if (++scan->steps < kStepsAtOnce && !scan->time_slice.is_over()) co_return Result<void>{};
+    // Somebody may be waiting for the space.
+    const bool hurries = std::exchange(scan->hurries, false) || context_->shards->is_full();
+    const std::uint64_t ms = std::max(kPageGapMs, hurries ? 0 : scan->time_slice.rest_ms());
+    const bool goes_on = co_await context_->pause_in(&context_->sharing->scan_rest, ms);
+    if (!goes_on) co_return fail(Code::kUnavailable, "the scan ends");
+    scan->time_slice = TimeSlice(context_);
+    if (scan->steps < kStepsAtOnce) co_return Result<void>{};
+    scan->steps = 0;
+    scan->has_viewed = false;
     co_return Result<void>{};
+}
+
+Task<Result<void>> OrphanScan::look_at(std::uint16_t partition, Scan* scan) {
+    CO_TRY_ASSIGN(const auto places, context_->metadata->here().places(partition));
+    const bool reads = co_await is_to_be_read(partition, &places, scan);
+    if (!reads) co_return Result<void>{};
+    auto listed = co_await list(partition, scan);
+    CO_TRY(listed);
+    note(partition, places.version, std::move(*listed), scan);
+    co_return Result<void>{};
+}
+
+Task<bool> OrphanScan::is_to_be_read(std::uint16_t partition, const meta::PartitionPlaces* places,
+                                     const Scan* scan) {
+    const base::DiskId& self = context_->disk->id;
+    const bool gives = hands_over(*places, self);
+    const bool takes = takes_over(*places, self);
+    const std::uint64_t row = 4 * places->version + (gives ? 2 : 0) + (takes ? 1 : 0);
+    const bool has_changed = std::exchange(seen_rows_[partition], row) != row;
+    if (const auto found = unneeded_.find(partition); found != unneeded_.end()) {
+        const Unneeded& known = found->second;
+        if (has_changed || known.due_ms <= context_->metadata->stamp_now()) co_return true;
+        if (known.has_kept_extra && !scan->keeps_extra) co_return true;
+        if (scan->is_of_all && known.open > 0) co_return true;
+    }
+    if (!scan->is_of_all && (!has_changed || gives)) co_return false;
+    if (!context_->sums->is_summed(partition)) co_return true;
+    if (scan->is_of_all && read_anyway_.includes(partition)) co_return true;
+    if (context_->options->keeps_unknown_shards) co_return false;
+    // The sums differ until the move has ended, which may take days.
+    if ((gives || (takes && !has_changed)) && !is_making_space_) co_return false;
+    const bool matches = co_await context_->sums->matches(partition, *places);
+    co_return !matches;
+}
+
+Task<Result<OrphanScan::Listing>> OrphanScan::list(std::uint16_t partition, Scan* scan) {
+    Listing listing;
+    const std::size_t limit =
+        std::min<std::uint64_t>(kOrphanPage, context_->shards->sum_of(partition).shards + 1);
+    for (std::optional<ShardId> after = last_before(partition);;) {
+        if (!std::exchange(scan->has_viewed, true)) {  // so rows and cluster time are up to date
+            const auto viewed = co_await context_->metadata->view();
+            CO_TRY(viewed);
+            scan->time_slice = TimeSlice(context_);
+        }
+        const runtime::Time asked = context_->now();
+        auto paged = co_await context_->shards->page(after, limit);
+        scan->time_slice.leave_out(asked);
+        CO_TRY_ASSIGN(auto listed, paged);
+        std::erase_if(listed, [partition](const auto& shard) {
+            return base::partition_of(shard.id.blob) != partition;
+        });
+        auto work = [this, view = context_->metadata->here(), &listed] {
+            return fates_of(view, listed);
+        };
+        const auto fates = co_await kv::read(&context_->control->pool, std::move(work));
+        CO_TRY(fates);
+        for (std::size_t i = 0; i < listed.size(); ++i) {
+            const Fate fate = (*fates)[i];
+            if (fate == Fate::kStays) listing.needed_slots |= bit_of(listed[i].id);
+            if (fate == Fate::kExtra) listing.extra_slots |= bit_of(listed[i].id);
+            if (listing.orphans.size() + listing.extra.size() >= context_->share_of(kMostListed))
+                continue;
+            if (fate == Fate::kOrphan) listing.orphans.push_back(listed[i]);
+            if (fate == Fate::kExtra) listing.extra.push_back(listed[i]);
+        }
+        context_->compared_rows->add(listed.size());
+        scan->steps += listed.size();
+        scan->hurries |= !listing.extra.empty() && !scan->keeps_extra;
+        if (listed.size() < limit) co_return listing;
+        after = listed.back().id;
+        const auto rested = co_await rest(scan);
+        CO_TRY(rested);
+    }
+}
+
+// Shards and blobs are in the same order, so one scan finds most rows. It only lets shards stay.
+Result<std::vector<OrphanScan::Fate>> OrphanScan::fates_of(
+    const meta::View& view, const std::vector<shards::ShardInfo>& listed) const {
+    std::vector<Fate> fates(listed.size(), Fate::kStays);
+    if (listed.empty()) return fates;
+    const base::BlobId& first = listed.front().id.blob;
+    const std::uint16_t partition = base::partition_of(first);
+    TRY_ASSIGN(const auto places, view.places(partition));
+    std::vector<meta::BlobEntry> rows;
+    if (listed.size() > 1) {
+        TRY_ASSIGN(rows, meta::blobs_between(view, partition, partition + 1, first, listed.size()));
+    }
+    const base::NodeId& founder = context_->node->options.founder;
+    auto row = rows.begin();
+    for (std::size_t i = 0; i < listed.size(); ++i) {
+        const ShardId& shard = listed[i].id;
+        while (row != rows.end() && row->id < shard.blob) ++row;
+        const bool is_met = row != rows.end() && row->id == shard.blob;
+        if (is_met && is_needed_at(context_->disk->id, shard.slot, row->blob, places, founder))
+            continue;
+        TRY_ASSIGN(fates[i], fate_of(view, shard));
+    }
+    return fates;
 }
 
 Result<OrphanScan::Fate> OrphanScan::fate_of(const meta::View& view, const ShardId& shard) const {
@@ -123,77 +267,61 @@ Result<OrphanScan::Fate> OrphanScan::fate_of(const meta::View& view, const Shard
     TRY_ASSIGN(const auto blob, view.blob(shard.blob));
     if (blob) return Fate::kExtra;
     TRY_ASSIGN(const bool is_garbage, view.knows_blob(shard.blob));
-    return is_garbage ? Fate::kStays : Fate::kOrphan;
+    return is_garbage ? Fate::kGarbage : Fate::kOrphan;
 }
 
-// Notes a shard that is not needed; true when it has not been for the grace.
-bool OrphanScan::note_unneeded(const ShardId& shard, Fate fate, std::uint64_t now_ms) {
+std::uint64_t OrphanScan::grace_of(Fate fate) const {
     const Options& options = *context_->options;
-    const std::uint64_t orphan_grace_ms = base::planted(base::Bug::kOrphanInFlight) ? 0
-                                          : options.orphan_grace_ms == 0 ? meta::kOrphanGraceMs
-                                                                         : options.orphan_grace_ms;
-    const std::uint64_t grace_ms = fate == Fate::kOrphan ? orphan_grace_ms : options.gc_grace_ms;
-    auto found = unneeded_.find(shard);
-    if (found == unneeded_.end()) {
-        if (unneeded_.size() >= context_->share_of(kMaxUnneeded)) {
-            has_overflown_ |= fate == Fate::kExtra;
-            return false;
-        }
-        found = unneeded_.emplace(shard, Unneeded{fate, now_ms, scan_}).first;
-    }
-    if (found->second.fate != fate) found->second = {fate, now_ms, scan_};
-    found->second.scan = scan_;
-    return is_older(now_ms, found->second.since_ms, grace_ms);
+    if (fate == Fate::kExtra) return options.gc_grace_ms;
+    if (base::planted(base::Bug::kOrphanInFlight)) return 0;
+    return options.orphan_grace_ms == 0 ? meta::kOrphanGraceMs : options.orphan_grace_ms;
 }
 
-Task<Result<std::optional<ShardId>>> OrphanScan::page(std::optional<ShardId> after) {
-    // Somebody may be waiting for the space.
-    const bool hurries = std::exchange(has_met_extra_, false) || context_->shards->is_full();
-    const std::size_t limit = hurries ? kHurriedPage : kOrphanPage;
-    auto paged = co_await context_->shards->page(after, limit);
-    CO_TRY_ASSIGN(const auto listed, paged);
-    const std::optional<ShardId> next =
-        listed.size() < limit ? std::nullopt : std::optional(listed.back().id);
-    auto viewed = co_await context_->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
-    auto looked = co_await suspects_of(&view, &listed, hurries);
-    CO_TRY_ASSIGN(auto suspects, looked);
-    auto checked = co_await hold_back_needed(view, &suspects);
-    CO_TRY(checked);
-    if (suspects.empty()) co_return next;
-    // The barrier of the proof above; it changes nothing.
-    proto::Command barrier;
-    barrier.mutable_drop_garbage();
-    auto passed = co_await context_->metadata->propose(std::move(barrier));
-    CO_TRY(passed);
-    co_await turns_->acquire(1);
-    auto removed = co_await remove_unneeded(std::move(suspects));
-    turns_->release(1);
-    CO_TRY(removed);
-    pass_.note_work();
-    co_return next;
-}
-
-// Those that have not been needed for long enough.
-Task<Result<std::vector<shards::ShardInfo>>> OrphanScan::suspects_of(
-    const meta::View* view, const std::vector<shards::ShardInfo>* listed, bool hurries) {
+// Those that have not been needed for long enough become suspects.
+void OrphanScan::note(std::uint16_t partition, std::uint64_t version, Listing listing, Scan* scan) {
+    if (listing.orphans.empty() && listing.extra.empty()) return forget(partition);
     const std::uint64_t now_ms = context_->metadata->stamp_now();
-    CO_TRY_ASSIGN(const bool keeps, keeps_extra(*view));
-    std::vector<shards::ShardInfo> suspects;
-    TimeSlice time_slice(context_);
-    for (const shards::ShardInfo& shard : *listed) {
-        if (time_slice.is_over())
-            co_await time_slice.renew_after(hurries ? kPageGapMs : time_slice.rest_ms());
-        CO_TRY_ASSIGN(const Fate fate, fate_of(*view, shard.id));
-        if (fate == Fate::kExtra && keeps) continue;
-        has_met_extra_ |= fate == Fate::kExtra;
-        if (fate == Fate::kExtra) extra_so_far_ += {1, shard.bytes};
-        if (fate != Fate::kStays && note_unneeded(shard.id, fate, now_ms)) {
-            suspects.push_back(shard);
+    Unneeded& known = unneeded_[partition];
+    known.sum = {};
+    for (const auto& shard : listing.orphans) known.sum += shards::ShardSum::of(shard);
+    for (const auto& shard : listing.extra) known.sum += shards::ShardSum::of(shard);
+    context_->sums->note_unneeded(partition, known.sum);
+    known.has_kept_extra = scan->keeps_extra && !listing.extra.empty();
+    if (known.has_kept_extra) listing.extra.clear();
+
+    Unneeded::Vacated& vacated = known.vacated;
+    const std::uint64_t slots = listing.extra_slots & ~listing.needed_slots;
+    const bool is_new = vacated.version != version || (slots & ~vacated.slots) != 0;
+    vacated = {slots, version, is_new ? now_ms : vacated.since_ms};
+    const std::size_t names = std::max<std::size_t>(1, context_->share_of(kNamedUnneeded));
+    known.orphans.note(listing.orphans, now_ms, names);
+    known.extra.note(listing.extra, now_ms, names);
+
+    known.going = {};
+    known.due_ms = UINT64_MAX;
+    known.open = 0;
+    const auto weigh = [&](const shards::ShardInfo& shard, Fate fate,
+                           std::optional<std::uint64_t> since_ms) {
+        if (since_ms && !is_older(now_ms, *since_ms, grace_of(fate))) {
+            known.due_ms = std::min(known.due_ms, *since_ms + grace_of(fate));
+            return;
         }
+        ++known.open;
+        if (since_ms) scan->suspects.push_back({shard, fate});
+    };
+    for (const auto& shard : listing.orphans)
+        weigh(shard, Fate::kOrphan, known.orphans.since(shard));
+    for (const auto& shard : listing.extra) {
+        known.going += {1, shard.bytes};
+        auto since_ms = known.extra.since(shard);
+        if ((slots & bit_of(shard.id)) != 0)
+            since_ms = std::min(since_ms.value_or(UINT64_MAX), vacated.since_ms);
+        weigh(shard, Fate::kExtra, since_ms);
     }
-    rest_ms_ = hurries ? 0 : time_slice.rest_ms();
-    co_return suspects;
+}
+
+void OrphanScan::forget(std::uint16_t partition) {
+    if (unneeded_.erase(partition) > 0) context_->sums->note_unneeded(partition, {});
 }
 
 Result<bool> OrphanScan::keeps_extra(const meta::View& view) const {
@@ -203,21 +331,49 @@ Result<bool> OrphanScan::keeps_extra(const meta::View& view) const {
     return disk.is_leaving || (!disk.is_member && context_->has_several_disks());
 }
 
+Task<Result<void>> OrphanScan::remove_suspects(Scan* scan) {
+    const std::vector<Suspect> all = std::exchange(scan->suspects, {});
+    for (std::size_t at = 0; at < all.size();) {
+        // Those of several small partitions stay together.
+        const std::size_t left = all.size() - at;
+        const auto next =
+            std::span(all).subspan(at, left < 2 * kRemovedAtOnce ? left : kRemovedAtOnce);
+        at += next.size();
+        std::vector<Suspect> some(next.begin(), next.end());
+        auto checked = co_await hold_back_needed(&some);
+        CO_TRY(checked);
+        if (context_->is_stopping()) co_return fail(Code::kUnavailable, "the scan ends");
+        if (some.empty()) continue;
+        // The barrier of the proof above; it changes nothing.
+        proto::Command barrier;
+        barrier.mutable_drop_garbage();
+        auto passed = co_await context_->metadata->propose(std::move(barrier));
+        CO_TRY(passed);
+        co_await turns_->acquire(1);
+        auto removed = co_await remove_unneeded(std::move(some));
+        turns_->release(1);
+        CO_TRY(removed);
+        pass_.note_work();
+        if (at < all.size()) co_await context_->pause(kPageGapMs);
+    }
+    co_return Result<void>{};
+}
+
 // Takes the extra shards out of `suspects` that cannot go now.
-Task<Result<void>> OrphanScan::hold_back_needed(meta::View view,
-                                                std::vector<shards::ShardInfo>* suspects) {
-    const auto is_extra = [this](const shards::ShardInfo& shard) {
-        return unneeded_.at(shard.id).fate == Fate::kExtra;
-    };
-    std::erase_if(*suspects, [&](const shards::ShardInfo& shard) {
-        return is_extra(shard) && context_->is_read(shard.id.blob);
+Task<Result<void>> OrphanScan::hold_back_needed(std::vector<Suspect>* suspects) {
+    if (std::ranges::count(*suspects, Fate::kExtra, &Suspect::fate) == 0) co_return Result<void>{};
+    auto viewed = co_await context_->metadata->view();
+    CO_TRY_ASSIGN(meta::View view, viewed);
+    CO_TRY_ASSIGN(const bool keeps, keeps_extra(view));
+    std::erase_if(*suspects, [&](const Suspect& one) {
+        return one.fate == Fate::kExtra && (keeps || context_->is_read(one.shard.id.blob));
     });
     std::vector<ShardId> extra;
-    for (const shards::ShardInfo& shard : *suspects) {
-        if (!is_extra(shard)) continue;
-        CO_TRY_ASSIGN(const auto places, view.places(base::partition_of(shard.id.blob)));
-        unneeded_.at(shard.id).whole_under = places.version;
-        extra.push_back(shard.id);
+    for (Suspect& one : *suspects) {
+        if (one.fate != Fate::kExtra) continue;
+        CO_TRY_ASSIGN(const auto places, view.places(base::partition_of(one.shard.id.blob)));
+        one.whole_under = places.version;
+        extra.push_back(one.shard.id);
     }
     if (extra.empty()) co_return Result<void>{};
     const Wholeness wanted = is_making_space_ ? Wholeness::kReadable : Wholeness::kAllSlots;
@@ -231,53 +387,66 @@ Task<Result<void>> OrphanScan::hold_back_needed(meta::View view,
         co_await dispensable_of(context_, &pacer_, std::move(view), std::move(extra), wanted);
     context_->sharing->twin_reading.release(1);
     CO_TRY(can_go);
-    std::erase_if(*suspects, [&](const shards::ShardInfo& shard) {
-        if (!is_extra(shard) || can_go->contains(shard.id)) return false;
-        --extra_so_far_.blobs;
-        extra_so_far_.bytes -= shard.bytes;
-        // It may stay for long, and must leave room for those that can go.
-        if (unneeded_.size() > context_->share_of(kMaxUnneeded) / 2) unneeded_.erase(shard.id);
+    std::erase_if(*suspects, [&](const Suspect& one) {
+        if (one.fate != Fate::kExtra || can_go->contains(one.shard.id)) return false;
+        note_not_going(one.shard);
         return true;
     });
     co_return Result<void>{};
 }
 
 // After the barrier, in turn.
-Task<Result<void>> OrphanScan::remove_unneeded(std::vector<shards::ShardInfo> suspects) {
+Task<Result<void>> OrphanScan::remove_unneeded(std::vector<Suspect> suspects) {
     auto viewed = co_await context_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
-    CO_TRY_ASSIGN(std::vector<ShardId> ids, still_unneeded(view, suspects));
-    auto removed = co_await context_->shards->remove(std::move(ids));
-    co_return removed;
-}
-
-Result<std::vector<ShardId>> OrphanScan::still_unneeded(
-    const meta::View& view, const std::vector<shards::ShardInfo>& suspects) {
-    std::vector<ShardId> ids;
-    std::uint64_t orphans = 0;
-    std::uint64_t extra = 0;
-    for (const shards::ShardInfo& shard : suspects) {
-        const Fate noted = unneeded_.at(shard.id).fate;
-        TRY_ASSIGN(const Fate fate, fate_of(view, shard.id));
-        const bool is_planted = base::planted(base::Bug::kOrphanInFlight);
-        if (fate != noted && !is_planted) continue;
-        if (fate == Fate::kExtra) {
-            TRY_ASSIGN(const auto places, view.places(base::partition_of(shard.id.blob)));
-            const bool is_whole = places.version == unneeded_.at(shard.id).whole_under;
-            if (!is_whole || context_->is_read(shard.id.blob)) continue;
+    auto work = [&]() -> Result<std::vector<Suspect>> {
+        std::vector<Suspect> still;
+        for (const Suspect& one : suspects) {
+            TRY_ASSIGN(const Fate fate, fate_of(view, one.shard.id));
+            if (fate != one.fate && !base::planted(base::Bug::kOrphanInFlight)) continue;
+            if (fate == Fate::kExtra) {
+                TRY_ASSIGN(const auto places, view.places(base::partition_of(one.shard.id.blob)));
+                if (places.version != one.whole_under) continue;
+            }
+            still.push_back(one);
         }
-        ids.push_back(shard.id);
-        const bool is_orphan = noted == Fate::kOrphan;
-        (is_orphan ? counters_.orphans : counters_.extra).add();
-        (is_orphan ? counters_.orphan_bytes : counters_.extra_bytes).add(shard.bytes);
-        ++(is_orphan ? orphans : extra);
-        if (is_orphan) continue;
-        --extra_so_far_.blobs;
-        extra_so_far_.bytes -= shard.bytes;
-    }
+        return still;
+    };
+    auto read = co_await kv::read(&context_->control->pool, work);
+    CO_TRY_ASSIGN(auto going, read);
+    std::erase_if(going, [this](const Suspect& one) {
+        return one.fate == Fate::kExtra && context_->is_read(one.shard.id.blob);
+    });
+    std::vector<ShardId> ids;
+    ids.reserve(going.size());
+    for (const Suspect& one : going) ids.push_back(one.shard.id);
+    auto removed = co_await context_->shards->remove(std::move(ids));
+    CO_TRY(removed);
+    for (const Suspect& one : going) note_removed(one);
+    const auto extra = std::ranges::count(going, Fate::kExtra, &Suspect::fate);
+    const auto orphans = std::ssize(going) - extra;
     if (orphans > 0) LOG_INFO("objects", "removed {} orphaned shards", orphans);
     if (extra > 0) LOG_INFO("objects", "removed {} shards that lie elsewhere by now", extra);
-    return ids;
+    co_return Result<void>{};
+}
+
+void OrphanScan::note_not_going(const shards::ShardInfo& extra) {
+    Backlog& going = unneeded_.at(base::partition_of(extra.id.blob)).going;
+    --going.blobs;
+    going.bytes -= extra.bytes;
+}
+
+void OrphanScan::note_removed(const Suspect& suspect) {
+    const bool is_orphan = suspect.fate == Fate::kOrphan;
+    (is_orphan ? counters_.orphans : counters_.extra).add();
+    (is_orphan ? counters_.orphan_bytes : counters_.extra_bytes).add(suspect.shard.bytes);
+    if (!is_orphan) note_not_going(suspect.shard);
+    const std::uint16_t partition = base::partition_of(suspect.shard.id.blob);
+    Unneeded& known = unneeded_.at(partition);
+    --known.open;
+    known.sum -= shards::ShardSum::of(suspect.shard);
+    context_->sums->note_unneeded(partition, known.sum);
+    if (known.sum.shards == 0) forget(partition);
 }
 
 }  // namespace hamster::reconcile

@@ -1,19 +1,26 @@
 // Removes the shards of one disk that nothing needs: orphans, which no row names, and extra
 // shards, whose slot has moved to another disk. A shard that a command under way could still name
 // is never removed, nor one whose blob is not known to be whole without it. The top of orphans.cc
-// has the proof. Control loop.
+// has the proof.
+//
+// It works partition by partition. It reads a large one only if its sums show shards that it does
+// not know of (disks/partition_check.h), when a grace ends there, and once a week. Control loop.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "base/metrics.h"
+#include "meta/schema/weekly_turn.h"
 #include "meta/view/view.h"
 #include "reconcile/context.h"
+#include "reconcile/disks/grace_list.h"
 #include "reconcile/pacer.h"
 #include "reconcile/report.h"
+#include "reconcile/time_slice.h"
 #include "runtime/sync.h"
 
 namespace hamster::reconcile {
@@ -23,56 +30,92 @@ class OrphanScan {
     // `turns`: as of the Walker.
     OrphanScan(const DiskContext* context, runtime::Semaphore* turns, base::Metrics* metrics);
 
-    // Looks at every shard of the disk, and removes those that have not been needed for long
-    // enough.
     [[nodiscard]] jobs::Spec job();
-    // The next step scans, whenever the last one did.
+    // The next step scans all partitions, whenever the last one did.
     void make_due() { is_asked_ = true; }
-    // Extra shards that the last round has met, and that are about to go.
-    [[nodiscard]] Backlog extra() const { return extra_; }
+    // Extra shards that it has met, and that are about to go.
+    [[nodiscard]] Backlog extra() const;
 
   private:
-    enum class Fate : std::uint8_t { kStays, kOrphan, kExtra };
+    enum class Fate : std::uint8_t { kStays, kGarbage, kOrphan, kExtra };
+    // A shard that has not been needed for long enough.
+    struct Suspect {
+        shards::ShardInfo shard;
+        Fate fate = Fate::kOrphan;
+        // Of an extra shard: the version of its partition under which the blob was found whole.
+        std::uint64_t whole_under = 0;
+    };
+    struct Scan {
+        bool is_of_all = false;  // else of the partitions whose row has changed or grace has ended
+        TimeSlice time_slice;
+        bool keeps_extra = false;
+        std::size_t steps = 0;  // shards and partitions that share a view
+        bool has_viewed = false;
+        bool hurries = false;  // since its last rest
+        std::vector<Suspect> suspects{};
+    };
+    // One partition, as it was just read.
+    struct Listing {
+        std::vector<shards::ShardInfo> orphans;
+        std::vector<shards::ShardInfo> extra;
+        std::uint64_t needed_slots = 0;  // a bit for each
+        std::uint64_t extra_slots = 0;
+    };
+    // What is remembered of a partition that has unneeded shards.
+    struct Unneeded {
+        shards::ShardSum sum;
+        GraceList orphans;
+        GraceList extra;
+        // Slots of which no shard has been needed here since then, under this version of the row.
+        struct Vacated {
+            std::uint64_t slots = 0;
+            std::uint64_t version = 0;
+            std::uint64_t since_ms = 0;
+        };
+        Vacated vacated;
+        Backlog going;                      // extra shards
+        std::uint64_t due_ms = UINT64_MAX;  // cluster time when the next grace ends
+        std::size_t open = 0;               // shards that are held back, or in no GraceList
+        bool has_kept_extra = false;
+    };
+
     jobs::Step step(jobs::Job* job);
     // Soon where space is needed, otherwise seldom.
     [[nodiscard]] bool is_due() const;
-    runtime::Task<Result<void>> scan();
-    runtime::Task<Result<std::optional<shards::ShardId>>> page(
-        std::optional<shards::ShardId> after);
-    runtime::Task<Result<std::vector<shards::ShardInfo>>> suspects_of(
-        const meta::View* view, const std::vector<shards::ShardInfo>* listed, bool hurries);
+    runtime::Task<Result<void>> run(Scan* scan);
+    runtime::Task<Result<void>> rest(Scan* scan);
+    runtime::Task<Result<void>> look_at(std::uint16_t partition, Scan* scan);
+    runtime::Task<bool> is_to_be_read(std::uint16_t partition, const meta::PartitionPlaces* places,
+                                      const Scan* scan);
+    runtime::Task<Result<Listing>> list(std::uint16_t partition, Scan* scan);
+    // These two on any thread. `listed`: of one partition, in order.
+    Result<std::vector<Fate>> fates_of(const meta::View& view,
+                                       const std::vector<shards::ShardInfo>& listed) const;
     Result<Fate> fate_of(const meta::View& view, const shards::ShardId& shard) const;
-    bool note_unneeded(const shards::ShardId& shard, Fate fate, std::uint64_t now_ms);
+    void note(std::uint16_t partition, std::uint64_t version, Listing listing, Scan* scan);
+    void forget(std::uint16_t partition);
+    [[nodiscard]] std::uint64_t grace_of(Fate fate) const;
     [[nodiscard]] Result<bool> keeps_extra(const meta::View& view) const;
-    runtime::Task<Result<void>> hold_back_needed(meta::View view,
-                                                 std::vector<shards::ShardInfo>* suspects);
-    runtime::Task<Result<void>> remove_unneeded(std::vector<shards::ShardInfo> suspects);
-    Result<std::vector<shards::ShardId>> still_unneeded(
-        const meta::View& view, const std::vector<shards::ShardInfo>& suspects);
+    runtime::Task<Result<void>> remove_suspects(Scan* scan);
+    runtime::Task<Result<void>> hold_back_needed(std::vector<Suspect>* suspects);
+    runtime::Task<Result<void>> remove_unneeded(std::vector<Suspect> suspects);
+    void note_not_going(const shards::ShardInfo& extra);
+    void note_removed(const Suspect& suspect);
 
     const DiskContext* context_;
     runtime::Semaphore* turns_;
     Pass pass_{context_};
     Pacer pacer_;
-    // Shards that were not needed when they were last listed.
-    struct Unneeded {
-        Fate fate = Fate::kOrphan;
-        std::uint64_t since_ms = 0;  // cluster time when that was first seen
-        std::uint64_t scan = 0;      // the last one that saw it
-        // Of an extra shard: the version of its partition under which the blob was found whole.
-        std::uint64_t whole_under = 0;
-    };
-    std::map<shards::ShardId, Unneeded> unneeded_;
-    std::uint64_t scan_ = 0;
-    std::uint64_t rest_ms_ = 0;   // after the last page
-    bool has_met_extra_ = false;  // in it
-    Backlog extra_;
-    Backlog extra_so_far_;          // in the round under way
+    std::map<std::uint16_t, Unneeded> unneeded_;
+    // As of the last look: the layout's version and unsettled partitions; and of each partition
+    // the version of its row and whether it moved, in one number.
+    std::pair<std::uint64_t, std::uint64_t> seen_layout_;
+    std::vector<std::uint64_t> seen_rows_ = std::vector<std::uint64_t>(base::partitions());
+    meta::WeeklyTurn read_anyway_{context_->control->clock.unix_ms()};
     bool is_making_space_ = false;  // the disk was full, and there have been extra shards since
-    std::optional<runtime::Time> ended_;  // the last round
+    std::optional<runtime::Time> ended_;  // the last scan of all
     std::uint64_t took_ms_ = 0;
     bool is_asked_ = false;
-    bool has_overflown_ = false;  // the last round could not remember all extra shards
     struct Counters {
         base::Counter& orphans;
         base::Counter& orphan_bytes;

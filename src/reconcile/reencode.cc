@@ -9,6 +9,8 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/partitions.h"
+#include "kv/cold_reads.h"
+#include "meta/replica/blob_census.h"
 #include "objects/body_hash.h"
 #include "objects/shape.h"
 #include "objects/stored_source.h"
@@ -40,6 +42,14 @@ bool is_better(const objects::StoredBody& body, const proto::Blob& old,
     if (old.m() == 0 && geometry.m() > 0) return true;
     const erasure::Profile is{geometry.k(), geometry.m()};
     return is == objects::profile_of(geometry.size(), *wanted) && geometry.missing() == 0;
+}
+
+bool may_have_work(const meta::BlobCensus* census, std::uint16_t partition,
+                   const proto::Reencode& wanted) {
+    if (census == nullptr || !census->is_counted(partition)) return true;
+    return std::ranges::any_of(census->counts()[partition], [&](const meta::BlobCount& some) {
+        return objects::is_to_be_reencoded(meta::example_of(some.kind), wanted);
+    });
 }
 
 // One blob can take longer than a job may stand still.
@@ -109,7 +119,7 @@ Task<Result<bool>> Reencoder::reencode_range(Cursor cursor, proto::Reencode want
         CO_TRY(viewed);
         CO_TRY_ASSIGN(const proto::Layout layout, viewed->layout());
         if (layout.reencode().SerializeAsString() != wanted.SerializeAsString()) co_return false;
-        auto found = next(*viewed, wanted, &cursor);
+        auto found = co_await next(*viewed, wanted, &cursor);
         if (!found) bookmark_.move_to(cursor.partition + 1U);
         CO_TRY(found);
         bool goes_on = co_await reencode_page(std::move(*found), wanted);
@@ -164,18 +174,19 @@ Result<bool> Reencoder::is_mine(MemberDisks* members, const meta::PartitionPlace
     return false;
 }
 
-Result<std::vector<meta::BlobEntry>> Reencoder::next(const meta::View& view,
-                                                     const proto::Reencode& wanted,
-                                                     Cursor* cursor) const {
+Task<Result<std::vector<meta::BlobEntry>>> Reencoder::next(meta::View view, proto::Reencode wanted,
+                                                           Cursor* cursor) const {
     MemberDisks members(context_, &view);
     std::vector<meta::BlobEntry> found;
     const TimeSlice time_slice(context_);
     for (std::size_t room = kPage; room > 0 && cursor->partition < cursor->end;) {
-        TRY_ASSIGN(const auto places, view.places(cursor->partition));
+        CO_TRY_ASSIGN(const auto places, view.places(cursor->partition));
         std::vector<meta::BlobEntry> blobs;
-        TRY_ASSIGN(const bool is_own, is_mine(&members, places));
-        if (is_own) {
-            TRY_ASSIGN(blobs, view.blobs_of(cursor->partition, cursor->after, room));
+        CO_TRY_ASSIGN(const bool is_own, is_mine(&members, places));
+        if (is_own && may_have_work(context_->options->census, cursor->partition, wanted)) {
+            auto work = [&] { return view.blobs_of(cursor->partition, cursor->after, room); };
+            auto read = co_await kv::read(&context_->control->pool, work);
+            CO_TRY_ASSIGN(blobs, read);
         }
         const bool is_last = blobs.size() < room;
         if (!blobs.empty()) cursor->after = blobs.back().id;
@@ -187,7 +198,7 @@ Result<std::vector<meta::BlobEntry>> Reencoder::next(const meta::View& view,
         if (is_last) *cursor = {static_cast<std::uint16_t>(cursor->partition + 1), cursor->end};
         if (found.empty() && time_slice.is_over()) break;
     }
-    return found;
+    co_return found;
 }
 
 // Pages are old when their last blob has its turn.

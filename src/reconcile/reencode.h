@@ -69,8 +69,9 @@ class Reencoder {
     runtime::Task<Result<bool>> reencode_range(Cursor cursor, proto::Reencode wanted);
     runtime::Task<bool> reencode_page(std::vector<meta::BlobEntry> blobs, proto::Reencode wanted);
     // Blobs that are to be re-encoded by this node, from one page of rows.
-    Result<std::vector<meta::BlobEntry>> next(const meta::View& view, const proto::Reencode& wanted,
-                                              Cursor* cursor) const;
+    runtime::Task<Result<std::vector<meta::BlobEntry>>> next(meta::View view,
+                                                             proto::Reencode wanted,
+                                                             Cursor* cursor) const;
     Result<bool> is_mine(MemberDisks* members, const meta::PartitionPlaces& places) const;
     // The blob as it is by now; nullopt: it is not to be done any more, or not by this node.
     Result<std::optional<proto::Blob>> to_do(const meta::View& view, base::BlobId blob,

@@ -9,6 +9,7 @@
 
 #include "base/partitions.h"
 #include "base/planted.h"
+#include "kv/cold_reads.h"
 
 namespace hamster::reconcile {
 
@@ -85,7 +86,9 @@ Task<Result<void>> Resealer::reseal_partition(const Keys* keys, std::uint16_t pa
     std::optional<base::BlobId> after;
     while (!context_->is_stopping()) {
         const meta::View view = context_->metadata->here();
-        CO_TRY_ASSIGN(const auto blobs, view.blobs_of(partition, after, kBodiesAtOnce));
+        auto work = [&] { return view.blobs_of(partition, after, kBodiesAtOnce); };
+        auto read = co_await kv::read(&context_->control->pool, work);
+        CO_TRY_ASSIGN(const auto blobs, read);
         seen_ += 1 + blobs.size();
         if (seen_ >= kBodiesAtOnce) {  // the loop belongs to others, too
             seen_ = 0;

@@ -1,5 +1,6 @@
 #include "reconcile/stocktaking.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -8,6 +9,7 @@
 #include "base/partitions.h"
 #include "base/summed.h"
 #include "meta/view/blob_walk.h"
+#include "reconcile/disks/partition_check.h"
 #include "reconcile/expected_shards.h"
 #include "reconcile/suspects.h"
 
@@ -28,15 +30,14 @@ struct StockPage {
 
 // Any thread.
 Result<StockPage> read_stock(const DiskContext* context, const meta::View& view,
+                             std::uint16_t first, std::uint16_t end,
                              std::optional<base::BlobId> after) {
     StockPage page;
-    TRY_ASSIGN(const proto::Layout layout, view.layout());
-    if (layout.version() > 0) return page;
-    TRY_ASSIGN(const auto blobs,
-               meta::blobs_between(view, 0, base::partitions(), after, kStockPage));
+    TRY_ASSIGN(const auto blobs, meta::blobs_between(view, first, end, after, kStockPage));
+    context->compared_rows->add(blobs.size());
+    TRY_ASSIGN(const auto places, view.places(first));  // without a layout, those of all
     const objects::Options& options = context->node->options;
     for (const auto& [id, blob] : blobs) {
-        TRY_ASSIGN(const auto places, view.places(base::partition_of(id)));
         const auto expected =
             expected_shard_before_layout(blob, places, context->disk->id, options.founder);
         if (!expected) continue;
@@ -45,17 +46,6 @@ Result<StockPage> read_stock(const DiskContext* context, const meta::View& view,
     }
     if (blobs.size() == kStockPage) page.last = blobs.back().id;
     return page;
-}
-
-Task<Result<StockPage>> next_stock(const DiskContext* context, std::optional<base::BlobId> after) {
-    auto viewed = co_await context->metadata->view();
-    CO_TRY(viewed);
-    auto work = [context, view = std::move(*viewed), after] {
-        return read_stock(context, view, after);
-    };
-    auto page = co_await runtime::run_blocking(&context->control->pool, std::move(work),
-                                               runtime::WorkKind::kBackground);
-    co_return page;
 }
 
 }  // namespace
@@ -85,9 +75,8 @@ jobs::Step Stocktaking::step() {
 
 Task<void> Stocktaking::resign() { (void)co_await remember(); }
 
-// The first page is the walker's sample.
 std::uint32_t Stocktaking::unchecked_percent() const {
-    return after_ ? 100U - base::partition_of(*after_) * 100U / base::partitions() : 0;
+    return has_begun_ && !is_counted_ ? 100U - partition_ * 100U / base::partitions() : 0;
 }
 
 jobs::Step Stocktaking::take_stock() {
@@ -97,14 +86,45 @@ jobs::Step Stocktaking::take_stock() {
     std::vector<shards::ShardId> found = context_->shards->take_damaged(kStockPage);
     if (found.empty()) {
         if (is_counted_) co_return jobs::Next::idle();
-        auto page = co_await next_stock(context_, after_);
+        auto page = co_await next_absent();
         if (!page) co_return context_->wait_or_fail(page.error());
-        found = std::move(page->absent);
-        after_ = page->last;
-        is_counted_ = !after_;
+        found = std::move(*page);
+        has_begun_ = true;
+        is_counted_ = partition_ == base::partitions();
     }
     for (const shards::ShardId& shard : found) walker_->note_suspect(shard);
     co_return jobs::Next::more().after(kPageGap);
+}
+
+// Goes on by some partitions whose sums match, or by a page of rows.
+Task<Result<std::vector<shards::ShardId>>> Stocktaking::next_absent() {
+    auto viewed = co_await context_->metadata->view();
+    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
+    CO_TRY_ASSIGN(const auto places, view.places(partition_));
+    if (layout.version() > 0) partition_ = base::partitions();
+    const PartitionCheck& sums = *context_->sums;
+    std::vector<shards::ShardId> absent;
+    for (std::size_t done = 0; done < kStockPage && partition_ < base::partitions(); ++done) {
+        if (partition_ >= compared_ && sums.is_summed(partition_)) {
+            has_begun_ = true;
+            compared_ = partition_ + 1;
+            const bool matches = co_await sums.matches(partition_, places);
+            if (matches) ++partition_;
+            continue;
+        }
+        std::uint16_t end = partition_ + 1;
+        while (end < base::partitions() && !sums.is_summed(end)) ++end;
+        auto work = [&] { return read_stock(context_, view, partition_, end, after_); };
+        auto page = co_await runtime::run_blocking(&context_->control->pool, work,
+                                                   runtime::WorkKind::kBackground);
+        CO_TRY(page);
+        after_ = page->last;
+        partition_ = after_ ? base::partition_of(*after_) : end;
+        absent = std::move(page->absent);
+        if (after_ || !absent.empty()) break;
+    }
+    co_return absent;
 }
 
 Task<void> Stocktaking::recall() {

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "reconcile/context.h"
 #include "reconcile/walker.h"
@@ -26,6 +27,7 @@ class Stocktaking {
   private:
     jobs::Step step();
     jobs::Step take_stock();
+    runtime::Task<Result<std::vector<shards::ShardId>>> next_absent();
     runtime::Task<void> resign();
     runtime::Task<void> recall();
     runtime::Task<Result<void>> remember();
@@ -34,6 +36,9 @@ class Stocktaking {
     Walker* walker_;
     bool has_recalled_ = false;
     bool is_counted_ = false;
+    bool has_begun_ = false;       // on more than the walker's sample
+    std::uint16_t partition_ = 0;  // the first one that is not done
+    std::uint16_t compared_ = 0;   // the first one whose sums were not compared
     std::optional<base::BlobId> after_;
     std::string remembered_;  // what the file holds
 };

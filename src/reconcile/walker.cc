@@ -10,6 +10,9 @@
 #include "base/log.h"
 #include "base/partitions.h"
 #include "base/planted.h"
+#include "kv/cold_reads.h"
+#include "meta/view/blob_walk.h"
+#include "reconcile/disks/partition_check.h"
 #include "reconcile/time_slice.h"
 
 namespace hamster::reconcile {
@@ -114,6 +117,7 @@ Task<Result<void>> Walker::survey(bool all, Pass* pass) {
     if (!all && (!is_laid_out || surveyed_layout_ == layout.version())) co_return Result<void>{};
     if (all) {
         surveyed_at_ = context_->now();
+        read_anyway_.advance(context_->control->clock.unix_ms());
         // Once more soon: a shard may be gone whose command is still on its way.
         wants_survey_ = is_doubted;
     }
@@ -171,13 +175,19 @@ Task<Result<void>> Walker::survey_some(meta::View view, bool all, Cursor* cursor
             ++cursor->partition;
             continue;
         }
+        bool reads_rows = std::ranges::count(places.nodes, context_->disk->id) > 0;
         if (!cursor->has_begun || cursor->version != places.version) {
             *cursor = {partition, true, places.version, std::nullopt, {}};
+            only_left_out_.erase(partition);
+            if (reads_rows && context_->sums->is_summed(partition)) {
+                auto lacks = co_await tally_by_sums(partition, places);
+                reads_rows = !lacks;
+                if (lacks) cursor->tally = std::move(*lacks);
+            }
         }
         const Rows rows{partition, cursor->after, std::min(room + 1, kBlobsInOneGo)};
         Result<Page> next = Page{.version = places.version, .is_last = true};
-        const bool has_slot = std::ranges::count(places.nodes, context_->disk->id) > 0;
-        if (has_slot) next = co_await read_page(&view, rows, &time_slice);
+        if (reads_rows) next = co_await read_page(&view, rows, &time_slice);
         if (!next && cursor->passes_by(next.error(), &passed_by_)) continue;
         CO_TRY_ASSIGN(const Page page, next);
         room -= std::min(room, page.blobs);
@@ -191,6 +201,33 @@ Task<Result<void>> Walker::survey_some(meta::View view, bool all, Cursor* cursor
     co_return Result<void>{};
 }
 
+// Where most is lacking, an estimate will do: repair reads the rows, and need not wait for a survey
+// that reads them first. No slot settles by sums.
+Task<std::optional<Walker::Tally>> Walker::tally_by_sums(std::uint16_t partition,
+                                                         meta::PartitionPlaces places) {
+    const PartitionCheck::Expected expected = context_->sums->expected(partition, places);
+    if (expected.has_unplaced) co_return std::nullopt;
+    const bool is_moving = takes_over(places, context_->disk->id);
+    const bool has_other_slot = is_moving && hands_over(places, context_->disk->id);
+    const std::uint64_t held = has_other_slot ? 0 : context_->shards->sum_of(partition).shards;
+    const std::uint64_t wanted = expected.sum.shards;
+    Tally lacks;
+    lacks.missing = expected.left_out;
+    if (wanted > 2 * held + (is_moving ? 0 : kNamedLost)) {
+        const Backlog most{wanted - held, expected.bytes - expected.bytes / wanted * held};
+        (is_moving ? lacks.moving : lacks.missing) += most;
+        lacks.lost = is_moving ? 0 : most.blobs;
+        co_return lacks;
+    }
+    const auto known = lacks_.find(partition);
+    const bool has_lost = known != lacks_.end() && known->second.lost > 0;
+    if (is_moving || has_lost || read_anyway_.includes(partition)) co_return std::nullopt;
+    const bool matches = co_await context_->sums->matches(partition, places);
+    if (!matches) co_return std::nullopt;
+    if (!lacks.is_empty()) only_left_out_[partition] = places.version;
+    co_return lacks;
+}
+
 // What this disk lacks of some blobs of a partition.
 Task<Result<Walker::Page>> Walker::read_page(const meta::View* view, Rows rows,
                                              TimeSlice* time_slice) const {
@@ -202,7 +239,16 @@ Task<Result<Walker::Page>> Walker::read_page(const meta::View* view, Rows rows,
     page.slot = slot;
     page.has_sources = std::ranges::any_of(
         places.sources, [slot](const auto& source) { return source.slot == slot; });
-    CO_TRY_ASSIGN(auto entries, view->blobs_of(rows.partition, rows.after, rows.limit));
+    const auto noted = only_left_out_.find(rows.partition);
+    const bool reads_all =
+        noted == only_left_out_.end() || noted->second != places.version || page.has_sources;
+    auto work = [view, rows, reads_all] {
+        return reads_all ? view->blobs_of(rows.partition, rows.after, rows.limit)
+                         : meta::degraded_in(*view, rows.partition, rows.after, rows.limit);
+    };
+    auto read = co_await kv::read(&context_->control->pool, work);
+    CO_TRY_ASSIGN(auto entries, read);
+    context_->compared_rows->add(entries.size());
     page.blobs = entries.size();
     page.is_last = entries.size() < rows.limit;
     page.last = entries.empty() ? rows.after : std::optional(entries.back().id);
@@ -349,7 +395,7 @@ Task<void> Walker::restore_partitions(Round* round) {
             end_partition(partition, page, lacks[partition]);
         }
         co_await propose_settled_slots(&round->pass);
-        if (!context_->overload().is_anywhere()) continue;
+        if (!context_->overload().is_anywhere() && !shared_->repairer->gives_way()) continue;
         // The rest may be held back for long. The next round puts first what is at risk by now.
         const auto layout = context_->metadata->here().layout();
         if (layout && layout->version() != surveyed_layout_) co_return;

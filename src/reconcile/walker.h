@@ -9,7 +9,8 @@
 //
 // Nothing is stored about the progress: all partitions are walked when a disk comes into use, at
 // an interval, and sooner when a shard was found missing. When the layout changes, it walks the
-// partitions that changed.
+// partitions that changed. Of a large partition it reads the rows only if its sums differ
+// (disks/partition_check.h), before a slot settles, and once a week.
 //
 // A slot that has moved here is settled (the command SettleSlots) only after a walk has found all
 // of its shards here. Only then may the old disk remove its copies. Blobs that are committed later
@@ -32,6 +33,7 @@
 #include <vector>
 
 #include "base/metrics.h"
+#include "meta/schema/weekly_turn.h"
 #include "proto/cluster.pb.h"
 #include "proto/commands.pb.h"
 #include "reconcile/disks/member_disks.h"
@@ -207,6 +209,9 @@ class Walker {
     // walker.cc
     runtime::Task<Result<void>> survey(bool all, Pass* pass);
     runtime::Task<Result<void>> survey_some(meta::View view, bool all, Cursor* cursor);
+    // What the partition lacks, by its sums. Nullopt: its rows are to be read.
+    runtime::Task<std::optional<Tally>> tally_by_sums(std::uint16_t partition,
+                                                      meta::PartitionPlaces places);
     runtime::Task<void> restore_partitions(Round* round);
     [[nodiscard]] std::vector<std::uint16_t> partitions_to_restore(const meta::View& view) const;
     runtime::Task<Result<Batch>> next_batch(Route* route);
@@ -254,6 +259,9 @@ class Walker {
     // By partition. The row's version when all was here, and 1; 0: never.
     std::array<std::uint64_t, base::kPartitions> walked_{};
     std::map<std::uint16_t, Tally> lacks_;  // none is empty
+    // Of those, the ones that lack only what writes have left out, with the version of their row.
+    std::map<std::uint16_t, std::uint64_t> only_left_out_;
+    meta::WeeklyTurn read_anyway_{context_->control->clock.unix_ms()};
     std::vector<proto::SettleSlots::Settled> to_settle_;
     std::optional<std::uint64_t> surveyed_layout_;  // its version
     runtime::Time surveyed_at_{INT64_MIN / 2};      // all of it

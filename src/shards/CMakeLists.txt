@@ -1,7 +1,7 @@
 hamster_room(shards
     SOURCES appender.cc compaction.cc core.cc cut_segments.cc directory.cc files.cc index.cc index_check.cc large_lane.cc
             large_write.cc meters.cc reader.cc reclaim.cc record.cc recovery.cc scan.cc segment.cc
-            index_tie.cc salvage.cc segment_list.cc space.cc store.cc trapped_space.cc unread.cc window.cc
+            index_tie.cc partition_sums.cc salvage.cc segment_list.cc space.cc store.cc trapped_space.cc unread.cc window.cc
     DEPS hamster_kv hamster_crypto)
 hamster_test(shards
     SOURCES crash_test.cc files_test.cc index_check_test.cc many_segments_test.cc missing_test.cc record_test.cc

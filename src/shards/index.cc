@@ -2,6 +2,7 @@
 
 #include "base/assert.h"
 #include "base/encoding.h"
+#include "base/partitions.h"
 
 namespace hamster::shards {
 
@@ -346,6 +347,20 @@ Result<void> Index::check_counts() const {
     return {};
 }
 
+Result<std::vector<ShardSum>> Index::sum_up() const {
+    std::vector<ShardSum> sums(base::partitions());
+    const auto snapshot = store_->snapshot();
+    const auto it = snapshot->skim_below(after_table(kRows));
+    for (it->seek(std::string(1, kRows)); it->valid(); it->next()) {
+        const auto id = parse_id(it->key().substr(1));
+        if (!id) return damaged("index key");
+        TRY_ASSIGN(const Row row, decode_row(it->value()));
+        sums[base::partition_of(id->blob)] += ShardSum::of(row.info(*id));
+    }
+    TRY(it->status());
+    return sums;
+}
+
 Result<std::vector<Hole>> Index::holes() const {
     const auto snapshot = store_->snapshot();
     const auto it = snapshot->iterate_below(after_table(kHoles));
@@ -433,11 +448,13 @@ void Change::set_keeping_extents(ShardId id, const std::optional<Row>& old, cons
     HAMSTER_ASSERT(!old || old->sequence < row.sequence, row.sequence);
     if (old) {
         count(*old, -1);
+        sums_.remove(old->info(id));
         link(id, *old, false);
     } else {
         ++shards_;
     }
     count(row, 1);
+    sums_.add(row.info(id));
     link(id, row, true);
     batch_->put(row_key(id), encode_row(row));
     overlay_[id] = row;
@@ -450,6 +467,7 @@ void Change::erase(ShardId id, const Row& old) {
 
 void Change::erase_keeping_extents(ShardId id, const Row& old) {
     count(old, -1);
+    sums_.remove(old.info(id));
     link(id, old, false);
     batch_->erase(row_key(id));
     overlay_[id] = std::nullopt;
@@ -472,6 +490,7 @@ void Change::drop_segment(std::uint32_t segment) {
     const std::string holes = segment_key(kHoles, segment);
     batch_->erase_range(holes, after_prefix(holes));
     dropped_.insert(segment);
+    sums_.segments[segment] = 0;
 }
 
 Result<std::vector<Hole>> Change::commit() {
@@ -490,10 +509,13 @@ Result<std::vector<Hole>> Change::commit() {
         HAMSTER_ASSERT(static_cast<std::int64_t>(row.live) >= 0, id, segment->live, delta.live);
         HAMSTER_ASSERT(static_cast<std::int64_t>(row.records) >= 0, id, segment->records);
         batch_->put(segment_key(kSegments, id), encode_segment_row(row));
+        sums_.put_segment(id, row);
     }
+    index_->sums_.add_to(batch_.get(), &sums_);
     Result<void> written = index_->store()->write(*batch_);
     index_->note_write(written);
     TRY(written);
+    index_->sums_.note_written(std::exchange(sums_, {}));
     for (const auto& [id, row] : overlay_) {
         if (const auto held = index_->find_held(id)) held->set(row);
     }

@@ -8,6 +8,7 @@
 //   h | segment | offset          -> epoch, length: freed, to be punched
 //   u | segment | from | to       -> a range that a start could not read: unread.h
 //   t                             -> stamps, if it lies on another drive: index_tie.h
+//   p | partition, and n          -> the sum of its shards, and a stamp: partition_sums.h
 //   m                             -> format version
 #pragma once
 
@@ -22,6 +23,7 @@
 #include "kv/cold_reads.h"
 #include "kv/store.h"
 #include "runtime/drives.h"
+#include "shards/partition_sums.h"
 #include "shards/record.h"
 #include "shards/segment.h"
 
@@ -108,6 +110,7 @@ class Index {
     runtime::Task<void> await_room() const;
 
     [[nodiscard]] kv::Store* store() const { return store_.get(); }
+    [[nodiscard]] PartitionSums& sums() { return sums_; }
     // After kIo the store takes no write until it is opened again. So a guarded drive is cut off.
     void note_write(const Result<void>& written) const;
     // The reads from here on may block.
@@ -123,6 +126,8 @@ class Index {
     [[nodiscard]] Result<void> check_unknown(std::uint32_t segment) const;
     // Reads all rows. kCorrupt: they do not add up to what the rows of the segments count.
     [[nodiscard]] Result<void> check_counts() const;
+    // Reads all rows, for sums().
+    [[nodiscard]] Result<std::vector<ShardSum>> sum_up() const;
     [[nodiscard]] Result<std::vector<Hole>> holes() const;
     // Up to `limit` shards with an extent in the segment, in id order.
     [[nodiscard]] Result<std::vector<ShardId>> in_segment(std::uint32_t segment,
@@ -140,6 +145,7 @@ class Index {
     runtime::World* world_;
     const std::shared_ptr<runtime::Drive> drive_;
     std::unique_ptr<kv::Store> store_;
+    PartitionSums sums_;
     const std::shared_ptr<HeldRows> held_ = std::make_shared<HeldRows>();
 };
 
@@ -182,6 +188,7 @@ class Change {
     std::map<ShardId, std::optional<Row>> overlay_;
     std::map<std::uint32_t, Delta> deltas_;
     std::set<std::uint32_t> dropped_;
+    PartitionSums::Edit sums_;
     std::vector<Hole> freed_;
     std::int64_t shards_ = 0;
 };

@@ -9,6 +9,7 @@ namespace {
 constexpr const char* kSuspectIndexFile = "/suspect";  // empty; it goes with the index
 // Such an index is checked within milliseconds, without the pool.
 constexpr std::uint64_t kTinyIndexBytes = 1ULL << 20;
+// Of all disks of a node together.
 constexpr std::uint64_t kSmallIndexBytes = 64ULL << 20;  // two million shards, about a second
 
 }  // namespace
@@ -17,7 +18,7 @@ runtime::Task<Result<void>> check_index(Core* core) {
     const Index* const index = core->index.get();
     const std::uint64_t bytes = index->store()->disk_bytes();
     const std::string note = core->index_dir + kSuspectIndexFile;
-    if (bytes > kSmallIndexBytes) {
+    if (bytes > kSmallIndexBytes / std::max<std::size_t>(1, core->options.stores)) {
         auto noted = co_await runtime::read_file(&core->index_world.disk, note, 1);
         if (!noted && noted.error().code == Code::kNotFound) co_return Result<void>();
     }
@@ -34,6 +35,28 @@ runtime::Task<Result<void>> check_index(Core* core) {
     auto removed = co_await core->index_world.disk.remove(note);
     (void)removed;  // mostly there is none; else the next start reads the index again
     co_return Result<void>();
+}
+
+runtime::Task<Result<bool>> renew_sums(Core* core) {
+    Index* const index = core->index.get();
+    std::uint64_t shards = 0;
+    for (const auto& [id, segment] : core->table.all()) shards += segment->records;
+    if (index->sums().are_known() && index->sums().shards() == shards) co_return false;
+    auto work = [index] { return index->sum_up(); };
+    Result<std::vector<ShardSum>> counted;
+    if (index->store()->disk_bytes() <= kTinyIndexBytes) {
+        counted = co_await index->off_loop(work);
+    } else {
+        LOG_INFO("shards", "summing up {} shards, once", shards);
+        counted = co_await runtime::run_blocking(&core->world->pool, work);
+    }
+    if (!counted && counted.error().code == Code::kIo) counted.error().code = Code::kCorrupt;
+    CO_TRY(counted);
+    index->sums().replace(std::move(*counted));
+    if (index->sums().shards() != shards)
+        co_return fail(Code::kCorrupt, "the rows of the shards do not add up");
+    CO_TRY(core->change().commit());
+    co_return true;
 }
 
 runtime::Task<void> note_index_damage(Core* core) {

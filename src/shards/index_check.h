@@ -9,6 +9,9 @@ namespace hamster::shards {
 
 // kCorrupt: it is not.
 runtime::Task<Result<void>> check_index(Core* core);
+// Counts the sums of the partitions if the index lacks them, or an older release has changed it.
+// True: it has. kCorrupt: the index lacks rows.
+runtime::Task<Result<bool>> renew_sums(Core* core);
 // If a read has met damage: leaves a note for the next start, once.
 runtime::Task<void> note_index_damage(Core* core);
 

@@ -162,6 +162,8 @@ runtime::Task<Result<void>> Recovery::attempt() {
     CO_TRY(adopted);
     auto whole = co_await check_index(core_);
     CO_TRY(whole);
+    auto summed = co_await renew_sums(core_);
+    CO_TRY_ASSIGN(const bool has_new_sums, summed);
     auto holes = co_await core_->index->off_loop([&] { return core_->index->holes(); });
     CO_TRY_ASSIGN(holes_, holes);
     auto loaded = co_await core_->index->off_loop([&] { return unread_.load(); });
@@ -177,7 +179,7 @@ runtime::Task<Result<void>> Recovery::attempt() {
     if (rebuild_) {
         CO_TRY(core_->index->mark_created());
     }
-    if (rebuild_ || replayed_ > 0 || purged_ || unread_.has_any()) {
+    if (rebuild_ || replayed_ > 0 || purged_ || has_new_sums || unread_.has_any()) {
         if (replayed_ > 0) LOG_INFO("shards", "{} records indexed anew", replayed_);
         auto flushed = co_await reclaimer_->flush();
         // Full disk: the next start replays once more.
@@ -214,7 +216,9 @@ runtime::Task<Result<void>> Recovery::open_index() {
     }
     auto states = co_await core_->index->off_loop([&] { return core_->index->segments(); });
     CO_TRY_ASSIGN(states_, states);
-    co_return Result<void>();
+    Index* const index = core_->index.get();
+    co_return co_await index->off_loop(
+        [&] { return index->sums().load(*index->store(), states_); });
 }
 
 runtime::Task<Result<void>> Recovery::wipe_index() {

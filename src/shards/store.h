@@ -108,6 +108,34 @@ struct SegmentShards {
     std::vector<ShardInfo> doubtful{};  // shards whose home should lie here and did not verify
 };
 
+// Of a blob whose shards have this size. It is the same for all slots.
+std::uint64_t hash_of_shards(const base::BlobId& blob, std::uint64_t bytes, std::uint32_t slices);
+
+// Stands for a set of shards with their sizes. Sums can be added and subtracted, so whoever changes
+// a set keeps its sum without reading it. Two sets with the same sum are the same, but for one
+// chance in 2^60: blob ids are random, and no client chooses them. Stored:
+// docs/formats/segments.md.
+struct ShardSum {
+    std::uint64_t shards = 0;
+    std::uint64_t hash = 0;
+
+    static ShardSum of(const ShardInfo& shard);
+    // One slot of so many blobs, whose hash_of_shards() add up to `hashes`.
+    static ShardSum of_slot(base::Slot slot, std::uint64_t blobs, std::uint64_t hashes);
+
+    ShardSum& operator+=(const ShardSum& more) {
+        shards += more.shards;
+        hash += more.hash;
+        return *this;
+    }
+    ShardSum& operator-=(const ShardSum& less) {
+        shards -= less.shards;
+        hash -= less.hash;
+        return *this;
+    }
+    bool operator==(const ShardSum&) const = default;
+};
+
 // Writes one shard of several slices. Owned by one task at a time. Destroying it without finish()
 // abandons the shard: its space is reclaimed, also after a crash.
 class Writer {
@@ -171,6 +199,8 @@ class Store {
         std::uint32_t from, std::uint32_t small_below = UINT32_MAX) = 0;
     // The number that the next new segment gets. Control loop.
     [[nodiscard]] virtual std::uint32_t next_segment() const = 0;
+    // Of the shards that list() would name in the partition now. Reads nothing. Control loop.
+    [[nodiscard]] virtual ShardSum sum_of(std::uint16_t partition) const = 0;
     // Options::stores has changed. Control loop.
     virtual void share_among(std::size_t stores) = 0;
     // Options::reserve_bytes has changed. Control loop.

@@ -42,6 +42,9 @@ class StoreImpl final : public Store {
         std::vector<ShardId> ids) override;
     runtime::Task<Result<std::vector<ShardInfo>>> shards_of(std::vector<BlobId> blobs) override;
     [[nodiscard]] Result<std::optional<ShardInfo>> peek(ShardId id) const override;
+    [[nodiscard]] ShardSum sum_of(std::uint16_t partition) const override {
+        return core_.index->sums().of(partition);
+    }
     void share_among(std::size_t stores) override;
     void keep_free(std::uint64_t bytes) override { core_.space.set_reserve(bytes); }
     std::vector<ShardId> take_damaged(std::size_t limit) override;

@@ -35,6 +35,7 @@ node::Options draw_options(runtime::Prng& random) {
     options.reconcile.reconcile_interval_ms = pick(random, 1, 10) * 40;
     options.reconcile.orphan_scan_interval_ms =
         options.reconcile.reconcile_interval_ms * pick(random, 1, 3);
+    options.reconcile.large_partition_blobs = 1 + options.reconcile.gc_grace_ms % 2;
     options.objects.body_memory_bytes = pick(random, 3, 16) << 20;
     return options;
 }

@@ -213,7 +213,7 @@ Result<void> add_gap(const meta::View& view, const base::DiskId& disk,
     if (!blob) return std::unexpected(blob.error());
     const std::optional<proto::Blob>& row = *blob;
     if (!row) return {};
-    const std::optional<meta::BlobCount> count = meta::count_of(*row);
+    const std::optional<meta::BlobCount> count = meta::count_of(*id, *row);
     if (!count) return {};
     const std::vector<base::DiskId> places =
         meta::places_of(*row, (*facts->places)[base::partition_of(*id)],

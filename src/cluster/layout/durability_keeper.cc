@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/log.h"
 #include "base/partitions.h"
 #include "base/planted.h"
 #include "meta/schema/disks.h"
@@ -66,11 +67,24 @@ void DurabilityKeeper::forget() {
 
 jobs::Step DurabilityKeeper::count(jobs::Job* job) {
     meta::BlobCensus& census = replica_->census();
-    if (census.is_complete()) co_return jobs::Next::idle();
     const std::function<bool()> after_page = [job] {
         job->advance();
         return job->goes_on();
     };
+    if (census.is_complete()) {
+        CO_TRY(replica_->save_census());
+        if (!recounts_.advance(control_->clock.unix_ms())) co_return jobs::Next::idle();
+        for (std::uint16_t partition = 0; census.is_counted(partition) && job->goes_on();
+             ++partition) {
+            if (!recounts_.includes(partition)) continue;
+            const auto was_wrong =
+                co_await census.recount(&control_->pool, replica_->here(), partition, after_page);
+            CO_TRY(was_wrong);
+            if (*was_wrong)
+                LOG_ERROR("cluster", "the counts of partition {} were wrong", partition);
+        }
+        co_return jobs::Next::idle();
+    }
     count_error_.clear();
     const auto counted = co_await census.count_more(&control_->pool, replica_->here(), after_page);
     if (!counted) count_error_ = counted.error().context;

@@ -18,6 +18,7 @@
 #include "cluster/membership/voter_policy.h"
 #include "jobs/runner.h"
 #include "meta/replica/replica.h"
+#include "meta/schema/weekly_turn.h"
 #include "runtime/world.h"
 
 namespace hamster::cluster {
@@ -89,6 +90,7 @@ class DurabilityKeeper {
     std::optional<proto::Durability> latest_;
     runtime::Time latest_at_{};
     std::string count_error_;
+    meta::WeeklyTurn recounts_{control_->clock.unix_ms()};
 };
 
 }  // namespace hamster::cluster

@@ -41,9 +41,10 @@ Task<Result<Reencoding>> LayoutKeeper::look_at_encryption() {
     auto viewed = co_await replica_->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
-    auto work = [view] { return unencrypted(view); };
-    auto counted = co_await runtime::run_blocking(&control_->pool, std::move(work),
-                                                  runtime::WorkKind::kBackground);
+    proto::Reencode plain;  // with no parity to add, it is for no other blobs
+    plain.set_encrypts(true);
+    plain.set_only_without_parity(true);
+    auto counted = co_await count_left(view, std::move(plain));
     Reencoding now;
     CO_TRY_ASSIGN(now.left, counted);
     now.profile = Profile{layout.k(), layout.m()};

@@ -248,17 +248,15 @@ StoredBytes stored_bytes(const std::vector<meta::GeometryEntry>& geometries) {
     return sum;
 }
 
-namespace {
-
-template <class IsWanted>
-Result<ReencodeLeft> count_if(const meta::View& view, const IsWanted& is_wanted) {
+Result<ReencodeLeft> reencode_left(const meta::View& view, const proto::Reencode& wanted) {
     ReencodeLeft left;
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         std::optional<base::BlobId> after;
         for (;;) {
             TRY_ASSIGN(const auto page, view.blobs_of(partition, after, kBlobsAtOnce));
             for (const auto& [id, blob] : page) {
-                if (meta::is_accepted_as_lost(blob) || !is_wanted(blob)) continue;
+                if (meta::is_accepted_as_lost(blob) || !objects::is_to_be_reencoded(blob, wanted))
+                    continue;
                 ++left.blobs;
                 left.bytes += blob.size();
             }
@@ -269,16 +267,18 @@ Result<ReencodeLeft> count_if(const meta::View& view, const IsWanted& is_wanted)
     return left;
 }
 
-}  // namespace
-
-Result<ReencodeLeft> reencode_left(const meta::View& view, const proto::Reencode& wanted) {
-    return count_if(view, [&wanted](const proto::Blob& blob) {
-        return objects::is_to_be_reencoded(blob, wanted);
-    });
-}
-
-Result<ReencodeLeft> unencrypted(const meta::View& view) {
-    return count_if(view, [](const proto::Blob& blob) { return !blob.has_seal(); });
+ReencodeLeft reencode_left(const meta::BlobCounts& counts, const proto::Reencode& wanted) {
+    std::vector<meta::BlobCount> kinds;
+    for (const std::vector<meta::BlobCount>& partition : counts) {
+        for (const meta::BlobCount& some : partition) meta::add_count(some, &kinds);
+    }
+    ReencodeLeft left;
+    for (const meta::BlobCount& some : kinds) {
+        if (!objects::is_to_be_reencoded(meta::example_of(some.kind), wanted)) continue;
+        left.blobs += some.blobs;
+        left.bytes += some.stored_bytes;
+    }
+    return left;
 }
 
 std::vector<Profile> profiles_of(const std::vector<meta::GeometryEntry>& geometries) {

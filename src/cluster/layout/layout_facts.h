@@ -86,8 +86,8 @@ struct ReencodeLeft {
 };
 // Walks all blobs: a second or two for a million.
 Result<ReencodeLeft> reencode_left(const meta::View& view, const proto::Reencode& wanted);
-// The same for live blobs that are not encrypted.
-Result<ReencodeLeft> unencrypted(const meta::View& view);
+// The same from the counts of a census. Reads no row.
+ReencodeLeft reencode_left(const meta::BlobCounts& counts, const proto::Reencode& wanted);
 
 // Whether blobs with fewer parity shards than these are among them.
 bool lacks_parity(const std::vector<meta::GeometryEntry>& geometries, std::uint32_t least);

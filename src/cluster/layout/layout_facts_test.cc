@@ -5,6 +5,7 @@
 
 #include "cluster/layout/layout_keeper.h"
 #include "meta/testing/layout_scene.h"
+#include "meta/testing/recount.h"
 #include "objects/shard_write.h"
 
 namespace hamster::cluster {
@@ -151,7 +152,9 @@ TEST_F(LayoutFactsTest, WhatIsLeftToBeReencodedIsCountedByBlob) {
         wanted.set_k(k);
         wanted.set_m(m);
         wanted.set_only_without_parity(only_without_parity);
-        return *reencode_left(replica_.view(), wanted);
+        const ReencodeLeft walked = *reencode_left(replica_.view(), wanted);
+        EXPECT_EQ(reencode_left(*meta::testing::recount(replica_.view()), wanted), walked);
+        return walked;
     };
     EXPECT_EQ(left(2, 1), (ReencodeLeft{2, kLarge + 20}));
     EXPECT_EQ(left(1, 1), (ReencodeLeft{2, kLarge + 20}));

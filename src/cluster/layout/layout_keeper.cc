@@ -21,7 +21,7 @@ namespace {
 constexpr Micros kLookEvery = std::chrono::seconds(1);
 constexpr Micros kMaxRest = std::chrono::minutes(1);
 constexpr std::uint32_t kCountedAtOnce = 250;  // blobs, in a millisecond or so
-// All blobs are walked for what is left of a re-encoding; this often, and for one part in so many
+// What is left of a re-encoding is counted this often, and for one part in so many
 // of the time at most.
 constexpr Micros kWalkEvery = std::chrono::seconds(2);
 constexpr int kWalkPart = 20;
@@ -93,6 +93,8 @@ Task<Result<LayoutRows>> LayoutKeeper::read(LiveFrom live_from) {
 }
 
 Task<Result<ReencodeLeft>> LayoutKeeper::count_left(meta::View view, proto::Reencode wanted) {
+    const meta::BlobCensus& census = replica_->census();
+    if (census.is_complete()) co_return reencode_left(census.counts(), wanted);
     auto work = [view, wanted] { return reencode_left(view, wanted); };
     auto left = co_await runtime::run_blocking(&control_->pool, std::move(work),
                                                runtime::WorkKind::kBackground);

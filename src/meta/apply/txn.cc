@@ -8,9 +8,10 @@
 #include "base/assert.h"
 #include "base/encoding.h"
 #include "kv/cold_reads.h"
-#include "meta/replica/blob_census.h"
+#include "meta/replica/census_rows.h"
 #include "meta/replica/state_sum.h"
 #include "meta/schema/keyspace.h"
+#include "meta/view/blob_walk.h"
 
 namespace hamster::meta {
 
@@ -122,22 +123,36 @@ void Txn::join() {
 }
 
 // From the rows themselves, so that no command can forget it.
-Result<void> Txn::tell_census() const {
-    BlobCensus* const census = staging_.census();
-    if (census == nullptr) return {};
+Result<void> Txn::tell_census() {
     constexpr char kTable = static_cast<char>(Table::kBlob);
+    std::map<std::uint16_t, std::vector<BlobCount>> changed;
     auto change = changes_.lower_bound(std::string_view(&kTable, 1));
     for (; change != changes_.end() && change->first.front() == kTable; ++change) {
         const auto& [row, after] = *change;
         TRY_ASSIGN(const RowValue* const before, find_before(row));
-        census->note_change(row, *before, after);
+        if (const auto id = blob_of_row(row))
+            count_change(*id, *before, after, &changed[base::partition_of(*id)]);
+    }
+    for (const auto& [partition, counts] : changed) {
+        if (counts.empty()) continue;
+        std::string row = census_row(partition);
+        TRY_ASSIGN(const RowValue* const saved, staging_.find(row));
+        if (!*saved) continue;
+        RowValue& renewed = changes_[std::move(row)];
+        auto sum = decode_counts(**saved);
+        if (!sum) continue;  // so it is erased
+        for (const BlobCount& count : counts) add_count(count, &*sum);
+        renewed = encode_counts(*sum);
+    }
+    TRY(kv::WarmOnly::end());  // up to here the command can be dropped, and applied again
+    if (BlobCensus* const census = staging_.census()) {
+        for (const auto& [partition, counts] : changed) census->note_change(partition, counts);
     }
     return {};
 }
 
 Result<void> Txn::commit() {
     HAMSTER_ASSERT(whole_ == nullptr && records_.empty());  // no record is forgotten
-    TRY(kv::WarmOnly::end());  // up to here the command can be dropped, and applied again
     TRY(tell_census());
     if (ranges_.empty()) {
         staging_.take(std::move(changes_));

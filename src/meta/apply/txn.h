@@ -128,7 +128,7 @@ class Txn {
     [[nodiscard]] Result<const RowValue*> find(const std::string& row) const;
     // The same as it was before this command.
     [[nodiscard]] Result<const RowValue*> find_before(const std::string& row) const;
-    Result<void> tell_census() const;
+    Result<void> tell_census();
     [[nodiscard]] bool was_scanned(std::string_view row) const;
 
     struct Range {

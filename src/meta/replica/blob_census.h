@@ -1,20 +1,23 @@
-// Counts the live blobs of each partition by kind, in memory (docs/adr/0036). That is all that
-// cluster/layout/durability.h needs to know about them.
+// Counts the live blobs of each partition by kind (docs/adr/0036, 0098). The counts say what
+// survives a failure, what is left to re-encode, and which shards a disk must have.
 //
-// The rows are read once, when the replica starts or gets other rows. From then on apply tells of
-// every row that it changes. Invariant: once is_complete(), counts() is what a recount of
-// Replica::here() would give. Control loop.
+// When the replica starts or gets other rows, it reads the counts that were saved (census_rows.h),
+// and the blobs of the other partitions. From then on apply tells of every row that it changes.
+// Invariant: of a partition that is counted, counts() is what a recount of Replica::here() would
+// give. Control loop.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/ids.h"
 #include "base/result.h"
+#include "kv/store.h"
 #include "meta/schema/layout.h"
 #include "runtime/task.h"
 #include "runtime/world.h"
@@ -23,13 +26,20 @@ namespace hamster::meta {
 
 class View;
 
-// Blobs of one partition and one kind have their shards on the same nodes.
+// The least stored size of each class. Blobs of one class get the same geometry (objects/shape.h).
+inline constexpr std::array<std::uint64_t, 4> kSizeClasses{1, (128 << 10) + 1, (256 << 10) + 1,
+                                                           (512 << 10) + 1};
+
+// Blobs of one partition and one kind have their shards on the same nodes, and a re-encoding is for
+// all of them or for none.
 struct BlobKind {
     std::uint32_t k = 0;
     std::uint32_t m = 0;
     std::uint64_t missing = 0;  // bit i: slot i was never written
     // Of a blob that is not placed: the node with its only shard. Zeros: the founder.
     std::optional<base::NodeId> holder{};
+    std::uint8_t size_class = 0;
+    bool is_encrypted = false;
     auto operator<=>(const BlobKind&) const = default;
 };
 
@@ -37,6 +47,8 @@ struct BlobCount {
     BlobKind kind;
     std::uint64_t blobs = 0;
     std::uint64_t bytes = 0;  // of their bodies, as clients know them
+    std::uint64_t stored_bytes = 0;
+    std::uint64_t hashes = 0;  // the sum of their shards::hash_of_shards()
     bool operator==(const BlobCount&) const = default;
 };
 
@@ -44,17 +56,26 @@ struct BlobCount {
 using BlobCounts = std::vector<std::vector<BlobCount>>;
 
 // The count of this blob alone. Nullopt: its loss is accepted, so it is in no count.
-std::optional<BlobCount> count_of(const proto::Blob& blob);
+std::optional<BlobCount> count_of(const base::BlobId& id, const proto::Blob& blob);
+// A blob of that kind, for the rules that take a row.
+proto::Blob example_of(const BlobKind& kind);
 void add_count(const BlobCount& count, std::vector<BlobCount>* partition);
 void subtract_count(const BlobCount& count, std::vector<BlobCount>* partition);
+// The row of a live blob changes; nullopt: it is absent.
+void count_change(const base::BlobId& id, const std::optional<std::string>& before,
+                  const std::optional<std::string>& after, std::vector<BlobCount>* partition);
 
 class BlobCensus {
   public:
-    BlobCensus();
+    // Fewer blobs are read as fast as their counts.
+    static constexpr std::uint64_t kLargeFrom = 16;
 
-    // A row of the table of live blobs changes; nullopt: it is absent.
-    void note_change(std::string_view row, const std::optional<std::string>& before,
-                     const std::optional<std::string>& after);
+    BlobCensus();
+    // For tests with few blobs.
+    void set_large_from(std::uint64_t blobs) { large_from_ = blobs; }
+
+    // `change`: from count_change().
+    void note_change(std::uint16_t partition, const std::vector<BlobCount>& change);
     // The replica has other rows: the count begins anew.
     void reset();
 
@@ -63,18 +84,34 @@ class BlobCensus {
     // anew. One call at a time, and only until is_complete().
     runtime::Task<Result<void>> count_more(runtime::BlockingPool* pool, View now,
                                            std::function<bool()> go_on);
+    // The same for a partition that is counted, from its blobs: a wrong count must not last for
+    // ever. True: it was wrong, and is put right.
+    runtime::Task<Result<bool>> recount(runtime::BlockingPool* pool, View now,
+                                        std::uint16_t partition, std::function<bool()> go_on);
+    // Gives the large partitions their rows, once is_complete() and the level allows it. `store` as
+    // `now` above. Answers how many blobs the new rows count.
+    Result<std::uint64_t> save(kv::Store* store);
 
+    [[nodiscard]] bool is_counted(std::uint16_t partition) const { return partition < counted_; }
+    // Counted, and worth being known by its counts.
+    [[nodiscard]] bool is_large(std::uint16_t partition) const;
     [[nodiscard]] bool is_complete() const { return counted_ == counts_.size(); }
     [[nodiscard]] std::size_t percent() const { return 100 * counted_ / counts_.size(); }
     [[nodiscard]] const BlobCounts& counts() const { return counts_; }
 
   private:
+    [[nodiscard]] std::uint64_t blobs_in(std::uint16_t partition) const;
+    void note_growth(std::uint16_t partition);
+
     // Between `counted_` and `followed_`, a blob can be subtracted before it is added. The numbers
     // wrap around then, and are right in the end.
     BlobCounts counts_;
     std::size_t counted_ = 0;   // partitions that are complete
     std::size_t followed_ = 0;  // partitions whose changes are counted
     std::uint64_t resets_ = 0;
+    std::uint64_t large_from_ = kLargeFrom;
+    std::vector<bool> is_saved_;
+    std::set<std::uint16_t> to_save_;
 };
 
 }  // namespace hamster::meta

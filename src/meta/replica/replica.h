@@ -59,6 +59,8 @@ class Replica : public Group {
     [[nodiscard]] virtual std::uint32_t level() const = 0;
     // The live blobs by partition. It follows apply; somebody else must call its count_more().
     virtual BlobCensus& census() = 0;
+    // BlobCensus::save(), if the store is sound.
+    virtual Result<void> save_census() = 0;
 
     // The sum of the state (state_sum.h) after the latest entry; nullopt: not known, or in doubt.
     struct Summed {

@@ -108,6 +108,18 @@ Task<void> ReplicaImpl::stop() {
     if (!flushed) LOG_WARN("meta", "the store was not flushed: {}", flushed.error().context);
 }
 
+Result<void> ReplicaImpl::save_census() {
+    constexpr std::uint64_t kBlobsWorthAFlush = 100'000;
+    if (!state_.is_sound() || store_.is_installing() || context_.is_closing) return {};
+    const auto saved = applier_.census().save(store_.get().get());
+    if (!saved && saved.error().code == Code::kNoSpace) return {};  // the next call tries again
+    TRY(saved);
+    if (*saved < kBlobsWorthAFlush) return {};
+    flusher_.make_due();
+    flusher_.maybe_flush();
+    return {};
+}
+
 // ---- other nodes ----------------------------------------------------------------------------
 
 void ReplicaImpl::receive(const proto::RaftMessage& message) {

@@ -63,6 +63,7 @@ class ReplicaImpl final : public Replica {
         return applier_.master_key_changes();
     }
     BlobCensus& census() override { return applier_.census(); }
+    Result<void> save_census() override;
     void watch(std::function<void()> changed) override { applier_.watch(std::move(changed)); }
     void watch_identities(std::function<void()> changed) override {
         applier_.watch_identities(std::move(changed));

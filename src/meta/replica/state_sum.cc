@@ -1,6 +1,7 @@
 #include "meta/replica/state_sum.h"
 
 #include "base/hash.h"
+#include "meta/replica/census_rows.h"
 #include "meta/schema/keyspace.h"
 
 namespace hamster::meta {
@@ -14,7 +15,7 @@ bool is_counted(std::string_view row) {
                               Table::kTurn, Table::kReport}) {
         if (row.starts_with(static_cast<char>(table))) return false;
     }
-    return row != kApplied && row != kContradiction;
+    return row != kApplied && row != kContradiction && !row.starts_with(kCensusRows);
 }
 
 std::uint64_t sum_of_row(std::string_view row, std::string_view value) {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/partitions.h"
-#include "meta/replica/blob_census.h"
+#include "meta/replica/census_rows.h"
 #include "meta/view/view.h"
 
 namespace hamster::meta::testing {
@@ -14,21 +14,35 @@ inline Result<BlobCounts> recount(const View& view) {
     BlobCounts counts(base::partitions());
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         TRY_ASSIGN(const auto entries, view.blobs_of(partition, std::nullopt, SIZE_MAX));
-        std::map<BlobKind, std::pair<std::uint64_t, std::uint64_t>> kinds;
+        std::map<BlobKind, BlobCount> kinds;
         for (const auto& [id, blob] : entries) {
             if (is_accepted_as_lost(blob)) continue;
-            BlobKind kind{blob.k(), blob.m(), blob.missing()};
+            const BlobCount one = count_of(id, blob).value();
+            BlobKind kind{blob.k(),       blob.m(), blob.missing(), {}, one.kind.size_class,
+                          blob.has_seal()};
             if (!blob.placed()) {
                 kind.holder = base::NodeId::from_bytes(blob.holder()).value_or(base::NodeId{});
             }
-            ++kinds[kind].first;
-            kinds[kind].second += body_length(blob);
+            BlobCount& sum = kinds[kind];
+            sum = {kind, sum.blobs + 1, sum.bytes + body_length(blob),
+                   sum.stored_bytes + blob.size(), sum.hashes + one.hashes};
         }
-        for (const auto& [kind, sum] : kinds) {
-            counts[partition].push_back({kind, sum.first, sum.second});
-        }
+        for (const auto& [kind, sum] : kinds) counts[partition].push_back(sum);
     }
     return counts;
+}
+
+// How many partitions have a row of counts. kCorrupt: one is not as in `recounted`.
+inline Result<std::size_t> check_saved_counts(const View& view, const BlobCounts& recounted) {
+    std::size_t saved = 0;
+    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+        TRY_ASSIGN(const auto row, view.rows().get(census_row(partition)));
+        if (!row) continue;
+        if (decode_counts(*row) != recounted[partition])
+            return fail(Code::kCorrupt, "wrong counts");
+        ++saved;
+    }
+    return saved;
 }
 
 }  // namespace hamster::meta::testing

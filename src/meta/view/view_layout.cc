@@ -121,6 +121,32 @@ Result<std::vector<BlobEntry>> blobs_between(const View& view, std::uint16_t fir
         });
 }
 
+Result<std::vector<BlobId>> ids_in(const View& view, Table table, std::uint16_t partition,
+                                   std::optional<BlobId> after, std::size_t limit) {
+    std::string prefix = table_prefix(table);
+    base::put_be16(prefix, partition);
+    const std::string from = after ? prefix + std::string(after->view()) + '\0' : prefix;
+    std::vector<BlobId> ids;
+    TRY(each(view.rows(), from, after_prefix(prefix), limit,
+             [&ids](std::string_view row, std::string_view) -> Result<void> {
+                 TRY_ASSIGN(ids.emplace_back(), blob_id_in(row));
+                 return {};
+             }));
+    return ids;
+}
+
+Result<std::vector<BlobEntry>> degraded_in(const View& view, std::uint16_t partition,
+                                           std::optional<BlobId> after, std::size_t limit) {
+    TRY_ASSIGN(const auto ids, ids_in(view, Table::kDegraded, partition, after, limit));
+    std::vector<BlobEntry> blobs;
+    for (const BlobId& id : ids) {
+        TRY_ASSIGN(auto found, view.blob(id));
+        if (!found) return corrupt_view_row(degraded_row(id));
+        blobs.push_back({id, std::move(*found)});
+    }
+    return blobs;
+}
+
 Result<std::vector<BlobEntry>> View::degraded(std::optional<BlobId> after,
                                               std::size_t limit) const {
     return blobs_listed_in(*this, Table::kDegraded, after ? degraded_row(*after) : "", limit);

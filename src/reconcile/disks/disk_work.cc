@@ -11,8 +11,11 @@ namespace {
 constexpr runtime::Micros kRateSpan = std::chrono::seconds(5);
 
 DiskContext context_for(DiskWork::Shared* shared, const objects::LocalDisk* disk,
-                        const runtime::Stop* stop) {
-    DiskContext context{*shared->context, disk->shards, &shared->sharing};
+                        const runtime::Stop* stop, PartitionCheck* sums) {
+    DiskContext context{*shared->context, disk->shards, &shared->sharing, sums};
+    context.compared_rows = &shared->metrics->counter(
+        "hamster_compared_rows_total",
+        "Rows of blobs and shards read to compare the disks with the metadata");
     context.disk = disk;
     context.disk_stop = stop;
     return context;
@@ -40,7 +43,7 @@ void RestoreRate::complete(runtime::Time now, ReconcileReport* report) {
 DiskWork::DiskWork(Shared* of_node, objects::LocalDiskPtr used, Scrubber::Findings findings)
     : shared(of_node),
       disk(std::move(used)),
-      context(context_for(shared, disk.get(), &stop)),
+      context(context_for(shared, disk.get(), &stop, &sums)),
       walker(&context, &shared->walkers, &turns, shared->metrics),
       orphans(&context, &turns, shared->metrics),
       scrubber(&context, shared->parity, std::move(findings), shared->metrics),

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "jobs/runner.h"
+#include "reconcile/disks/partition_check.h"
 #include "reconcile/orphans.h"
 #include "reconcile/scrub.h"
 #include "reconcile/stocktaking.h"
@@ -55,6 +56,7 @@ struct DiskWork {
     const objects::LocalDiskPtr disk;
     runtime::Stop stop;
     const DiskContext context;
+    PartitionCheck sums{&context};
     runtime::Semaphore turns{1};
     Walker walker;
     OrphanScan orphans;

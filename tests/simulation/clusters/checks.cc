@@ -29,6 +29,7 @@ Rows rows_of(const meta::View& view) {
     Rows rows;
     const auto at = view.rows().iterate();
     for (at->seek(""); at->valid(); at->next()) {
+        if (at->key().starts_with(meta::kCensusRows)) continue;  // held against a recount
         std::string row(at->value());
         if (at->key() == meta::system_row("applied")) {  // some of it is the replica's own
             proto::Applied applied;
@@ -228,6 +229,10 @@ void SimCluster::compare_replicas() {
             if (recounted && *recounted != replica.census().counts()) {
                 report_->violation("I9", member->name() + " keeps wrong counts of its blobs");
             }
+            const auto saved =
+                recounted ? meta::testing::check_saved_counts(replica.here(), *recounted) : 0;
+            if (!saved) report_->violation("I9", member->name() + " has saved wrong counts");
+            if (saved.value_or(0) > 0) report_->reached("census.saved");
         }
         if (rows.has_altered) {
             report_->violation("I9",

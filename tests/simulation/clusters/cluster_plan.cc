@@ -34,6 +34,7 @@ node::Options draw_member_options(runtime::Prng& random) {
     options.reconcile.reconcile_interval_ms = pick(random, 1, 5) * 1000;
     options.reconcile.orphan_scan_interval_ms = pick(random, 1, 20) * 1000;
     options.reconcile.full_walk_interval_ms = 20'000;
+    options.reconcile.large_partition_blobs = 1 + options.reconcile.gc_grace_ms % 2;
     options.reconcile.scrub_period_ms = 70'000;  // a pass every ten seconds
     options.reconcile.parity_check_periods = 4;
     options.objects.body_memory_bytes = 16U << 20U;

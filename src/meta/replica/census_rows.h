@@ -1,0 +1,24 @@
+// The counts of a large partition (blob_census.h) as a row of the store, so that a start need not
+// read its blobs. Each replica decides which of these rows it has, so they are not in the sum of
+// the state. Invariant: a row that exists is what a recount would give. Apply changes it in the
+// same batch as the blobs. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "meta/replica/blob_census.h"
+
+namespace hamster::meta {
+
+inline constexpr std::string_view kCensusRows = "scensus/";  // prefix
+
+std::string census_row(std::uint16_t partition);
+std::string encode_counts(const std::vector<BlobCount>& counts);
+// Nullopt: the blobs have to be counted.
+std::optional<std::vector<BlobCount>> decode_counts(std::string_view row);
+
+}  // namespace hamster::meta
