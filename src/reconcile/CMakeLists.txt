@@ -17,4 +17,5 @@ hamster_test(reconcile
         fetch_window_test.cc lone_node_test.cc overload_test.cc parity_check_test.cc
         put_crash_test.cc real_test.cc reconcile_crash_test.cc reconcile_random_test.cc
         reconcile_test.cc jobs_test.cc pass_test.cc scrub_test.cc surplus_test.cc
-        urgent_test.cc walker_gaps_test.cc losses/risk_survey_test.cc disks/disk_work_test.cc)
+        urgent_test.cc walker_gaps_test.cc losses/risk_survey_test.cc disks/disk_work_test.cc
+        disks/partition_check_test.cc)

@@ -519,15 +519,15 @@ TEST(Collect, AWaitForALeaderPutsOffNoWalk) {
     EXPECT_TRUE(sim.run_on(machine, walks_after_a_wait(&first, &node, &slow)));
 }
 
-// One scan for orphans follows the other, and each takes 40 s: it waits for a view for each page
-// of 128 shards.
+// One scan for orphans follows the other, and each takes 35 s: it waits for a view for each 512
+// shards.
 Task<void> collects_beside_scans(SimNode* first, SimNode* node, SlowGroup* slow) {
     const bool opened = co_await first->open();
     EXPECT_TRUE(opened);
     *slow = SlowGroup(first->world, first->group);
     const bool opened_too = co_await node->open();
     EXPECT_TRUE(opened_too);
-    constexpr std::uint64_t kShards = 1000;
+    constexpr std::uint64_t kShards = 3000;
     for (std::uint64_t i = 0; i < kShards; ++i) {
         auto put = co_await node->put("key " + std::to_string(i), i, 100);
         EXPECT_TRUE(put.has_value());

@@ -9,6 +9,13 @@ namespace {
 
 using Fault = kv::ScanFaults::Fault;
 
+void expect_true_sum(const Store& store) {
+    ShardSum sum;
+    const auto listed = store.list(std::nullopt, SIZE_MAX);
+    for (const ShardInfo& one : listed.value()) sum += ShardSum::of(one);
+    EXPECT_EQ(store.sum_of(0), sum);
+}
+
 // Small and large shards. The node is down, and its last segments are not sealed.
 struct Filled {
     Filled() {
@@ -26,6 +33,7 @@ struct Filled {
         ASSERT_TRUE(is_ok(scene.restart()));
         scene.sleep(3000);  // what counts as dead is freed
         EXPECT_EQ(scene.store->stats().shards, 6U);
+        expect_true_sum(*scene.store);
         for (std::uint64_t i = 0; i < 3; ++i) {
             EXPECT_TRUE(scene.read(shard(i)) == pattern(i, 1000)) << i;
             EXPECT_TRUE(scene.read(shard(10 + i), 1) == pattern(i + 1, 8000)) << i;
@@ -82,6 +90,56 @@ TEST(IndexCheck, AStartFreesNothingThatAScanHasMissed) {
             break;
         }
     }
+}
+
+// Gives the rows the values in `rows`, and `rows` those that they had.
+runtime::Task<Result<void>> swap_rows(runtime::World* world,
+                                      std::map<std::string, std::string>* rows) {
+    auto opened = co_await kv::open(world, "shards/index", {});
+    CO_TRY_ASSIGN(const auto store, opened);
+    const auto batch = store->batch();
+    for (auto& [key, value] : *rows) {
+        if (!value.empty()) batch->put(key, value);
+        value = store->get(key).value().value();
+    }
+    CO_TRY(store->write(*batch));
+    co_return co_await store->flush();
+}
+
+TEST(IndexCheck, SumsThatAnOlderReleaseHasNotKeptAreCountedAnew) {
+    Filled node;
+    StoreScene& scene = node.scene;
+    std::map<std::string, std::string> sums{{"n", ""}, {std::string("p\0\0", 3), ""}};
+    ASSERT_TRUE(is_ok(scene.call<void>(swap_rows(&scene.machine.boot(), &sums))));
+    ASSERT_TRUE(is_ok(scene.restart()));
+    ASSERT_TRUE(is_ok(scene.remove({shard(0)})));
+    ASSERT_TRUE(is_ok(scene.put(shard(7), pattern(0, 1000))));
+    expect_true_sum(*scene.store);
+    scene.run(scene.store->stop());
+    scene.crash_only();
+    ASSERT_TRUE(is_ok(scene.call<void>(swap_rows(&scene.machine.boot(), &sums))));
+    ASSERT_TRUE(is_ok(scene.restart()));
+    expect_true_sum(*scene.store);
+}
+
+TEST(IndexCheck, AStartAfterACrashReadsNoRowOfALargeIndex) {
+    Filled node;
+    node.scene.options().stores = 1 << 30;  // so any index is large
+    ASSERT_TRUE(is_ok(node.scene.restart()));
+    ASSERT_TRUE(is_ok(node.scene.put(shard(7), pattern(0, 1000))));
+    int rows = 0;
+    node.faults.at_row = [&rows](std::string_view key) {
+        rows += key.starts_with('r') ? 1 : 0;
+        return Fault::kNone;
+    };
+    ASSERT_TRUE(is_ok(node.scene.restart()));
+    EXPECT_EQ(rows, 0);
+    node.faults.at_row = nullptr;
+    expect_true_sum(*node.scene.store);
+}
+
+TEST(IndexCheck, GoldenSum) {
+    EXPECT_EQ(ShardSum::of({{{}, Slot{2}}, 1000, 1}).hash, 0x43ea7479f8be7a48U);
 }
 
 TEST(IndexCheck, DamageIsNotedForTheNextStart) {

@@ -13,11 +13,11 @@ using namespace testing;  // NOLINT(google-build-using-namespace): its own scene
 // A store with a layout for three nodes, and random changes of its blobs.
 class History {
   public:
-    explicit History(std::uint64_t seed) : dice_(seed) {
+    explicit History(std::uint64_t seed, std::uint32_t level = kLevel) : dice_(seed) {
         sim_.run(open(this));
         for (const Command& command :
              {create_bucket("photos", kBucket), found_trust(), put_token(2), admit_node(2, node(2)),
-              put_token(3), admit_node(3, node(3)), raise_level(kLevel, {1, 2, 3})}) {
+              put_token(3), admit_node(3, node(3)), raise_level(level, {1, 2, 3})}) {
             EXPECT_EQ(apply(command), Answer::OK);
         }
     }
@@ -60,8 +60,18 @@ class History {
         EXPECT_TRUE(census.counts() == *recount(view()));
     }
     View view() { return View(store_->snapshot()); }
+    kv::Store* store() { return store_.get(); }
+    // Answers the rows that it has read.
+    std::uint64_t restart() {
+        census.reset();
+        rows_read_ = 0;
+        while (!census.is_complete()) count_more([] { return true; });
+        return rows_read_;
+    }
+    void put_right(std::uint16_t partition) { sim_.run(count_again(this, partition)); }
 
     BlobCensus census;
+    bool tells_census = true;
     std::set<Command::BodyCase> done;
 
   private:
@@ -69,13 +79,23 @@ class History {
     static constexpr std::uint64_t kSize = 200'000;
 
     static runtime::Task<void> open(History* self) {
-        auto store = co_await kv::open(&self->sim_.harness(), "store", kv::Options{});
+        const kv::Options options{.rows_read = &self->rows_read_};
+        auto store = co_await kv::open(&self->sim_.harness(), "store", options);
         self->store_ = std::move(*store);
     }
     static runtime::Task<void> count(History* self, std::function<bool()> meanwhile) {
         const auto counted =
             co_await self->census.count_more(&self->sim_.harness().pool, self->view(), meanwhile);
         EXPECT_TRUE(counted);
+    }
+    static runtime::Task<void> count_again(History* self, std::uint16_t partition) {
+        const std::function<bool()> meanwhile = [self, partition] {
+            self->put("meanwhile", partition);
+            return true;
+        };
+        const auto was_wrong = co_await self->census.recount(&self->sim_.harness().pool,
+                                                             self->view(), partition, meanwhile);
+        EXPECT_TRUE(was_wrong.value_or(false));
     }
     std::string new_id(std::uint16_t partition) {
         return std::string(base::in_partition(as_id<BlobId>(id16('x', ++ids_)), partition).view());
@@ -84,13 +104,14 @@ class History {
         command.set_stamp_ms(kStart);
         const auto salt = as_id<base::RequestId>(id16('r', ++index_));
         command.set_request_id(std::string(mint_request_id(kStart, salt).view()));
-        Staging staging(*store_, kLevel, &census);
+        Staging staging(*store_, kLevel, tells_census ? &census : nullptr);
         const auto answer = meta::apply(staging, base::LogIndex{index_}, command);
         EXPECT_TRUE(answer && staging.write());
         return answer ? answer->status() : Answer::CONTRADICTION;
     }
 
     Dice dice_;
+    std::uint64_t rows_read_ = 0;
     runtime::sim::Simulator sim_{1};
     std::unique_ptr<kv::Store> store_;
     std::uint64_t index_ = 0;
@@ -130,6 +151,63 @@ TEST(BlobCensus, APartitionOfSeveralPagesThatChangesBetweenThem) {
     EXPECT_EQ(pages, 2);
     while (!history.census.is_complete()) history.count_more([] { return true; });
     history.expect_exact();
+}
+
+TEST(BlobCensus, AStartReadsAsMuchHoweverManyBlobsThereAre) {
+    History history(1);
+    history.restart();
+    for (int i = 0; i < 20; ++i) history.put(std::to_string(i), 3);
+    EXPECT_EQ(history.census.save(history.store()), 20U);
+    const std::uint64_t rows = history.restart();
+    for (int i = 20; i < 200; ++i) history.put(std::to_string(i), 3);
+    EXPECT_EQ(history.restart(), rows);
+    history.expect_exact();
+}
+
+TEST(BlobCensus, SavedCountsFollowWhoeverApplies) {
+    History history(1);
+    history.census.set_large_from(3);
+    for (int i = 0; i < 50; ++i) history.change();
+    history.restart();
+    ASSERT_TRUE(history.census.save(history.store()));
+    history.lay_out();
+    history.tells_census = false;  // as when a store is rebuilt from the log
+    for (int i = 0; i < 300; ++i) history.change();
+    EXPECT_GT(check_saved_counts(history.view(), *recount(history.view())).value_or(0), 0U);
+    history.restart();
+    history.expect_exact();
+}
+
+TEST(BlobCensus, NothingIsSavedWhileANodeMayGoBack) {
+    History history(1, kScalesFrom - 1);
+    for (int i = 0; i < 20; ++i) history.put(std::to_string(i), 3);
+    history.restart();
+    EXPECT_EQ(history.census.save(history.store()), 0U);
+}
+
+TEST(BlobCensus, AWrongRowIsPutRight) {
+    History history(1);
+    for (int i = 0; i < 20; ++i) history.put(std::to_string(i), 3);
+    const auto batch = history.store()->batch();
+    batch->put(census_row(3), encode_counts({}));
+    batch->put(census_row(4), "no counts");
+    ASSERT_TRUE(history.store()->write(*batch));
+    history.put("erases it", 4);
+    history.restart();
+    history.put_right(3);
+    history.expect_exact();
+    ASSERT_TRUE(history.census.save(history.store()));
+    EXPECT_EQ(check_saved_counts(history.view(), history.census.counts()), 1U);
+}
+
+TEST(BlobCensus, GoldenRow) {
+    const std::vector<BlobCount> counts{{{1, 0, 0, base::NodeId{}, 2, true}, 3, 300, 348, 7}};
+    const std::string row = encode_counts(counts);
+    EXPECT_EQ(base::hex_encode(base::as_bytes(row)),
+              "01030100000203ac02dc0207" + std::string(32, '0'));
+    EXPECT_EQ(census_row(0x102), system_row("census/\x01\x02"));
+    EXPECT_EQ(decode_counts(row), counts);
+    for (std::size_t n = 2; n < row.size(); ++n) EXPECT_FALSE(decode_counts(row.substr(0, n)));
 }
 
 TEST(BlobCensus, ACountThatIsStoppedBeginsAnew) {

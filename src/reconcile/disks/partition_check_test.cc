@@ -1,0 +1,195 @@
+// Sums stand for rows: what is read, and what is found all the same.
+#include <gtest/gtest.h>
+
+#include "meta/replica/blob_census.h"
+#include "reconcile/disks/grace_list.h"
+#include "reconcile/testing/reconcile_scene.h"
+
+namespace hamster::reconcile::sums_test {
+namespace {
+
+using namespace testing;  // NOLINT(google-build-using-namespace): its own scene
+
+constexpr std::uint64_t kBlobs = 200;
+constexpr std::uint64_t kOfOnePartition = 10;  // rows, at most
+
+meta::BlobCensus& census_on(const SimNode* node) {
+    return dynamic_cast<meta::Replica&>(*node->group).census();
+}
+
+void run_with_sums(std::size_t nodes, Body body, std::uint64_t interval_ms = 1'000'000'000) {
+    const ReconcileScene scene{.nodes = nodes};
+    run_scene(scene.of_data_path(), body, [interval_ms](SimNode* node) {
+        census_on(node).set_large_from(1);
+        Options options;
+        options.census = &census_on(node);
+        options.gc_grace_ms = options.orphan_grace_ms = kGraceMs;
+        options.reconcile_interval_ms = interval_ms;
+        return with_reconciler(options)(node);
+    });
+}
+
+Task<void> fill(SimCluster* cluster) {
+    SimNode* const first = cluster->node(1);
+    const std::function<bool()> go_on = [] { return true; };
+    while (!census_on(first).is_complete()) {
+        const auto counted =
+            co_await census_on(first).count_more(&first->world->pool, view_of(cluster), go_on);
+        EXPECT_TRUE(counted);
+    }
+    co_await reconcile_all(cluster);
+    for (std::uint64_t i = 0; i < kBlobs; ++i) {
+        const auto put = co_await put_on(first, std::to_string(i), i, 100);
+        EXPECT_TRUE(put);
+    }
+}
+
+Task<std::uint64_t> rows_of_round(SimCluster* cluster, std::uint64_t number) {
+    const std::uint64_t before = cluster->metric("hamster_compared_rows_total");
+    co_await reconcile_on(cluster->node(number));
+    co_return cluster->metric("hamster_compared_rows_total") - before;
+}
+
+Task<void> plant(SimNode* node, ShardId shard, std::size_t bytes) {
+    base::Buffer slice(bytes);
+    slice.resize(bytes);
+    std::ranges::fill(slice.writable(), std::byte{1});
+    const auto put = co_await node->shards->put(shard, std::move(slice), shards::Mode::kReplace);
+    EXPECT_TRUE(put);
+}
+
+ShardId stranger_in(std::uint16_t partition, std::uint64_t number) {
+    base::BlobId blob;
+    base::store_le64(&blob.raw[8], number + 1);
+    return {base::in_partition(blob, partition), base::Slot{0}};
+}
+
+Task<void> nothing_is_read(SimCluster* cluster) {
+    co_await cluster->lay(2, 1, {1, 2, 3});
+    co_await fill(cluster);
+    co_await put_all(cluster, 1000);
+    for (const std::uint64_t number : {1U, 2U, 3U}) {
+        const std::uint64_t rows = co_await rows_of_round(cluster, number);
+        EXPECT_EQ(rows, 0U);
+    }
+}
+TEST(Sums, AWholeDiskIsNotRead) { run_with_sums(3, nothing_is_read); }
+
+Task<void> small_faults(SimCluster* cluster) {
+    co_await cluster->lay(1, 1, {1, 2});
+    co_await fill(cluster);
+    SimNode* const node = cluster->node(2);
+    const std::vector<ShardId> all = shards_on(node);
+    // None of these changes a count: another blob, another slot, another size.
+    std::vector<ShardId> lost{all[0], all[100]};
+    co_await remove_on(node, std::move(lost));
+    co_await plant(node, stranger_in(base::partition_of(all[0].blob), 0), 100);
+    const ShardId other{all[100].blob,
+                        base::Slot{static_cast<std::uint8_t>(1 - all[100].slot.value)}};
+    co_await plant(node, other, 100);
+    co_await plant(node, all[150], 99);
+    const std::uint64_t rows = co_await rows_of_round(cluster, 2);
+    EXPECT_LE(rows, 3 * kOfOnePartition);
+    EXPECT_EQ(reconciler_of(node).report().restored_blobs, 3U);
+    const std::uint64_t again = co_await rows_of_round(cluster, 2);
+    EXPECT_EQ(again, 0U) << "what waits for its grace is set aside";
+    co_await collect_all(cluster, kGraceMs);
+    co_await expect_sound(cluster);
+}
+TEST(Sums, OnlyPartitionsThatDifferAreRead) { run_with_sums(2, small_faults); }
+
+Task<void> an_empty_disk(SimCluster* cluster) {
+    co_await cluster->lay(1, 1, {1, 2});
+    co_await fill(cluster);
+    co_await cluster->lay(1, 1, {1, 3});
+    const std::uint64_t rows = co_await rows_of_round(cluster, 3);
+    EXPECT_EQ(rows, kBlobs) << "once, by repair";
+    EXPECT_EQ(view_of(cluster).layout()->unsettled(), 0U);
+    EXPECT_EQ(shards_on(cluster->node(3)).size(), kBlobs);
+}
+TEST(Sums, RepairOfANewDiskWaitsForNoSurvey) { run_with_sums(3, an_empty_disk); }
+
+Task<void> space_comes_back(SimCluster* cluster) {
+    co_await cluster->lay(1, 1, {1, 2});
+    co_await fill(cluster);
+    co_await cluster->lay(1, 1, {1, 3});
+    co_await cluster->sleep_ms(kGraceMs / 2);
+    EXPECT_EQ(shards_on(cluster->node(2)).size(), kBlobs);
+    co_await cluster->sleep_ms(kGraceMs + 30'000);
+    co_await expect_sound(cluster);
+}
+TEST(Sums, MovedShardsGoWithoutWaitingForAScanOfAll) { run_with_sums(3, space_comes_back, 5000); }
+
+Task<void> many_orphans(SimCluster* cluster) {
+    co_await fill(cluster);
+    SimNode* const node = cluster->node(1);
+    const std::uint16_t partition = base::partition_of(shards_on(node)[kBlobs / 2].blob);
+    for (std::uint64_t i = 0; i < 300; ++i) co_await plant(node, stranger_in(partition, i), 10);
+    co_await reconcile_on(node);
+    co_await cluster->sleep_ms(kGraceMs + 1000);
+    co_await plant(node, stranger_in(partition, 300), 10);
+    co_await reconcile_on(node);
+    EXPECT_EQ(shards_on(node).size(), kBlobs + 1);
+    EXPECT_TRUE(node->shards->find(stranger_in(partition, 300))->has_value());
+}
+TEST(Sums, MoreOrphansThanNamesGoAfterOneGrace) { run_with_sums(1, many_orphans); }
+
+Task<void> garbage_waits(SimCluster* cluster) {
+    co_await fill(cluster);
+    SimNode* const node = cluster->node(1);
+    const auto version = *view_of(cluster).newest(node->bucket, "0");
+    const auto blob = base::BlobId::from_bytes(version->parts(0).blob_id());
+    const ShardId beside = stranger_in(base::partition_of(*blob), 0);
+    co_await plant(node, beside, 10);
+    co_await commit_unplaced(cluster, "beside", beside.blob, 10, 1);
+    const auto erased = co_await node->erase("0");
+    EXPECT_TRUE(erased);
+    const std::uint64_t rows = co_await rows_of_round(cluster, 1);
+    EXPECT_EQ(rows, 0U);
+    EXPECT_EQ(shards_on(node).size(), kBlobs + 1);
+}
+TEST(Sums, GarbageIsSetAside) { run_with_sums(1, garbage_waits); }
+
+TEST(GraceList, NoShardSlipsIntoACrowd) {
+    std::vector<shards::ShardInfo> all;
+    for (std::uint64_t i = 0; i < 5; ++i) all.push_back({stranger_in(0, i), 10, 1, 500});
+    GraceList list;
+    list.note(all, 1000, 1);
+    list.note(all, 2000, 1);
+    EXPECT_EQ(list.since(all.back()), 1000U);
+    all.back() = {stranger_in(0, 9), 10, 1, 400};  // the machine's clock was put back
+    list.note(all, 3000, 1);
+    EXPECT_EQ(list.since(all.back()), 3000U);
+    EXPECT_EQ(list.since(all.front()), 1000U);
+}
+
+TEST(WeeklyTurn, EachPartitionHasOne) {
+    constexpr std::uint64_t kBegun = 1'800'000'000'000;
+    meta::WeeklyTurn turn(kBegun);
+    std::vector<int> turns(base::partitions());
+    for (std::uint64_t ms = 0; ms <= meta::WeeklyTurn::kWeekMs; ms += 3'600'000) {
+        turn.advance(kBegun + ms);
+        for (std::uint16_t i = 0; i < base::partitions(); ++i) turns[i] += turn.includes(i) ? 1 : 0;
+    }
+    EXPECT_EQ(turns, std::vector(base::partitions(), 1));
+    EXPECT_FALSE(turn.advance(kBegun));
+}
+
+TEST(Sums, AReencodingIsForAllBlobsOfAKindOrNone) {
+    for (std::uint32_t n = 0; n < 8 * 8 * 128; ++n) {
+        proto::Reencode wanted;
+        wanted.set_k(1 + n % 8);
+        wanted.set_m(2);
+        proto::Blob blob;
+        blob.set_k(1 + n / 8 % 8);
+        blob.set_m(2);
+        blob.set_size((1 + n / 128) * 32 * 1024 + n / 64 % 2);
+        const proto::Blob example = meta::example_of(meta::count_of({}, blob)->kind);
+        ASSERT_EQ(objects::is_to_be_reencoded(example, wanted),
+                  objects::is_to_be_reencoded(blob, wanted))
+            << n;
+    }
+}
+
+}  // namespace
+}  // namespace hamster::reconcile::sums_test
