@@ -5,6 +5,7 @@ import re
 import shutil
 import subprocess
 import sys
+import urllib.request
 
 import pytest
 from hamster_process import BINARY, ROOT, wait_for
@@ -57,6 +58,40 @@ def test_a_node_reads_counts_and_deletes_all_of_it(folder):
         assert node.client().request("DELETE", f"/{BUCKET}")[0] == 204
         assert node.status()["contradictions"]["count"] == 0
         assert not re.search(r"\b(warn|error)\b", node.log(), re.IGNORECASE), node.log()
+
+
+def compared_rows(node):
+    with urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=30) as page:
+        return int(re.search(r"\nhamster_compared_rows_total (\d+)", page.read().decode())[1])
+
+
+def test_a_start_reads_no_rows_and_still_finds_an_old_image(tmp_path):
+    folder = tmp_path / "made"
+    large_store.make(BINARY, folder, 200_000)
+    with Server(BINARY, folder, None) as node:
+        node.serve()
+        node.wait_checked()
+    shutil.copytree(folder / "shards", tmp_path / "image")
+    with Server(BINARY, folder, None) as node:
+        node.serve()
+        assert node.client().request("PUT", f"/{BUCKET}/late", body=b"x")[0] == 200
+        node.process.kill()
+        node.process.wait()
+        node.serve()
+        node.wait_checked()
+        assert node.status()["verdict"] == "ok"
+        assert compared_rows(node) < 50_000  # a few pages, while the counts are loaded
+    shutil.rmtree(folder / "shards")
+    shutil.move(tmp_path / "image", folder / "shards")
+    with Server(BINARY, folder, None) as node:
+        node.serve()
+
+        def has_found_it():
+            status = node.status()
+            assert status["verdict"] != "ok"
+            return status["cluster"]["members"][0]["repair"]["beyond_repair"] == 1
+
+        wait_for("the lost shard", has_found_it)
 
 
 def test_its_segments_give_the_index_back(folder):

@@ -109,6 +109,26 @@ Task<void> an_empty_disk(SimCluster* cluster) {
 }
 TEST(Sums, RepairOfANewDiskWaitsForNoSurvey) { run_with_sums(3, an_empty_disk); }
 
+Task<void> writes_were_missed(SimCluster* cluster) {
+    co_await cluster->lay(1, 2, {1, 2, 3});
+    co_await fill(cluster);
+    cluster->network.take_down(3);
+    co_await put_all(cluster, 1000);
+    co_await reconcile_all(cluster);
+    EXPECT_EQ(reconciler_of(cluster->node(2)).report().degraded_blobs, std::size(kSizes));
+    cluster->network.forget();
+    cluster->network.take_down(1);
+    cluster->network.take_down(2);
+    const std::uint64_t rows = co_await rows_of_round(cluster, 3);
+    EXPECT_EQ(rows, std::size(kSizes));
+    EXPECT_EQ(reconciler_of(cluster->node(3)).report().missing.blobs, std::size(kSizes));
+    cluster->network.forget();
+    co_await cluster->sleep_ms(15'000);
+    co_await reconcile_all(cluster);
+    co_await expect_sound(cluster);
+}
+TEST(Sums, ANodeThatWasDownReadsOnlyWhatItHasMissed) { run_with_sums(3, writes_were_missed); }
+
 Task<void> space_comes_back(SimCluster* cluster) {
     co_await cluster->lay(1, 1, {1, 2});
     co_await fill(cluster);

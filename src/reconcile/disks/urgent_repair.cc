@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "base/partitions.h"
+#include "kv/cold_reads.h"
+#include "meta/replica/blob_census.h"
 
 namespace hamster::reconcile {
 
@@ -26,6 +28,29 @@ bool can_lose_no_shard(const ReconcileContext& context, const proto::Blob& blob,
         away += meta::is_missing(blob, slot) || !context.is_disk_up(places.nodes[i]) ? 1 : 0;
     }
     return away >= blob.m();
+}
+
+// How many blobs lack a shard, if the counts show that none lacks one on this node. Else 0.
+Task<std::uint64_t> degraded_elsewhere(const ReconcileContext* context, const DisksAtWork* disks) {
+    const meta::BlobCensus* const census = context->options->census;
+    std::uint64_t blobs = 0;
+    TimeSlice time_slice(context);
+    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+        if (census == nullptr || !census->is_complete()) co_return 0;
+        std::uint64_t slots = 0;
+        for (const meta::BlobCount& some : census->counts()[partition]) {
+            slots |= some.kind.missing;
+            blobs += some.kind.missing != 0 ? some.blobs : 0;
+        }
+        if (slots == 0) continue;
+        const auto places = context->metadata->here().places(partition);
+        if (!places) co_return 0;
+        for (std::size_t i = 0; i < places->nodes.size(); ++i) {
+            if ((slots >> i & 1U) != 0 && disks->find(places->nodes[i])) co_return 0;
+        }
+        if (time_slice.is_over()) co_await time_slice.renew_after(kPageGapMs);
+    }
+    co_return blobs;
 }
 
 // These two keep the disk only as long as they need it.
@@ -75,6 +100,14 @@ Task<void> UrgentRepair::pressing(Walker::Round* round) {
 // Some pages of rows; the next round goes on. What is at risk is looked for in many more. A page
 // of which all could be restored does not count: work does not wait for another round.
 Task<Result<void>> UrgentRepair::fill_degraded(Search* search, Walker::Round* round) {
+    const std::uint64_t elsewhere = co_await degraded_elsewhere(context_, disks_);
+    if (elsewhere > 0) {
+        degraded_ = elsewhere;
+        search->after.reset();
+        search->seen = 0;
+        search->has_failed = search->had_failed = false;
+        co_return Result<void>{};
+    }
     const std::size_t pages = search->is_for_risk ? kPagesAtRisk : kPagesOfOthers;
     for (std::size_t counted = 0; counted < pages;) {
         auto fillings = co_await next_page(search, round);
@@ -99,7 +132,9 @@ Task<Result<void>> UrgentRepair::fill_degraded(Search* search, Walker::Round* ro
 Task<Result<UrgentRepair::Fillings>> UrgentRepair::next_page(Search* search, Walker::Round* round) {
     auto viewed = co_await context_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
-    CO_TRY_ASSIGN(const auto blobs, view.degraded(search->after, kDegradedPage));
+    auto work = [&] { return view.degraded(search->after, kDegradedPage); };
+    auto read = co_await kv::read(&context_->control->pool, work);
+    CO_TRY_ASSIGN(const auto blobs, read);
     std::map<base::DiskId, std::vector<meta::BlobEntry>> parts;
     for (const meta::BlobEntry& entry : blobs) {
         CO_TRY_ASSIGN(const auto places, view.places(base::partition_of(entry.id)));
