@@ -7,7 +7,7 @@ hamster_room(reconcile
         compaction.cc pass.cc repair_jobs.cc stocktaking.cc reencode_narrowed.cc
         disks/disk_work.cc disks/local_removal.cc disks/member_disks.cc disks/urgent_repair.cc
         share/repair_share.cc
-        disks/grace_list.cc disks/partition_check.cc
+        disks/grace_list.cc disks/partition_check.cc disks/walker_laps.cc
     COLD losses/
     DEPS hamster_jobs hamster_objects)
 hamster_test(reconcile

@@ -63,6 +63,18 @@ TEST(ParityCheck, WrongBytesThatVerifyAreFoundAndReplaced) {
     run_reconciling(kParityScene, found_and_resolved);
 }
 
+Task<void> copies_stay_at_home(SimCluster* cluster) {
+    co_await cluster->lay(2, 1, {1, 2, 3});
+    auto put = co_await put_on(cluster->node(1), "small", 1, 5000);
+    EXPECT_TRUE(put.has_value());
+    co_await cluster->sleep_ms(130'000);
+    EXPECT_GE(cluster->metric("hamster_parity_checks_total"), 2U);
+    EXPECT_EQ(cluster->network.calls[objects::RemoteMethod::kReadSlice], 0);
+}
+TEST(ParityCheck, ACopyCostsNoOtherDiskARead) {
+    run_reconciling(kParityScene, copies_stay_at_home);
+}
+
 // A body is not stored anew as what it is not.
 Task<void> reencoded(SimCluster* cluster) {
     co_await cluster->lay(1, 1, {1, 2, 3});

@@ -144,6 +144,29 @@ TEST(Scrub, WhatIsLeftOverIsNoAlarm) {
     run_reconciling(scene, leftovers);
 }
 
+// Their order on the new disk is that in which they were read from the old one.
+Task<void> oldest_first(SimCluster* cluster) {
+    co_await cluster->lay(1, 1, {1, 2});
+    for (std::uint64_t i = 0; i < 200; ++i) {
+        auto put = co_await put_on(cluster->node(1), std::to_string(i), i, 100 + i);
+        EXPECT_TRUE(put.has_value());
+        co_await cluster->sleep_ms(2);
+    }
+    co_await cluster->lay(1, 1, {1, 3});
+    co_await cluster->sleep_ms(60'000);
+    std::int64_t place = 0;
+    for (std::uint32_t from = 0;;) {
+        const auto listed = co_await cluster->node(3)->shards->list_segment(from);
+        if (!listed.value()) break;
+        for (const shards::ShardInfo& shard : (*listed)->sound) {
+            EXPECT_LT(std::abs(static_cast<std::int64_t>(shard.bytes) - 100 - place++), 64);
+        }
+        from = (*listed)->segment + 1;
+    }
+    EXPECT_EQ(place, 200);
+}
+TEST(OrderOfTheDisk, SmallShardsAreRestoredOldestFirst) { run_reconciling(kScene, oldest_first); }
+
 // More than parity can make up for.
 Task<void> too_much(SimCluster* cluster) {
     co_await cluster->lay(3, 2, {1, 2, 3, 4, 5});

@@ -281,6 +281,7 @@ Result<std::optional<Walker::Job>> Walker::job_of(
     Job job;
     TRY_ASSIGN(job.blob, place_of(entry.id, entry.blob, places, options.founder));
     job.slot = expected->slot;
+    job.created_ms = entry.blob.created_ms();
     const bool is_present = Repairer::is_present(found, job.blob.shape);
     // Of a shard that came back to where it had been before the only other copy is about to go: so
     // this one must verify.
@@ -352,7 +353,7 @@ Task<void> Walker::propose_settled_slots(Pass* pass) {
 
 // Lost shards before those that move; of each, where the most slots are out of reach. Among equals
 // the last comes first: the search for degraded blobs begins at the other end.
-std::vector<std::uint16_t> Walker::partitions_to_restore(const meta::View& view) const {
+std::vector<Walker::Route> Walker::routes_to_restore(const meta::View& view) const {
     struct Due {
         bool is_moving = false;
         std::ptrdiff_t in_reach = 0;  // slots
@@ -370,37 +371,14 @@ std::vector<std::uint16_t> Walker::partitions_to_restore(const meta::View& view)
     std::ranges::sort(due, {}, [](const Due& one) {
         return std::tuple(one.is_moving, one.in_reach, -one.partition);
     });
-    std::vector<std::uint16_t> partitions;
-    partitions.reserve(due.size());
-    for (const Due& one : due) partitions.push_back(one.partition);
-    return partitions;
-}
-
-Task<void> Walker::restore_partitions(Round* round) {
-    Route route{.partitions = partitions_to_restore(context_->metadata->here())};
-    if (route.partitions.empty()) co_return;
-    const std::size_t disks_up = context_->count_disks().up;
-    std::map<std::uint16_t, Tally> lacks;  // what could not be restored
-    while (route.next < route.partitions.size()) {
-        auto batch = co_await next_batch(&route);
-        if (!batch) {
-            round->pass.note_error(batch.error());
-            co_return;
-        }
-        round->pass.note_look();
-        const Jobs failed = co_await run(std::move(batch->jobs), round);
-        if (context_->is_stopping()) co_return;
-        for (const Job& job : failed) lacks[base::partition_of(job.blob.blob)].add(job);
-        for (const auto& [partition, page] : batch->ended) {
-            end_partition(partition, page, lacks[partition]);
-        }
-        co_await propose_settled_slots(&round->pass);
-        if (!context_->overload().is_anywhere() && !shared_->repairer->gives_way()) continue;
-        // The rest may be held back for long. The next round puts first what is at risk by now.
-        const auto layout = context_->metadata->here().layout();
-        if (layout && layout->version() != surveyed_layout_) co_return;
-        if (context_->count_disks().up < disks_up) co_return;
+    std::vector<Route> routes;
+    for (std::size_t i = 0; i < due.size(); ++i) {
+        const bool is_as_urgent = i > 0 && due[i].is_moving == due[i - 1].is_moving &&
+                                  due[i].in_reach == due[i - 1].in_reach;
+        if (!is_as_urgent) routes.emplace_back();
+        routes.back().partitions.push_back(due[i].partition);
     }
+    return routes;
 }
 
 Task<Result<Walker::Batch>> Walker::next_batch(Route* route) {

@@ -68,6 +68,7 @@ class Walker {
         const Reencoder* reencoder;
         Activity repair{};
         Activity moves{};
+        std::size_t gathered = 0;  // shards in the laps of all disks
     };
 
     // `turns`: held by who decides from a view and the index that a shard is here, and by who
@@ -148,6 +149,7 @@ class Walker {
         objects::BlobPlace blob;
         base::Slot slot;
         std::uint64_t version = 0;  // of the partition's row
+        std::uint64_t created_ms = 0;
         bool is_to_fill = false;
         bool is_moving = false;
         bool is_waiting = false;   // for parity, where it is
@@ -183,7 +185,7 @@ class Walker {
         Tally tally;
         bool passes_by(const Error& error, std::optional<Error>* noted);
     };
-    // The partitions that a round restores, and how far it has read them.
+    // Partitions that are equally urgent, and how far a round has read them.
     struct Route {
         std::vector<std::uint16_t> partitions;
         std::size_t next = 0;
@@ -202,6 +204,9 @@ class Walker {
         bool is_all = false;       // no walk would look at more
     };
 
+    // disks/walker_laps.cc
+    class Laps;
+    runtime::Task<void> restore_partitions(Round* round);
     // walker_gaps.cc
     runtime::Task<Result<Sample>> sample_of(meta::View view,
                                             std::vector<meta::BlobEntry> blobs) const;
@@ -212,8 +217,7 @@ class Walker {
     // What the partition lacks, by its sums. Nullopt: its rows are to be read.
     runtime::Task<std::optional<Tally>> tally_by_sums(std::uint16_t partition,
                                                       meta::PartitionPlaces places);
-    runtime::Task<void> restore_partitions(Round* round);
-    [[nodiscard]] std::vector<std::uint16_t> partitions_to_restore(const meta::View& view) const;
+    [[nodiscard]] std::vector<Route> routes_to_restore(const meta::View& view) const;
     runtime::Task<Result<Batch>> next_batch(Route* route);
     runtime::Task<Result<Batch>> read_batch(meta::View view, Route* route) const;
     struct Rows {

@@ -15,7 +15,6 @@
 #include "shards/segment.h"
 #include "shards/share.h"
 #include "shards/space.h"
-#include "shards/sweep.h"
 
 namespace hamster::shards {
 
