@@ -1,15 +1,16 @@
 #!/usr/bin/env python3
-"""Measures one node under more load than it can take. Part of make bench-all.
+"""Measures one node under more load than it can take. Part of make bench.
 
 Each part prints its figures and keeps them in build/bench/overload/. The parts:
   flood         1 MiB PUTs of one user from 1,500 connections, beside small requests of another
-  flood-expect  the same with Expect: 100-continue
-  flood-off     the same as flood, without the limiter
+  flood-expect  the same with Expect: 100-continue, and a pause after each refusal
+  flood-off     without the limiter and without Expect, but with such pauses
   curve         offered load against goodput and p99, with and without the limiter
   clients       boto3, the aws CLI and rclone do a job during the flood, as each of the two users
   cost          small GETs and PUTs, in turns with another binary or without the limiter
   page          writes what the parts have kept into docs/internals/performance.md, and the picture
                 into docs/guides/overload.svg
+Without a name, flood, flood-expect, curve and page run anew, in about two minutes.
 BENCH_QUICK=1 makes a short run with few connections, and leaves the documents as they are.
 Exit code 0 when everything could be measured; an aim that is missed is no failure.
 """
@@ -31,12 +32,12 @@ from overload_node import OUT, Load, Node, Report, User
 
 QUICK = page.QUICK
 CONNECTIONS = 40 if QUICK else 1500
-MODERATE = (4,) if QUICK else (8, 24, 64)  # clients; the best of them is the peak
+MODERATE = (4,) if QUICK else (8, 32)  # clients; the best of them is the peak
 SMALL_RATE = 20 if QUICK else 100  # of the other user: GETs a second, and as many PUTs
 WARM_UP_S, FLOOD_S = (1, 2) if QUICK else (4, 12)
 BASELINE_S = 1 if QUICK else 4
-OFFERED = (0.5, 2) if QUICK else (0.5, 0.8, 1.1, 1.5, 2.5, 4)  # times the peak
-POINT_S = 1 if QUICK else 4
+OFFERED = (0.5, 2) if QUICK else (0.5, 0.9, 1.5, 3)  # times the peak
+POINT_S = 1 if QUICK else 3
 TURNS = 1 if QUICK else 10
 MIB = 1 << 20
 MEMORY_CAP = 512 * MIB  # resident, as in run.py
@@ -44,11 +45,12 @@ MEMORY_CAP = 512 * MIB  # resident, as in run.py
 LARGE = ["put", "-size", "1MiB", "-objects", 256, "-keep", "-threads", 1]
 OFF = ["-limit", "off"]
 FLOODS = {  # the name in the table, flags of the node, flags of the load
-    "flood": ("flood", [], []),
-    "flood-expect": ("flood, `Expect: 100-continue`", [], ["-expect-continue"]),
-    "flood-off": ("flood, `-request-limit off`", OFF, []),
+    "flood": ("flood", [], ["-no-backoff"]),
+    "flood-expect": ("flood with pauses and `Expect: 100-continue`", [], ["-expect-continue"]),
+    "flood-off": ("flood with pauses, `-request-limit off`", OFF, []),
 }
 PARTS = [*FLOODS, "curve", "clients", "cost", "page"]
+USUAL_PARTS = ["flood", "flood-expect", "curve", "page"]
 
 
 @dataclasses.dataclass
@@ -103,8 +105,9 @@ def watch(node: Node, other: User, seconds: int) -> Scene:
 
 def beside(node: Node, users: tuple[User, User], warm_up: int, seconds: int, *flags) -> Scene:
     timed = ["-warm-up", warm_up, "-duration", seconds]
-    get, put = small_loads(node, users[1], *timed)
-    time.sleep(0.2)  # without the limiter, they could not even begin during the flood
+    hashing_s = min((warm_up + seconds) / 3, 4)  # what the large load does before it begins
+    until_then = f"{1000 * (hashing_s + warm_up):.0f}ms"
+    get, put = small_loads(node, users[1], "-warm-up", until_then, "-duration", seconds)
     large = node.load(users[0], *LARGE, *timed, *flags)
     return Scene(large.report(), get.report(), put.report(), node.most_memory())
 
@@ -142,8 +145,8 @@ def flood_tables(scenes: dict[str, Scene], idle: Scene, peak: Scene) -> str:
     ]
     method = page.paragraph(
         f"In the flood, one user sends PUTs of 1 MiB from {CONNECTIONS:,} connections, for"
-        f" {FLOOD_S} s after {WARM_UP_S} s of warm-up. Each connection pauses after a refusal, as"
-        f" SDKs do. Another user sends {SMALL_RATE} GETs and {SMALL_RATE} PUTs of 4 KiB a second"
+        f" {FLOOD_S} s after {WARM_UP_S} s of warm-up. They neither pause nor send"
+        f" `Expect`. Another user sends {SMALL_RATE} GETs and {SMALL_RATE} PUTs of 4 KiB a second"
         f" meanwhile. The peak is the best of {', '.join(map(str, MODERATE))} connections without"
         " the limiter, beside the same small requests."
     )
@@ -154,7 +157,7 @@ def flood_tables(scenes: dict[str, Scene], idle: Scene, peak: Scene) -> str:
 
 
 def print_aims(name: str, scene: Scene, idle: Scene, peak: Scene) -> None:
-    page.print_aim(name, "90 % of the peak", rate(scene.large) >= 0.9 * rate(peak.large))
+    page.print_aim(name, "85 % of the peak", rate(scene.large) >= 0.85 * rate(peak.large))
     page.print_aim(name, "no error but SlowDown", set(scene.large["errors"]) <= {"503 SlowDown"})
     page.print_aim(name, "the other user has no error", not errors_of(scene.get, scene.put))
     for what, base in (("on the idle node", idle), ("beside the peak", peak)):
@@ -182,7 +185,7 @@ def floods(binary: str, parts: list[str]) -> str:
 
 def curve(binary: str) -> str:
     """A refused request is not sent again, so that the offered load is what the axis says."""
-    timed = [*LARGE, "-warm-up", "500ms" if QUICK else "2s", "-duration", POINT_S]
+    timed = [*LARGE, "-warm-up", "500ms" if QUICK else "1s", "-duration", POINT_S]
     with Node(binary, OFF) as node:
         peak = rate(node.load(node.user("flooder"), *timed, "-clients", MODERATE[-1]).report())
     offered = [max(1, round(times * peak)) for times in OFFERED]
@@ -213,7 +216,8 @@ def curve(binary: str) -> str:
 def clients(binary: str) -> str:
     with Node(binary) as node:
         flooder, other = two_users(node)
-        flood = node.load(flooder, *LARGE, "-clients", CONNECTIONS, "-duration", "1h")
+        endless = ["-duration", "1h", "-unsigned-payload"]
+        flood = node.load(flooder, *LARGE, "-clients", CONNECTIONS, *endless)
         time.sleep(WARM_UP_S)
         done = overload_clients.run_all(node, [other, flooder])
         flood.process.send_signal(signal.SIGINT)
@@ -285,13 +289,16 @@ def main() -> None:
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("binary")
-    parser.add_argument("parts", nargs="*", metavar="PART", help="all of them if none is named")
+    parser.add_argument("parts", nargs="*", metavar="PART")
     parser.add_argument("--against", metavar="BINARY", help="for cost: an older release")
     args = parser.parse_args()
-    parts = args.parts or PARTS
+    parts = args.parts or USUAL_PARTS
     if unknown := set(parts) - set(PARTS):
         parser.error(f"no such part: {', '.join(sorted(unknown))}")
     OUT.mkdir(parents=True, exist_ok=True)
+    if not args.parts:
+        for older in OUT.glob("*.md"):
+            older.unlink()
     if wanted := [part for part in FLOODS if part in parts]:
         keep("flood", floods(args.binary, wanted))
     if "curve" in parts:

@@ -7,6 +7,7 @@ replaces it. A client sends small requests at a fixed rate through another node.
   BENCH_QUICK=1     a short run, to see that everything works
 """
 
+import contextlib
 import json
 import os
 import re
@@ -15,14 +16,15 @@ import signal
 import subprocess
 import sys
 import time
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
 from nodes import QUICK, Cluster, Node, environment, running, wait_for
 
-LARGE_OBJECTS = 2 if QUICK else 16  # of 64 MiB
-SMALL_OBJECTS = 200 if QUICK else 2000  # of 4 KiB
-QUIET_S = 1 if QUICK else 3
+LARGE_OBJECTS = 2 if QUICK else 12  # of 64 MiB
+SMALL_OBJECTS = 200 if QUICK else 1500  # of 4 KiB
+QUIET_S = 1 if QUICK else 9  # the node learns what is normal, and forgets the filling
 CLIENT = ["mixed", "-rate", "200", "-clients", "16", "-threads", "1", "-objects", "32", "-keep"]
 LIMIT_S = 120
 ENV = environment()
@@ -46,10 +48,21 @@ def run(*words: str) -> str:
     return done.stdout
 
 
-def restored(node: Node) -> tuple[float, float]:
-    """Shards, and their bytes."""
-    found = dict(re.findall(r"^hamster_repaired_(\w+)_total (\S+)", node.metrics(), re.MULTILINE))
-    return float(found["shards"]), float(found["bytes"])
+def restored(node: Node) -> tuple[float, ...]:
+    """Shards, their bytes, and the slices that have waited: those show life within a shard."""
+    found = dict(re.findall(r"^hamster_repair(?:ed)?_(\w+)_total (\S+)", node.metrics(), re.M))
+    return float(found["shards"]), float(found["bytes"]), float(found.get("gave_way", 0))
+
+
+@contextlib.contextmanager
+def client_at_work(load: list[str], reports: list[str]) -> Iterator[None]:
+    words = [*load, *CLIENT, "-reuse", "-duration", "1h"]
+    with subprocess.Popen(words, env=ENV, stdout=subprocess.PIPE, text=True) as client:
+        try:
+            yield
+        finally:
+            client.send_signal(signal.SIGINT)
+        reports.append(client.communicate()[0])
 
 
 def sees_whole(node: Node, names: set[str]) -> bool:
@@ -77,11 +90,13 @@ def replace(cluster: Cluster, load: list[str]) -> Repair:
     first, lost, new = cluster.nodes[0], cluster.nodes[-1], cluster.new_node()
     names = {node.name for node in cluster.nodes if node is not lost}
     before = p99_ms(run(*load, *CLIENT, "-duration", f"{QUIET_S}s"))
-    lost.kill()
-    shutil.rmtree(lost.data_dir)
-    started = time.monotonic()
-    new.start("-replaces", lost.name, token=first.token())
-    wait_for("the first shard", lambda: restored(new)[0] > 0, LIMIT_S, every_s=0.05)
+    reports: list[str] = []
+    with client_at_work(load, reports):  # clients do not pause for a failure
+        lost.kill()
+        shutil.rmtree(lost.data_dir)
+        started = time.monotonic()
+        new.start("-replaces", lost.name, token=first.token())
+        wait_for("the first shard", lambda: restored(new)[0] > 0, LIMIT_S, every_s=0.05)
     # When the count of restored shards was seen to change.
     marks = [(time.monotonic(), restored(new))]
 
@@ -92,14 +107,10 @@ def replace(cluster: Cluster, load: list[str]) -> Repair:
         # `status` would disturb the client, so it is not asked while shards arrive.
         return time.monotonic() - marks[-1][0] > 0.3 and sees_whole(first, names)
 
-    words = [*load, *CLIENT, "-duration", "1h"]
-    with subprocess.Popen(words, env=ENV, stdout=subprocess.PIPE, text=True) as client:
-        try:
-            wait_for("the repair", has_ended, LIMIT_S, every_s=0.1)
-            ended = time.monotonic()
-        finally:
-            client.send_signal(signal.SIGINT)
-        during = p99_ms(client.communicate()[0])
+    with client_at_work(load, reports):
+        wait_for("the repair", has_ended, LIMIT_S, every_s=0.25)
+        ended = time.monotonic()
+    during = p99_ms(reports[-1])
     (begun, had), (last, has) = marks[0], marks[-1]
     took = max(last - begun, 0.1)
     mib = (has[1] - had[1]) / (1 << 20)
@@ -112,7 +123,7 @@ def measure(binary: str, client: str) -> Repair:
         load = [client, "bench", "-json", "-endpoint", cluster.nodes[0].endpoint]
         for size, count, clients in (("64MiB", LARGE_OBJECTS, 4), ("4KiB", SMALL_OBJECTS, 64)):
             flags = ["-size", size, "-requests", str(count), "-clients", str(clients)]
-            run(*load, "put", "-bucket", size.lower(), "-keep", *flags)
+            run(*load, "put", "-bucket", size.lower(), "-keep", "-unsigned-payload", *flags)
         return replace(cluster, load)
 
 
