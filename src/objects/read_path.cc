@@ -10,6 +10,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "kv/cold_reads.h"
 #include "objects/ahead_reader.h"
 
 namespace hamster::objects {
@@ -270,12 +271,20 @@ Task<Result<std::unique_ptr<BodyReader>>> ReadPath::open(meta::View view,
     if (node_->is_stopping()) co_return fail(Code::kUnavailable, "the node is stopping");
     if (range.length == 0) co_return std::make_unique<EmptyReader>();
     CO_TRY_ASSIGN(std::vector<Extent> extents, map_range(parts, range));
-    bool has_sealed = false;
-    for (std::size_t i = 0; i < extents.size(); ++i) {
-        CO_TRY(look_up_blob(*node_, view, &extents[i]));
-        has_sealed = has_sealed || extents[i].blob->row.has_seal();
-        if ((i + 1) % kLookUpsPerTurn == 0) co_await runtime::yield();
+    for (std::size_t first = 0; first < extents.size(); first += kLookUpsPerTurn) {
+        if (first > 0) co_await runtime::yield();
+        const auto look_up = [&]() -> Result<void> {
+            for (std::size_t i = first; i < std::min(extents.size(), first + kLookUpsPerTurn);
+                 ++i) {
+                TRY(look_up_blob(*node_, view, &extents[i]));
+            }
+            return {};
+        };
+        auto looked_up = co_await kv::read(&node_->control->pool, look_up);
+        CO_TRY(looked_up);
     }
+    const bool has_sealed =
+        std::ranges::any_of(extents, [](const Extent& one) { return one.blob->row.has_seal(); });
     auto opening = has_sealed ? open_sealed(&view, std::move(extents), range.length, clients)
                               : open_extents(std::move(extents));
     auto opened = co_await std::move(opening);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/log_record.h"
+#include "kv/cold_reads.h"
 #include "s3/trace/trace.h"
 
 namespace hamster::s3 {
@@ -13,6 +14,7 @@ namespace hamster::s3 {
 namespace {
 
 void log_denial(std::string_view request_id, std::string_view reason) {
+    if (!kv::WarmOnly::check()) return;  // it is judged again
     constexpr auto kShown = base::LogRecord::Shown::kInMessage;
     base::LogRecord("access", fmt::format("{} denied: {}", request_id, reason))
         .text("request_id", request_id, kShown)

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "kv/cold_reads.h"
 #include "s3/audit/notes.h"
 #include "s3/auth/principals.h"
 #include "s3/front/operations.h"
@@ -23,7 +24,59 @@ Question question_of(const VerifiedRequest& request, const SentFacts* sent) {
 
 constexpr const char* kExpectedOwner = "x-amz-expected-bucket-owner";
 
+// These two only bring rows into memory. Who needs a row reads it again, and meets its error.
+Result<void> warm_object(const meta::View& view, const base::BucketId& bucket,
+                         const RequestHead& head, const Question& question) {
+    if (question.key.empty()) return {};
+    if (const auto upload = base::UploadId::from_hex(head.param("uploadId").value_or(""))) {
+        TRY(view.upload(bucket, question.key, *upload));
+        if (!question.operation->has(Traits::kCommitsObject) &&
+            question.operation->work != Work::kRead)
+            return {};
+    }
+    TRY(meta::version_head(view, bucket, question.key, question.version));
+    return {};
+}
+
+Result<void> warm_for_authorizer(const meta::View& view, const RequestHead& head,
+                                 const Question& question) {
+    using Setting = proto::BucketSetting;
+    TRY_ASSIGN(const auto bucket, view.bucket(question.bucket));
+    const auto id = bucket ? base::BucketId::from_bytes(bucket->bucket_id()) : std::nullopt;
+    if (!id) return {};
+    TRY(view.settings());
+    for (const auto kind : {Setting::kPolicy, Setting::kPublicAccess, Setting::kAcl}) {
+        TRY(view.setting(*id, kind));
+    }
+    return warm_object(view, *id, head, question);
+}
+
+// nullopt: it needs rows that are not in memory.
+std::optional<S3Result<proto::Bucket>> authorize_if_warm(Context* context, const meta::View& view,
+                                                         const VerifiedRequest& request,
+                                                         const Question& question) {
+    const kv::WarmOnly attempt;
+    auto judged = authorize(context, view, request, question);
+    if (attempt.was_cold()) return std::nullopt;
+    return judged;
+}
+
+// A plain PUT or DELETE leaves that to apply.
+bool looks_at_object(const RequestHead& head, const Question& question) {
+    const Operation& operation = *question.operation;
+    if (question.key.empty()) return false;
+    if (operation != kDeleteObject && !operation.has(Traits::kDescribesObject)) return true;
+    return head.header("if-match") || head.header("if-none-match");
+}
+
 }  // namespace
+
+Result<std::optional<meta::VersionOutline>> BucketAccess::outline_of(
+    const std::string& key, const std::optional<base::VersionId>& name) const {
+    auto taken = std::exchange(ahead, std::nullopt);
+    if (taken && taken->key == key && taken->id == name) return std::move(taken->found);
+    return meta::VersionOutline::find(view, id, key, name);
+}
 
 bool BucketAccess::hides_missing(const std::string& key) const {
     if (!is_read) return false;
@@ -76,18 +129,40 @@ runtime::Task<S3Result<BucketAccess>> open_named_bucket(Context* context,
     meta::Group* group = context->metadata;
     auto view = co_await group->view();
     if (!view) co_return std::unexpected(from_error(view.error()));
-    CO_TRY_ASSIGN(proto::Bucket && bucket, authorize(context, *view, *request, question));
+    runtime::BlockingPool* const pool = &context->world->pool;
+    auto judged = authorize_if_warm(context, *view, *request, question);
+    if (!judged) {  // the authorizer itself belongs to this loop
+        const auto warm = [&] {
+            return warm_for_authorizer(*view, request->head(), question).has_value();
+        };
+        co_await runtime::run_blocking(pool, warm, runtime::WorkKind::kReads);
+        judged = authorize(context, *view, *request, question);
+    }
+    CO_TRY_ASSIGN(proto::Bucket && bucket, *judged);
     CO_TRY(check_expected_owner(request->head(), owner_header, bucket));
     const auto id = base::BucketId::from_bytes(bucket.bucket_id());
     if (!id) co_return refuse(ErrorCode::kInternalError);
     if (question.operation->work == Work::kListing) note_listing(*context, *request, bucket);
-    co_return BucketAccess{group,
-                           std::move(*view),
-                           std::move(bucket),
-                           *id,
-                           context,
-                           request,
-                           question.operation->work == Work::kRead};
+    BucketAccess access{group,
+                        std::move(*view),
+                        std::move(bucket),
+                        *id,
+                        context,
+                        request,
+                        question.operation->work == Work::kRead};
+    if (access.is_read && !question.key.empty()) {
+        const auto find = [&] {
+            return meta::VersionOutline::find(access.view, *id, question.key, question.version);
+        };
+        auto found = co_await kv::read(pool, find);
+        access.ahead.emplace(std::string(question.key), question.version, std::move(found));
+    } else if (looks_at_object(request->head(), question)) {
+        const auto warm = [&] {
+            return warm_object(access.view, *id, request->head(), question).has_value();
+        };
+        co_await kv::read(pool, warm);
+    }
+    co_return access;
 }
 
 runtime::Task<S3Result<BucketAccess>> open_bucket(Context* context, const VerifiedRequest* request,

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "meta/group.h"
+#include "meta/view/outline.h"
 #include "s3/auth/authorize.h"
 #include "s3/front/context.h"
 #include "s3/front/request.h"
@@ -21,6 +22,17 @@ struct BucketAccess {
     Context* context = nullptr;
     const VerifiedRequest* request = nullptr;
     bool is_read = false;  // the request reads an object here
+
+    // The version that such a request names, read without holding up the loop.
+    struct ReadAhead {
+        std::string key;
+        std::optional<base::VersionId> id;
+        Result<std::optional<meta::VersionOutline>> found;
+    };
+    mutable std::optional<ReadAhead> ahead = {};
+    // As VersionOutline::find(). It takes what was read ahead, if that is it.
+    [[nodiscard]] Result<std::optional<meta::VersionOutline>> outline_of(
+        const std::string& key, const std::optional<base::VersionId>& name) const;
 
     // Who may not list a key does not learn that it is missing: AccessDenied.
     [[nodiscard]] bool hides_missing(const std::string& key) const;

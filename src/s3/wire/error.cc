@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "kv/cold_reads.h"
 #include "objects/body_memory.h"
 #include "objects/filled_disk.h"
 #include "raft/driver/leaderless.h"
@@ -199,6 +200,7 @@ std::unexpected<S3Error> refuse(ErrorCode code, std::string message) {
 
 S3Error from_error(const Error& error) {
     const auto plain = [](ErrorCode code) { return S3Error{code, {}, {}, {}}; };
+    if (!kv::WarmOnly::check()) return plain(kServiceUnavailable);  // it is read again: no log
     switch (error.code) {
         case Code::kNoSpace:
             return plain(kInsufficientStorage);

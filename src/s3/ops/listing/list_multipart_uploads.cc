@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "kv/cold_reads.h"
 #include "s3/ops/access.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
@@ -98,7 +99,10 @@ runtime::Task<S3Result<Reply>> list_multipart_uploads(Context* context,
     if (listing.limit > 0) {
         meta::ListQuery query{listing.prefix, listing.delimiter, listing.from.after,
                               listing.from.is_prefix, listing.limit};
-        auto found = access.view.list_uploads(access.id, query, listing.upload_marker);
+        const auto list = [&] {
+            return access.view.list_uploads(access.id, query, listing.upload_marker);
+        };
+        auto found = co_await kv::read(&context->world->pool, list);
         if (!found) co_return std::unexpected(from_error(found.error()));
         page = std::move(*found);
     }

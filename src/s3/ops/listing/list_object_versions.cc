@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "kv/cold_reads.h"
 #include "meta/schema/origin.h"
 #include "meta/view/named_versions.h"
 #include "s3/ops/arguments.h"
@@ -133,7 +134,8 @@ runtime::Task<S3Result<Reply>> list_object_versions(Context* context,
         meta::ListQuery query{listing.prefix, listing.delimiter, listing.from.after,
                               listing.from.is_prefix, listing.limit};
         query.only_heads = true;
-        auto found = access.view.list_versions(access.id, query, marker);
+        const auto list = [&] { return access.view.list_versions(access.id, query, marker); };
+        auto found = co_await kv::read(&context->world->pool, list);
         if (!found) co_return std::unexpected(from_error(found.error()));
         page = std::move(*found);
     }

@@ -52,7 +52,8 @@ runtime::Task<S3Result<Reply>> list_objects_v2(Context* context, const VerifiedR
     CO_TRY_ASSIGN(const ObjectListing listing, parse_list_v2(request->head()));
     auto opened = co_await open_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess access, opened);
-    CO_TRY_ASSIGN(const ObjectRows rows, render_objects(access, listing));
+    auto rendered = co_await render_objects(&access, &listing);
+    CO_TRY_ASSIGN(const ObjectRows rows, rendered);
     co_return xml_reply(render_list_v2(request->head(), request->bucket(), listing, rows));
 }
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "kv/cold_reads.h"
 #include "s3/ops/access.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
@@ -57,7 +58,8 @@ runtime::Task<S3Result<Reply>> list_parts(Context* context, const VerifiedReques
     CO_TRY_ASSIGN(const proto::Upload upload, find_upload(access, request->key(), id));
     CO_TRY(check_upload_key(*context, head, upload.encryption()));
     if (page.limit > 0) {
-        auto found = access.view.parts(id, page.marker, page.limit + 1);
+        const auto list = [&] { return access.view.parts(id, page.marker, page.limit + 1); };
+        auto found = co_await kv::read(&context->world->pool, list);
         if (!found) co_return std::unexpected(from_error(found.error()));
         page.parts = std::move(*found);
     }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "kv/cold_reads.h"
 #include "meta/view/outline.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
@@ -133,18 +134,34 @@ S3Result<ObjectListing> parse_object_listing(const RequestHead& head) {
     return out;
 }
 
-S3Result<ObjectRows> render_objects(const BucketAccess& access, const ObjectListing& listing) {
-    if (listing.limit == 0) return ObjectRows{};  // nothing asked for, nothing more to come
+runtime::Task<S3Result<ObjectRows>> render_objects(const BucketAccess* access,
+                                                   const ObjectListing* listing) {
+    if (listing->limit == 0) co_return ObjectRows{};  // nothing asked for, nothing more to come
     meta::ListQuery query;
-    query.prefix = listing.prefix;
-    query.delimiter = listing.delimiter;
-    query.after = listing.from.after;
-    query.after_is_prefix = listing.from.is_prefix;
-    query.limit = listing.limit;
-    Renderer renderer(&access, &listing);
-    auto end = access.view.visit_current(access.id, query, renderer);
-    if (!end) return std::unexpected(from_error(end.error()));
-    return renderer.finish(std::move(*end));
+    query.prefix = listing->prefix;
+    query.delimiter = listing->delimiter;
+    query.after = listing->from.after;
+    query.after_is_prefix = listing->from.is_prefix;
+    query.limit = listing->limit;
+    const auto render = [&]() -> S3Result<ObjectRows> {
+        Renderer renderer(access, listing);
+        auto end = access->view.visit_current(access->id, query, renderer);
+        if (!end) return std::unexpected(from_error(end.error()));
+        return renderer.finish(std::move(*end));
+    };
+    runtime::BlockingPool* const pool = &access->context->world->pool;
+    if (!listing->with_metadata) co_return co_await kv::read(pool, render);
+    // The authorizer judges each key's metadata, and belongs to this loop.
+    const auto warm = [&]() -> Result<void> {
+        TRY_ASSIGN(const auto page, access->view.list_current(access->id, query));
+        for (const meta::CurrentEntry& entry : page.entries) {
+            TRY(meta::version_head(access->view, access->id, entry.key));
+        }
+        return {};
+    };
+    const auto warmed = co_await kv::read(pool, warm);
+    if (!warmed) co_return std::unexpected(from_error(warmed.error()));
+    co_return render();
 }
 
 }  // namespace hamster::s3::ops

@@ -33,7 +33,8 @@ struct ObjectRows {
     std::uint32_t count = 0;
     meta::PageEnd end;
 };
-S3Result<ObjectRows> render_objects(const BucketAccess& access, const ObjectListing& listing);
+runtime::Task<S3Result<ObjectRows>> render_objects(const BucketAccess* access,
+                                                   const ObjectListing* listing);
 
 // One <Contents>. Pure; `owner` null: without. `metadata`: from listed_metadata().
 void append_contents(std::string& out, std::string_view key, const proto::Current& current,

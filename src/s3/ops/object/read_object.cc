@@ -102,7 +102,7 @@ void add_checksum(Reply& reply, const ReadPlan& plan, const proto::Version& vers
 S3Result<meta::VersionOutline> look_up_version(const BucketAccess& access, const std::string& key,
                                                const std::optional<base::VersionId>& id,
                                                std::string_view method, ReadOf read_of) {
-    auto found = meta::VersionOutline::find(access.view, access.id, key, id);
+    auto found = access.outline_of(key, id);
     if (!found) return std::unexpected(from_error(found.error()));
     const bool is_missing = !*found || (!id && (*found)->head().delete_marker());
     if (is_missing && access.hides_missing(key)) {
