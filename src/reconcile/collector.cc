@@ -22,6 +22,7 @@
 #include "base/log.h"
 #include "base/partitions.h"
 #include "base/planted.h"
+#include "kv/cold_reads.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
 #include "objects/layout_table.h"
@@ -183,7 +184,8 @@ Task<Result<void>> Collector::walk() {
         CO_TRY_ASSIGN(const meta::View view, viewed);
         const TimeSlice time_slice(context_);
         const std::size_t had = due.size();
-        CO_TRY_ASSIGN(is_last, add_next(view, time_slice, &after, &due));
+        auto added = co_await add_next(view, &time_slice, &after, &due);
+        CO_TRY_ASSIGN(is_last, added);
         const std::uint64_t rest_ms = rest_after(time_slice, due.size() > had);
         auto dropped = co_await drop_some(&due, is_last);
         CO_TRY(dropped);
@@ -205,18 +207,20 @@ std::uint64_t Collector::rest_after(const TimeSlice& page, bool has_found) const
     return has_found || hurries() ? kPageGapMs : std::max(kPageGapMs, page.rest_ms());
 }
 
-Result<bool> Collector::add_next(const meta::View& view, const TimeSlice& time_slice,
-                                 std::optional<BlobId>* after, std::vector<Due>* due) {
+Task<Result<bool>> Collector::add_next(meta::View view, const TimeSlice* time_slice,
+                                       std::optional<BlobId>* after, std::vector<Due>* due) {
     for (std::size_t room = kGarbagePage; room > 0;) {
         const std::size_t step = is_behind_ ? room : std::min(room, kGentlyAtOnce);
-        TRY_ASSIGN(const auto entries, view.garbage(*after, step));
-        TRY(add_due(view, entries, due));
-        if (entries.size() < step) return true;
+        const auto list = [&] { return view.garbage(*after, step); };
+        auto listed = co_await kv::read(&context_->control->pool, list);
+        CO_TRY_ASSIGN(const auto entries, listed);
+        CO_TRY(add_due(view, entries, due));
+        if (entries.size() < step) co_return true;
         *after = entries.back().blob;
         room -= step;
-        if (!is_behind_ && time_slice.is_over()) break;
+        if (!is_behind_ && time_slice->is_over()) break;
     }
-    return false;
+    co_return false;
 }
 
 // What is garbage in any view stays garbage, so nobody need be asked for a newer one.
@@ -226,7 +230,8 @@ Task<Result<void>> Collector::collect_old() {
     while (place.partition < base::partitions()) {
         const TimeSlice time_slice(context_);
         const std::size_t had = due.size();
-        CO_TRY(add_old(context_->metadata->here(), time_slice, &place, &due));
+        auto added = co_await add_old(context_->metadata->here(), &time_slice, &place, &due);
+        CO_TRY(added);
         const std::uint64_t rest_ms = rest_after(time_slice, due.size() > had);
         auto dropped = co_await drop_some(&due, place.partition == base::partitions());
         CO_TRY(dropped);
@@ -237,19 +242,23 @@ Task<Result<void>> Collector::collect_old() {
     co_return Result<void>{};
 }
 
-Result<void> Collector::add_old(const meta::View& view, const TimeSlice& time_slice, Place* place,
-                                std::vector<Due>* due) {
+Task<Result<void>> Collector::add_old(meta::View view, const TimeSlice* time_slice, Place* place,
+                                      std::vector<Due>* due) {
     const std::uint64_t now_ms = context_->metadata->stamp_now();
     const std::uint64_t before_ms = now_ms - std::min(now_ms, garbage_grace_ms());
     // A step with less room could not tell whether the collector is behind.
     for (std::size_t room = kGarbagePage;
          room >= kMuchGarbage && place->partition < base::partitions();) {
-        TRY_ASSIGN(const bool is_mine, is_in(view, place->partition));
+        CO_TRY_ASSIGN(const bool is_mine, is_in(view, place->partition));
         const std::size_t step = is_behind_ ? room : std::min(room, kGentlyAtOnce);
         std::vector<meta::View::GarbageEntry> entries;
         if (is_mine) {
-            TRY_ASSIGN(entries, view.old_garbage(place->partition, before_ms, place->after, step));
-            TRY(add_due(view, entries, due));
+            const auto list = [&] {
+                return view.old_garbage(place->partition, before_ms, place->after, step);
+            };
+            auto listed = co_await kv::read(&context_->control->pool, list);
+            CO_TRY_ASSIGN(entries, listed);
+            CO_TRY(add_due(view, entries, due));
         }
         const bool is_last = entries.size() < step;
         room -= std::min(room, entries.size() + 1);
@@ -259,9 +268,9 @@ Result<void> Collector::add_old(const meta::View& view, const TimeSlice& time_sl
             place->after = std::move(entries.back());
         }
         // When it is behind it must keep up with the clients, not make way for them.
-        if ((!is_behind_ || entries.empty()) && time_slice.is_over()) break;
+        if ((!is_behind_ || entries.empty()) && time_slice->is_over()) break;
     }
-    return {};
+    co_return Result<void>{};
 }
 
 // Whether shards of its garbage may lie here. Before there is a layout they may in any partition.
@@ -433,11 +442,20 @@ Task<Result<std::string>> Collector::serve_remove(std::string payload) {
     CO_TRY_ASSIGN(const std::vector<BlobId> blobs, objects::decode_remove(payload));
     auto viewed = co_await context_->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
+    const auto find_garbage = [&]() -> Result<Blobs> {
+        Blobs garbage;
+        for (const BlobId& blob : blobs) {
+            TRY_ASSIGN(const bool is_known, view.knows_blob(blob));
+            TRY_ASSIGN(const auto live, view.blob(blob));
+            if (is_known && !live) garbage.insert(blob);
+        }
+        return garbage;
+    };
+    auto found = co_await kv::read(&context_->control->pool, find_garbage);
+    CO_TRY_ASSIGN(const Blobs garbage, found);
     Blobs refused;
-    MayGo may_go = [this, &view, &refused](const BlobId& blob) -> Result<bool> {
-        TRY_ASSIGN(const bool is_known, view.knows_blob(blob));
-        TRY_ASSIGN(const auto live, view.blob(blob));
-        const bool is_garbage = is_known && !live;
+    MayGo may_go = [this, &garbage, &refused](const BlobId& blob) -> Result<bool> {
+        const bool is_garbage = garbage.contains(blob);
         if (is_garbage && !context_->is_read(blob)) return true;
         if (refused.insert(blob).second && !is_garbage) {
             LOG_WARN("objects", "asked to remove blob {}, which is no garbage", blob.hex());

@@ -42,8 +42,8 @@ class Collector {
     // All garbage of the cluster.
     runtime::Task<Result<void>> walk();
     // Up to a page of it after `after`, which moves. True at the end.
-    Result<bool> add_next(const meta::View& view, const TimeSlice& time_slice,
-                          std::optional<base::BlobId>* after, std::vector<Due>* due);
+    runtime::Task<Result<bool>> add_next(meta::View view, const TimeSlice* time_slice,
+                                         std::optional<base::BlobId>* after, std::vector<Due>* due);
     // What is old enough of the garbage in partitions that this node is in, oldest first.
     runtime::Task<Result<void>> collect_old();
     struct Place {
@@ -51,8 +51,8 @@ class Collector {
         std::optional<meta::View::GarbageEntry> after;
     };
     // Up to a page of it from `place` on, which moves.
-    Result<void> add_old(const meta::View& view, const TimeSlice& time_slice, Place* place,
-                         std::vector<Due>* due);
+    runtime::Task<Result<void>> add_old(meta::View view, const TimeSlice* time_slice, Place* place,
+                                        std::vector<Due>* due);
     [[nodiscard]] Result<bool> is_in(const meta::View& view, std::uint16_t partition) const;
     runtime::Task<Result<void>> drop_some(std::vector<Due>* due, bool is_last);
     // Adds what of the garbage this node is to have removed now.
