@@ -14,6 +14,7 @@
 #include "base/assert.h"
 #include "base/encoding.h"
 #include "base/hash.h"
+#include "base/slice_memory.h"
 #include "runtime/framed_read.h"
 #include "runtime/real/text_file.h"
 
@@ -333,8 +334,7 @@ Task<Result<std::size_t>> read_guarded(FilePtr file, std::shared_ptr<DriveCalls>
 
 // In one system call, each byte to where it stays. A whole slice then lies in a huge page.
 // nullopt: it failed or came short.
-std::optional<Framed> read_apart(const OpenFile& file, Framing framing) {
-    const DiskTraffic::Operation counted(file.traffic.get(), framing.bytes());
+std::optional<Framed> read_apart(const OpenFile& file, Framing framing, int flags) {
     Framed out;
     out.payload = base::Buffer(framing.payload_bytes);
     out.payload.resize(framing.payload_bytes);
@@ -342,21 +342,36 @@ std::optional<Framed> read_apart(const OpenFile& file, Framing framing) {
     const std::array parts{iovec{out.frame.data(), framing.head_bytes},
                            iovec{out.payload.data(), framing.payload_bytes},
                            iovec{out.frame.data() + framing.head_bytes, framing.tail_bytes}};
-    const ssize_t n = ::preadv(file.buffered.get(), parts.data(), static_cast<int>(parts.size()),
-                               as_off(framing.offset));
+    const ssize_t n = ::preadv2(file.buffered.get(), parts.data(), static_cast<int>(parts.size()),
+                                as_off(framing.offset), flags);
     if (std::cmp_not_equal(n, framing.bytes())) return std::nullopt;
     out.hash = base::xxh3_64(out.payload.bytes());
     return out;
 }
 
-// Blocks. It takes its memory only now, so that calls which wait for a stuck drive hold none.
-FramedRead read_framed_now(const OpenFile& file, Framing framing) {
-    if (auto read = read_apart(file, framing)) return read;
+// Blocks.
+FramedRead read_in_one_piece(const OpenFile& file, Framing framing) {
     base::Buffer all(framing.bytes());
     all.resize(framing.bytes());
     TRY_ASSIGN(const std::size_t size, file.read(framing.offset, all.writable()));
     all.resize(size);
     return unframe(std::move(all), framing);
+}
+
+// Blocks. It takes its memory only now, so that calls which wait for a stuck drive hold none.
+FramedRead read_framed_now(const OpenFile& file, Framing framing) {
+    {
+        const DiskTraffic::Operation counted(file.traffic.get(), framing.bytes());
+        if (auto read = read_apart(file, framing, 0)) return read;
+    }
+    return read_in_one_piece(file, framing);
+}
+
+// As read_at().
+Task<FramedRead> read_framed_at(FilePtr file, BlockingPool* pool, Framing framing) {
+    if (auto cached = read_apart(*file, framing, RWF_NOWAIT)) co_return cached;
+    auto read = [file, framing] { return read_in_one_piece(*file, framing); };
+    co_return co_await run_blocking(pool, std::move(read));
 }
 
 class RealFile final : public FramingFile {
@@ -369,16 +384,20 @@ class RealFile final : public FramingFile {
         return read_at(file_, runner_.pool, offset, out);
     }
     Task<FramedRead> read_framed(Framing framing) override {
+        const CallKind kind{.is_long_read =
+                                framing.payload_bytes >= base::SliceMemory::kSliceBytes};
         // A shorter run is not worth a change of threads: the cache may have it.
         const std::uint64_t least_run = runner_.is_guarded() ? 1 : 2 << 20;
         if (framing.ahead.bytes >= least_run && runner_.calls != nullptr) {
-            return runner_.run([file = file_, calls = runner_.calls, framing] {
+            auto read = [file = file_, calls = runner_.calls, framing] {
                 return calls->read_ahead().with(file->buffered.get(), framing.ahead,
                                                 [&] { return read_framed_now(*file, framing); });
-            });
+            };
+            return runner_.run(std::move(read), kind);
         }
-        if (!runner_.is_guarded()) return read_and_unframe(this, framing);
-        return runner_.run([file = file_, framing] { return read_framed_now(*file, framing); });
+        if (!runner_.is_guarded()) return read_framed_at(file_, runner_.pool, framing);
+        return runner_.run([file = file_, framing] { return read_framed_now(*file, framing); },
+                           kind);
     }
     Task<Result<void>> write_durable(std::uint64_t offset, std::vector<Bytes> pieces) override {
         auto how = [file = file_, offset](const Pieces& all) {

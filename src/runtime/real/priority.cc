@@ -35,6 +35,12 @@ bool& has_made_way() {
     return value;
 }
 
+void set_patient(bool is_patient) {
+    if (::sched_getscheduler(0) != (is_patient ? SCHED_OTHER : SCHED_BATCH)) return;
+    const sched_param none{};
+    (void)::sched_setscheduler(0, is_patient ? SCHED_BATCH : SCHED_OTHER, &none);  // only a hint
+}
+
 void make_way() {
     if (std::exchange(has_made_way(), true)) return;
     [[maybe_unused]] const int niceness = ::nice(kNicer);  // of this thread only

@@ -11,5 +11,8 @@ inline constexpr int kNicer = 5;
 void make_way();
 // Of the calling thread. A new thread has the priority of the one that starts it, but not this.
 bool& has_made_way();
+// A patient thread has its full share of the processor, but takes no core from another one when it
+// is woken. Of the calling thread; a new thread is like the one that starts it.
+void set_patient(bool is_patient);
 
 }  // namespace hamster::runtime::real

@@ -1,4 +1,5 @@
-// For tests: a real drive whose threads for small calls are all stuck, as long as this lives.
+// For tests: a real drive whose threads for reads and small calls are all stuck, as long as this
+// lives.
 #pragma once
 
 #include <future>
@@ -20,6 +21,7 @@ class StuckDrive {
             for (int i = 0; i < kMoreThanThreads; ++i) {
                 (void)calls_of(&drive)->call(stick, Micros(0));
                 calls_of(&drive)->post(stick);
+                calls_of(&drive)->post(stick, {.is_long_read = true});
             }
         };
         stick_all();

@@ -88,6 +88,7 @@ LazyThreads& DriveCalls::threads(CallKind kind) {
     if (kind.is_bulk) return bulk_;
     // A thread that a compaction has started keeps its low priority: no request may get that one.
     if (has_made_way()) return low_;
+    if (kind.is_long_read) return reading_;
     return kind.holds_caller ? holding_ : threads_;
 }
 

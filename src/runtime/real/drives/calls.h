@@ -30,6 +30,7 @@ struct CallKind {
     bool holds_caller = false;   // maybe a loop: it waits for no thread behind reads of shards
     bool is_progress = false;    // no cache can answer it: its end shows that the device works
     bool changes_space = false;  // its caller may ask for the free space next
+    bool is_long_read = false;   // its loop has more to do, and keeps its core
 };
 
 inline constexpr CallKind kChangesSpace{.changes_space = true};
@@ -80,7 +81,7 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
         return std::move(*result);
     }
     // Nobody waits for it.
-    void post(Work work) { begin(std::move(work), {}, nullptr); }
+    void post(Work work, CallKind kind = {}) { begin(std::move(work), kind, nullptr); }
     // For a call: runs `touch`, which must not block, unless the caller has left.
     template <class Touch>
     bool borrow(Touch touch) {
@@ -150,6 +151,7 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     LazyThreads threads_{"drive", kThreads};
     LazyThreads holding_{"drive-call", 2 * kThreads};  // more than the drive's pool can occupy
     LazyThreads low_{"drive-low", kThreads};
+    LazyThreads reading_{"drive-read", kThreads, /*are_patient=*/true};
     LazyThreads bulk_{"drive-bulk", kBulkThreads};
 };
 

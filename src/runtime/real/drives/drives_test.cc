@@ -1,5 +1,6 @@
 #include "runtime/real/drives/drives.h"
 
+#include <sched.h>
 #include <sys/resource.h>
 
 #include "runtime/deputy.h"
@@ -44,6 +45,17 @@ TEST(RealDrives, AGuardedOneWritesAndReads) {
             EXPECT_TRUE(read == text + "-");
         }
     });
+}
+
+TEST(RealDrives, OnlyLongReadsArePatient) {
+    const auto calls = std::make_shared<DriveCalls>("drive");
+    std::packaged_task<std::pair<int, int>()> ask([calls] {
+        const auto policy = [] { return ::sched_getscheduler(0); };
+        return std::pair(policy(), calls->call(policy).value());  // which starts a thread
+    });
+    auto policies = ask.get_future();
+    calls->post(std::move(ask), {.is_long_read = true});
+    EXPECT_EQ(policies.get(), std::pair(SCHED_BATCH, SCHED_OTHER));
 }
 
 TEST(RealDrives, AStuckOneIsCutOffAndHoldsUpNoOther) {

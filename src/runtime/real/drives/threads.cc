@@ -33,6 +33,7 @@ struct LazyThreads::State {
 
     const char* name = nullptr;
     std::size_t most = 0;
+    bool are_patient = false;
     std::mutex mutex;
     std::deque<std::move_only_function<void()>> queue;
     std::vector<std::shared_ptr<Sleeper>> sleepers;
@@ -44,6 +45,7 @@ struct LazyThreads::State {
 
 void LazyThreads::State::run() {
     pthread_setname_np(pthread_self(), name);
+    if (!has_made_way()) set_patient(are_patient);
     const auto self = std::make_shared<Sleeper>();
     std::unique_lock lock(mutex);
     while (!queue.empty() || !is_closed) {
@@ -65,9 +67,11 @@ void LazyThreads::State::run() {
     --threads;
 }
 
-LazyThreads::LazyThreads(const char* name, std::size_t most) : state_(std::make_shared<State>()) {
+LazyThreads::LazyThreads(const char* name, std::size_t most, bool are_patient)
+    : state_(std::make_shared<State>()) {
     state_->name = name;
     state_->most = most;
+    state_->are_patient = are_patient;
 }
 
 LazyThreads::~LazyThreads() {

@@ -10,8 +10,8 @@ namespace hamster::runtime::real {
 
 class LazyThreads {
   public:
-    // `name` is a literal.
-    LazyThreads(const char* name, std::size_t most);
+    // `name` is a literal. `are_patient`: see set_patient().
+    LazyThreads(const char* name, std::size_t most, bool are_patient = false);
     LazyThreads(const LazyThreads&) = delete;
     LazyThreads& operator=(const LazyThreads&) = delete;
     // What was posted still runs.
