@@ -46,6 +46,7 @@ struct ReadState {
     std::unique_ptr<const Need> need;
     std::uint64_t stripe_bytes = 0;  // of the largest stripe, what its data slices take
     std::size_t most_ahead = 0;
+    std::size_t at_once = 1;    // reads are started when there is a place for so many
     std::deque<Pending> ahead;  // in the order of the body
     std::uint64_t started = 0;
     runtime::Signal arrived;
@@ -91,6 +92,7 @@ Task<void> read_ahead(std::shared_ptr<ReadState> state, std::uint64_t number, St
 // Starts reads until enough stripes are under way, each only while the node has room for it beside
 // the stripe in hand, whose memory was leased when the reader was opened.
 void top_up(const std::shared_ptr<ReadState>& state) {
+    if (state->ahead.size() + state->at_once > state->most_ahead) return;
     while (state->ahead.size() < state->most_ahead && state->loop->gate.is_open()) {
         const std::uint64_t wanted = (state->ahead.size() + 2) * state->stripe_bytes;
         if (state->cursor.is_at_end() || !state->lease.widen_to(wanted)) break;
@@ -393,6 +395,10 @@ Task<ReadPath::Opened> ReadPath::open_long(StripeRead first, StripeCursor rest) 
         std::make_unique<const Need>(context_.health->needed(), needed_for(*node_, extents));
     state->stripe_bytes = largest_stripe(extents);
     state->most_ahead = state->stripe_bytes <= shards::kSliceBytes ? kSlicesAhead : kStripesAhead;
+    if (state->away != nullptr) {  // each other node is then woken once for two slices
+        state->at_once = 2;
+        state->most_ahead = kSlicesAhead;
+    }
     auto room = co_await memory_->grow(&state->lease, state->stripe_bytes);
     CO_TRY(room);
     auto stripe = co_await read_stripe(state->context, state->loop, std::move(first));

@@ -251,6 +251,11 @@ Task<void> reading_ahead(SimCluster* cluster) {
     EXPECT_TRUE(piece.has_value());
     co_await cluster->sleep_ms(1000);
     EXPECT_EQ(cluster->network.calls[RemoteMethod::kReadSlice], 4);
+    for (const int calls : {4, 4, 6, 6, 8}) {  // two at a time
+        piece = co_await (*opened)->next();
+        co_await cluster->sleep_ms(1000);
+        EXPECT_EQ(cluster->network.calls[RemoteMethod::kReadSlice], calls);
+    }
 }
 TEST(StripeFetch, StripesAreReadAhead) { run_scene({.nodes = 2, .seed = 12}, reading_ahead); }
 
