@@ -32,35 +32,40 @@ def tables_of(node, pattern="meta/store*/*.sst"):
     return sorted(Path(node.data_dir).glob(pattern), key=lambda path: -path.stat().st_size)
 
 
-@pytest.mark.long
-def test_a_node_joins_by_files_and_makes_its_store_anew_from_their_copies(tmp_path):
-    with node_on(tmp_path, 1) as n1, node_on(tmp_path, 2, "n2") as n2:
-        fill(n1.found("-host", "n1"))
-        make_large(n1)
-        n2.start("-host", "n2", "-accept-less-redundancy", token=n1.token())
-        check(n2)
-        assert "as table files" in n1.log()
-        wait_for("a checkpoint of tables", lambda: "bytes were copied" in n2.log())
-        wait_for("two mirrors", lambda: sum(d["metadata"] for d in n2.disks().values()) >= 2)
-        n2.kill()
-        lose_store(n2)
-        flip(tables_of(n2, "checkpoints/*.sst")[0])
-        check(n2.start())
-        assert re.search(r"made anew from the log and checkpoints/\d+", n2.log()), n2.log()
-        assert n2.log().count("installed a snapshot") == 1
-
-
-@pytest.mark.full
-def test_damaged_files_are_not_installed_and_their_sender_learns_of_it(tmp_path):
+@pytest.fixture
+def leader(tmp_path):
+    """With a second voter, it drops the beginning of its log."""
     with node_on(tmp_path, 1) as n1, node_on(tmp_path, 1, "n2") as n2:
         fill(n1.found("-host", "n1"))
         make_large(n1)
-        flip(tables_of(n1)[0])
-        n2.start("-host", "n2", token=n1.token(), wait=False)
-        wait_for("the refusal", lambda: "It is not installed" in n2.log())
-        wait_for("the alarm", lambda: "metadata_damaged" in str(n1.status()))
-        assert "installed a snapshot" not in n2.log()
-        n1.stop()
-        n1.start()
-        n2.wait_ready()
-        check(n2)
+        n2.start("-host", "n2", token=n1.token())
+        first = Path(n1.data_dir, "meta/log/0000000000000001.wal")
+        wait_for("n2 votes", lambda: "n2 becomes a voter" in n1.log())
+        wait_for("a shorter log", lambda: fill(n1) or not first.exists())
+        yield n1
+
+
+@pytest.mark.long
+def test_a_node_joins_by_files_and_makes_its_store_anew_from_their_copies(tmp_path, leader):
+    with node_on(tmp_path, 2, "n3") as n3:
+        check(n3.start("-host", "n3", "-accept-less-redundancy", token=leader.token()))
+        assert "as table files" in leader.log()
+        wait_for("a checkpoint of tables", lambda: "bytes were copied" in n3.log())
+        wait_for("two mirrors", lambda: sum(bool(d["mirror"]) for d in n3.disks().values()) >= 2)
+        n3.kill()
+        lose_store(n3)
+        flip(tables_of(n3, "checkpoints/*.sst")[0])
+        check(n3.start())
+        assert re.search(r"made anew from the log and checkpoints/\d+", n3.log()), n3.log()
+        assert "receiving a snapshot" not in n3.log()
+
+
+@pytest.mark.full
+def test_a_leader_with_a_damaged_table_lets_another_one_send(tmp_path, leader):
+    with node_on(tmp_path, 1, "n3") as n3:
+        token = leader.token()
+        flip(tables_of(leader)[0])
+        check(n3.start("-host", "n3", "-accept-less-redundancy", token=token))
+        wait_for("the leader is mended", lambda: "installed a snapshot" in leader.log())
+        check(leader)
+        assert n3.log().count("installed a snapshot") == 1

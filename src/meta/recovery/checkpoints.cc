@@ -30,7 +30,8 @@ std::string checkpoint_name(base::LogIndex index) {
 
 Task<void> remove_checkpoint(runtime::Disk* disk, std::string path) {
     auto removed = co_await disk->remove(path);
-    if (!removed) LOG_WARN("meta", "an old checkpoint stays: {}", removed.error().context);
+    if (removed || removed.error().code == Code::kNotFound) co_return;
+    LOG_WARN("meta", "an old checkpoint stays: {}", removed.error().context);
 }
 
 }  // namespace

@@ -112,6 +112,10 @@ struct Shelf {
         }
         return best;
     }
+    [[nodiscard]] fs::path largest(const OutgoingSnapshot& from) const {
+        return root / "meta/store" /
+               std::ranges::max(from.tables->set->tables, {}, &kv::TableFile::bytes).name;
+    }
     [[nodiscard]] kv::PlacedTables placed(const OutgoingSnapshot& from) const {
         return {&world->disk, "meta/store", from.tables->set};
     }
@@ -145,20 +149,25 @@ TEST(Tables, ACopyCostsWhatHasChanged) {
     on_shelf([](Shelf* shelf) -> Task<void> {
         expect_ok(co_await shelf->world->disk.make_dir("copies"));
         auto from = co_await shelf->take();
-        const auto first = must(co_await copy_tables(shelf->world, "copies/", from.tables, {}, {}));
+        OutgoingSnapshot before;
+        do {  // until no compaction comes between the two
+            before = from;
+            for (int i = 0; i < 10; ++i) {
+                shelf->write(i * 1000);
+                shelf->write(kRows + i);
+            }
+            shelf->set(key_of(static_cast<int>(shelf->index)), std::nullopt);
+            from = co_await shelf->take();
+        } while (!kv::tables_only_in(*before.tables->set, *from.tables->set).empty());
+        const auto first =
+            must(co_await copy_tables(shelf->world, "copies/", before.tables, {}, {}));
         EXPECT_GT(first.rows_read, std::uint64_t{kRows});
-        for (int i = 0; i < 10; ++i) {
-            shelf->write(i * 1000);
-            shelf->write(kRows + i);
-            shelf->set(key_of(i * 1000 + 1), std::nullopt);
-        }
-        from = co_await shelf->take();
         const auto list = std::make_shared<proto::TableList>(first.list);
         const CopyPlan plan{1, list, list};
         const auto next =
             must(co_await copy_tables(shelf->world, "copies/", from.tables, plan, {}));
         EXPECT_FALSE(next.doubts_newest);
-        EXPECT_LT(next.rows_read, 70U);
+        EXPECT_LT(next.rows_read, 50U);
         EXPECT_LT(next.bytes, first.bytes / 100);
     });
 }
@@ -251,7 +260,7 @@ TEST(Tables, RotIsMendedOrFoundAfterAWeek) {
         co_await shelf->expect_two();
         EXPECT_FALSE(shelf->store->is_damaged());
 
-        flip(shelf->largest("meta/store", "0"));
+        flip(shelf->largest(from));
         const auto made = co_await again(kWeekMs);
         EXPECT_FALSE(made);
         EXPECT_TRUE(shelf->store->is_damaged());
@@ -313,7 +322,7 @@ TEST(Tables, ASnapshotIsTakenOnlyIfItIsWhole) {
         const auto lacking = co_await shelf->take();
         sent = co_await transfer(shelf, lacking, nullptr);
         EXPECT_TRUE(!sent && sent.error().code == Code::kCorrupt);
-        flip(shelf->largest("meta/store", "0"));
+        flip(shelf->largest(whole));
         sent = co_await transfer(shelf, whole, nullptr);
         EXPECT_TRUE(!sent && sent.error().code == Code::kCorrupt);
     });
