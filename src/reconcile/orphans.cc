@@ -150,7 +150,7 @@ Task<Result<void>> OrphanScan::rest(Scan* scan) {
     if (++scan->steps < kStepsAtOnce && !scan->time_slice.is_over()) co_return Result<void>{};
     // Somebody may be waiting for the space.
     const bool hurries = std::exchange(scan->hurries, false) || context_->shards->is_full();
-    const std::uint64_t ms = std::max(kPageGapMs, hurries ? 0 : scan->time_slice.rest_ms());
+    const std::uint64_t ms = hurries ? kPageGapMs : scan->time_slice.rest_ms();
     const bool goes_on = co_await context_->pause_in(&context_->sharing->scan_rest, ms);
     if (!goes_on) co_return fail(Code::kUnavailable, "the scan ends");
     scan->time_slice = TimeSlice(context_);

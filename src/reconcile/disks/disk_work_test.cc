@@ -198,6 +198,7 @@ bool is_gap(SimCluster* cluster, std::size_t disk, const ShardId& shard) {
 
 Task<void> out_is_not_lost(SimCluster* cluster) {
     co_await lay_on(cluster, 2, {1, 2, 3});
+    co_await reconcile_all(cluster);  // else a shard of the first slot would count as moving
     const auto put = co_await put_on(cluster->node(1), "key", 1, 1'000'000);
     EXPECT_TRUE(put.has_value());
     const ShardId lost = held_by(cluster, 2).front();
