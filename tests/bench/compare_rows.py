@@ -5,7 +5,6 @@ import dataclasses
 KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
 
 TODAY, RELEASE = "hamster", "release"
-RELEASE_COMMIT = "15de60a"
 MACHINE = "machine"  # stands for the store in the rows that need none
 ALONE = " alone"  # after TODAY or RELEASE: one node, which a follower is compared with
 OTHERS = {"minio": "MinIO", "garage": "Garage", "seaweedfs": "SeaweedFS"}
@@ -45,7 +44,7 @@ class Row:
     setup: Setup
     mode: str
     size: int = 4 * KIB
-    aim: float = 0  # times as fast as the release
+    aim: float = 0  # times as fast as the best other store
     is_through_follower: bool = False
     has_one_client: bool = False
 
@@ -87,32 +86,32 @@ class Row:
         return TODAY, RELEASE, *alone, *(self.setup.others if self.is_rate else ())
 
 
-def large(setup: Setup, put_aim: float, get_aim: float) -> list[Row]:
-    aims = ("put", put_aim), ("get", get_aim)
-    return [Row(setup, mode, size, aim) for size in (MIB, 64 * MIB) for mode, aim in aims]
+def large(setup: Setup) -> list[Row]:
+    return [Row(setup, mode, size) for size in (MIB, 64 * MIB) for mode in ("put", "get")]
 
 
 ROWS = [
-    Row(ONE, "put", aim=1.6),
-    Row(ONE, "get", aim=1.5),
-    Row(ONE, "stat", aim=1.5),
+    Row(ONE, "put"),
+    Row(ONE, "get"),
+    Row(ONE, "stat"),
     Row(ONE, "delete"),
     Row(ONE, "mixed"),
     Row(ONE, LIST),
-    *large(ONE, 1.6, 1.5),
+    *large(ONE),
     Row(ONE, "put", 64 * MIB, has_one_client=True),
     Row(ONE, MEMORY, GIB),
-    Row(TLS, "get", 64 * MIB, aim=1.5),
+    Row(TLS, "get", 64 * MIB, aim=1.1),
     Row(THREE, "put"),
     Row(THREE, "get", is_through_follower=True),
-    *large(THREE, 1.5, 2.4),
-    *large(SIX, 1.5, 2.4),
+    *large(THREE),
+    *large(SIX),
     Row(SIX, MEMORY, GIB),
     Row(SIX, REPAIR),
-    Row(SIX_TLS, "put", 64 * MIB),
-    Row(SIX_TLS, "get", 64 * MIB),
+    Row(SIX_TLS, "put", 64 * MIB, aim=1.2),
+    Row(SIX_TLS, "get", 64 * MIB, aim=1.2),
 ]
 LEAST_SHARE_OF_FOLLOWER = 0.85  # of the rate of one node
+LEAST_SHARE_OF_DIGEST = 0.9  # for one client: of the rate of the slower of MD5 and SHA-256
 MOST_P99_IN_REPAIR = 2  # times that before
 MOST_MEMORY = 512 * MIB
 

@@ -90,12 +90,26 @@ def lines_of_rate(row: Row, cells: dict[str, Cell]) -> Iterator[Line]:
     line = Line(row.title, rate(TODAY), rate(RELEASE), times(faster), cpu_ratio=times(cheaper))
     line.cpu = time_text(median(today, "cpu_us")) if is_good(today) else ""
     line.others = tuple(rate(store) if store in row.stores else "" for store in OTHERS)
+    others = [median(cells[store]) for store in OTHERS if is_good(cells.get(store))]
+    if row.aim and is_good(today) and others:
+        line.aim = verdict(f"{row.aim:g}x the best", median(today) >= row.aim * max(others))
     yield line
     if row.is_through_follower:
         ours, theirs = (ratio(cells.get(s), cells.get(s + ALONE)) for s in (TODAY, RELEASE))
         least = rows.LEAST_SHARE_OF_FOLLOWER
         aim = "" if ours is None else verdict(f"{least}x", ours >= least)
         yield Line("the same, compared with one node", times(ours), times(theirs), aim=aim)
+
+
+def line_of_digest(row: Row, results: Results) -> Line:
+    line = Line("the same, compared with the slower digest alone")
+    today = results.get(row.key, {}).get(TODAY)
+    digests = [results.get(key, {}).get(MACHINE) for key in ("md5", "sha256")]
+    if all(map(is_good, [today, *digests])):
+        share = median(today) * row.size / min(cell["rate"] for cell in digests)
+        least = rows.LEAST_SHARE_OF_DIGEST
+        line.today, line.aim = times(share), verdict(f"{least}x", share >= least)
+    return line
 
 
 def lines_of_memory(row: Row, cells: dict[str, Cell]) -> Iterator[Line]:
@@ -135,6 +149,8 @@ def lines(results: Results) -> Iterator[Line]:
         for row in rows.ROWS:
             if row.setup == setup:
                 yield from special.get(row.mode, lines_of_rate)(row, results.get(row.key, {}))
+                if row.has_one_client:
+                    yield line_of_digest(row, results)
     yield Line("**the machine, without a store**")
     for key, (title, step_bytes) in rows.LIMITS.items():
         scale, unit = (step_bytes / MIB, " MiB/s") if step_bytes else (1, "/s")

@@ -59,12 +59,19 @@ def test_ratios_are_taken_turn_by_turn(results):
 
 def test_each_kind_of_row_has_its_figures_and_its_aim(results):
     results["one-put-64MiB"] |= {"hamster": turns(5, cpu_us=100_000), "release": turns(5)}
+    results["one-put-64MiB-single"] |= {"hamster": turns(5), "release": turns(5)}
+    results["md5"]["machine"]["rate"] = 400 * rows.MIB
+    results["sha256"]["machine"]["rate"] = 900 * rows.MIB
+    results["sixtls-get-64MiB"]["minio"] = turns(190)
+    aims = [found.aim for found in table.lines(results) if found.aim.startswith("1.2x")]
+    assert aims == ["1.2x the best: met", "1.2x the best: missed"]
     for work, today, release, aim in [
         ("PUT 64 MiB", "320 MiB/s", "320 MiB/s", ""),
         ("the same, compared with one node", "2.00x", "1.00x", "0.85x: met"),
         ("memory, 256 PUTs of 1 GiB", "300 MiB", "600 MiB", "512 MiB: met"),
         ("repair of a lost node", "100 MiB/s", "50.0 MiB/s", ""),
-        ("p99 of clients, compared with before", "2.00x", "4.00x", "1.5x: missed"),
+        ("p99 of clients, compared with before", "2.00x", "4.00x", "2x: met"),
+        ("the same, compared with the slower digest alone", "0.80x", "", "0.9x: missed"),
         ("disk: durable writes of 8 MiB", "400 MiB/s", "", ""),
     ]:
         found = line(results, work)

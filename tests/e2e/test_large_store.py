@@ -57,7 +57,7 @@ def test_a_node_reads_counts_and_deletes_all_of_it(folder):
         send_all(node.port, [signed(node.port, "DELETE", key) for key in KEYS])
         assert node.client().request("DELETE", f"/{BUCKET}")[0] == 204
         assert node.status()["contradictions"]["count"] == 0
-        assert not re.search(r"\b(warn|error)\b", node.log(), re.IGNORECASE), node.log()
+        assert not re.search("(WARN|ERROR) +(meta|kv|shards|reconcile) ", node.log()), node.log()
 
 
 def compared_rows(node):

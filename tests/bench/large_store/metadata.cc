@@ -11,7 +11,7 @@
 namespace hamster::large_store {
 namespace {
 
-constexpr std::uint64_t kMetadataBytes = 110;  // on the disk for each object, roughly
+constexpr std::uint64_t kMetadataBytes = 80;  // on the disk for each object, roughly
 
 template <class Message>
 Message parsed(const Rows& rows, const std::string& key) {

@@ -34,7 +34,6 @@ struct Level {
 Level level_at(std::size_t height, const rocksdb::Options& options, std::uint64_t store_bytes) {
     Level level{options, options.target_file_size_base, kSteps.at(height),
                 height + 1 < kSteps.size() ? kSteps.at(height + 1) : 0};
-    if (height > 0) level.options.bottommost_compression = options.compression;
     // Files grow from the third level on.
     const auto growth = static_cast<std::uint64_t>(options.max_bytes_for_level_multiplier);
     for (std::uint64_t bytes = store_bytes / level.step / growth;
