@@ -45,6 +45,15 @@ class DiskTraffic {
                 std::max(mark.begun.bytes, now.bytes) - mark.ended.bytes};
     }
 
+    // Whether timed writes take as long as on a hard disk. Controllers and virtual disks do not
+    // tell the kernel truly whether they rotate.
+    [[nodiscard]] bool is_slow() const { return slow_writes_ >= 2; }
+    void note_timed(const TimedWrite& write) {
+        using std::chrono::milliseconds;
+        if (write.took < milliseconds(3)) slow_writes_ = 0;
+        if (write.took >= milliseconds(write.other_operations == 0 ? 6 : 25)) ++slow_writes_;
+    }
+
     void note_durable_write() { ++durable_writes_; }
     [[nodiscard]] std::uint64_t durable_writes() const { return durable_writes_; }
     void note_error() { ++errors_; }
@@ -62,6 +71,7 @@ class DiskTraffic {
         std::atomic<std::uint64_t> bytes{0};
     };
 
+    std::atomic<std::uint64_t> slow_writes_{0};  // since the last quick one
     Count begun_;
     Count ended_;
     std::atomic<std::uint64_t> durable_writes_{0};

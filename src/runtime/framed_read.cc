@@ -12,6 +12,11 @@ Task<FramedRead> read_framed(File* file, Framing framing) {
     return read_and_unframe(file, framing);
 }
 
+std::optional<bool> is_on_slow_device(const File* file) {
+    const auto* const able = dynamic_cast<const FramingFile*>(file);
+    return able != nullptr ? std::optional(able->is_on_slow_device()) : std::nullopt;
+}
+
 Task<FramedRead> read_and_unframe(File* file, Framing framing) {
     base::Buffer all(framing.bytes());
     all.resize(framing.bytes());

@@ -22,7 +22,7 @@ struct Framing {
     std::size_t head_bytes = 0;
     std::size_t payload_bytes = 0;
     std::size_t tail_bytes = 0;
-    FileRange ahead{};  // advice: the device is asked for this first, into the page cache
+    FileRange ahead{};  // advice: a hard disk is asked for this first, into the page cache
 
     [[nodiscard]] std::size_t bytes() const { return head_bytes + payload_bytes + tail_bytes; }
 };
@@ -41,7 +41,10 @@ Task<FramedRead> read_framed(File* file, Framing framing);
 class FramingFile : public File {
   public:
     virtual Task<FramedRead> read_framed(Framing framing) = 0;
+    [[nodiscard]] virtual bool is_on_slow_device() const = 0;
 };
+// Whether the timed writes of its drive take as long as on a hard disk. nullopt: it cannot tell.
+std::optional<bool> is_on_slow_device(const File* file);
 // For such a File: the way through read(), and its second half.
 Task<FramedRead> read_and_unframe(File* file, Framing framing);
 std::optional<Framed> unframe(base::Buffer all, Framing framing);

@@ -1,6 +1,7 @@
 // What spares a hard disk its seeks: turns of writers, runs of readers, and listing by segments.
 #include <gtest/gtest.h>
 
+#include "runtime/disk_traffic.h"
 #include "runtime/sync.h"
 #include "shards/reader.h"
 #include "shards/testing/store_scene.h"
@@ -104,6 +105,18 @@ TEST_F(OnAHardDisk, EachLostSectorOfASmallSegmentIsFound) {
         EXPECT_EQ(doubtful.front().id, shard(n));
         ASSERT_TRUE(is_ok(remove({shard(n)})));
     }
+}
+
+TEST(SlowDevice, ABusyOneIsNoneAndOneQuickWriteEndsIt) {
+    runtime::DiskTraffic traffic;
+    const auto is_slow_after = [&](int ms, std::uint64_t others) {
+        traffic.note_timed({std::chrono::milliseconds(ms), others, 0});
+        return traffic.is_slow();
+    };
+    for (int i = 0; i < 3; ++i) EXPECT_FALSE(is_slow_after(10, 5));
+    EXPECT_FALSE(is_slow_after(10, 0));
+    EXPECT_TRUE(is_slow_after(10, 0));
+    EXPECT_FALSE(is_slow_after(1, 5));
 }
 
 TEST(ReadingAhead, ARunEndsWithItsExtent) {

@@ -21,6 +21,7 @@ class LargeWrite;
 
 // The order of the writes of all shards. On a hard disk they take turns: one shard is written in a
 // long run while the slices of the others gather, and shards that end together share one sync.
+// Then one write runs at a time: those of several threads would overtake each other.
 // Invariant: while a shard waits in the line, a write is in flight, whose end serves the line.
 class WriteTurns {
   public:
@@ -30,8 +31,11 @@ class WriteTurns {
 
     explicit WriteTurns(Core* core) : core_(core) {}
 
-    // Virtual disks often claim to rotate, so the measured rate counts too.
-    [[nodiscard]] bool are_taken() const { return core_->is_rotational && rate_ < kFastestRate; }
+    // Of a file that is about to be written.
+    void note_device(const runtime::File* file) {
+        is_slow_ = runtime::is_on_slow_device(file).value_or(core_->is_rotational);
+    }
+    [[nodiscard]] bool are_taken() const { return is_slow_ && rate_ < kFastestRate; }
     // Whether the disk can write in one round what has gathered.
     [[nodiscard]] bool has_room() const;
     [[nodiscard]] std::size_t in_flight() const { return in_flight_; }
@@ -46,10 +50,10 @@ class WriteTurns {
     void end_drain();
 
   private:
-    static constexpr std::uint64_t kFastestRate = 350;
-    static constexpr std::size_t kMostInFlight = 8;
+    static constexpr std::uint64_t kFastestRate = 350;  // of a hard disk
 
     Core* core_;
+    bool is_slow_ = false;
     std::deque<std::shared_ptr<LargeWrite>> line_;  // the first one has its turn
     std::optional<runtime::Time> turn_begun_;
     std::size_t in_flight_ = 0;     // writes
@@ -119,8 +123,7 @@ class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
     [[nodiscard]] bool is_idle() const { return in_flight_ == 0; }
 
     // For WriteTurns.
-    enum class Turn : std::uint8_t { kWrote, kGathers, kDone };
-    Turn take_turn();
+    bool take_turn(std::uint64_t most_bytes);  // false: it has nothing to write now
     [[nodiscard]] bool ends_soon() const;
 
     // The owner's handle is gone. Any loop.
@@ -140,7 +143,7 @@ class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
     [[nodiscard]] bool should_write() const;
     [[nodiscard]] bool is_queue_full() const;
     void pump();
-    void begin_write();
+    void begin_write(std::uint64_t most_bytes);
     void fail_if_stopping();
     static runtime::Task<void> write(std::shared_ptr<LargeWrite> self, std::vector<Piece> pieces);
     runtime::Task<Result<void>> write_pieces(const std::vector<Piece>* pieces);

@@ -16,9 +16,9 @@ void WriteTurns::line_up(std::shared_ptr<LargeWrite> write) {
     serve();
 }
 
-// A write that fails at once calls this again, from inside take_turn().
+// A write that fails at once calls this again, from inside take_turn(). When turns end, all go.
 void WriteTurns::serve() {
-    while (!line_.empty() && in_flight_ < kMostInFlight) {
+    while (!line_.empty() && (in_flight_ == 0 || !are_taken())) {
         const runtime::Time now = core_->world->clock.now();
         if (turn_begun_ && now - *turn_begun_ > kRound / std::ssize(line_)) {
             line_.push_back(line_.front());
@@ -27,13 +27,15 @@ void WriteTurns::serve() {
         }
         if (!turn_begun_) turn_begun_ = now;
         const std::shared_ptr<LargeWrite> first = line_.front();
-        const LargeWrite::Turn turn = first->take_turn();
-        if (turn == LargeWrite::Turn::kGathers) break;
-        if (turn == LargeWrite::Turn::kWrote) continue;
+        // A dying disk must not seem to hang in one write, and a guarded drive copies each.
+        constexpr std::uint64_t kWriteMicros = 25'000;
+        const std::uint64_t bytes = std::min(rate_ * kWriteMicros, core_->share.write_bytes / 4);
+        if (first->take_turn(std::max(bytes, LargeWrite::kWriteBytes))) continue;
         line_.pop_front();
         turn_begun_.reset();
     }
     HAMSTER_ASSERT(line_.empty() || in_flight_ > 0, line_.size());
+    changed_.notify_all();
 }
 
 void WriteTurns::begin_write() {
@@ -50,7 +52,6 @@ void WriteTurns::end_write(std::uint64_t bytes) {
         rate_ = std::exchange(written_, 0) / static_cast<std::uint64_t>(busy_.count());
         busy_ = {};
     }
-    changed_.notify_all();
 }
 
 void WriteTurns::end_drain() {
@@ -91,6 +92,7 @@ runtime::Task<Result<LargeLane::Room>> LargeLane::reserve_in_turn(std::uint64_t 
         auto opened = co_await open_segment();
         CO_TRY(opened);
     }
+    turns.note_device(active_->writing.get());
     const std::uint64_t most = std::min(want, limit - active_->end);
     const std::uint64_t length = std::max(most / least * least, least);
     const SegmentRef segment = active_;

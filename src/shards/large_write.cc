@@ -145,17 +145,17 @@ void LargeWrite::pump() {
         if (!queue_.empty()) lane_->turns.line_up(shared_from_this());
         return;
     }
-    while (!queue_.empty() && in_flight_ < kInFlight && !error_ && should_write()) begin_write();
+    while (!queue_.empty() && in_flight_ < kInFlight && !error_ && should_write()) {
+        begin_write(kWriteBytes);
+    }
 }
 
 // It keeps its turn while its client keeps up with the disk.
-LargeWrite::Turn LargeWrite::take_turn() {
+bool LargeWrite::take_turn(std::uint64_t most_bytes) {
     fail_if_stopping();
-    if (error_) return Turn::kDone;
-    if (!should_write()) return in_flight_ > 0 ? Turn::kGathers : Turn::kDone;
-    if (queue_.empty()) return Turn::kDone;
-    begin_write();
-    return Turn::kWrote;
+    if (error_ || queue_.empty() || !should_write()) return false;
+    begin_write(most_bytes);
+    return true;
 }
 
 bool LargeWrite::ends_soon() const {
@@ -163,7 +163,7 @@ bool LargeWrite::ends_soon() const {
            expected_bytes_ <= geometry_.bytes + WriteTurns::kMostQueued;
 }
 
-void LargeWrite::begin_write() {
+void LargeWrite::begin_write(std::uint64_t most_bytes) {
     std::vector<Piece> pieces;
     std::uint64_t bytes = 0;
     while (!queue_.empty()) {
@@ -171,7 +171,7 @@ void LargeWrite::begin_write() {
         const bool joins =
             pieces.empty() || (next.segment == pieces.back().segment &&
                                next.offset == pieces.back().offset + pieces.back().span &&
-                               bytes + next.span <= kWriteBytes);
+                               bytes + next.span <= most_bytes);
         if (!joins) break;
         bytes += next.span;
         pieces.push_back(std::move(queue_.front()));

@@ -28,7 +28,7 @@ from faulty_disk import MIB, Disk  # noqa: E402
 from s3_client import ACCESS_KEY, SECRET_KEY  # noqa: E402
 
 KIB = 1 << 10
-LARGE = 8 if page.QUICK else 24  # objects
+LARGE = 8 if page.QUICK else 20  # objects
 SMALL = 1000 if page.QUICK else 8000
 AIMS = {"PUT 16 MiB, 1 client": 1.1, "PUT 16 MiB, 4 clients": 1.1, "cold GET 16 MiB, 4 clients": 1.3}
 METHOD = """No real hard disk was measured. XFS lies on a model that takes 8 ms for each seek and
@@ -70,10 +70,12 @@ def of_hamster(home: pathlib.Path, binary: str) -> dict[str, Cell]:
 
     with work.node_on_one_disk(folder(), binary) as (node, disk):
         work.Objects(node.port, 1, MIB, binary).put(1)
+        work.slow_down(disk)
         cells = requests(node.port, disk, binary)
         cells["scrub, 16 MiB"] = Cell(2 * LARGE, 16 * MIB, work.cost_of_scrub(node, disk))
     with work.node_on_one_disk(folder(), binary) as (node, disk):
         work.Objects(node.port, 2 * SMALL, 4 * KIB, binary).put()
+        work.slow_down(disk)
         cells["scrub, 4 KiB"] = Cell(2 * SMALL, 4 * KIB, work.cost_of_scrub(node, disk))
     shards, cost = work.cost_of_rebuild(folder(), SMALL, 16 * KIB, binary)
     return cells | {"rebuilding a disk, 16 KiB": Cell(shards, 16 * KIB, cost)}
@@ -88,6 +90,7 @@ def of_minio(home: pathlib.Path, client: str) -> dict[str, Cell]:
         store_processes.start_minio(minio)
         first = work.Objects(minio.ports[0], 1, MIB, client)
         minio.wait_for("a first PUT", lambda: first.put(1) or True)
+        disk.be_hard_disk()
         return requests(minio.ports[0], disk, client)
 
 

@@ -17,14 +17,21 @@ from s3_client import Client
 DISK_MIB = 8192  # a node on a smaller disk makes smaller files
 
 
-def cost_of(disk: Disk, work: Callable[[], object]) -> Counts:
-    """Nothing is in the page cache before. Only meanwhile is the disk slow."""
-    disk.make_cold()
+def slow_down(disk: Disk) -> None:
+    """Makes the disk of an idle node a hard disk, and waits until its probes have shown that."""
+    disk.sync()
     disk.be_hard_disk()
+    for _ in range(3):
+        flushes = disk.counts().flushes
+        wait_for("a probe", lambda before=flushes: disk.counts().flushes > before, every_s=1)
+
+
+def cost_of(disk: Disk, work: Callable[[], object]) -> Counts:
+    """Nothing is in the page cache before."""
+    disk.make_cold()
     before = dataclasses.astuple(disk.counts())
     work()
     after = dataclasses.astuple(disk.counts())
-    disk.mend()
     return Counts(*(b - a for a, b in zip(before, after, strict=True)))
 
 
@@ -83,9 +90,10 @@ def cost_of_scrub(node: Node, disk: Disk) -> Counts:
 
 def cost_of_rebuild(home: Path, count: int, size: int, binary: str = BINARY) -> tuple[int, Counts]:
     """A node with 2+1 gets a new disk for a dead one: its shards, and the cost at one source."""
-    dead = home / "dead"
-    with Disk(home / "source", "xfs", 1024) as disk:
-        paths = [home / "first", dead, disk.path / "data"]
+    with contextlib.ExitStack() as stack:
+        disks = [stack.enter_context(Disk(home / name, "xfs", 1024)) for name in "abc"]
+        paths = [disk.path / "data" for disk in disks]
+        dead = paths[1]
         with DiskNode(home, "n1", [*map(str, paths)]) as node:
             node.binary = binary
             node.found()
@@ -101,5 +109,6 @@ def cost_of_rebuild(home: Path, count: int, size: int, binary: str = BINARY) -> 
                 assert node.verb("disk", "replace", str(dead), "-no-wait").returncode == 0
                 wait_for("the repair", lambda: node.metric("hamster_shards_shards") >= shards, 300)
 
-            cost = cost_of(disk, rebuild)
+            slow_down(disks[2])
+            cost = cost_of(disks[2], rebuild)
             return int(node.metric("hamster_repaired_shards_total")), cost

@@ -2,7 +2,14 @@
 
 import pytest
 from faulty_disk import MIB, needs_faulty_disks
-from hard_disk_work import Objects, cost_of, cost_of_rebuild, cost_of_scrub, node_on_one_disk
+from hard_disk_work import (
+    Objects,
+    cost_of,
+    cost_of_rebuild,
+    cost_of_scrub,
+    node_on_one_disk,
+    slow_down,
+)
 
 pytestmark = [needs_faulty_disks, pytest.mark.full]
 
@@ -16,6 +23,7 @@ def test_large_bodies_are_read_in_long_runs_and_ranges_are_not(tmp_path):
     with node_on_one_disk(tmp_path) as (node, disk):
         objects = Objects(node.port, 8, 16 * MIB)
         objects.put(4)
+        slow_down(disk)
         cost = objects.cost_of_get(disk, 4)
         assert seeks_of_reads(cost) <= 2 * objects.count, cost
         assert cost.read_bytes < 1.05 * objects.count * objects.size, cost
@@ -29,6 +37,7 @@ def test_large_bodies_are_read_in_long_runs_and_ranges_are_not(tmp_path):
 def test_the_scrub_follows_the_disk(tmp_path, count, size):
     with node_on_one_disk(tmp_path) as (node, disk):
         Objects(node.port, count, size).put()
+        slow_down(disk)
         cost = cost_of_scrub(node, disk)
         assert cost.read_bytes >= count * size and seeks_of_reads(cost) < 30, cost
 

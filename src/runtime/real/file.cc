@@ -15,6 +15,7 @@
 #include "base/encoding.h"
 #include "base/hash.h"
 #include "base/slice_memory.h"
+#include "runtime/drives.h"
 #include "runtime/framed_read.h"
 #include "runtime/real/text_file.h"
 
@@ -201,7 +202,9 @@ Result<TimedWrite> OpenFile::write_timed(std::uint64_t offset, Bytes block) {
     TRY(write_to_device(*this, offset, {block}));
     const Micros waited = waited_for_processor() - waited_before;
     const auto took = std::chrono::duration_cast<Micros>(std::chrono::steady_clock::now() - begun);
-    return traffic->timed(mark, took - std::clamp(waited, Micros(0), took));
+    const TimedWrite timed = traffic->timed(mark, took - std::clamp(waited, Micros(0), took));
+    traffic->note_timed(timed);
+    return timed;
 }
 
 Result<void> OpenFile::sync() const {
@@ -388,7 +391,8 @@ class RealFile final : public FramingFile {
                                 framing.payload_bytes >= base::SliceMemory::kSliceBytes};
         // A shorter run is not worth a change of threads: the cache may have it.
         const std::uint64_t least_run = runner_.is_guarded() ? 1 : 2 << 20;
-        if (framing.ahead.bytes >= least_run && runner_.calls != nullptr) {
+        if (framing.ahead.bytes >= least_run && drive_ != nullptr &&
+            (drive_->device().is_rotational || is_on_slow_device())) {
             auto read = [file = file_, calls = runner_.calls, framing] {
                 return calls->read_ahead().with(file->buffered.get(), framing.ahead,
                                                 [&] { return read_framed_now(*file, framing); });
@@ -399,6 +403,7 @@ class RealFile final : public FramingFile {
         return runner_.run([file = file_, framing] { return read_framed_now(*file, framing); },
                            kind);
     }
+    [[nodiscard]] bool is_on_slow_device() const override { return file_->traffic->is_slow(); }
     Task<Result<void>> write_durable(std::uint64_t offset, std::vector<Bytes> pieces) override {
         auto how = [file = file_, offset](const Pieces& all) {
             return file->write_durable(offset, all);
