@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "kv/row_cache.h"
+#include "kv/row_notes.h"
 
 namespace hamster::kv {
 namespace {
@@ -88,6 +89,15 @@ class CachedSnapshot final : public Snapshot {
     void note_damage() const override { inner_->note_damage(); }
     [[nodiscard]] bool is_store_damaged() const override { return inner_->is_store_damaged(); }
 
+    [[nodiscard]] RowCache::Value find_note(std::string_view key) const {
+        RowCache::Value note;
+        if (!cache_->find(RowCache::Key(key), state_, &note, RowCache::Kept::kNote)) return {};
+        return note;
+    }
+    void keep_note(std::string_view key, std::string note) const {
+        cache_->keep(RowCache::Key(key), state_, std::move(note), RowCache::Kept::kNote);
+    }
+
   private:
     std::shared_ptr<const Snapshot> inner_;
     std::uint64_t state_;
@@ -157,6 +167,16 @@ class CachedStore final : public Store {
 
 std::unique_ptr<Store> cached_store(std::unique_ptr<Store> store, std::uint64_t cache_bytes) {
     return std::make_unique<CachedStore>(std::move(store), cache_bytes);
+}
+
+std::optional<std::string> find_note(const Snapshot& rows, std::string_view key) {
+    const auto* const cached = dynamic_cast<const CachedSnapshot*>(&rows);
+    return cached != nullptr ? cached->find_note(key) : std::nullopt;
+}
+
+void keep_note(const Snapshot& rows, std::string_view key, std::string note) {
+    const auto* const cached = dynamic_cast<const CachedSnapshot*>(&rows);
+    if (cached != nullptr) cached->keep_note(key, std::move(note));
 }
 
 }  // namespace hamster::kv

@@ -17,12 +17,13 @@ constexpr std::size_t kLargeRowBytes = 64 << 10;  // a copy costs more than a se
 
 RowCache::Key::Key(std::string_view key) : bytes(key), hash(base::xxh3_64(base::as_bytes(key))) {}
 
-bool RowCache::find(const Key& key, std::uint64_t state, Value* value) {
+bool RowCache::find(const Key& key, std::uint64_t state, Value* value, Kept kept) {
     Part& part = part_of(key.hash);
     const std::lock_guard lock(part.mutex);
     const auto found = part.rows.find(key.hash);
     if (found == part.rows.end()) return false;
     const Row& row = found->second;
+    if (row.kept != kept) return false;
     const std::string_view bytes = row.bytes;
     if (bytes.substr(0, row.key_size) != key.bytes || row.since > state) return false;
     if (row.since < table_forgotten_[first_byte_of(key.bytes)].load()) return false;
@@ -30,9 +31,10 @@ bool RowCache::find(const Key& key, std::uint64_t state, Value* value) {
     return true;
 }
 
-void RowCache::keep(const Key& key, std::uint64_t state, const Value& value) {
+void RowCache::keep(const Key& key, std::uint64_t state, const Value& value, Kept kept) {
     const std::size_t size = key.bytes.size() + (value ? value->size() : 0);
-    if (const bool is_now = size >= kLargeRowBytes; is_now != is_large(key)) {
+    const bool is_value = kept == Kept::kValue;
+    if (const bool is_now = size >= kLargeRowBytes; is_value && is_now != is_large(key)) {
         large_[key.hash % kLarge].store(is_now ? key.hash : 0);
     }
     const std::uint64_t cost = kRowOverheadBytes + size;
@@ -41,7 +43,7 @@ void RowCache::keep(const Key& key, std::uint64_t state, const Value& value) {
     Part& part = part_of(key.hash);
     const std::lock_guard lock(part.mutex);
     const auto mark = static_cast<std::uint16_t>(key.hash >> 48U);
-    if (std::exchange(part.offered[key.hash / kParts % kOffered], mark) != mark) return;
+    if (is_value && std::exchange(part.offered[key.hash / kParts % kOffered], mark) != mark) return;
     if (state < part.last_write) return;
     part.drop(key.hash);
     // No order of use is kept: the rows that matter are back after two reads.
@@ -49,7 +51,7 @@ void RowCache::keep(const Key& key, std::uint64_t state, const Value& value) {
         part.rows = decltype(part.rows)();  // clear() would keep its memory
         part.bytes = 0;
     }
-    Row row{{}, state, static_cast<std::uint32_t>(key.bytes.size()), value.has_value()};
+    Row row{{}, state, static_cast<std::uint32_t>(key.bytes.size()), value.has_value(), kept};
     row.bytes.reserve(size);
     row.bytes += key.bytes;
     if (value) row.bytes += *value;

@@ -21,6 +21,9 @@ class RowCache {
   public:
     using Value = std::optional<std::string>;  // nullopt: the row is absent
 
+    // What is kept of a row: its value, or in its place a note (row_notes.h).
+    enum class Kept : std::uint8_t { kValue, kNote };
+
     struct Key {
         explicit Key(std::string_view key);
         std::string_view bytes;
@@ -31,10 +34,11 @@ class RowCache {
     explicit RowCache(std::uint64_t most_bytes) : part_bytes_(most_bytes / kParts) {}
 
     // False: it does not know the row in this state.
-    [[nodiscard]] bool find(const Key& key, std::uint64_t state, Value* value);
+    [[nodiscard]] bool find(const Key& key, std::uint64_t state, Value* value,
+                            Kept kept = Kept::kValue);
     // `value` was read in `state`. A row is kept when it is offered for the second time: most rows
-    // are read only once.
-    void keep(const Key& key, std::uint64_t state, const Value& value);
+    // are read only once. A note is kept at once.
+    void keep(const Key& key, std::uint64_t state, const Value& value, Kept kept = Kept::kValue);
     // Whether the value was large when it was last offered. It may have been forgotten.
     [[nodiscard]] bool is_large(const Key& key) const {
         return large_[key.hash % kLarge].load() == key.hash;
@@ -55,6 +59,7 @@ class RowCache {
         std::uint64_t since = 0;  // state
         std::uint32_t key_size = 0;
         bool is_present = false;
+        Kept kept = Kept::kValue;
     };
     struct alignas(64) Part {
         std::mutex mutex;

@@ -4,15 +4,20 @@
 
 #include <google/protobuf/io/coded_stream.h>
 
+#include <array>
+#include <cstring>
 #include <utility>
 
 #include "base/assert.h"
+#include "kv/row_notes.h"
 #include "meta/view/named_versions.h"
 #include "meta/view/view_rows.h"
 
 namespace hamster::meta {
 
 namespace {
+
+constexpr std::size_t kIndexedRowBytes = 16 << 10;  // about 300 parts
 
 constexpr int kWireNumber = 0;
 constexpr int kWireBytes = 2;
@@ -72,17 +77,8 @@ UnparsedParts parts_behind_first(std::string_view value) {
     if (!pass_first_part(row)) return {};
     const char* const begin = row.at;
     std::size_t count = 0;
-    for (const char* field = row.at; row.take_tag(kPartsTag); field = row.at) {
-        std::string_view part;
+    for (std::string_view part; row.take_tag(kPartsTag); ++count) {
         if (!row.take_bytes(&part)) return {};
-        ++count;
-        // Most parts are as long as the one before. Stepping by that length, the processor need not
-        // wait for one part to know where the next begins.
-        const std::size_t stride = 2 + part.size();
-        if (row.at != field + stride) continue;
-        for (; row.left() >= stride && row.at[0] == kPartsTag && row.at[1] == field[1]; ++count) {
-            row.at += stride;
-        }
     }
     return {{begin, row.at}, count};
 }
@@ -93,16 +89,29 @@ bool merge_fields(std::string_view fields, google::protobuf::MessageLite* messag
     return message->MergeFromCodedStream(&in) && in.ConsumedEntireMessage();
 }
 
-// False: it does not begin with a number, a blob and a size, as all but empty parts do.
-[[gnu::always_inline]] inline bool peek_part_size(std::string_view bytes, std::uint64_t* size) {
+// One of UnparsedParts.
+[[gnu::always_inline]] inline std::string_view take_counted_part(WireCursor& parts) {
+    std::string_view part;
+    const bool is_there = parts.take_tag(kPartsTag) && parts.take_bytes(&part);
+    HAMSTER_ASSERT(is_there);
+    return part;
+}
+
+// All but empty parts begin with a number, a blob and a size.
+[[gnu::always_inline]] inline bool read_part_size(std::string_view bytes, std::uint64_t* size) {
     WireCursor part(bytes);
     std::string_view blob;
-    return part.take_tag(wire_tag(proto::Part::kNumberFieldNumber, kWireNumber)) &&
-           part.take_number(size) &&
-           part.take_tag(wire_tag(proto::Part::kBlobIdFieldNumber, kWireBytes)) &&
-           part.take_bytes(&blob) &&
-           part.take_tag(wire_tag(proto::Part::kSizeFieldNumber, kWireNumber)) &&
-           part.take_number(size);
+    if (part.take_tag(wire_tag(proto::Part::kNumberFieldNumber, kWireNumber)) &&
+        part.take_number(size) &&
+        part.take_tag(wire_tag(proto::Part::kBlobIdFieldNumber, kWireBytes)) &&
+        part.take_bytes(&blob) &&
+        part.take_tag(wire_tag(proto::Part::kSizeFieldNumber, kWireNumber))) {
+        return part.take_number(size);
+    }
+    proto::Part parsed;
+    if (!merge_fields(bytes, &parsed)) return false;
+    *size = parsed.size();
+    return true;
 }
 
 std::unexpected<Error> unreadable_part() {
@@ -111,41 +120,99 @@ std::unexpected<Error> unreadable_part() {
 
 }  // namespace
 
-std::optional<VersionOutline> VersionOutline::parse(std::string_view row) {
+// Where the parts behind the first one lie in a row. Its bytes are the row's note in the cache.
+struct VersionOutline::PartIndex {
+    static constexpr std::size_t kMarks = 16;  // parts at equal distances, where a search can begin
+
+    // Null: the row has no such parts, or one of them cannot be read.
+    static std::shared_ptr<const PartIndex> of(const kv::Snapshot& rows, std::string_view row,
+                                               std::string_view value) {
+        auto index = std::make_shared<PartIndex>();
+        if (const auto note = kv::find_note(rows, row)) {
+            HAMSTER_ASSERT(note->size() == sizeof(PartIndex));
+            std::memcpy(index.get(), note->data(), sizeof(PartIndex));
+            if (index->row_bytes == value.size()) return index;
+        }
+        if (!index->build(value)) return nullptr;
+        kv::keep_note(rows, row, {reinterpret_cast<const char*>(index.get()), sizeof(PartIndex)});
+        return index;
+    }
+    bool build(std::string_view value) {
+        const UnparsedParts parts = parts_behind_first(value);
+        if (parts.count == 0) return false;
+        row_bytes = static_cast<std::uint32_t>(value.size());
+        begin = static_cast<std::uint32_t>(parts.bytes.data() - value.data());
+        length = static_cast<std::uint32_t>(parts.bytes.size());
+        count = static_cast<std::uint32_t>(parts.count);
+        WireCursor rest(parts.bytes);
+        std::uint64_t offset = 0;
+        for (std::size_t mark = 0, passed = 0; mark < kMarks; ++mark) {
+            for (std::uint64_t size = 0; passed < parts_before(mark); ++passed) {
+                if (!read_part_size(take_counted_part(rest), &size)) return false;
+                offset += size;
+            }
+            places[mark] = static_cast<std::uint32_t>(length - rest.left());
+            offsets[mark] = offset;
+        }
+        return true;
+    }
+    [[nodiscard]] std::size_t parts_before(std::size_t mark) const { return count * mark / kMarks; }
+    [[nodiscard]] UnparsedParts parts_in(std::string_view value) const {
+        return {value.substr(begin, length), count};
+    }
+
+    std::uint32_t row_bytes = 0;
+    std::uint32_t begin = 0;
+    std::uint32_t length = 0;
+    std::uint32_t count = 0;
+    std::array<std::uint32_t, kMarks> places{};   // in the row, from `begin`
+    std::array<std::uint64_t, kMarks> offsets{};  // in the object, from the end of the first part
+};
+
+std::optional<VersionOutline> VersionOutline::parse(const kv::Snapshot& rows, std::string_view row,
+                                                    std::string_view value) {
     std::optional<VersionOutline> out(std::in_place);
-    const UnparsedParts parts = parts_behind_first(row);
+    auto index = value.size() >= kIndexedRowBytes ? PartIndex::of(rows, row, value) : nullptr;
+    const UnparsedParts parts = index ? index->parts_in(value) : parts_behind_first(value);
     if (parts.count > 0) {
-        const auto begin = static_cast<std::size_t>(parts.bytes.data() - row.data());
-        if (merge_fields(row.substr(0, begin), &out->head_) &&
-            merge_fields(row.substr(begin + parts.bytes.size()), &out->head_) &&
+        const auto begin = static_cast<std::size_t>(parts.bytes.data() - value.data());
+        if (merge_fields(value.substr(0, begin), &out->head_) &&
+            merge_fields(value.substr(begin + parts.bytes.size()), &out->head_) &&
             out->head_.parts_size() == 1) {
             out->unparsed_ = parts.bytes;
             out->unparsed_count_ = parts.count;
+            out->index_ = std::move(index);
             return out;
         }
     }
-    if (!out->head_.ParseFromArray(row.data(), static_cast<int>(row.size()))) out.reset();
+    if (!out->head_.ParseFromArray(value.data(), static_cast<int>(value.size()))) out.reset();
     return out;
 }
 
-VersionOutline::Found VersionOutline::read_at(std::unique_ptr<kv::Iterator> it) {
-    auto outline = parse(it->value());
+VersionOutline::Found VersionOutline::read_at(const View& view, std::unique_ptr<kv::Iterator> it) {
+    struct Owner {
+        View view;  // keeps the store open
+        std::unique_ptr<kv::Iterator> it;
+    };
+    auto outline = parse(view.rows(), it->key(), it->value());
     if (!outline) return corrupt_view_row(it->key());
-    if (outline->unparsed_count_ > 0) outline->owner_ = std::move(it);
+    if (outline->unparsed_count_ > 0)
+        outline->owner_ = std::make_shared<Owner>(view, std::move(it));
     return outline;
 }
 
-VersionOutline::Found VersionOutline::read(const kv::Snapshot& rows, const std::string& row) {
+VersionOutline::Found VersionOutline::read(const View& view, const std::string& row) {
+    const kv::Snapshot& rows = view.rows();
     if (rows.is_large(row)) {
         auto it = rows.skim_below(row + '\0');
         it->seek(row);
         TRY(it->status());
-        if (it->valid()) return read_at(std::move(it));
+        if (it->valid()) return read_at(view, std::move(it));
     }
     TRY_ASSIGN(auto value, rows.get(row));
     if (!value) return std::nullopt;
     auto owner = std::make_shared<const std::string>(std::move(*value));
-    auto outline = parse(*owner);
+    auto outline = parse(rows, row, *owner);
     if (!outline) return corrupt_view_row(row);
     outline->owner_ = std::move(owner);
     return outline;
@@ -155,14 +222,14 @@ VersionOutline::Found VersionOutline::find(const View& view, const BucketId& buc
                                            std::string_view key,
                                            const std::optional<VersionId>& name) {
     // Without versioning the null version is all there is: one read finds it.
-    Found found = read(view.rows(), version_row(bucket, key, name.value_or(VersionId{})));
+    Found found = read(view, version_row(bucket, key, name.value_or(VersionId{})));
     if (!found) return found;
     const std::optional<VersionOutline>& outline = *found;
     if (name) {
         if (name->is_zero() || (outline && !outline->head_.has_origin())) return found;
         TRY_ASSIGN(const auto id, id_of_foreign(view, bucket, key, *name));
         if (!id) return std::nullopt;
-        return read(view.rows(), version_row(bucket, key, *id));
+        return read(view, version_row(bucket, key, *id));
     }
     if (outline && !outline->head_.noncurrent()) return found;
     const std::string prefix = version_prefix(bucket, key);
@@ -170,7 +237,7 @@ VersionOutline::Found VersionOutline::find(const View& view, const BucketId& buc
     it->seek(prefix);
     TRY(it->status());
     if (!it->valid()) return std::nullopt;
-    return read_at(std::move(it));
+    return read_at(view, std::move(it));
 }
 
 Result<proto::Version> VersionOutline::take_whole() && {
@@ -186,13 +253,21 @@ Result<PartSpan> VersionOutline::parts_between(IsBefore is_before, IsBehind is_b
     const auto parsed = static_cast<std::size_t>(head_.parts_size());
     const std::size_t count = part_count();
     std::uint64_t offset = 0;
-    for (std::size_t index = 0; index < count && !is_behind(index, offset); ++index) {
+    std::size_t index = 0;
+    for (std::size_t mark = 0; index_ && mark < PartIndex::kMarks; ++mark) {
+        const std::size_t passed = 1 + index_->parts_before(mark);
+        const std::uint64_t passed_bytes = head_.parts(0).size() + index_->offsets[mark];
+        if (!is_before(passed - 1, passed_bytes)) break;
+        index = passed;
+        offset = passed_bytes;
+        rest = WireCursor(unparsed_.substr(index_->places[mark]));
+    }
+    for (; index < count && !is_behind(index, offset); ++index) {
         std::string_view bytes;
         if (index >= parsed) {
-            const bool is_there = rest.take_tag(kPartsTag) && rest.take_bytes(&bytes);
-            HAMSTER_ASSERT(is_there);  // parse() has counted it
+            bytes = take_counted_part(rest);
             std::uint64_t size = 0;
-            if (peek_part_size(bytes, &size) && is_before(index, offset + size)) {
+            if (read_part_size(bytes, &size) && is_before(index, offset + size)) {
                 offset += size;
                 continue;
             }

@@ -19,13 +19,14 @@ struct PartSpan {
     std::uint64_t offset = 0;  // of the first one in the object
 };
 
-// It may hold memory of the store: keep it no longer than its view, and not across a wait.
+// It may hold memory of the store: do not keep it across a long wait.
 class VersionOutline {
   public:
     VersionOutline() = default;
     explicit VersionOutline(proto::Version whole) : head_(std::move(whole)) {}
-    // `row` outlives it. nullopt: that is no version.
-    static std::optional<VersionOutline> parse(std::string_view row);
+    // `value` is that of `row` in `rows`, and outlives it. nullopt: that is no version.
+    static std::optional<VersionOutline> parse(const kv::Snapshot& rows, std::string_view row,
+                                               std::string_view value);
     // The version that clients call so (named_versions.h), or else the newest; nullopt: none.
     static Result<std::optional<VersionOutline>> find(const View& view, const BucketId& bucket,
                                                       std::string_view key,
@@ -45,16 +46,18 @@ class VersionOutline {
     [[nodiscard]] Result<PartSpan> parts_with(std::uint64_t offset, std::uint64_t length) const;
 
   private:
+    struct PartIndex;
     using Found = Result<std::optional<VersionOutline>>;
-    static Found read(const kv::Snapshot& rows, const std::string& row);
-    static Found read_at(std::unique_ptr<kv::Iterator> it);
+    static Found read(const View& view, const std::string& row);
+    static Found read_at(const View& view, std::unique_ptr<kv::Iterator> it);
     template <class IsBefore, class IsBehind>
     Result<PartSpan> parts_between(IsBefore is_before, IsBehind is_behind) const;
 
     proto::Version head_;
     std::string_view unparsed_;  // whole fields of the row: the parts behind those of head_
     std::size_t unparsed_count_ = 0;
-    std::shared_ptr<const void> owner_;  // of unparsed_
+    std::shared_ptr<const void> owner_;       // of unparsed_
+    std::shared_ptr<const PartIndex> index_;  // into unparsed_; may be null
 };
 
 // The head() of what VersionOutline::find() finds.

@@ -31,10 +31,12 @@ proto::Version version_in_parts(std::uint32_t count, runtime::Prng* odd = nullpt
 
 TEST(VersionOutline, FindsEachPartByItsIndexAndByItsBytes) {
     runtime::Prng dice(1);
-    for (const std::uint32_t count : {0U, 1U, 2U, 3U, 20U, 300U}) {
+    BareReplica replica;
+    for (const std::uint32_t count : {0U, 1U, 2U, 3U, 20U, 300U, 1001U}) {
         const proto::Version version = version_in_parts(count, &dice);
         const std::string row = version.SerializeAsString();
-        VersionOutline outline = VersionOutline::parse(row).value();
+        VersionOutline outline =
+            VersionOutline::parse(replica.view().rows(), std::to_string(count), row).value();
         ASSERT_EQ(outline.part_count(), count);
         std::uint64_t offset = 0;
         for (const proto::Part& part : version.parts()) {
@@ -50,7 +52,7 @@ TEST(VersionOutline, FindsEachPartByItsIndexAndByItsBytes) {
             }
             offset += part.size();
         }
-        EXPECT_EQ(outline.parts_from(0, 1000)->parts.size(), count);
+        EXPECT_EQ(outline.parts_from(0, 2000)->parts.size(), count);
         EXPECT_TRUE(outline.parts_from(count, 1)->parts.empty());
         EXPECT_EQ(std::move(outline).take_whole()->SerializeAsString(), row);
     }
@@ -58,6 +60,7 @@ TEST(VersionOutline, FindsEachPartByItsIndexAndByItsBytes) {
 
 TEST(VersionOutline, AgreesWithProtobufAboutAnyBytes) {
     runtime::Prng dice(2);
+    BareReplica replica;
     for (int round = 0; round < 5000; ++round) {
         std::string row = version_in_parts(6, &dice).SerializeAsString();
         if (round % 5 == 0) row += row;  // parts in two places
@@ -65,7 +68,7 @@ TEST(VersionOutline, AgreesWithProtobufAboutAnyBytes) {
         if (round % 3 == 0) row.resize(dice.below(row.size()));
         proto::Version version;
         const bool is_version = version.ParseFromString(row);
-        auto outline = VersionOutline::parse(row);
+        auto outline = VersionOutline::parse(replica.view().rows(), "row", row);
         ASSERT_TRUE(outline || !is_version) << round;
         if (!outline) continue;
         EXPECT_EQ(outline->parts_from(0, 100).has_value(), is_version) << round;
@@ -125,6 +128,34 @@ TEST_F(ManyParts, AreCopiedOnceAndOnlyThoseOfARangeAreParsed) {
     const PartSpan span = outline.parts_with(900'099, 2).value();
     EXPECT_EQ(span.parts.size(), 2U);
     EXPECT_EQ(span.offset, 900'000U);
+}
+
+TEST_F(ManyParts, AreSteppedOverOnlyOnce) {
+    const View view = replica_.view();
+    std::string value = version_in_parts(10'000).SerializeAsString();
+    ASSERT_TRUE(VersionOutline::parse(view.rows(), "row", value));
+    std::fill_n(value.begin() + 100, value.size() * 9 / 10, '\xff');  // who reads these fails
+    const VersionOutline outline = VersionOutline::parse(view.rows(), "row", value).value();
+    EXPECT_EQ(outline.part_count(), 10'000U);
+    EXPECT_EQ(outline.parts_with(999'999, 1).value().parts.at(0).number(), 10'000U);
+    EXPECT_EQ(outline.parts_from(9999, 1).value().offset, 999'900U);
+}
+
+TEST_F(ManyParts, AreNotFoundByTheIndexOfAnotherRowOfTheSameLength) {
+    proto::Version version = version_in_parts(10'000);
+    const std::string row = version_row(bucket_, "a/key", {});
+    std::vector<View> views;
+    for (std::uint64_t more = 0; more < 3; ++more) {
+        version.mutable_parts(1)->set_size(100 + more);
+        const auto batch = replica_.store().batch();
+        batch->put(row, version.SerializeAsString());
+        ASSERT_TRUE(replica_.store().write(*batch));
+        views.push_back(replica_.view());
+        for (const std::uint64_t at : {0UL, more, more, 0UL}) {
+            EXPECT_EQ(find(views[at]).value().parts_from(9999, 1).value().offset, 999'900 + at);
+        }
+        EXPECT_TRUE(replica_.store().get(row).value() == version.SerializeAsString());
+    }
 }
 
 TEST_F(ManyParts, AreThoseOfTheView) {

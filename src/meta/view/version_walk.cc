@@ -50,9 +50,10 @@ Result<bool> VersionWalk::at_new_key() {
     return true;
 }
 
-bool VersionWalk::parse(std::string_view value, proto::Version* version) const {
+bool VersionWalk::parse(std::string_view row, std::string_view value,
+                        proto::Version* version) const {
     if (!only_heads_) return version->ParseFromArray(value.data(), static_cast<int>(value.size()));
-    auto outline = VersionOutline::parse(value);
+    auto outline = VersionOutline::parse(snapshot_, row, value);
     if (outline) *version = std::move(*outline).take_head();
     return outline.has_value();
 }
@@ -61,7 +62,7 @@ Result<void> VersionWalk::load_null() {
     const std::string row = version_row(bucket_, key_, VersionId{});
     TRY_ASSIGN(const auto bytes, snapshot_.get(row));
     if (!bytes) return {};
-    if (!parse(*bytes, &null_.emplace())) return Txn::contradiction(row);
+    if (!parse(row, *bytes, &null_.emplace())) return Txn::contradiction(row);
     return {};
 }
 
@@ -130,7 +131,9 @@ Result<std::optional<VersionEntry>> VersionWalk::take() {
         return std::nullopt;
     }
     proto::Version version;
-    if (!parse(it_->value(), &version)) return Txn::contradiction(it_->key());
+    if (!parse(it_->key(), it_->value(), &version)) {
+        return Txn::contradiction(it_->key());
+    }
     it_->next();
     return entry(std::move(version));
 }

@@ -51,7 +51,8 @@ class VersionWalk {
     Result<std::optional<VersionEntry>> take();
 
   private:
-    [[nodiscard]] bool parse(std::string_view value, proto::Version* version) const;
+    [[nodiscard]] bool parse(std::string_view row, std::string_view value,
+                             proto::Version* version) const;
     Result<void> load_null();
     [[nodiscard]] bool null_is_newer_than(const VersionId& id) const {
         return null_ && null_->order() > id.view();
