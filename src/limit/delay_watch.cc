@@ -53,7 +53,7 @@ void DelayWatch::learn() {
         --step;
         for (std::size_t i = 0; i < normal; ++i) slowest += batches_[i].counts[step];
     }
-    late_from_ = std::max(kNeverLate, end_of_step(step) * 3 / 2);
+    late_from_ = std::max(kNeverLate, end_of_step(step) * 5 / 4);
 }
 
 }  // namespace hamster::limit

@@ -29,6 +29,9 @@ constexpr std::size_t kWalkPage = 256;
 constexpr std::size_t kBlobsInOneGo = 64;
 // Slots settled by one command.
 constexpr std::size_t kSettled = 256;
+// Every node applies it in one go. So while repair gives way to clients: fewer, with pauses.
+constexpr std::size_t kSettledGently = 16;
+constexpr std::uint64_t kSettleGapMs = 10;
 // A missing shard is a reason to look for others, this many times as often as without one.
 constexpr std::uint64_t kWantedShare = 10;
 // Lost shards of one partition that are remembered by name.
@@ -334,7 +337,10 @@ void Walker::end_partition(std::uint16_t partition, const Page& page, const Tall
 
 Task<void> Walker::propose_settled_slots(Pass* pass) {
     while (!to_settle_.empty() && !context_->is_stopping()) {
-        const std::size_t count = std::min(to_settle_.size(), kSettled);
+        const bool is_gentle = shared_->repairer->gives_way();
+        if (is_gentle) co_await context_->pause(kSettleGapMs);
+        const std::size_t count =
+            std::min(to_settle_.size(), is_gentle ? kSettledGently : kSettled);
         proto::Command command;
         for (std::size_t i = 0; i < count; ++i) {
             *command.mutable_settle_slots()->add_settled() = to_settle_[i];

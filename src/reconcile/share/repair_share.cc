@@ -24,7 +24,7 @@ constexpr double kMostShareRate = 1e9;  // from there on nothing waits
 constexpr std::uint64_t kLeastSharedSlice = 64 << 10;
 // The rate stays when this part of the turns is late. Without repair it is 1 % at most, so a
 // repair that harms nobody gains speed.
-constexpr double kLateTurns = 0.015;
+constexpr double kLateTurns = 0.0125;
 // What one look does to the rate if no turn is late; and at worst, so that one stall costs little.
 constexpr double kShareGain = 0.05;
 constexpr double kLeastShareFactor = 0.6;
