@@ -268,6 +268,25 @@ TEST(Tables, RotIsMendedOrFoundAfterAWeek) {
     });
 }
 
+TEST(Tables, ANearlyFullMirrorBringsItsOnlyCheckpointUpToDate) {
+    on_shelf([](Shelf* shelf) -> Task<void> {
+        runtime::Disk* const disk = &shelf->world->disk;
+        const CheckpointOptions options{.dir = "checkpoints",
+                                        .reserve_bytes = 2 * must(disk->space()).free_bytes,
+                                        .are_vital = [] { return true; }};
+        shelf->checkpoints = Checkpoints(shelf->world, options);
+        for (int i = 0; i < 3; ++i) {
+            shelf->write(i);
+            expect_ok(co_await shelf->checkpoint());
+            const auto found = must(co_await list_checkpoints(disk, "checkpoints"));
+            EXPECT_EQ(found.size(), 1U);
+            EXPECT_EQ(found.at(0).side(), 1U);
+            EXPECT_EQ(found.at(0).at.index.value, shelf->index);
+            expect_ok(co_await verify_checkpoint(shelf->world, disk, found.at(0).path));
+        }
+    });
+}
+
 TEST(Tables, WaitForTheirLevel) {
     on_shelf([](Shelf* shelf) -> Task<void> {
         GroupOptions options;
