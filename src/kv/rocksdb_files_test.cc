@@ -25,9 +25,9 @@ namespace fs = std::filesystem;
 constexpr int kRows = 60;
 constexpr std::size_t kFooterBytes = 53;
 // With these sizes RocksDB finds nothing to compact in levels 5 and 6.
-constexpr Options kRoomy{.write_buffer_bytes = 64 << 10};
+constexpr Options kRoomy{.write_buffer_bytes = 384 << 10};
 // Each block is read from the disk, and most tables are opened only when they are needed.
-constexpr Options kTight{.cache_bytes = 0, .write_buffer_bytes = 64 << 10, .open_tables = 20};
+constexpr Options kTight{.cache_bytes = 0, .write_buffer_bytes = 384 << 10, .open_tables = 20};
 
 // So long that a few rows fill a partition of the index, and with it one of the filter.
 std::string key_of(int row) { return std::string(5000, 'k') + fmt::format("{:03}", row); }

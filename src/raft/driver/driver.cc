@@ -160,7 +160,7 @@ Task<void> Driver::tick_loop() {
 // ---- to the disk ----------------------------------------------------------------------------
 
 // Then a follower acknowledges no more entries, so the leader sends no more than its window. That
-// bounds the memory, and keeps the cluster at the pace at which most voters apply. Without a leader
+// keeps the cluster at the pace at which most voters apply. Without a leader
 // the writes go on, since a vote may be among them.
 bool Driver::is_log_far_ahead() const {
     const bool follows = core_->role() == Role::kFollower && !core_->leader().is_zero();
@@ -333,8 +333,8 @@ void Driver::receive(const proto::RaftMessage& message) {
     next_pump_.hurry();  // a new leader's message may cut off entries that are to be sent
     if (failed_ || stopping_ || installing_ || core_ == nullptr) return;
     if (message.has_timeout_now()) fitness_.note_asked_to_lead(core_.get());
-    // What is not applied stays in memory. The leader keeps the rest until the new state is here.
-    const bool is_full = (fitness_.is_distrusted() || fitness_.is_store_full()) &&
+    // What is not applied stays in memory. The leader keeps the rest until apply goes on.
+    const bool is_full = (fitness_.applies_nothing() || fitness_.is_apply_waiting()) &&
                          cache_.bytes() > kMostWaiting * options_.cache_bytes;
     if (is_full && message.append().entries_size() > 0) {
         proto::RaftMessage heartbeat = message;
