@@ -124,6 +124,7 @@ class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
 
     // For WriteTurns.
     bool take_turn(std::uint64_t most_bytes);  // false: it has nothing to write now
+    [[nodiscard]] bool is_whole() const { return draining_; }
     [[nodiscard]] bool ends_soon() const;
 
     // The owner's handle is gone. Any loop.

@@ -20,7 +20,9 @@ void WriteTurns::line_up(std::shared_ptr<LargeWrite> write) {
 void WriteTurns::serve() {
     while (!line_.empty() && (in_flight_ == 0 || !are_taken())) {
         const runtime::Time now = core_->world->clock.now();
-        if (turn_begun_ && now - *turn_begun_ > kRound / std::ssize(line_)) {
+        // What is left of a whole shard has gathered already, so it fits the round.
+        if (turn_begun_ && !line_.front()->is_whole() &&
+            now - *turn_begun_ > kRound / std::ssize(line_)) {
             line_.push_back(line_.front());
             line_.pop_front();
             turn_begun_.reset();

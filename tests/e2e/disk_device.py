@@ -124,6 +124,7 @@ class Device:
     def write(self, offset: int, data: bytes) -> None:
         if self.fails_writes:
             raise OSError(errno.EIO, "write")
+        begun = time.monotonic()
         end = offset + len(data)
         self.unreadable = {(a, b) for a, b in self.unreadable if b <= offset or end <= a}
         self.counts.writes += 1
@@ -133,6 +134,7 @@ class Device:
         if before != data:  # so zeros take no memory
             self.image[offset:end] = data
         if self.platter:
+            self.platter.late_us += (time.monotonic() - begun) * 1e6  # the copies took time too
             self.platter.write(offset, len(data))
 
     def flush(self) -> None:

@@ -74,7 +74,7 @@ class Objects:
 def node_on_one_disk(home: Path, binary: str = BINARY) -> Iterator[tuple[Node, Disk]]:
     with Disk(home / "disk", "xfs", DISK_MIB) as disk:
         node = Node(home, "n1", data_dir=str(disk.path / "data"))
-        node.binary = binary
+        node.binary, node.has_own_session = binary, False  # as other stores are started
         with contextlib.closing(node):
             node.init().start()
             node.verb("scrub")  # or the first one would come during the work

@@ -15,7 +15,7 @@ pytestmark = [needs_faulty_disks, pytest.mark.full]
 
 
 def seeks_of_reads(cost):
-    """Without those to the probe of the disk and back, which comes each second."""
+    """Without those to the small writes that a node makes each second, and back."""
     return cost.seeks - 2 * cost.flushes
 
 

@@ -377,6 +377,12 @@ Task<FramedRead> read_framed_at(FilePtr file, BlockingPool* pool, Framing framin
     co_return co_await run_blocking(pool, std::move(read));
 }
 
+// Disks of virtio and Xen say so whatever they lie on.
+bool surely_rotates(const Device& device) {
+    return device.is_rotational && !device.name.starts_with("/dev/vd") &&
+           !device.name.starts_with("/dev/xvd");
+}
+
 class RealFile final : public FramingFile {
   public:
     RealFile(FilePtr file, Runner runner, std::shared_ptr<Drive> drive)
@@ -392,7 +398,7 @@ class RealFile final : public FramingFile {
         // A shorter run is not worth a change of threads: the cache may have it.
         const std::uint64_t least_run = runner_.is_guarded() ? 1 : 2 << 20;
         if (framing.ahead.bytes >= least_run && drive_ != nullptr &&
-            (drive_->device().is_rotational || is_on_slow_device())) {
+            (surely_rotates(drive_->device()) || is_on_slow_device())) {
             auto read = [file = file_, calls = runner_.calls, framing] {
                 return calls->read_ahead().with(file->buffered.get(), framing.ahead,
                                                 [&] { return read_framed_now(*file, framing); });
