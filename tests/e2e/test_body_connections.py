@@ -40,6 +40,18 @@ def test_bodies_take_their_own_connections_also_after_a_crash(tmp_path):
         assert [node.stop() for node in cluster.nodes] == [0, 0, 0]
 
 
+def test_loops_share_connections_when_there_are_too_few(tmp_path):
+    script = tmp_path / "limited"  # to three connections in each direction
+    script.write_text(f'#!/bin/sh\nulimit -n 127\nexec {BINARY} "$@"\n')
+    script.chmod(0o755)
+    with Cluster(tmp_path, 3, binary=str(script)) as cluster:
+        cluster.wait_profile("2+1")
+        use_until_connected(cluster, cluster.nodes, fill(cluster, "a", SIZES, multipart=False))
+        use_until_connected(cluster, cluster.nodes, fill(cluster, "b", SIZES * 3, multipart=False))
+        assert max(map(connections, cluster.nodes)) <= 4  # with each other node, one each way
+        assert [node.stop() for node in cluster.nodes] == [0, 0, 0]
+
+
 @pytest.mark.full
 @pytest.mark.long
 def test_a_node_of_an_older_release_is_asked_as_before(tmp_path):
