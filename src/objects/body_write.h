@@ -70,15 +70,14 @@ class BodyWrite final : public Watched, public std::enable_shared_from_this<Body
     // Waits until there is room for one stripe more. An error once too few lanes are
     // left: kUnavailable, or kNoSpace when the others have no space.
     runtime::Task<Result<void>> make_room();
-    // Sends the next stripe: its k data slices, equally long. `is_last`: the body ends with it, and
-    // has been verified.
+    // Sends the next stripe: its k data slices, equally long. `is_last`: the body ends with it.
     void add(std::vector<base::Buffer> data, bool is_last);
     // The body ended with the stripe before.
     void add_end();
     // After the last stripe: waits until it is durable on all lanes, or on enough of them. Answers
     // the slots that are missing, bit by bit.
     runtime::Task<Result<std::uint64_t>> finish();
-    // Instead: nothing of it is to stay, on any node. Does not wait for it.
+    // Instead, or afterwards: nothing of it is to stay, on any node. Does not wait for it.
     void give_up();
 
     void on_tick(runtime::Time now) override;

@@ -6,6 +6,7 @@
 #include <bit>
 
 #include "base/partitions.h"
+#include "objects/fixed_length.h"
 #include "objects/peers/exchange.h"
 #include "objects/testing/sim_cluster.h"
 
@@ -153,6 +154,48 @@ Task<void> known_down(SimCluster* cluster) {
     co_await expect_shards(cluster, 5 + 3 + 3);
 }
 TEST(BodyWrite, BodiesGoWhereNodesAreUp) { run_scene({.nodes = 6, .seed = 4}, known_down); }
+
+// When its end is read, the cluster must have `shards`.
+struct FixedSource final : BodySource, FixedLength {
+    FixedSource(SimCluster* in, PatternSource of, std::uint64_t at_end)
+        : cluster(in), pattern(std::move(of)), shards(at_end) {}
+    [[nodiscard]] bool is_fixed_to(std::uint64_t) const override { return true; }
+    Task<Result<std::size_t>> read(base::MutableBytes out) override {
+        auto n = co_await pattern.read(out);
+        if (!n || *n == 0) co_await expect_shards(cluster, shards);
+        co_return n;
+    }
+    SimCluster* cluster;
+    PatternSource pattern;
+    std::uint64_t shards;
+};
+
+Task<void> sealed_early(SimCluster* cluster) {
+    const std::uint64_t width = cluster->nodes.size();
+    if (width == 3) co_await cluster->lay(2, 1, {1, 2, 3});
+    std::uint64_t kept = 0;
+    for (const std::uint64_t size : {kLeastBytesToSealEarly, kLeastBytesToSealEarly + 77}) {
+        for (const PatternSource& wrong :
+             {PatternSource(1, size, true), PatternSource(1, size + 1)}) {
+            FixedSource source(cluster, wrong, kept + width);
+            auto refused = co_await cluster->node(1)->objects->store(&source, size);
+            EXPECT_EQ(refused.error().code, Code::kInvalid);
+            co_await cluster->sleep_ms(1000);
+            co_await expect_shards(cluster, kept);
+        }
+        kept += width;
+        FixedSource source(cluster, PatternSource(2, size), kept);
+        auto body = co_await cluster->node(1)->objects->store(&source, size);
+        const std::string key = std::to_string(size);
+        co_await commit(cluster, key, std::move(body).value());
+        auto text = co_await get_on(cluster->node(1), key);
+        EXPECT_TRUE(text == pattern_text(2, {0, size}));
+    }
+}
+TEST(BodyWrite, ALongBodyIsDurableBeforeItIsVerifiedAndGoesIfItIsWrong) {
+    run_scene({.nodes = 1}, sealed_early);
+    run_scene({.nodes = 3}, sealed_early);
+}
 
 // From its n-th slice on a node answers no more.
 std::function<std::optional<Error>(const Traffic&)> fails_after(std::set<std::uint64_t> numbers,

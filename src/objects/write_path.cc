@@ -1,6 +1,7 @@
 #include "objects/write_path.h"
 
 #include <algorithm>
+#include <array>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "base/planted.h"
 #include "objects/body_hash.h"
 #include "objects/filled_disk.h"
+#include "objects/fixed_length.h"
 #include "objects/sealed_body.h"
 
 namespace hamster::objects {
@@ -47,6 +49,20 @@ Task<Result<bool>> fill_stripe(BodySource* source, erasure::StripeBuilder* strip
         stripe->filled(n);
     }
     co_return false;
+}
+
+bool may_seal_early(const BodySource* source, std::uint64_t expected) {
+    const auto* const fixed = dynamic_cast<const FixedLength*>(source);
+    return expected >= kLeastBytesToSealEarly && fixed != nullptr && fixed->is_fixed_to(expected);
+}
+
+// Of a source that has given all its bytes: only now it is verified.
+Task<Result<void>> read_end(BodySource* source) {
+    std::array<std::byte, 1> more{};
+    auto got = co_await source->read(more);
+    CO_TRY_ASSIGN(const std::size_t n, got);
+    if (n > 0) co_return fail(Code::kInvalid, "the body is longer than announced");
+    co_return Result<void>{};
 }
 
 // Room for the announced length and one block more, so that a small body and its end fit.
@@ -273,16 +289,20 @@ Task<Result<StoredBody>> WritePath::stream(BodySource* source, erasure::StripeBu
         write->target().profile.k * std::uint64_t{shards::kSliceBytes};
     Sealed sealed;
     BodyHash hash;
+    const bool seals_early = may_seal_early(source, expected);
+    const std::uint64_t most = seals_early ? expected : UINT64_MAX;
     for (bool ended = false; !ended;) {
         auto room = co_await write->make_room();
         CO_TRY(room);
-        auto filled = co_await fill_stripe(source, stripe, stripe_bytes);
+        auto filled =
+            co_await fill_stripe(source, stripe, std::min(stripe_bytes, most - sealed.size));
         CO_TRY_ASSIGN(ended, filled);
         const bool has_bytes = stripe->size() > 0;
         sealed.size += stripe->size();
         for (const base::Bytes piece : stripe->pieces()) hash.add(piece);
         std::vector<base::Buffer> data;
         if (has_bytes) data = stripe->take();
+        ended = ended || sealed.size == most;
         if (!ended &&
             sealed.size == expected) {  // no more is announced: the last slice shall say so
             auto peeked = co_await fill_stripe(source, stripe, 1);
@@ -297,6 +317,10 @@ Task<Result<StoredBody>> WritePath::stream(BodySource* source, erasure::StripeBu
     }
     auto finished = co_await write->finish();
     CO_TRY_ASSIGN(sealed.missing, finished);
+    if (sealed.size == most) {
+        auto verified = co_await read_end(source);
+        CO_TRY(verified);
+    }
     sealed.hash = hash.value();
     co_return describe(write->target(), sealed);
 }

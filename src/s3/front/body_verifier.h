@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "crypto/digest.h"
+#include "objects/fixed_length.h"
 #include "runtime/world.h"
 #include "s3/auth/payload.h"
 #include "s3/front/body.h"
@@ -38,7 +39,7 @@ struct BodyExpectations {
 S3Result<BodyExpectations> expectations_of(const RequestHead& head, const Operation& operation,
                                            const PayloadPlan& plan);
 
-class BodyVerifier final : public RequestBody {
+class BodyVerifier final : public RequestBody, public objects::FixedLength {
   public:
     // `source` (and `chunked`, the same or null, which has the trailers) must outlive it, and
     // `batchers` too. Without them, all digests are computed on the loop.
@@ -52,6 +53,9 @@ class BodyVerifier final : public RequestBody {
     }
     void want_checksum(proto::ChecksumAlgorithm algorithm) override;
     void want_md5() override;
+    [[nodiscard]] bool is_fixed_to(std::uint64_t bytes) const override {
+        return expected_.length == bytes;
+    }
     [[nodiscard]] std::string md5() const override { return md5_; }
     [[nodiscard]] std::optional<proto::Checksum> checksum() const override;
     [[nodiscard]] const std::optional<S3Error>& failure() const override { return failure_; }
