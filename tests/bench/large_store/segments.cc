@@ -16,18 +16,24 @@ constexpr std::uint64_t kIndexBytes = 30;  // on the disk for each shard, roughl
 constexpr auto kLength = static_cast<std::uint32_t>(kBody.size());
 constexpr std::uint64_t kSpan = shards::small_span(kLength);
 constexpr std::uint64_t kInGroup = base::kBlock / kSpan;  // each group write fills one block
-constexpr std::uint64_t kInSegment =
+constexpr std::uint64_t kMostInSegment =
     (shards::Options{}.small_segment_bytes - shards::kSegmentStart) / base::kBlock * kInGroup;
 // Above what a node has used for the models.
 constexpr std::uint32_t kFirstSegment = 16;
 constexpr std::uint64_t kFirstSequence = 1000;
 
+// The same in all: a node would begin by rewriting one that is less than half full.
+std::uint64_t in_segment(const Objects& objects) {
+    const std::uint64_t segments = (objects.count() + kMostInSegment - 1) / kMostInSegment;
+    return (objects.count() + segments - 1) / segments;
+}
+
 shards::Row index_row(const Objects& objects, std::uint64_t number) {
-    const std::uint64_t place = number % kInSegment;
+    const std::uint64_t place = number % in_segment(objects);
     shards::Row row;
     row.sequence = kFirstSequence + number;
     row.sealed_ms = objects.stamp_ms(number);
-    row.home.segment = static_cast<std::uint32_t>(kFirstSegment + number / kInSegment);
+    row.home.segment = static_cast<std::uint32_t>(kFirstSegment + number / in_segment(objects));
     row.home.offset = static_cast<std::uint32_t>(
         shards::kSegmentStart + place / kInGroup * base::kBlock + place % kInGroup * kSpan);
     row.home.length = kLength;
@@ -37,7 +43,7 @@ shards::Row index_row(const Objects& objects, std::uint64_t number) {
 // The one that begins with the object `first`. Returns its row of the index.
 Row write_segment(const std::string& dir, const Objects& objects, std::uint64_t first) {
     shards::SegmentRow segment;
-    segment.records = std::min(kInSegment, objects.count() - first);
+    segment.records = std::min(in_segment(objects), objects.count() - first);
     const shards::Row last = index_row(objects, first + segment.records - 1);
     segment.sealed = true;
     segment.epoch = scrambled(last.home.segment);
@@ -82,9 +88,9 @@ Row write_segment(const std::string& dir, const Objects& objects, std::uint64_t 
 }  // namespace
 
 void add_shards(const std::string& dir, const Objects& objects) {
-    std::vector<Row> segments((objects.count() + kInSegment - 1) / kInSegment);
+    std::vector<Row> segments((objects.count() + in_segment(objects) - 1) / in_segment(objects));
     on_all_cores(segments.size(), [&](std::uint64_t at) {
-        segments[at] = write_segment(dir + "/shards/segments", objects, at * kInSegment);
+        segments[at] = write_segment(dir + "/shards/segments", objects, at * in_segment(objects));
     });
     StorePlan plan;
     plan.path = dir + "/shards/index";
