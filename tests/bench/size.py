@@ -93,7 +93,7 @@ class Store:
     def start(self) -> None:
         with self.cold_server() as server:
             self.note({"ready_s": server.serve(), "checked_s": server.wait_checked()})
-            before = server.cpu_s()
+            before = server.cpu_s_when_quiet(5)
             time.sleep(IDLE_S)
             self.note({"idle_percent": 100 * (server.cpu_s() - before) / IDLE_S})
             self.note({"idle_memory": memory(server.process, "VmRSS")})
