@@ -68,6 +68,19 @@ TEST_F(OnAHardDisk, ShardsThatEndTogetherShareOneSync) {
               metric("hamster_shards_group_writes_total") + 1);
 }
 
+TEST_F(OnAHardDisk, ShardsAreWrittenInFewerOperationsThanElsewhere) {
+    const auto operations = [this] {
+        run(upload_all({1}));
+        const std::uint64_t before = machine.io_count();
+        run(upload_all({44, 44, 44}));
+        return machine.io_count() - before;
+    };
+    const std::uint64_t in_turns = operations();
+    disk_.device().is_rotational = false;
+    ASSERT_TRUE(is_ok(stop_and_restart()));
+    EXPECT_LT(3 * in_turns, 2 * operations());
+}
+
 TEST_F(OnAHardDisk, AShortShardDoesNotWaitForTheEndOfALongOne) {
     disk_.set_faults({.written_bytes_per_s = 20'000'000});
     run(upload_all({120, 2}));

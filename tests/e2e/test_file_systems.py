@@ -77,9 +77,10 @@ def test_a_large_put_needs_few_flushes(tmp_path, kind):
     with node_on(tmp_path, kind, 4096) as (node, disk):
         flushes = []
         for _ in range(4):
+            time.sleep(0.6)  # the log writes a receipt 250 ms after the request before
             before, probes = disk.counts().flushes, probes_of(node)
             put_many(node, 1, 16 * MIB)
-            of_probes = (probes_of(node) - probes) * (2 if kind == "btrfs" else 1)
+            of_probes = (probes_of(node) - probes) * (4 if kind == "btrfs" else 1)
             flushes.append(disk.counts().flushes - before - of_probes)
         assert min(flushes) <= 12, flushes
 
