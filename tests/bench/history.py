@@ -24,7 +24,7 @@ DELETED = 25_000 if page.QUICK else 200_000
 PARTS = 200 if page.QUICK else 10_000
 PART_BYTES = 5 << 20
 PAUSE_S = 10  # between the last delete and the first listing
-TURNS, REQUESTS, WRITERS = 7, 20, 10
+TURNS, REQUESTS, WRITERS = 7, 50, 10
 VERSIONED = b"<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"
 
 
@@ -83,7 +83,9 @@ def make_of_parts(node: Any, path: str, count: int, etag: str) -> None:
 
     with ThreadPoolExecutor(WRITERS) as pool:
         list(pool.map(copy, range(WRITERS)))
-    parts = "".join(f"<Part><PartNumber>{n}</PartNumber><ETag>{etag}</ETag></Part>" for n in numbers)
+    parts = "".join(
+        f"<Part><PartNumber>{n}</PartNumber><ETag>{etag}</ETag></Part>" for n in numbers
+    )
     body = f"<CompleteMultipartUpload>{parts}</CompleteMultipartUpload>".encode()
     send(node.client(60), "POST", path, upload, None, body)
 
@@ -144,12 +146,14 @@ def deleted_keys(node: Any) -> Iterator[Row]:
 def document(rows: list[Row]) -> str:
     method = page.paragraph(
         "One node, one client. CPU time of the server for one request, the median of"
-        f" {TURNS} turns. The usual cost is that of an object with one part, or of a bucket in which"
-        f" nothing was deleted. The listings begin {PAUSE_S} s after the last delete."
+        f" {TURNS} turns. The usual cost is that of an object with one part, or of a bucket in"
+        f" which nothing was deleted. The listings begin {PAUSE_S} s after the last delete."
     )
     lines = ["## Deleted keys, and many parts", "", page.measured_with(), "", method, ""]
     lines += ["| work | usual, ms | ms | ratio |", "|---|---|---|---|"]
-    lines += [f"| {work} | {usual:.2f} | {ms:.2f} | {ms / usual:.1f}x |" for work, usual, ms, _ in rows]
+    lines += [
+        f"| {work} | {usual:.2f} | {ms:.2f} | {ms / usual:.1f}x |" for work, usual, ms, _ in rows
+    ]
     return "\n".join(lines)
 
 
