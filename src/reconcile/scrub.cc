@@ -91,7 +91,7 @@ Task<Result<bool>> Scrubber::page() {
     CO_TRY(listed);
     report_.percent = 0;
     if (!listed->empty()) pass_.note_work();
-    co_await pace(listed->size() * kRowBytes);
+    co_await pace_in_steps(listed->size() * (is_hurried_ ? kRowBytes : kCalmRowBytes));
     if (listed->size() == kListedAtOnce) {
         after_ = listed->back().id;
     } else {
@@ -140,7 +140,12 @@ Task<void> Scrubber::go_through_small(const shards::SegmentShards* segment) {
         passed_by_.erase({shard.id, Part::kHome});
         if (parity_->is_due(shard.id, turns_)) co_await check_parity(shard.id);
     }
-    std::uint64_t owed = segment->segment < new_segments_ ? segment->read_bytes : 0;
+    if (segment->segment >= new_segments_) co_return;
+    const std::uint64_t least = is_hurried_ ? 0 : segment->sound.size() * kCalmRowBytes;
+    co_await pace_in_steps(std::max(segment->read_bytes, least));
+}
+
+Task<void> Scrubber::pace_in_steps(std::uint64_t owed) {
     while (owed > 0 && !is_interrupted()) {
         const std::uint64_t bytes = std::min(owed, kPacedAtOnce);
         co_await pace(bytes);
@@ -231,7 +236,7 @@ std::uint64_t Scrubber::bytes_per_s() const {
     const shards::Stats stats = context_->shards->stats();
     // Removed records are read too. A short last slice, or the parity check, costs a shard at most
     // as much again as it is long.
-    const std::uint64_t all = stats.disk_bytes + stats.shards * kRowBytes +
+    const std::uint64_t all = stats.disk_bytes + 2 * stats.shards * kCalmRowBytes +
                               std::min(stats.live_bytes, stats.shards * kLeastRead);
     const std::uint64_t period_s =
         std::max<std::uint64_t>(1, context_->options->scrub_period_ms / 1000);

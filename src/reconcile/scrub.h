@@ -34,6 +34,9 @@ class Scrubber {
     // A row of the index counts for so many bytes, and a slice of a large shard at least for those.
     static constexpr std::uint64_t kRowBytes = 1024;
     static constexpr std::uint64_t kLeastRead = 64 * 1024;
+    // Unless it was asked for, a row counts for more, and a small shard for as much at least. So an
+    // idle node with many tiny objects spends less than a hundredth of a core.
+    static constexpr std::uint64_t kCalmRowBytes = 8 * 1024;
 
     // Who is told what it finds.
     struct Findings {
@@ -66,6 +69,7 @@ class Scrubber {
     enum class Part : std::uint8_t { kHome, kSlices };
     runtime::Task<void> scrub(shards::ShardInfo shard, Part part);
     runtime::Task<void> check_parity(shards::ShardId shard);
+    runtime::Task<void> pace_in_steps(std::uint64_t owed);
     runtime::Task<void> pace(std::uint64_t bytes);
     [[nodiscard]] bool is_interrupted() const { return context_->is_stopping() || is_asked_; }
     void begin_turns();
