@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import json
+import lzma
 import signal
 import socket
 import subprocess
@@ -114,3 +115,24 @@ def test_stalled_uploads_of_one_user_leave_room_and_are_not_cut(small_node):
             upload.sendall(b"ok")
         for upload in admitted:
             assert upload.recv(4096).startswith(b"HTTP/1.1 200")
+
+
+def test_the_load_has_no_body_twice_and_another_run_can_verify_it():
+    with hamster_process.Hamster() as node:
+        key = user(node, "load")
+        flags = ["-endpoint", node.endpoint, "-access-key", key[0], "-secret-key", key[1]]
+        flags += ["-bucket", "load", "-size", "300KiB", "-objects", "2", "-clients", "2", "-json"]
+        flags += ["-requests", "8"]
+        client, bodies = Client(node.port, *key), set()
+        paths = [f"/load/bench/{number:010}" for number in range(2)]
+        for mode in ("put", "put", "mixed"):
+            run = node.cli("bench", mode, "-keep", *flags)
+            assert run.returncode == 0, run.stdout + run.stderr
+            assert json.loads(run.stdout)["bodies_hashed_during_run"] == 0
+            bodies |= {client.request("GET", path)[2] for path in paths}
+        assert len(lzma.compress(b"".join(bodies), preset=3)) >= 6 * 300 * 1024
+        assert node.cli("bench", "get", "-reuse", "-verify", *flags).returncode == 0
+        for path in paths:
+            assert client.request("PUT", path, body=bytes(300 * 1024))[0] == 200
+        run = node.cli("bench", "get", "-reuse", "-verify", *flags)
+        assert json.loads(run.stdout)["errors"] == {"wrong content": 8}
