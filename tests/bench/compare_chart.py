@@ -43,7 +43,9 @@ def bars_of(row: Row, cells: dict[str, Cell]) -> Bars:
 
     stores = [store for store in NAMES if store in row.stores]
     rates = {s: table.median(cells[s]) for s in stores if table.is_good(cells.get(s))}
-    return Bars(row.title, {store: table.shown(cells.get(store), figure) for store in stores}, rates)
+    return Bars(
+        row.title, {store: table.shown(cells.get(store), figure) for store in stores}, rates
+    )
 
 
 def kept_bars(path: Path) -> Iterator[Bars]:

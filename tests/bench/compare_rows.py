@@ -29,7 +29,7 @@ SIX_TLS = Setup("sixtls", "six nodes, TLS", 6, ("minio",), has_tls=True)
 SETUPS = ONE, TLS, THREE, SIX, SIX_TLS
 
 # The modes of `hamster bench`, and two of our own.
-MODES = {"put": "PUT", "get": "GET", "stat": "HEAD", "mixed": "mixed", "delete": "DELETE"}
+MODES = {"put": "PUT", "get": "GET", "stat": "HEAD", "delete": "DELETE"}
 LIST, MEMORY, REPAIR = "list", "memory", "repair"
 CLIENTS = {4 * KIB: 64, MIB: 20, 64 * MIB: 4, GIB: 256}
 
@@ -95,7 +95,6 @@ ROWS = [
     Row(ONE, "get"),
     Row(ONE, "stat"),
     Row(ONE, "delete"),
-    Row(ONE, "mixed"),
     Row(ONE, LIST),
     *large(ONE),
     Row(ONE, "put", 64 * MIB, has_one_client=True),
@@ -105,7 +104,6 @@ ROWS = [
     Row(THREE, "get", is_through_follower=True),
     *large(THREE),
     *large(SIX),
-    Row(SIX, MEMORY, GIB),
     Row(SIX, REPAIR),
     Row(SIX_TLS, "put", 64 * MIB, aim=1.2),
     Row(SIX_TLS, "get", 64 * MIB, aim=1.2),

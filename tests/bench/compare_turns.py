@@ -30,15 +30,15 @@ class Pace:
 
 
 TINY = Pace(0, 1, 0.2, 0.2, GIB)
-IN_TURNS = TINY if page.QUICK else Pace(0.5, 3, 1, 1.5, 640 * MIB)
-BY_ITSELF = TINY if page.QUICK else Pace(0.5, 1, 2, 3, 2 * GIB)
+IN_TURNS = TINY if page.QUICK else Pace(0.3, 2, 1, 1.5, 640 * MIB)
+BY_ITSELF = TINY if page.QUICK else Pace(0.3, 1, 1.5, 2.5, 2 * GIB)
 MEMORY_S = 1 if page.QUICK else 6
 # How many objects are read, by their size. A turn of DELETE removes as many.
 OBJECTS = {4 * KIB: 3000, MIB: 100, 64 * MIB: 8}
 if page.QUICK:
     OBJECTS = {4 * KIB: 100, MIB: 4, 64 * MIB: 1}
 MOST_BYTES_FOR_MEMORY = 8 * GIB
-IDLE_STEP_S, IDLE_CPU_S, IDLE_BYTES, IDLE_STEPS = 0.1, 0.025, MIB, 20
+IDLE_STEP_S, IDLE_CPU_S, IDLE_BYTES, IDLE_STEPS = 0.1, 0.025, MIB, 10
 FAILURES = AssertionError, RuntimeError, OSError, subprocess.SubprocessError
 
 
@@ -75,7 +75,7 @@ class Contest:
         flush_disk()
 
     def wait_until_idle(self) -> None:
-        """Or for two seconds: some stores are never idle."""
+        """Or for a second: some stores are never idle."""
 
         def used() -> tuple[float, int]:
             running = [store for store in self.stores.values() if store.is_running()]

@@ -7,7 +7,6 @@ BENCH_QUICK=1 or --disks is given.
 
 import argparse
 import contextlib
-import dataclasses
 import json
 import os
 import pathlib
@@ -30,11 +29,10 @@ PROFILES = {4: (2, 1), 12: (8, 3)}
 IDLE_DISKS = 60
 IDLE_S = 1 if page.QUICK else 8
 SIZES = 4 * KIB, 64 * MIB
-PACE = dataclasses.replace(turns.IN_TURNS, turns=min(2, turns.IN_TURNS.turns))
 METHOD = """The disks are directories of one file system. So this compares the work of the programs,
 and shows nothing of what more devices gain. Both have the same parity. MinIO writes to all its
 disks (3+1 and 9+3); Hamster leaves one out (2+1 and 8+3), and so writes more bytes. The two take
-turns, twice. The loads are as [above](#beside-other-stores)."""
+turns. The loads are as [above](#beside-other-stores)."""
 
 
 class HamsterOnDisks(Store):
@@ -85,7 +83,7 @@ def figures_of(work: str, row: Row, ours: table.Cell, theirs: table.Cell) -> dic
 def compare(binary: str, disks: int) -> Iterator[dict[str, Any]]:
     for size in SIZES:
         stores = {TODAY: HamsterOnDisks(binary, disks), "minio": MinioOnDisks(binary, disks)}
-        with contextlib.closing(turns.Contest(stores, PACE)) as contest:
+        with contextlib.closing(turns.Contest(stores, turns.IN_TURNS)) as contest:
             contest.start()
             for row in Row(ONE, "get", size), Row(ONE, "put", size):
                 cells = contest.measure(row)

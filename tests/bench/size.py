@@ -115,7 +115,9 @@ class Store:
 
             def votes() -> bool:
                 is_ready = late.says_ready() and first.says_ready()
-                return is_ready and (first.members() or {}).get(late.name, {}).get("role") == "voter"
+                return (
+                    is_ready and (first.members() or {}).get(late.name, {}).get("role") == "voter"
+                )
 
             first.serve()
             load = "-prefix", f"{time.time_ns()}/", "-rate", size_table.PUTS_IN_JOIN
