@@ -21,16 +21,20 @@ VENV = os.path.join(page.ROOT, "build", "venv")
 if __name__ == "__main__" and sys.prefix == sys.base_prefix:
     os.execv(f"{VENV}/bin/python", [f"{VENV}/bin/python", "-B", *sys.argv])
 
-import hard_disk_work as work  # noqa: E402
-import store_processes  # noqa: E402
-from disk_device import BYTES_PER_US, Counts  # noqa: E402
-from faulty_disk import MIB, Disk  # noqa: E402
-from s3_client import ACCESS_KEY, SECRET_KEY  # noqa: E402
+import hard_disk_work as work
+import store_processes
+from disk_device import BYTES_PER_US, Counts
+from faulty_disk import MIB, Disk
+from s3_client import ACCESS_KEY, SECRET_KEY
 
 KIB = 1 << 10
 LARGE = 8 if page.QUICK else 20  # objects
 SMALL = 1000 if page.QUICK else 8000
-AIMS = {"PUT 16 MiB, 1 client": 1.1, "PUT 16 MiB, 4 clients": 1.1, "cold GET 16 MiB, 4 clients": 1.3}
+AIMS = {
+    "PUT 16 MiB, 1 client": 1.1,
+    "PUT 16 MiB, 4 clients": 1.1,
+    "cold GET 16 MiB, 4 clients": 1.3,
+}
 METHOD = """No real hard disk was measured. XFS lies on a model that takes 8 ms for each seek and
 each flush, and moves 150 MB/s. It holds the metadata too. Rates are by the time for which the model
 was busy; seeks and flushes are for each object. The last row is of a node with three disks that
