@@ -50,7 +50,7 @@ def run(*words: str) -> str:
 
 def restored(node: Node) -> tuple[float, ...]:
     """Shards, their bytes, and the slices that have waited: those show life within a shard."""
-    found = dict(re.findall(r"^hamster_repair(?:ed)?_(\w+)_total (\S+)", node.metrics(), re.M))
+    found = dict(re.findall(r"(?m)^hamster_repair(?:ed)?_(\w+)_total (\S+)", node.metrics()))
     return float(found["shards"]), float(found["bytes"]), float(found.get("gave_way", 0))
 
 

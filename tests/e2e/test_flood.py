@@ -49,7 +49,8 @@ def test_a_flood_gets_slow_down_and_the_other_user_nothing():
         access_key, secret_key = user(node, "flooder")
         other = Client(node.port, *user(node, "other"))
         words = [hamster_process.BINARY, "bench", "put", "-endpoint", node.endpoint, "-json"]
-        words += ["-bucket", "flooder", "-size", "1MiB", "-objects", "16", "-keep", "-unsigned-payload"]
+        words += ["-bucket", "flooder", "-size", "1MiB", "-objects", "16", "-keep"]
+        words += ["-unsigned-payload"]
         words += ["-clients", "1500", "-expect-continue", "-threads", "1", "-duration", "2m"]
         keys = {"HAMSTER_ACCESS_KEY_ID": access_key, "HAMSTER_SECRET_ACCESS_KEY": secret_key}
         with subprocess.Popen(words, env=keys, stdout=subprocess.PIPE) as flood:
