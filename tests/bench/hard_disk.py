@@ -81,7 +81,7 @@ def of_hamster(home: pathlib.Path, binary: str) -> dict[str, Cell]:
         work.Objects(node.port, 2 * SMALL, 4 * KIB, binary).put()
         work.slow_down(disk)
         cells["scrub, 4 KiB"] = Cell(2 * SMALL, 4 * KIB, work.cost_of_scrub(node, disk))
-    shards, cost = work.cost_of_rebuild(folder(), SMALL, 16 * KIB, binary)
+    shards, cost = work.cost_of_rebuild(folder(), SMALL // 2, 16 * KIB, binary)
     return cells | {"rebuilding a disk, 16 KiB": Cell(shards, 16 * KIB, cost)}
 
 
