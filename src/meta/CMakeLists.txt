@@ -6,7 +6,7 @@ hamster_room(meta
         apply/apply_count_usage.cc apply/apply_quota.cc apply/apply_restore.cc apply/usage_counts.cc
         apply/apply_identity.cc apply/apply_layout.cc apply/apply_level.cc apply/apply_loss.cc
         apply/apply_object.cc apply/apply_recovery.cc apply/apply_reencode.cc apply/apply_rotation.cc
-        apply/apply_upload.cc apply/apply_versioning.cc apply/blob_counts.cc apply/blob_rows.cc
+        apply/apply_upload.cc apply/apply_versioning.cc counts/blob_counts.cc apply/blob_rows.cc
         apply/bypasses.cc apply/due.cc apply/key_versions.cc apply/layout_rows.cc apply/master_keys.cc
         apply/new_blob.cc apply/references.cc apply/session_counts.cc apply/staging.cc apply/txn.cc
         apply/upload_watch.cc feed/moves.cc transfer/batons.cc transfer/unsent.cc view/batons.cc
@@ -14,7 +14,7 @@ hamster_room(meta
         recovery/backup_state.cc recovery/checkpoint_file.cc recovery/checkpoints.cc recovery/log_check.cc
         recovery/open_without_store.cc recovery/rebuild_store.cc recovery/restore_older.cc recovery/lost_store.cc
         recovery/log_salvage.cc recovery/lone_vote.cc recovery/sole_voter.cc recovery/starting_points.cc
-        replica/active_store.cc replica/applier.cc replica/blob_census.cc replica/census_rows.cc
+        replica/active_store.cc replica/applier.cc counts/blob_census.cc counts/census_rows.cc
         replica/checkpointer.cc replica/confirmed_reader.cc
         replica/damage_handler.cc replica/flusher.cc replica/log_anchor.cc replica/open_group.cc
         replica/proposal.cc replica/proposer.cc replica/replica_clock.cc replica/replica_impl.cc replica/sealed_proposal.cc
@@ -54,7 +54,7 @@ hamster_test(meta
         transfer/site_versions_test.cc
         recovery/rebuild_store_test.cc recovery/restore_older_test.cc recovery/sole_voter_test.cc
         recovery/starting_points_test.cc
-        replica/blob_census_test.cc replica/proposal_test.cc replica/replica_test.cc
+        counts/blob_census_test.cc replica/proposal_test.cc replica/replica_test.cc
         replica/stamp_clock_test.cc replica/store_state_test.cc
         replica/row_check_test.cc replica/time_note_test.cc
         schema/held_buckets_test.cc schema/keyspace_test.cc schema/layout_test.cc schema/level_test.cc

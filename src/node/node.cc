@@ -21,9 +21,9 @@
 #include "cluster/membership/witness_file.h"
 #include "feed/export/exporter.h"
 #include "feed/readers.h"
+#include "meta/counts/blob_census.h"
 #include "meta/recovery/rebuild_store.h"
 #include "meta/recovery/restore_older.h"
-#include "meta/replica/blob_census.h"
 #include "node/addresses.h"
 #include "node/aside.h"
 #include "node/console_site.h"
@@ -308,14 +308,11 @@ Task<Result<void>> NodeImpl::open_metadata() {
     CO_TRY(known);
     auto loaded = co_await cluster::load_credentials(&control_->disk);
     CO_TRY(loaded);
-    const cluster::Links::Loops loops{io_, options_.body_links};
+    const cluster::Links::Loops loops{io_, options_.body_links, &metrics_};
     cluster_ = std::make_unique<cluster::Cluster>(control_, &runner_, loops, keys_, secrets_.get(),
                                                   identity_.node, std::move(*loaded),
                                                   std::move(*acquaintances), std::move(*epoch));
     cluster_->attach(&copy_guard_);
-    metrics_.gauge_fn("hamster_body_connections",
-                      "Connections of the I/O loops with other nodes, for slices",
-                      [this] { return static_cast<double>(cluster_->links().body_connections()); });
     options_.meta.wire = cluster_->wire();
     options_.meta.copy_mark = [this] { return copy_guard_.mark(); };
     auto group = co_await meta::open_group(control_, std::string(kMetaDir), options_.meta, nullptr,

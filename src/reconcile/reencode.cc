@@ -10,7 +10,7 @@
 #include "base/log.h"
 #include "base/partitions.h"
 #include "kv/cold_reads.h"
-#include "meta/replica/blob_census.h"
+#include "meta/counts/blob_census.h"
 #include "objects/body_hash.h"
 #include "objects/shape.h"
 #include "objects/stored_source.h"

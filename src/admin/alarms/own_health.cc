@@ -71,10 +71,10 @@ proto::Health own_health(const Backend& node) {
     if (!sums.failure.empty()) health.set_refusal(sums.failure);
     health.set_not_serving(why_not_serving(node));
     health.set_disk_degraded(sums.degraded);
-    if (node.metadata->driver().waits_for_space()) {
+    if (node.metadata->driver().fitness().is_disk_full()) {
         health.set_trouble("no space for the metadata's log");
     }
-    if (node.metadata->driver().is_store_full()) {
+    if (node.metadata->driver().fitness().is_store_full()) {
         health.set_trouble("no space for the metadata store");
     }
     // It serves what it can read meanwhile.

@@ -17,7 +17,7 @@
 #include "base/result.h"
 #include "cluster/layout/disk_facts.h"
 #include "erasure/codec.h"
-#include "meta/replica/blob_census.h"
+#include "meta/counts/blob_census.h"
 #include "meta/view/view.h"
 #include "proto/cluster.pb.h"
 

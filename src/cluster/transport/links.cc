@@ -119,6 +119,10 @@ Links::Links(runtime::World* control, const Loops& loops, NodeId self, Credentia
         [this](NodeId from, rpc::Method method, base::Parcel request) {
             return serve_body(shard_server_, from, method, std::move(request));
         });
+    if (loops.metrics == nullptr) return;
+    loops.metrics->gauge_fn("hamster_body_connections",
+                            "Connections of the I/O loops with other nodes, for slices",
+                            [this] { return static_cast<double>(bodies_->connections()); });
 }
 
 void Links::answer(rpc::Method method, Answerer answerer) {

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "base/metrics.h"
 #include "cluster/membership/homecoming.h"
 #include "cluster/membership/wrong_cluster.h"
 #include "cluster/transport/roster.h"
@@ -82,6 +83,7 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     struct Loops {
         std::vector<runtime::World*> io;
         std::size_t most_links = 0;
+        base::Metrics* metrics = nullptr;  // null: the connections are not shown
     };
 
     // `roster` and `homecoming` outlive this.
@@ -116,7 +118,6 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
         return bodies_->carrier(loop, holder);
     }
     [[nodiscard]] std::size_t direct_loops() const override { return bodies_->loops(); }
-    [[nodiscard]] std::size_t body_connections() const { return bodies_->connections(); }
     // What this room asks of others.
     runtime::Task<Result<std::string>> call(NodeId to, rpc::Method method, std::string payload,
                                             runtime::Micros within);

@@ -7,9 +7,9 @@
 
 #include "base/partitions.h"
 #include "meta/apply/apply_parts.h"
-#include "meta/apply/blob_counts.h"
 #include "meta/apply/disk_rows.h"
 #include "meta/apply/layout_rows.h"
+#include "meta/counts/blob_counts.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"

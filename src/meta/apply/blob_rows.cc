@@ -5,8 +5,8 @@
 
 #include "base/assert.h"
 #include "meta/apply/apply_parts.h"
-#include "meta/apply/blob_counts.h"
 #include "meta/apply/master_keys.h"
+#include "meta/counts/blob_counts.h"
 #include "meta/schema/level.h"
 
 namespace hamster::meta {

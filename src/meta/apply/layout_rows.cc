@@ -2,7 +2,7 @@
 
 #include "base/encoding.h"
 #include "base/partitions.h"
-#include "meta/apply/blob_counts.h"
+#include "meta/counts/blob_counts.h"
 #include "meta/schema/keyspace.h"
 
 namespace hamster::meta {

@@ -8,7 +8,7 @@
 #include "base/assert.h"
 #include "base/encoding.h"
 #include "kv/cold_reads.h"
-#include "meta/replica/census_rows.h"
+#include "meta/counts/census_rows.h"
 #include "meta/replica/state_sum.h"
 #include "meta/schema/keyspace.h"
 #include "meta/view/blob_walk.h"

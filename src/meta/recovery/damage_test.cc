@@ -463,7 +463,7 @@ void expect_a_doubt_to_be_met(Trio& trio, Peer& victim) {
     victim.replica->doubt(victim.replica->driver().applied());
     ASSERT_TRUE(victim.replica->is_in_doubt());
     trio.sim.run_for(Micros(300'000));
-    EXPECT_TRUE(victim.replica->driver().is_state_distrusted());
+    EXPECT_TRUE(victim.replica->driver().fitness().is_distrusted());
     EXPECT_TRUE(victim.machine->durable_content("meta/in-doubt"));
     ASSERT_TRUE(trio.wait([&victim] { return !victim.replica->is_in_doubt(); }));
     trio.write("after", 5);

@@ -16,7 +16,7 @@
 
 #include "base/metrics.h"
 #include "meta/apply/staging.h"
-#include "meta/replica/blob_census.h"
+#include "meta/counts/blob_census.h"
 #include "meta/replica/flusher.h"
 #include "meta/replica/replica_clock.h"
 #include "meta/replica/sum_audit.h"

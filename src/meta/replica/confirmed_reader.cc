@@ -90,7 +90,7 @@ Task<Result<void>> ConfirmedReader::catch_up_alone() {
     raft::Driver& driver = *context_->driver;
     for (;;) {
         if (const auto& failure = driver.failure()) co_return std::unexpected(*failure);
-        if (driver.is_store_full())
+        if (driver.fitness().is_store_full())
             co_return fail(Code::kNoSpace, "no space for the metadata store");
         auto caught_up = co_await driver.read_barrier();
         if (caught_up) break;

@@ -67,7 +67,7 @@ Task<Result<void>> ReplicaImpl::start(std::unique_ptr<raft::Log> log, raft::Appl
         auto noted = co_await driver.flushed(flushed, raft::Tail{});
         CO_TRY(noted);
     }
-    if (was_in_doubt && !driver.is_state_distrusted()) {  // nobody else votes any more
+    if (was_in_doubt && !driver.fitness().is_distrusted()) {  // nobody else votes any more
         auto forgotten = co_await damage_.give_up_doubt();
         CO_TRY(forgotten);
     }

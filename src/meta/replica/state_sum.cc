@@ -1,7 +1,7 @@
 #include "meta/replica/state_sum.h"
 
 #include "base/hash.h"
-#include "meta/replica/census_rows.h"
+#include "meta/counts/census_rows.h"
 #include "meta/schema/keyspace.h"
 
 namespace hamster::meta {

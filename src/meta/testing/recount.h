@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/partitions.h"
-#include "meta/replica/census_rows.h"
+#include "meta/counts/census_rows.h"
 #include "meta/view/view.h"
 
 namespace hamster::meta::testing {

@@ -402,7 +402,8 @@ Task<void> Bays::open_one(BayPtr bay) {
 
 void Bays::start_one(const BayPtr& bay) {
     bay->disk->start([this, member = &bay->member] {
-        return (bays_.size() == 1 || member->is_mirror) && metadata_->driver().waits_for_space();
+        return (bays_.size() == 1 || member->is_mirror) &&
+               metadata_->driver().fitness().is_disk_full();
     });
 }
 

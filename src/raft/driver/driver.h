@@ -142,11 +142,8 @@ class Driver {
     // For people, while core() knows no leader: what is in the way, as far as this node can tell.
     [[nodiscard]] std::string why_no_leader() const { return messenger_.why_no_leader(); }
 
-    // A write waits for space: a snapshot would be refused, and need not be sent.
-    [[nodiscard]] bool waits_for_space() const { return fitness_.is_disk_full(); }
-    // The state machine has answered kNoSpace, and has applied nothing since.
-    [[nodiscard]] bool is_store_full() const { return fitness_.is_store_full(); }
-
+    // Whether its disk or its store is full, or its state distrusted.
+    [[nodiscard]] const Fitness& fitness() const { return fitness_; }
     // With a dying disk this node lets the others campaign first. Once has_begun().
     void set_disk_degraded(bool is_degraded) { fitness_.set_degraded(core_.get(), is_degraded); }
 
@@ -160,7 +157,6 @@ class Driver {
     // put another one in its place. It votes, and its log goes on. It leads only when nobody else
     // does for long, since it may have the longest log: then it takes no proposals and hands over.
     void distrust_state();
-    [[nodiscard]] bool is_state_distrusted() const { return fitness_.is_distrusted(); }
     // Something has failed for good: this node takes no part until the next start.
     void give_up(const Error& error);
     // Why this node takes no part any more.

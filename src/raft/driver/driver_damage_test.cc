@@ -83,7 +83,7 @@ TEST(Driver, AStateGivenUpOnNewsOfASnapshotWaitsForTheRows) {
     ASSERT_TRUE(cluster.sim.run_on(*victim.machine, receive_state(&victim.machine->world(), &victim,
                                                                   {}, leader.tails.back())));
     ASSERT_EQ(victim.snapshots_installed, 0U);
-    EXPECT_TRUE(victim.driver->is_state_distrusted());
+    EXPECT_TRUE(victim.driver->fitness().is_distrusted());
     cluster.holds_back = nullptr;
     mend(cluster);
     cluster.sim.run_for(Micros(5'000'000));

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "kv/cold_reads.h"
-#include "meta/replica/blob_census.h"
+#include "meta/counts/blob_census.h"
 #include "meta/view/blob_walk.h"
 #include "reconcile/expected_shards.h"
 

@@ -1,7 +1,7 @@
 // Sums stand for rows: what is read, and what is found all the same.
 #include <gtest/gtest.h>
 
-#include "meta/replica/blob_census.h"
+#include "meta/counts/blob_census.h"
 #include "reconcile/disks/grace_list.h"
 #include "reconcile/testing/reconcile_scene.h"
 

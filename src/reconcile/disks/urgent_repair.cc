@@ -6,7 +6,7 @@
 
 #include "base/partitions.h"
 #include "kv/cold_reads.h"
-#include "meta/replica/blob_census.h"
+#include "meta/counts/blob_census.h"
 
 namespace hamster::reconcile {
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "meta/replica/blob_census.h"
+#include "meta/counts/blob_census.h"
 
 namespace hamster::meta {
 

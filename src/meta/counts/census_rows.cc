@@ -1,4 +1,4 @@
-#include "meta/replica/census_rows.h"
+#include "meta/counts/census_rows.h"
 
 #include <array>
 

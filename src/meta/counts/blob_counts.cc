@@ -1,4 +1,4 @@
-#include "meta/apply/blob_counts.h"
+#include "meta/counts/blob_counts.h"
 
 #include <algorithm>
 #include <limits>

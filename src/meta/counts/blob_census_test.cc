@@ -1,4 +1,4 @@
-#include "meta/replica/blob_census.h"
+#include "meta/counts/blob_census.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "meta/replica/blob_census.h"
+#include "meta/counts/blob_census.h"
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 #include "base/assert.h"
 #include "base/partitions.h"
 #include "erasure/stripe.h"
-#include "meta/replica/census_rows.h"
+#include "meta/counts/census_rows.h"
 #include "meta/schema/level.h"
 #include "meta/view/blob_walk.h"
 #include "shards/store.h"
