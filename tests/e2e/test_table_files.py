@@ -1,14 +1,17 @@
 """A large metadata store goes to a joining node, and into checkpoints, as its table files."""
 
+import os
 import re
 import secrets
+import shutil
+import subprocess
 from pathlib import Path
 
 import pytest
 from hamster_process import wait_for
-from test_disks import check, fill, node_on
+from test_disks import check, do, fill, node_on, under_load
 from test_lost_store import lose_store
-from test_metadata_checkpoints import flip
+from test_metadata_checkpoints import checkpoints, damage_log, flip
 
 TABLES_FROM_BYTES = 16 << 20
 
@@ -48,7 +51,8 @@ def leader(tmp_path):
 @pytest.mark.long
 def test_a_node_joins_by_files_and_makes_its_store_anew_from_their_copies(tmp_path, leader):
     with node_on(tmp_path, 2, "n3") as n3:
-        check(n3.start("-host", "n3", "-accept-less-redundancy", token=leader.token()))
+        with under_load(leader):
+            check(n3.start("-host", "n3", "-accept-less-redundancy", token=leader.token()))
         assert "as table files" in leader.log()
         wait_for("a checkpoint of tables", lambda: "bytes were copied" in n3.log())
         wait_for("two mirrors", lambda: sum(bool(d["mirror"]) for d in n3.disks().values()) >= 2)
@@ -69,3 +73,82 @@ def test_a_leader_with_a_damaged_table_lets_another_one_send(tmp_path, leader):
         wait_for("the leader is mended", lambda: "installed a snapshot" in leader.log())
         check(leader)
         assert n3.log().count("installed a snapshot") == 1
+
+
+@pytest.fixture
+def small_home(tmp_path):
+    """On so small a disk, a checkpoint is due when the log is as large as the store."""
+    if os.geteuid() != 0:
+        pytest.skip("mounting a tmpfs needs root")
+    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=768m", "tmpfs", tmp_path], check=True)
+    yield tmp_path
+    subprocess.run(["umount", "-l", tmp_path], check=True)
+
+
+def sides_of(node):
+    return {path.name[0] for path in tables_of(node, "checkpoints/*.sst")}
+
+
+def write_two_sides(node):
+    fill(node)
+    make_large(node)
+    client = node.client(30)
+    for _ in range(200):
+        if node.log().count("bytes were copied") >= 2:
+            break
+        for _ in range(100):
+            assert client.request("PUT", "/large/same")[0] == 200
+    client.close()
+    assert node.stop() == 0
+    assert sides_of(node) == {"a", "b"}
+
+
+@pytest.mark.full
+def test_a_rebuild_mends_a_damaged_copy_and_recover_uses_copies(small_home):
+    with node_on(small_home, 1) as node:
+        write_two_sides(node.found())
+        taken = shutil.copytree(Path(node.data_dir, "checkpoints"), small_home / "taken")
+        copy = tables_of(node, "checkpoints/*.sst")[0]
+        flip(copy)
+        damaged = copy.read_bytes()
+        lose_store(node)
+        check(node.start())
+        wait_for(
+            "the damaged copy has gone",
+            lambda: fill(node) or not list(copy.parent.glob("*.damaged")),
+        )
+        assert node.stop() == 0
+        is_left = copy.exists() and copy.read_bytes() == damaged
+        assert not is_left
+
+        for flags in [], ["-from", str(max(taken.glob("*.checkpoint")))]:
+            lose_store(node)
+            damage_log(node)
+            if flags:
+                shutil.rmtree(copy.parent)
+            do(node, "recover", "-force", *flags)
+            assert node.start().client(30).request("HEAD", "/large/same")[0] == 200
+            assert node.stop() == 0
+
+
+@pytest.mark.full
+def test_full_mirrors_give_up_the_older_side_and_outlive_the_store(small_home):
+    with node_on(small_home, 3) as node:
+        write_two_sides(node.found())
+        client = node.start().client(30)
+        with open(small_home / "filler", "wb") as filler:
+
+            def has_given_way():
+                more = shutil.disk_usage(small_home).free - (4 << 20)
+                if more > 0:
+                    os.posix_fallocate(filler.fileno(), filler.seek(0, os.SEEK_END), more)
+                client.request("DELETE", "/large/same")
+                return len(checkpoints(node)) == 1
+
+            wait_for(lambda: f"one checkpoint\n{node.log()}", has_given_way, 20)
+        node.kill()
+        (small_home / "filler").unlink()
+        (store,) = small_home.glob("*/meta/store*")
+        shutil.rmtree(store.parents[1])
+        check(node.start())
+        assert re.search(r"made anew from the log and checkpoints/\d+", node.log()), node.log()

@@ -52,6 +52,7 @@ void Txn::put(std::string row, const google::protobuf::MessageLite& message) {
 
 void Txn::erase_range(std::string from, std::string to) {
     HAMSTER_ASSERT(from < to && !is_counted(from));
+    HAMSTER_ASSERT(to <= after_prefix(from.substr(0, 1)));  // TableCheck would not miss those rows
     ranges_.push_back({std::move(from), std::move(to)});
 }
 

@@ -14,6 +14,7 @@ using runtime::Task;
 namespace {
 
 constexpr std::string_view kCheckpointSuffix = ".checkpoint";
+constexpr std::string_view kDamagedCopiesSuffix = ".damaged";  // behind the name of a checkpoint
 constexpr std::size_t kCheckpointsKept = 2;
 // Each start reads it: some seconds.
 constexpr std::uint64_t kMostLogBetween = 1ULL << 30;
@@ -35,6 +36,12 @@ Task<void> remove_checkpoint(runtime::Disk* disk, std::string path) {
 }
 
 }  // namespace
+
+Task<void> note_damaged_copies(runtime::Disk* disk, std::string checkpoint) {
+    const std::string path = checkpoint + std::string(kDamagedCopiesSuffix);
+    auto noted = co_await runtime::write_file(disk, path, std::string());
+    if (!noted) LOG_WARN("meta", "{} is not replaced yet: {}", checkpoint, noted.error().context);
+}
 
 Task<bool> goes_on_from(raft::Log* log, raft::Tail at) {
     if (at.index.value + 1 < log->first_index().value || at.index > log->last_index()) {
@@ -96,7 +103,13 @@ Task<void> Checkpoints::open(raft::Log* log) {
         }
         const std::string path = dir() + "/" + name;
         const auto is_it = [&path](const Checkpoint& kept) { return kept.path == path; };
-        if (name.ends_with(kCheckpointSuffix) && std::ranges::none_of(*found, is_it)) {
+        const auto damaged = std::ranges::find(kept_, path, [](const Checkpoint& kept) {
+            return kept.path + std::string(kDamagedCopiesSuffix);
+        });
+        if (damaged != kept_.end()) {
+            note_unreadable(damaged->path);
+            unusable_.push_back(path);
+        } else if (name.ends_with(kCheckpointSuffix) && std::ranges::none_of(*found, is_it)) {
             unusable_.push_back(path);
         } else if (std::ranges::none_of(kept_, is_it)) {
             co_await remove_checkpoint(&world_->disk, path);
@@ -111,10 +124,13 @@ Task<void> Checkpoints::open(raft::Log* log) {
 void Checkpoints::note_unreadable(const std::string& path) {
     unreadable_ = path;
     const std::uint32_t side = side_of_copy(path.substr(path.rfind('/') + 1));
-    if (side == 0) return;
-    doubted_sides_.insert(side);
-    const auto owner = std::ranges::find(kept_, side, &Checkpoint::side);
-    if (owner != kept_.end()) unreadable_ = owner->path;
+    if (side != 0) doubted_sides_.insert(side);
+    for (Checkpoint& kept : kept_) {
+        if (!kept.tables || (kept.side() != side && kept.path != path)) continue;
+        doubted_sides_.insert(kept.side());
+        unreadable_ = kept.path;
+        kept.is_verified = false;
+    }
 }
 
 bool Checkpoints::is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
@@ -127,7 +143,8 @@ bool Checkpoints::is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
     if (since_ms_ == 0) since_ms_ = stamp_ms;
     if (stamp_ms >= since_ms_ + options_.after_ms) return true;
     // Only a newer checkpoint lets the log go, which must not eat up the reserve.
-    if (are_vital(options_) && log_bytes > options_.reserve_bytes / 8 && now >= next_look_) {
+    const bool gains_room = log_bytes > options_.reserve_bytes / 8 || is_room_held_by_unread();
+    if (are_vital(options_) && gains_room && now >= next_look_) {
         next_look_ = now + std::chrono::seconds(1);
         if (affordable() < kCheckpointsKept) return true;
     }
@@ -145,6 +162,7 @@ Task<Result<void>> Checkpoints::make(Result<OutgoingSnapshot> from,
     if (written) written = co_await write(std::move(*from), is_over);
     making_side_ = 0;
     if (!written) co_await remove_unused_copies();
+    if (!written && written.error().code == Code::kNoSpace) co_await read_newest_for_room(is_over);
     if (std::exchange(is_making_void_, false)) co_await keep(0);
     making_.reset();
     wanted_bytes_ = options_.after_bytes;
@@ -289,6 +307,28 @@ Task<void> Checkpoints::drop_damaged(Pace pace) {
         LOG_WARN("meta", "a checkpoint is given up: {}", verified.error().context);
         std::erase_if(kept_, [&path](const Checkpoint& kept) { return kept.path == path; });
         co_await remove_checkpoint(&world_->disk, path);
+    }
+}
+
+bool Checkpoints::is_room_held_by_unread() const {
+    if (kept_.size() < kCheckpointsKept || !are_vital(options_)) return false;
+    const Checkpoint& newest = kept_.front();
+    return newest.tables && !newest.is_verified && newest.path != unreadable_;
+}
+
+// Without the space of the older one there may never be room for another one.
+Task<void> Checkpoints::read_newest_for_room(const std::atomic<bool>* is_over) {
+    if (!is_room_held_by_unread()) co_return;
+    const std::string path = kept_.front().path;
+    const Pace pace{is_over, 0, 0};
+    auto read = co_await verify_checkpoint(world_, &world_->disk, path, pace);
+    if (!is_room_held_by_unread()) co_return;
+    if (read) {
+        kept_.front().is_verified = true;
+        co_await make_room();
+    } else if (read.error().code == Code::kCorrupt) {
+        LOG_WARN("meta", "{}. Check the disk", read.error().context);
+        note_unreadable(path);
     }
 }
 

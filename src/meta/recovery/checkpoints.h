@@ -37,6 +37,9 @@ struct Checkpoint {
 runtime::Task<Result<std::vector<Checkpoint>>> list_checkpoints(runtime::Disk* disk,
                                                                 std::string dir);
 
+// For the next Checkpoints::open(). Later checkpoints would take its damaged copies over.
+runtime::Task<void> note_damaged_copies(runtime::Disk* disk, std::string checkpoint);
+
 // Whether what was written after a checkpoint is in the log.
 runtime::Task<bool> goes_on_from(raft::Log* log, raft::Tail at);
 
@@ -99,6 +102,9 @@ class Checkpoints {
                                                     Checkpoint* made);
     runtime::Task<void> remove_unused_copies();
     runtime::Task<void> drop_damaged(Pace pace);
+    // A vital one could be given up, if the copies that the newest has taken over were read.
+    [[nodiscard]] bool is_room_held_by_unread() const;
+    runtime::Task<void> read_newest_for_room(const std::atomic<bool>* is_over);
     [[nodiscard]] std::string dir() const { return std::string(options_.dir); }
 
     runtime::World* world_;

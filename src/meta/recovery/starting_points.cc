@@ -147,6 +147,9 @@ Task<std::vector<StartingPoint>> spare_starting_points(runtime::World* control,
         for (const Checkpoint& checkpoint : *found) {
             auto examined = co_await examine_checkpoint(control, &control->disk, checkpoint.path);
             if (!examined) LOG_WARN("meta", "{}", examined.error().context);
+            if (!examined && checkpoint.tables) {
+                co_await note_damaged_copies(&control->disk, checkpoint.path);
+            }
             if (examined) origins.push_back(std::move(*examined));
         }
     }
