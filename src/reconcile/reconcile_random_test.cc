@@ -31,7 +31,8 @@ class Life {
         co_await cluster_->lay(k_, m_, layout_);
         for (int i = 0; i < 10; ++i) co_await act();
         co_await heal();
-        for (int round = 0; round < kRounds && !::testing::Test::HasFailure(); ++round) {
+        for (int round = 0; round < 2 * kRounds && !::testing::Test::HasFailure(); ++round) {
+            if (round >= kRounds && reads_ > 50) break;  // some seeds read little
             const bool is_struck = co_await disturb();
             runtime::Gate gate;
             const runtime::Executor& executor = cluster_->node(1)->world->executor;
