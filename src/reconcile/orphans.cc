@@ -89,7 +89,11 @@ jobs::Spec OrphanScan::job() {
 
 Backlog OrphanScan::extra() const {
     Backlog all;
-    for (const auto& [partition, known] : unneeded_) all += known.going;
+    for (const auto& [partition, known] : unneeded_) {
+        all += known.going;
+        // Behind shards that are all held back, nothing is about to go.
+        if (known.going.blobs > 0 || known.due_ms == 0) all += known.unlisted_extra;
+    }
     return all;
 }
 
@@ -134,6 +138,7 @@ Task<Result<void>> OrphanScan::run(Scan* scan) {
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         if (context_->shards->sum_of(partition).shards == 0) {
             forget(partition);
+            read_anyway_.end(partition);
             continue;
         }
         auto done = co_await look_at(partition, scan);
@@ -164,8 +169,10 @@ Task<Result<void>> OrphanScan::look_at(std::uint16_t partition, Scan* scan) {
     CO_TRY_ASSIGN(const auto places, context_->metadata->here().places(partition));
     const bool reads = co_await is_to_be_read(partition, &places, scan);
     if (!reads) co_return Result<void>{};
+    read_anyway_.begin(partition);
     auto listed = co_await list(partition, scan);
     CO_TRY(listed);
+    read_anyway_.end(partition);
     note(partition, places.version, std::move(*listed), scan);
     co_return Result<void>{};
 }
@@ -219,10 +226,13 @@ Task<Result<OrphanScan::Listing>> OrphanScan::list(std::uint16_t partition, Scan
             const Fate fate = (*fates)[i];
             if (fate == Fate::kStays) listing.needed_slots |= bit_of(listed[i].id);
             if (fate == Fate::kExtra) listing.extra_slots |= bit_of(listed[i].id);
-            if (listing.orphans.size() + listing.extra.size() >= context_->share_of(kMostListed))
-                continue;
-            if (fate == Fate::kOrphan) listing.orphans.push_back(listed[i]);
-            if (fate == Fate::kExtra) listing.extra.push_back(listed[i]);
+            if (fate != Fate::kOrphan && fate != Fate::kExtra) continue;
+            if (listing.orphans.size() + listing.extra.size() < context_->share_of(kMostListed)) {
+                (fate == Fate::kOrphan ? listing.orphans : listing.extra).push_back(listed[i]);
+            } else {
+                listing.unlisted += shards::ShardSum::of(listed[i]);
+                if (fate == Fate::kExtra) listing.unlisted_extra += {1, listed[i].bytes};
+            }
         }
         context_->compared_rows->add(listed.size());
         scan->steps += listed.size();
@@ -282,7 +292,9 @@ void OrphanScan::note(std::uint16_t partition, std::uint64_t version, Listing li
     if (listing.orphans.empty() && listing.extra.empty()) return forget(partition);
     const std::uint64_t now_ms = context_->metadata->stamp_now();
     Unneeded& known = unneeded_[partition];
-    known.sum = {};
+    known.has_unlisted = listing.unlisted.shards > 0;
+    known.unlisted_extra = scan->keeps_extra ? Backlog{} : listing.unlisted_extra;
+    known.sum = listing.unlisted;
     for (const auto& shard : listing.orphans) known.sum += shards::ShardSum::of(shard);
     for (const auto& shard : listing.extra) known.sum += shards::ShardSum::of(shard);
     context_->sums->note_unneeded(partition, known.sum);
@@ -444,6 +456,7 @@ void OrphanScan::note_removed(const Suspect& suspect) {
     const std::uint16_t partition = base::partition_of(suspect.shard.id.blob);
     Unneeded& known = unneeded_.at(partition);
     --known.open;
+    if (known.has_unlisted) known.due_ms = 0;
     known.sum -= shards::ShardSum::of(suspect.shard);
     context_->sums->note_unneeded(partition, known.sum);
     if (known.sum.shards == 0) forget(partition);

@@ -14,10 +14,10 @@
 #include <vector>
 
 #include "base/metrics.h"
-#include "meta/schema/weekly_turn.h"
 #include "meta/view/view.h"
 #include "reconcile/context.h"
 #include "reconcile/disks/grace_list.h"
+#include "reconcile/disks/partition_check.h"
 #include "reconcile/pacer.h"
 #include "reconcile/report.h"
 #include "reconcile/time_slice.h"
@@ -60,6 +60,9 @@ class OrphanScan {
         std::vector<shards::ShardInfo> extra;
         std::uint64_t needed_slots = 0;  // a bit for each
         std::uint64_t extra_slots = 0;
+        // Unneeded shards for which the lists had no room; and the extra ones among them.
+        shards::ShardSum unlisted;
+        Backlog unlisted_extra;
     };
     // What is remembered of a partition that has unneeded shards.
     struct Unneeded {
@@ -77,6 +80,8 @@ class OrphanScan {
         std::uint64_t due_ms = UINT64_MAX;  // cluster time when the next grace ends
         std::size_t open = 0;               // shards that are held back, or in no GraceList
         bool has_kept_extra = false;
+        bool has_unlisted = false;  // they are due as soon as others have gone
+        Backlog unlisted_extra;
     };
 
     jobs::Step step(jobs::Job* job);
@@ -111,7 +116,7 @@ class OrphanScan {
     // the version of its row and whether it moved, in one number.
     std::pair<std::uint64_t, std::uint64_t> seen_layout_;
     std::vector<std::uint64_t> seen_rows_ = std::vector<std::uint64_t>(base::partitions());
-    meta::WeeklyTurn read_anyway_{context_->control->clock.unix_ms()};
+    OwedReads read_anyway_{context_->control->clock.unix_ms()};
     bool is_making_space_ = false;  // the disk was full, and there have been extra shards since
     std::optional<runtime::Time> ended_;  // the last scan of all
     std::uint64_t took_ms_ = 0;

@@ -190,13 +190,17 @@ Task<Result<void>> Walker::survey_some(meta::View view, bool all, Cursor* cursor
         }
         const Rows rows{partition, cursor->after, std::min(room + 1, kBlobsInOneGo)};
         Result<Page> next = Page{.version = places.version, .is_last = true};
-        if (reads_rows) next = co_await read_page(&view, rows, &time_slice);
+        if (reads_rows) {
+            read_anyway_.begin(partition);
+            next = co_await read_page(&view, rows, &time_slice);
+        }
         if (!next && cursor->passes_by(next.error(), &passed_by_)) continue;
         CO_TRY_ASSIGN(const Page page, next);
         room -= std::min(room, page.blobs);
         for (const Job& job : page.jobs) cursor->tally.add(job);
         cursor->after = page.last;
         if (!page.is_last) continue;
+        read_anyway_.end(partition);
         end_partition(partition, page, cursor->tally);
         *cursor = {};
         cursor->partition = static_cast<std::uint16_t>(partition + 1);

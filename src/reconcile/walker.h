@@ -33,10 +33,10 @@
 #include <vector>
 
 #include "base/metrics.h"
-#include "meta/schema/weekly_turn.h"
 #include "proto/cluster.pb.h"
 #include "proto/commands.pb.h"
 #include "reconcile/disks/member_disks.h"
+#include "reconcile/disks/partition_check.h"
 #include "reconcile/expected_shards.h"
 #include "reconcile/pass.h"
 #include "reconcile/reencode.h"
@@ -265,7 +265,7 @@ class Walker {
     std::map<std::uint16_t, Tally> lacks_;  // none is empty
     // Of those, the ones that lack only what writes have left out, with the version of their row.
     std::map<std::uint16_t, std::uint64_t> only_left_out_;
-    meta::WeeklyTurn read_anyway_{context_->control->clock.unix_ms()};
+    OwedReads read_anyway_{context_->control->clock.unix_ms()};
     std::vector<proto::SettleSlots::Settled> to_settle_;
     std::optional<std::uint64_t> surveyed_layout_;  // its version
     runtime::Time surveyed_at_{INT64_MIN / 2};      // all of it

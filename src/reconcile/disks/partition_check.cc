@@ -24,6 +24,13 @@ constexpr std::uint64_t kMostCompareWaits = 4;
 
 }  // namespace
 
+void OwedReads::advance(std::uint64_t unix_ms) {
+    if (!turn_.advance(unix_ms)) return;
+    for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
+        if (turn_.includes(partition)) is_owed_[partition] = true;
+    }
+}
+
 bool takes_over(const meta::PartitionPlaces& places, const base::DiskId& disk) {
     return std::ranges::any_of(places.sources, [&](const auto& source) {
         return places.nodes[source.slot.value] == disk;

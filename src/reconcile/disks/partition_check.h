@@ -9,7 +9,9 @@
 
 #include <cstdint>
 #include <map>
+#include <vector>
 
+#include "meta/schema/weekly_turn.h"
 #include "reconcile/context.h"
 #include "reconcile/report.h"
 
@@ -42,6 +44,22 @@ class PartitionCheck {
 
     const DiskContext* context_;
     std::map<std::uint16_t, shards::ShardSum> unneeded_;
+};
+
+// The partitions that a scan reads whatever their sums say: those whose weekly turn has come, and
+// those that it has begun to read. Each stays until it is read to its end, so that equal sums hide
+// no block that the disk has failed to read.
+class OwedReads {
+  public:
+    explicit OwedReads(std::uint64_t unix_ms) : turn_(unix_ms) {}
+    void advance(std::uint64_t unix_ms);
+    void begin(std::uint16_t partition) { is_owed_[partition] = true; }
+    void end(std::uint16_t partition) { is_owed_[partition] = false; }
+    [[nodiscard]] bool includes(std::uint16_t partition) const { return is_owed_[partition]; }
+
+  private:
+    meta::WeeklyTurn turn_;
+    std::vector<bool> is_owed_ = std::vector<bool>(base::partitions());
 };
 
 // Whether a slot of this disk still has sources; and whether the disk is a source.

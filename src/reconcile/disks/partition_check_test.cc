@@ -170,6 +170,163 @@ Task<void> garbage_waits(SimCluster* cluster) {
 }
 TEST(Sums, GarbageIsSetAside) { run_with_sums(1, garbage_waits); }
 
+// The index of another store, which the disk may fail to read.
+class FrailIndex final : public shards::Store {
+  public:
+    using Info = shards::ShardInfo;
+    explicit FrailIndex(Store* real) : real_(real) {}
+    bool fails = false;
+
+    Task<Result<std::vector<Info>>> page(std::optional<ShardId> after, std::size_t limit) override {
+        return read_index(real_->page(after, limit));
+    }
+    Task<Result<std::vector<std::optional<Info>>>> look_up_all(std::vector<ShardId> ids) override {
+        return read_index(real_->look_up_all(std::move(ids)));
+    }
+    Task<Result<void>> put(ShardId id, base::Buffer slice, shards::Mode mode) override {
+        return real_->put(id, std::move(slice), mode);
+    }
+    Task<Result<std::unique_ptr<shards::Writer>>> create(ShardId id, std::uint64_t bytes,
+                                                         shards::Mode mode) override {
+        return real_->create(id, bytes, mode);
+    }
+    Task<Result<base::Buffer>> read(ShardId id, std::uint32_t stripe,
+                                    shards::Ahead ahead) override {
+        return real_->read(id, stripe, ahead);
+    }
+    Task<Result<void>> verify_home(ShardId id) override { return real_->verify_home(id); }
+    Task<Result<void>> remove(std::vector<ShardId> ids) override {
+        return real_->remove(std::move(ids));
+    }
+    [[nodiscard]] Result<std::optional<Info>> find(ShardId id) const override {
+        return real_->find(id);
+    }
+    [[nodiscard]] Result<std::optional<Info>> peek(ShardId id) const override {
+        return real_->peek(id);
+    }
+    [[nodiscard]] Result<std::vector<Info>> list(std::optional<ShardId> after,
+                                                 std::size_t limit) const override {
+        return real_->list(after, limit);
+    }
+    Task<Result<std::optional<Info>>> look_up(ShardId id) override { return real_->look_up(id); }
+    Task<Result<std::vector<Info>>> shards_of(std::vector<base::BlobId> blobs) override {
+        return real_->shards_of(std::move(blobs));
+    }
+    Task<Result<std::optional<shards::SegmentShards>>> list_segment(
+        std::uint32_t from, std::uint32_t small_below) override {
+        return real_->list_segment(from, small_below);
+    }
+    [[nodiscard]] std::uint32_t next_segment() const override { return real_->next_segment(); }
+    [[nodiscard]] shards::ShardSum sum_of(std::uint16_t partition) const override {
+        return real_->sum_of(partition);
+    }
+    void share_among(std::size_t stores) override { real_->share_among(stores); }
+    void keep_free(std::uint64_t bytes) override { real_->keep_free(bytes); }
+    std::vector<ShardId> take_damaged(std::size_t limit) override {
+        return real_->take_damaged(limit);
+    }
+    Task<Result<bool>> compact_one() override { return real_->compact_one(); }
+    [[nodiscard]] shards::Stats stats() const override { return real_->stats(); }
+    [[nodiscard]] bool is_full() const override { return real_->is_full(); }
+    [[nodiscard]] bool hangs() const override { return real_->hangs(); }
+    Task<void> stop() override { return real_->stop(); }
+
+  private:
+    template <class T>
+    Task<Result<T>> read_index(Task<Result<T>> reading) const {
+        Result<T> found = co_await std::move(reading);
+        if (fails) co_return fail(Code::kIo, "a bad block");
+        co_return found;
+    }
+
+    Store* real_;
+};
+
+// A walker and an orphan scan for node 1, beside those of its reconciler, which rest.
+struct Scans {
+    explicit Scans(SimNode* of) : node(of) {
+        options.census = &census_on(node);
+        options.gc_grace_ms = options.orphan_grace_ms = kGraceMs;
+    }
+    // These two answer false if they have failed.
+    Task<bool> walk() {
+        Walker::Round round(&context, job.get());
+        co_await walker.round(true, &round);
+        co_return !round.pass.has_failed();
+    }
+    Task<bool> scan() {
+        const jobs::Spec spec = orphans.job();
+        const auto next = co_await spec.step(job.get());
+        co_return next.has_value();
+    }
+    static jobs::Step do_nothing(jobs::Job* /*job*/) { co_return jobs::Next::idle(); }
+
+    SimNode* node;
+    objects::LocalNode* local = &node->objects->node();
+    objects::LocalDiskPtr disk = local->disks.all().front();
+    base::Metrics* metrics = &node->metrics;
+    Options options;
+    runtime::Stop stop;
+    Sharing sharing;
+    FrailIndex index{node->shards.get()};
+    PartitionCheck sums{&context};
+    DiskContext context{
+        {local->control, local->metadata, local, node->objects.get(), &options, disk.get(), &stop},
+        &index,
+        &sharing,
+        &sums,
+        &metrics->counter("hamster_compared_rows_total", "")};
+    runtime::Semaphore turns{1};
+    Walker::Shared repairs_nothing{nullptr, nullptr};
+    Walker walker{&context, &repairs_nothing, &turns, metrics};
+    OrphanScan orphans{&context, &turns, metrics};
+    jobs::Group group{&reconciler_of(node)};
+    std::shared_ptr<jobs::Job> job =
+        group.add({.name = "orphans", .every = std::chrono::hours(1), .step = do_nothing});
+};
+
+Task<void> a_bad_block(SimCluster* cluster) {
+    co_await cluster->lay(1, 1, {1, 2});
+    co_await fill(cluster);
+    SimNode* const node = cluster->node(1);
+    const auto scans = std::make_unique<Scans>(node);
+    const std::vector stranger{stranger_in(base::partition_of(shards_on(node)[0].blob), 0)};
+    co_await plant(node, stranger[0], 10);  // only the first round finds other sums
+    for (const bool fails : {true, true, false}) {
+        scans->index.fails = fails;
+        const bool has_walked = co_await scans->walk();
+        const bool has_scanned = co_await scans->scan();
+        EXPECT_EQ(has_walked, !fails);
+        EXPECT_EQ(has_scanned, !fails);
+        co_await remove_on(node, stranger);
+    }
+    co_await scans->group.stop();
+}
+TEST(Sums, HideNoReadThatHasFailed) { run_with_sums(2, a_bad_block); }
+
+Task<void> a_long_partition(SimCluster* cluster) {
+    constexpr std::uint64_t kListed = 8;
+    SimNode* const node = cluster->node(1);
+    for (std::uint64_t i = 0; i < 3 * kListed; ++i) {
+        co_await plant(node, stranger_in(0, i), 10);
+        co_await commit_unplaced(cluster, std::to_string(i), stranger_in(0, i).blob, 10, 1);
+    }
+    co_await cluster->lay(1, 0, {2});
+    co_await reconcile_on(cluster->node(2));
+    const auto scans = std::make_unique<Scans>(node);
+    scans->sharing.disks = (1U << 20) / kListed;
+    for (const std::uint64_t left : {3 * kListed, 2 * kListed, kListed, 0 * kListed}) {
+        const bool has_scanned = co_await scans->scan();
+        EXPECT_TRUE(has_scanned);
+        EXPECT_EQ(shards_on(node).size(), left);
+        EXPECT_EQ(scans->orphans.extra().blobs, left);
+        if (left == 3 * kListed) co_await cluster->sleep_ms(kGraceMs + 70'000);
+    }
+    co_await scans->group.stop();
+    co_await expect_sound(cluster);
+}
+TEST(Sums, ASlotWithMoreShardsThanAListHoldsHasOneGrace) { run_with_sums(2, a_long_partition); }
+
 TEST(GraceList, NoShardSlipsIntoACrowd) {
     std::vector<shards::ShardInfo> all;
     for (std::uint64_t i = 0; i < 5; ++i) all.push_back({stranger_in(0, i), 10, 1, 500});
