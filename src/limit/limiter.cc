@@ -134,8 +134,12 @@ void Limiter::serve_queue(Class work, Moment moment) {
     while (lane.working.size() < 2 * std::size_t{lane.limit.value()}) {
         Ticket* const next = lane.queue.pop(allowed);
         if (next == nullptr) break;
-        if (next->is_sending && moment.now - next->since >= kQueueWait) {
-            overloaded_until_ = moment.now + kOverloadLasts;  // as its refusal would have said
+        // Only its body on the way has spared it a refusal, so it is the same sign of overload.
+        if (next->is_sending && !next->is_admitted && lane.queue.size() >= kShortLine &&
+            moment.now - next->since >= kQueueWait) {
+            if (shedding_for(moment.now) == 0) first_refusal_at_ = moment.now;
+            last_refusal_at_ = moment.now;
+            if (options_.is_on) overloaded_until_ = moment.now + kOverloadLasts;
         }
         begin_turn(next, moment.now);
         decided_.push_back(next);

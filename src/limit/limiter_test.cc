@@ -85,6 +85,29 @@ TEST_F(LimiterTest, BodiesOnTheirWayWaitLongerAndSoDoOthersAmongThem) {
     EXPECT_EQ(count(State::kQueued), std::ptrdiff_t{kShortLine});
 }
 
+TEST_F(LimiterTest, ALongLineOfBodiesIsOverloadThoughNoneIsRefused) {
+    are_sending = true;
+    for (int i = 0; i < 100; ++i) enter(1);
+    for (std::size_t i = 0; i < 800; ++i) {  // each waits for 5 s
+        pass(50 * kMillisecond);
+        limiter.leave(&tickets[i], moment);
+        enter(1);
+    }
+    EXPECT_EQ(count(State::kRefused), 0);
+    EXPECT_EQ(limiter.shedding_for(moment.now), 40 * kSecond - kQueueWait);
+}
+
+TEST_F(LimiterTest, AShortLineOfBodiesIsNoOverload) {
+    are_sending = true;
+    Ticket* const working = enter(1);
+    enter(1);
+    pass(kQueueWait);
+    limiter.go_away(working, moment);
+    EXPECT_EQ(count(State::kQueued), 0);
+    EXPECT_EQ(limiter.shedding_for(moment.now), 0);
+    EXPECT_LT(limiter.overloaded_until(), moment.now);
+}
+
 // Ten seconds with 200 turns in each; how many of them were late.
 std::uint64_t late_among(DelayWatch* watch, Us* now, Us took, bool is_disturbed) {
     const std::uint64_t before = watch->delays().late;

@@ -228,7 +228,7 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Check its disk, its load, and its network to the leader.",
      "docs/reference/alarms.md#node_behind"},
     {AlarmId::kOverloaded, "overloaded", kWarning,
-     "Some clients get SlowDown and try again. No data is lost.",
+     "Some clients wait, or get SlowDown and try again. No data is lost.",
      "See with `hamster top` what causes the load. Slow that client down, or add nodes.",
      "docs/guides/overload.md#when-a-node-refuses-requests"},
     {AlarmId::kTargetNearlyLoses, "target_nearly_loses", kWarning,

@@ -198,8 +198,9 @@ void NodeJudge::judge_service() const {
                           base::duration_text(vitals_.stalled_ms / 1000)));
     }
     if (vitals_.shedding_seconds >= kOverloadedS) {
-        raise(AlarmId::kOverloaded, "is overloaded, and has been refusing requests for " +
-                                        base::duration_text(vitals_.shedding_seconds));
+        raise(AlarmId::kOverloaded,
+              "is overloaded, and has been delaying or refusing requests for " +
+                  base::duration_text(vitals_.shedding_seconds));
     }
 }
 

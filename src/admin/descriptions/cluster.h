@@ -107,7 +107,7 @@ MemberVitals
   failed_writes: Writes to its disk that failed in the last 24 hours.
   wrong_stripes: Stripes with wrong parity found in the last 24 hours.
   lacking_seconds: How long objects have lacked shards while it has restored none.
-  shedding_seconds: How long it has turned requests away for overload.
+  shedding_seconds: How long it has delayed or refused requests for overload.
   stalled_ms: How much of the last minute its metadata has stalled.
   clock_ahead_ms: How far its clock is ahead.
   clock_behind_ms: How far its clock is behind.
