@@ -179,6 +179,10 @@ Task<Result<Tail>> Driver::wait_for(Position at) {
 
 Task<Result<void>> Driver::change_members(Members next) {
     if (stopping_ || failed_ || fitness_.is_distrusted()) co_return std::unexpected(kNoLeader);
+    // The caller has judged by the state. That of a new leader may not know all members yet.
+    if (core_->has_committed_here() && core_->log().term_at(applied_) != core_->term()) {
+        co_return fail(Code::kConflict, "the new leader has not applied all entries yet");
+    }
     auto at = core_->propose_membership(next);
     CO_TRY(at);
     auto done = co_await wait_for(*at);

@@ -35,6 +35,40 @@ TEST(DriverStore, ALeaderStaysThroughAStallAndHandsOverInAHang) {
     EXPECT_TRUE(cluster.sim.run_until([&] { return is_settled(cluster); }, Micros(5'000'000)));
 }
 
+Task<void> hand_lead(Member* from, Member* to) {
+    EXPECT_TRUE(from->driver->transfer(node_id(to->number)));
+    co_return;
+}
+
+Task<void> drop_voter(Member* leader, NodeId voter, bool* is_dropped) {
+    Members next = leader->driver->core().members();
+    next.voters.erase(voter);
+    const auto changed = co_await leader->driver->change_members(std::move(next));
+    *is_dropped = changed.has_value();
+}
+
+TEST(DriverStore, ANewLeaderChangesNoMembersByAnOldState) {
+    Cluster cluster(3, 3);
+    ASSERT_TRUE(work_until(cluster, [&] { return cluster.proposed > 5; }));
+    Member* const first = cluster.leader();
+    Member& heir = cluster.members[(first->number + 1) % 3];
+    heir.is_store_hung = true;
+    propose_burst(cluster, first, 1);
+    ASSERT_TRUE(cluster.sim.run_on(*first->machine, hand_lead(first, &heir)));
+    const Core& core = heir.driver->core();
+    ASSERT_TRUE(
+        cluster.sim.run_until([&] { return core.has_committed_here(); }, Micros(1'000'000)));
+    bool is_dropped = false;
+    ASSERT_TRUE(
+        cluster.sim.run_on(*heir.machine, drop_voter(&heir, node_id(first->number), &is_dropped)));
+    ASSERT_EQ(core.members().voters.size(), 3U);
+    ASSERT_TRUE(cluster.sim.run_on(*heir.machine, mend_store(&heir)));
+    ASSERT_TRUE(cluster.sim.run_until([&] { return is_settled(cluster); }, Micros(5'000'000)));
+    ASSERT_TRUE(
+        cluster.sim.run_on(*heir.machine, drop_voter(&heir, node_id(first->number), &is_dropped)));
+    EXPECT_TRUE(is_dropped);
+}
+
 TEST(DriverStore, AFollowerThatCannotApplyTakesOnlySoMuch) {
     Cluster cluster(3, 3);
     ASSERT_TRUE(work_until(cluster, [&] { return cluster.proposed > 5; }));
