@@ -89,5 +89,20 @@ TEST(ColdRows, AStallHoldsUpWritersAndNoReader) {
     }
 }
 
+TEST(ColdRows, ANodeAloneIsNotReadyWhileItsStoreHangs) {
+    ColdScene cold;
+    const std::uint64_t until_ms = cold.scene.now_ms() + 20'000;
+    cold.metadata.is_behind = [&] { return cold.scene.now_ms() < until_ms; };
+    std::vector requests{cold.scene.to_s3({}, "s3", "PUT /box/a", "new")};
+    for (const int seconds : {6, 17, 24}) {
+        requests.emplace_back(to_control("/readyz")).after = std::chrono::seconds(seconds);
+    }
+    const auto answers = cold.scene.ask_at_once(requests);
+    cold.metadata.is_behind = nullptr;
+    EXPECT_EQ(status_of(answers[1]), 200);
+    EXPECT_EQ(status_of(answers[2]), 503);
+    EXPECT_EQ(status_of(answers[3]), 200);
+}
+
 }  // namespace
 }  // namespace hamster::node::scene::cold_rows_test

@@ -78,6 +78,12 @@ jobs::Step HealthChecks::look() {
     if (failed && !lack.empty()) {
         failed = fail(Code::kUnavailable, lack);
     }
+    // A lone voter gets its view without apply. The last good look carries it over a short stall.
+    const raft::Fitness& fitness = replica_->driver().fitness();
+    if (failed && viewed && fitness.is_apply_waiting() && fitness.applies_nothing()) {
+        if (is_ready()) co_return jobs::Next::idle();
+        failed = fail(Code::kUnavailable, "the metadata store waits for its disk");
+    }
     note(!failed ? failed : viewed ? Result<void>{} : std::unexpected(viewed.error()));
     co_return jobs::Next::idle();
 }

@@ -44,7 +44,11 @@ std::string why_not_serving(const Backend& node) {
     if (node.state == State::kStarting) return "it is starting" + node.why_starting();
     if (node.state == State::kDraining) return std::string(kIsStopping);
     const Result<void> ready = node.checks->readiness();
-    return ready ? "" : base::with_node_names(ready.error().context);
+    if (!ready) return base::with_node_names(ready.error().context);
+    // Its log keeps up, and readiness takes some seconds more to notice.
+    const raft::Driver& driver = node.metadata->driver();
+    const bool is_stuck = driver.fitness().is_apply_waiting() && driver.fitness().applies_nothing();
+    return is_stuck && !driver.is_alone() ? "the metadata store waits for its disk" : "";
 }
 
 void add_own_disks(const Backend& node, proto::Health* health) {
