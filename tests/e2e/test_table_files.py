@@ -93,11 +93,13 @@ def write_two_sides(node):
     fill(node)
     make_large(node)
     client = node.client(30)
+    first = Path(node.data_dir, "meta/log/0000000000000001.wal")  # with it no checkpoint is needed
+    headers = {"x-amz-meta-x": "x" * 2000}
     for _ in range(200):
-        if node.log().count("bytes were copied") >= 2:
+        if node.log().count("bytes were copied") >= 2 and not first.exists():
             break
         for _ in range(100):
-            assert client.request("PUT", "/large/same")[0] == 200
+            assert client.request("PUT", "/large/same", headers=headers)[0] == 200
     client.close()
     assert node.stop() == 0
     assert sides_of(node) == {"a", "b"}
@@ -113,13 +115,14 @@ def test_a_rebuild_mends_a_damaged_copy_and_recover_uses_copies(small_home):
         damaged = copy.read_bytes()
         lose_store(node)
         check(node.start())
+        assert f"{copy.name} is damaged" in node.log()
         wait_for(
             "the damaged copy has gone",
             lambda: fill(node) or not list(copy.parent.glob("*.damaged")),
         )
         assert node.stop() == 0
         is_left = copy.exists() and copy.read_bytes() == damaged
-        assert not is_left
+        assert not is_left, node.log()
 
         for flags in [], ["-from", str(max(taken.glob("*.checkpoint")))]:
             lose_store(node)
