@@ -45,12 +45,15 @@ void ThreadPool::post_apart(std::move_only_function<void()> work, WorkKind kind)
         if (!apart)
             apart = std::make_unique<ThreadPool>(reads ? kReadingThreads : kBackgroundThreads, 1);
     }
-    if (reads) return reading_->post(std::move(work), WorkKind::kWaits);
-    auto job = [work = std::move(work)]() mutable {
-        make_way();
+    auto job = [reads, work = std::move(work)]() mutable {
+        if (reads) {
+            set_patient(true);  // the loop keeps its core, and starts more reads meanwhile
+        } else {
+            make_way();
+        }
         work();
     };
-    background_->post(std::move(job), WorkKind::kWaits);
+    (reads ? reading_ : background_)->post(std::move(job), WorkKind::kWaits);
 }
 
 void ThreadPool::stop() {
