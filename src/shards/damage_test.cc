@@ -208,6 +208,22 @@ TEST(FailedDisk, KeepsItsIndex) {
     EXPECT_TRUE(node.machine.durable_content(kIndex) == index);
 }
 
+TEST(Removals, ManySmallOnesOutliveACrash) {
+    StoreScene scene;
+    ASSERT_TRUE(is_ok(scene.open()));
+    std::vector<ShardId> half;  // so that no segment becomes empty
+    for (std::uint64_t n = 1; n <= 600; ++n) {
+        ASSERT_TRUE(is_ok(scene.put(shard(n), "x")));
+        if (n % 2 == 0) half.push_back(shard(n));
+    }
+    ASSERT_TRUE(is_ok(scene.stop_and_restart()));
+    scene.sleep(3000);
+    ASSERT_TRUE(is_ok(scene.remove(half)));
+    scene.sleep(1500);
+    ASSERT_TRUE(is_ok(scene.restart()));
+    EXPECT_EQ(scene.store->list(std::nullopt, 1000)->size(), 300U);
+}
+
 TEST(FullDisk, ARemovedShardThatACrashBringsBackIsNoAlarm) {
     Node node(Known::kAll);
     ASSERT_TRUE(is_ok(node.restart()));

@@ -46,6 +46,7 @@ std::vector<SegmentRef> Reclaimer::take_dead() {
 }
 
 runtime::Task<Result<void>> Reclaimer::flush() {
+    removals_ = 0;
     auto flushed = co_await core_->index->store()->flush();
     core_->index->note_write(flushed);
     if (flushed && core_->tie != nullptr)
@@ -59,7 +60,7 @@ runtime::Task<void> Reclaimer::run() {
     std::vector<Hole> holes = std::exchange(holes_, {});
     pending_bytes_ = 0;
     std::vector<SegmentRef> dead = take_dead();
-    if (holes.empty() && dead.empty()) co_return;
+    if (holes.empty() && dead.empty() && removals_ < kFlushRemovals) co_return;
     auto flushed = co_await flush();
     // On a full disk there may be no room to flush, and reclaiming is what makes it. A crash then
     // leaves stale rows: recovery purges those of emptied segments, verification tells the rest.

@@ -14,6 +14,9 @@ class Reclaimer {
   public:
     // At most this many dead small segments are kept for reuse.
     static constexpr std::size_t kPoolLimit = 2;
+    // So many removals are worth a flush, also if they free no space. A crash would bring their
+    // shards back as orphans, and the start would read all rows of each one's partition.
+    static constexpr std::size_t kFlushRemovals = 256;
 
     explicit Reclaimer(Core* core) : core_(core) {}
 
@@ -21,6 +24,7 @@ class Reclaimer {
     void add(std::vector<Hole> holes);
     // A segment may have died.
     void note_death() { dirty_ = true; }
+    void note_removals(std::size_t shards) { removals_ += shards; }
     [[nodiscard]] bool has_work() const { return dirty_ || !holes_.empty(); }
     [[nodiscard]] std::uint64_t pending_bytes() const { return pending_bytes_; }
     // One round: everything that is pending now.
@@ -43,6 +47,7 @@ class Reclaimer {
 
     Core* core_;
     bool dirty_ = true;
+    std::size_t removals_ = 0;  // since the last flush began
     std::vector<Hole> holes_;
     std::uint64_t pending_bytes_ = 0;
     std::vector<SegmentRef> pool_;

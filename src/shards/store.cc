@@ -301,16 +301,17 @@ runtime::Task<Result<bool>> StoreImpl::compact_here() {
 
 Result<void> StoreImpl::remove_chunk(std::span<const ShardId> ids) {
     Change change = core_.change();
-    bool any = false;
+    std::size_t erased = 0;
     for (const ShardId& id : ids) {
         TRY_ASSIGN(const std::optional<Row> row, change.lookup(id));
         if (!row) continue;
         change.erase(id, *row);
-        any = true;
+        ++erased;
     }
-    if (!any) return {};
+    if (erased == 0) return {};
     TRY_ASSIGN(auto freed, change.commit());
     reclaimer_.add(std::move(freed));
+    reclaimer_.note_removals(erased);
     reclaimer_.note_death();
     return {};
 }
