@@ -148,7 +148,9 @@ class Disaster {
         }
         waiting_.become_redundant("before a disaster");
         const auto layout = survivor_->node()->metadata().here().layout();
-        are_blobs_steady_ = layout && !layout->has_reencode() && !cluster_.plan().has_versions;
+        const auto narrowed = survivor_->node()->metadata().here().narrowed(std::nullopt, 1);
+        are_blobs_steady_ = layout && !layout->has_reencode() && !cluster_.plan().has_versions &&
+                            narrowed && narrowed->empty();
     }
 
     // The others go on, and shards move, so that the metadata that is left is wrong about them.
