@@ -93,6 +93,10 @@ def test_two_of_six_disks_die_and_then_the_power_fails(tmp_path, stack):
         wait_for_all_writers(ledger)
     wait_settled(node, "3+2")
     wait_for(node.disks, lambda: len(node.disks()) == 6)
+    wait_for(
+        "its promise to start without two disks",
+        lambda: node.json("disk", "list")["nodes"][0]["mirrors"]["starts_without"] == 2,
+    )
     # Only what was rebuilt can now make up for two other disks.
     for disk in [one for one in disks if one not in dead.values()][:2]:
         disk.fail()
