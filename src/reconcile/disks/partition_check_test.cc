@@ -329,6 +329,7 @@ TEST(Sums, ASlotWithMoreShardsThanAListHoldsHasOneGrace) { run_with_sums(2, a_lo
 
 TEST(GraceList, NoShardSlipsIntoACrowd) {
     std::vector<shards::ShardInfo> all;
+    all.reserve(5);
     for (std::uint64_t i = 0; i < 5; ++i) all.push_back({stranger_in(0, i), 10, 1, 500});
     GraceList list;
     list.note(all, 1000, 1);
