@@ -29,7 +29,8 @@ Reconciler::Reconciler(objects::DataPath* data_path, jobs::Runner* runner, Optio
                .node = &data_path->node(),
                .data_path = data_path,
                .options = &options_},
-      repairer_(&context_, std::move(loops), m),
+      repairer_(
+          &context_, std::move(loops), [this] { return report().backlog_bytes(); }, m),
       reencoder_(&context_, m),
       collector_(&context_, m),
       resealer_(&context_, m),

@@ -283,10 +283,10 @@ struct ShardCopy {
 }  // namespace
 
 Repairer::Repairer(const ReconcileContext* context, std::vector<runtime::Executor> loops,
-                   base::Metrics* metrics)
+                   RepairShare::BacklogBytes backlog, base::Metrics* metrics)
     : loops_(std::move(loops)),
       pacer_(context, Pacer::Work::kRepair, nullptr, metrics),
-      share_(context->node, metrics),
+      share_(context->node, std::move(backlog), metrics),
       window_(&context->control->clock),
       blobs_(metrics->counter("hamster_repaired_shards_total",
                               "Shards copied from other nodes, or rebuilt")),

@@ -51,7 +51,7 @@ class Repairer {
 
     // `loops`: the I/O loops. None: the control loop does their work.
     Repairer(const ReconcileContext* context, std::vector<runtime::Executor> loops,
-             base::Metrics* metrics);
+             RepairShare::BacklogBytes backlog, base::Metrics* metrics);
 
     // kUnavailable: too few slices are within reach now; kCorrupt: fewer than k are left, the shard
     // cannot be restored; kNoSpace, kIo: of the disk.

@@ -15,6 +15,7 @@ namespace {
 constexpr runtime::Micros kShareLookEvery = std::chrono::milliseconds(200);
 constexpr runtime::Micros kAskIdleNodeEvery = std::chrono::milliseconds(800);
 constexpr runtime::Micros kDelaysHold = std::chrono::seconds(3);
+constexpr runtime::Micros kAskBacklogEvery = std::chrono::seconds(5);
 // After such a pause, another repair begins.
 constexpr runtime::Micros kShareForgottenAfter = std::chrono::minutes(1);
 constexpr double kFirstShareRate = 2 * RepairShare::kLeastRate;
@@ -37,8 +38,9 @@ constexpr runtime::Micros kShareSlack = std::chrono::milliseconds(2);
 
 }  // namespace
 
-RepairShare::RepairShare(objects::LocalNode* node, base::Metrics* metrics)
+RepairShare::RepairShare(objects::LocalNode* node, BacklogBytes backlog, base::Metrics* metrics)
     : node_(node),
+      backlog_(std::move(backlog)),
       waits_(metrics->counter("hamster_repair_gave_way_total",
                               "Slices of repair that waited, so that clients stay fast")) {}
 
@@ -71,21 +73,32 @@ double RepairShare::rate_now() const {
     return relearns ? kLeastRate : rate_;
 }
 
+// By the largest backlog of this repair: a floor that fell with the backlog would never end it.
+void RepairShare::follow_backlog() {
+    if (node_->now() - backlog_asked_at_ < kAskBacklogEvery) return;
+    backlog_asked_at_ = node_->now();
+    const std::uint64_t bytes = backlog_();
+    const double needed = static_cast<double>(bytes) / static_cast<double>(kLongestRepair.count());
+    floor_ = bytes == 0 ? kLeastRate : std::clamp(needed, floor_, kMostShareRate);
+}
+
 void RepairShare::look() {
     const runtime::Time now = node_->now();
     if (now - looked_at_ < kShareLookEvery) return;
     if (now - std::exchange(looked_at_, now) > kShareForgottenAfter) {
         began_ = now;
         rate_ = kFirstShareRate;
+        floor_ = kLeastRate;
         heard_ = {};
         witnesses_.clear();
     }
+    follow_backlog();
     const limit::Delays heard = std::exchange(heard_, {});
     const double late =
         static_cast<double>(heard.late) / std::max(1.0, static_cast<double>(heard.turns));
     const double factor = std::max(kLeastShareFactor, 1 + kShareGain * (1 - late / kLateTurns));
     // Clients say nothing about a rate that is not in use.
-    if (rate_now() >= rate_) rate_ = std::clamp(rate_ * factor, kLeastRate, kMostShareRate);
+    if (rate_now() >= rate_) rate_ = std::clamp(rate_ * factor, floor_, kMostShareRate);
 
     // Clients that are late even at the least rate are so for another reason.
     const bool disturbs = rate_now() > kGentleShareRate;

@@ -1,6 +1,7 @@
 // Gives repair what clients leave (docs/adr/0094). While repair runs, this asks all nodes how many
 // turns of their clients are late, and moves a rate so that few are. Slices are spaced evenly at
-// that rate. Without clients nothing waits, and the rate is never below kLeastRate. Control loop.
+// that rate. Without clients nothing waits. However late they are, the rate is at least kLeastRate,
+// and enough to end the repair in kLongestRepair. Control loop.
 #pragma once
 
 #include <cstdint>
@@ -17,9 +18,11 @@ namespace hamster::reconcile {
 class RepairShare {
   public:
     static constexpr double kLeastRate = 6e6;  // bytes of shards in a second
+    static constexpr std::chrono::seconds kLongestRepair = std::chrono::hours(48);
+    using BacklogBytes = std::function<std::uint64_t()>;
 
     // It must live until the node's background tasks have ended.
-    RepairShare(objects::LocalNode* node, base::Metrics* metrics);
+    RepairShare(objects::LocalNode* node, BacklogBytes backlog, base::Metrics* metrics);
 
     // Waits for the turn of a slice; first come, first served. `can_wait` is asked only while there
     // are clients, and again when the turn has come.
@@ -36,14 +39,18 @@ class RepairShare {
     };
 
     void look();
+    void follow_backlog();
     [[nodiscard]] double rate_now() const;
     runtime::Task<void> ask(base::NodeId node, bool disturbs);
     void note(const base::NodeId& node, limit::Delays said);
 
     objects::LocalNode* node_;
+    BacklogBytes backlog_;
     std::map<base::NodeId, Witness> witnesses_;
     limit::Delays heard_;  // since the last look
     double rate_ = kLeastRate;
+    double floor_ = kLeastRate;
+    runtime::Time backlog_asked_at_ = kLongAgo;
     runtime::Time began_ = kLongAgo;  // this repair
     runtime::Time looked_at_ = kLongAgo;
     runtime::Time has_clients_until_ = kLongAgo;

@@ -44,7 +44,8 @@ struct Neighbours {
 
     objects::LocalNode* node;
     base::Metrics metrics;
-    RepairShare share{node, &metrics};
+    std::uint64_t backlog = 0;
+    RepairShare share{node, [this] { return backlog; }, &metrics};
     double harmless_rate = 0;
     std::uint64_t since_look = 0;
     int gentle_looks = 0;
@@ -72,6 +73,22 @@ Task<void> follows_clients(SimCluster* cluster) {
 TEST(RepairShare, TakesWhatClientsLeaveAndNeverNothing) {
     run_scene({.nodes = 2}, follows_clients);
 }
+
+Task<void> large_disk(SimCluster* cluster) {
+    Neighbours scene(cluster);  // its clients are late at any rate
+    constexpr double kInTwoDays = 20e6 / (48 * 3600);
+    for (const std::uint64_t terabytes : {20U, 1U}) {
+        scene.backlog = terabytes * 1'000'000'000'000;
+        const double rate = co_await scene.settled_rate(6);
+        EXPECT_NEAR(rate, kInTwoDays, 3) << terabytes << " TB are left";
+    }
+    scene.backlog = 0;
+    const double after = co_await scene.settled_rate(12);
+    EXPECT_NEAR(after, RepairShare::kLeastRate / 1e6, 0.3);
+    cluster->node(2)->delays = nullptr;
+    co_await cluster->sleep_ms(1000);  // for the last answer
+}
+TEST(RepairShare, ClientsDoNotMakeARepairLastForWeeks) { run_scene({.nodes = 2}, large_disk); }
 
 // Node 4 replaces node 3, while all clients are late. Answers how many slices have waited.
 Task<std::uint64_t> replace_beside_clients(SimCluster* cluster, bool is_last_copy) {
