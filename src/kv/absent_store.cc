@@ -7,15 +7,6 @@
 namespace hamster::kv {
 namespace {
 
-class AbsentBatch final : public Batch {
-  public:
-    void put(std::string_view /*key*/, std::string_view /*value*/) override {}
-    void erase(std::string_view /*key*/) override {}
-    void erase_range(std::string_view /*from*/, std::string_view /*to*/) override {}
-    void clear() override {}
-    [[nodiscard]] std::size_t bytes() const override { return 0; }
-};
-
 class AbsentIterator final : public Iterator {
   public:
     explicit AbsentIterator(Error why) : why_(std::move(why)) {}

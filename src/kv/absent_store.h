@@ -10,4 +10,14 @@ namespace hamster::kv {
 
 std::unique_ptr<Store> absent_store(Error why);
 
+// Drops all that it is given.
+class AbsentBatch final : public Batch {
+  public:
+    void put(std::string_view /*key*/, std::string_view /*value*/) override {}
+    void erase(std::string_view /*key*/) override {}
+    void erase_range(std::string_view /*from*/, std::string_view /*to*/) override {}
+    void clear() override {}
+    [[nodiscard]] std::size_t bytes() const override { return 0; }
+};
+
 }  // namespace hamster::kv

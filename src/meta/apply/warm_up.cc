@@ -2,27 +2,19 @@
 
 #include <utility>
 
+#include "kv/absent_store.h"
 #include "meta/apply/apply.h"
 
 namespace hamster::meta {
 
 namespace {
 
-class DroppedBatch final : public kv::Batch {
-  public:
-    void put(std::string_view /*key*/, std::string_view /*value*/) override {}
-    void erase(std::string_view /*key*/) override {}
-    void erase_range(std::string_view /*from*/, std::string_view /*to*/) override {}
-    void clear() override {}
-    [[nodiscard]] std::size_t bytes() const override { return 0; }
-};
-
 // Good for one entry, which writes only after its last read.
 class FrozenStore final : public kv::Store {
   public:
     explicit FrozenStore(std::shared_ptr<const kv::Snapshot> rows) : rows_(std::move(rows)) {}
 
-    std::unique_ptr<kv::Batch> batch() override { return std::make_unique<DroppedBatch>(); }
+    std::unique_ptr<kv::Batch> batch() override { return std::make_unique<kv::AbsentBatch>(); }
     Result<void> write(kv::Batch& /*batch*/) override { return {}; }
     [[nodiscard]] Result<std::optional<std::string>> get(std::string_view key) const override {
         return rows_->get(key);
