@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include "kv/cold_reads.h"
 #include "kv/rocksdb_files.h"
@@ -72,14 +73,38 @@ IOStatus status_of_errno(int error, const std::string& what) {
 struct ReadFile {
     Fd fd;
     std::string path;
+    bool is_direct = false;
+    std::vector<char> pages;  // of read_direct()
 
-    IOStatus read(std::uint64_t offset, std::size_t bytes, char* space, std::size_t* got) const {
+    void set_direct(bool is_wanted) {
+        const int others = ::fcntl(fd.get(), F_GETFL) & ~O_DIRECT;
+        is_direct =
+            ::fcntl(fd.get(), F_SETFL, others | (is_wanted ? O_DIRECT : 0)) == 0 && is_wanted;
+    }
+    // As pread(). O_DIRECT takes only whole pages.
+    ssize_t read_direct(std::uint64_t offset, std::size_t bytes, char* space) {
+        constexpr std::size_t kPage = 4096;
+        const std::size_t before = offset % kPage;
+        const std::size_t whole = (before + bytes + kPage - 1) / kPage * kPage;
+        pages.resize(std::max(pages.size(), whole + kPage));
+        char* const first = __builtin_align_up(pages.data(), kPage);
+        const ssize_t n = ::pread(fd.get(), first, whole, static_cast<off_t>(offset - before));
+        if (n < 0) return n;
+        const std::size_t end = std::clamp(static_cast<std::size_t>(n), before, before + bytes);
+        return std::copy(first + before, first + end, space) - space;
+    }
+    IOStatus read(std::uint64_t offset, std::size_t bytes, char* space, std::size_t* got) {
         for (*got = 0; *got < bytes;) {
             const ssize_t n = runtime::real::retry([&] {
+                if (is_direct) return read_direct(offset + *got, bytes - *got, space + *got);
                 return ::pread(fd.get(), space + *got, bytes - *got,
                                static_cast<off_t>(offset + *got));
             });
             const int error = errno;
+            if (n < 0 && is_direct && error != EIO) {  // it may only dislike O_DIRECT
+                set_direct(false);
+                continue;
+            }
             if (n < 0) return status_of_errno(error, "read " + path);
             if (n == 0) break;
             *got += static_cast<std::size_t>(n);
@@ -108,6 +133,13 @@ class TableOnDrive final : public rocksdb::FSRandomAccessFile {
         return way_.run([file = file_, offset, bytes] {
             (void)::readahead(file->fd.get(), static_cast<off_t>(offset),
                               bytes);  // a read will tell
+            return IOStatus::OK();
+        });
+    }
+    IOStatus InvalidateCache(std::size_t offset, std::size_t bytes) override {
+        return way_.run([file = file_, offset, bytes] {
+            (void)::posix_fadvise(file->fd.get(), static_cast<off_t>(offset),
+                                  static_cast<off_t>(bytes), POSIX_FADV_DONTNEED);
             return IOStatus::OK();
         });
     }
@@ -257,17 +289,19 @@ class FilesOnDrive final : public rocksdb::FileSystem {
     [[nodiscard]] const char* Name() const override { return "FilesOnDrive"; }
     void SupportedOps(std::int64_t& operations) override { operations = 0; }
 
-    IOStatus NewRandomAccessFile(const std::string& path, const FileOptions& /*options*/,
+    IOStatus NewRandomAccessFile(const std::string& path, const FileOptions& options,
                                  std::unique_ptr<rocksdb::FSRandomAccessFile>* out,
                                  IODebugContext* /*context*/) override {
         const auto file = way_.calls->own(std::make_shared<ReadFile>(Fd(), path));
-        IOStatus status = way_.run([file, at = way_.anchored(path)] {
+        const bool is_direct = options.io_options.property_bag.contains(kPastPageCache);
+        IOStatus status = way_.run([file, is_direct, at = way_.anchored(path)] {
             const int fd =
                 runtime::real::retry([&] { return ::open(at.c_str(), O_RDONLY | O_CLOEXEC); });
             const int error = errno;
             if (fd < 0) return status_of_errno(error, "open " + file->path);
             file->fd = Fd(fd);
             runtime::real::keep_access_time(file->fd);
+            if (is_direct) file->set_direct(true);
             return IOStatus::OK();
         });
         if (status.ok()) *out = std::make_unique<TableOnDrive>(way_, file);

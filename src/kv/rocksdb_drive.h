@@ -19,4 +19,8 @@ std::unique_ptr<rocksdb::Env> env_on_drive(std::shared_ptr<runtime::Drive> drive
 // For options that have such an `env`.
 void tune_for_drive(rocksdb::Options* options);
 
+// In the property bag of a table's FileOptions: it is read from the device, if the file system can
+// do that. Such a file is for one thread.
+inline constexpr const char* kPastPageCache = "hamster.past_page_cache";
+
 }  // namespace hamster::kv

@@ -12,4 +12,9 @@ namespace hamster::kv {
 // On the files of `below`; null: the system's.
 std::unique_ptr<rocksdb::Env> guarded_env(rocksdb::Env* below);
 
+// A table that is not there is as lost as one that does not verify.
+inline bool is_damage(const rocksdb::Status& status) {
+    return status.IsCorruption() || status.IsPathNotFound();
+}
+
 }  // namespace hamster::kv

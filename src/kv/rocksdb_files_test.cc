@@ -4,16 +4,20 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <rocksdb/db.h>
+#include <rocksdb/file_system.h>
 #include <unistd.h>
 
 #include <filesystem>
 #include <fstream>
+#include <future>
 #include <map>
 
 #include "base/assert.h"
+#include "kv/rocksdb_drive.h"
 #include "kv/rocksdb_formats.h"
 #include "kv/rocksdb_options.h"
 #include "kv/rocksdb_store.h"
+#include "kv/table_scrub.h"
 #include "runtime/prng.h"
 #include "runtime/sim/simulator.h"
 
@@ -224,6 +228,105 @@ TEST_F(RocksDbDamage, BeforeItOpens) {
             (void)is_whole(**store);
             expect_found(verify(store->get()), spot);
         }
+    });
+}
+
+constexpr ScrubPace kNoPause{.first_after{}, .longest_pass{}, .rest{}, .retry_after{}};
+
+bool comes(std::promise<void>* event) {
+    return event->get_future().wait_for(std::chrono::minutes(1)) == std::future_status::ready;
+}
+
+TEST_F(RocksDbDamage, TheScrubFindsItWithoutAReader) {
+    for_each_block([this](const Spot& spot) {
+        must(open_by_hand(env_.get()));
+        spot.flip();
+        {
+            std::promise<void> found;
+            const TableScrub scrub(db_.get(), kNoPause, [&] { found.set_value(); });
+            EXPECT_TRUE(comes(&found));
+        }
+        db_.reset();
+    });
+}
+
+// Sees what the scrub opens and reads.
+struct ScrubbedFiles final : rocksdb::FileSystemWrapper {
+    struct Table final : rocksdb::FSRandomAccessFileOwnerWrapper {
+        Table(std::unique_ptr<FSRandomAccessFile> file, ScrubbedFiles* owner)
+            : FSRandomAccessFileOwnerWrapper(std::move(file)), files(owner) {}
+        rocksdb::IOStatus Read(std::uint64_t offset, std::size_t bytes,
+                               const rocksdb::IOOptions& options, rocksdb::Slice* got, char* space,
+                               rocksdb::IODebugContext* context) const override {
+            ++files->reads;
+            return target()->Read(offset, bytes, options, got, space, context);
+        }
+        ScrubbedFiles* files;
+    };
+    ScrubbedFiles() : FileSystemWrapper(Default()) {}
+    [[nodiscard]] const char* Name() const override { return "ScrubbedFiles"; }
+    rocksdb::IOStatus NewRandomAccessFile(const std::string& path,
+                                          const rocksdb::FileOptions& options,
+                                          std::unique_ptr<rocksdb::FSRandomAccessFile>* out,
+                                          rocksdb::IODebugContext* context) override {
+        const bool is_scrub = options.io_options.property_bag.contains(kPastPageCache);
+        if (is_scrub && !may_open(++opens)) return rocksdb::IOStatus::IOError("no descriptor");
+        rocksdb::IOStatus status = target()->NewRandomAccessFile(path, options, out, context);
+        if (is_scrub && status.ok()) *out = std::make_unique<Table>(std::move(*out), this);
+        return status;
+    }
+    std::function<bool(int)> may_open;
+    int opens = 0;
+    int reads = 0;
+};
+
+// One table of 8 MiB, which is whole.
+class RocksDbScrub : public RocksDbFiles {
+  protected:
+    void SetUp() override {
+        env_ = rocksdb::NewCompositeEnv(files_);
+        must(open_by_hand(env_.get()));
+        for (int row = 0; row < 2048; ++row) {
+            std::string value(4096, '\0');
+            for (char& byte : value) byte = static_cast<char>(random_.below(256));
+            must(db_->Put({}, std::to_string(row), value));
+        }
+        must(db_->Flush({}));
+    }
+    void scrub_until_open(int last, ScrubPace pace, const std::function<bool(int)>& may_open) {
+        std::promise<void> reached;
+        files_->may_open = [&](int nth) {
+            if (nth == last) reached.set_value();
+            return may_open(nth);
+        };
+        const TableScrub scrub(db_.get(), pace, [] { ADD_FAILURE() << "a false alarm"; });
+        EXPECT_TRUE(comes(&reached));
+    }
+    const std::shared_ptr<ScrubbedFiles> files_ = std::make_shared<ScrubbedFiles>();
+};
+
+TEST_F(RocksDbScrub, ReadsLargePiecesAndBeginsAgain) {
+    scrub_until_open(2, kNoPause, [](int nth) { return nth == 1; });
+    EXPECT_GE(files_->reads, 8);
+    EXPECT_LE(files_->reads, 20);
+}
+
+TEST_F(RocksDbScrub, StopsWithinATable) {
+    scrub_until_open(1, {.first_after{}, .least_bytes_per_s = 1}, [](int) { return true; });
+    EXPECT_LT(files_->reads, 8);
+}
+
+TEST_F(RocksDbScrub, TriesAgainWhatDidNotOpen) {
+    scrub_until_open(2, {.first_after{}, .retry_after{}}, [](int) { return false; });
+}
+
+TEST_F(RocksDbScrub, AReplacedTableIsNoDamage) {
+    scrub_until_open(2, kNoPause, [this](int nth) {
+        if (nth > 1) return true;
+        const fs::path replaced = dir_ / tables_up_to(6).at(0);
+        must(merge_into(6, 16 << 20));
+        fs::remove(replaced);
+        return true;
     });
 }
 

@@ -25,6 +25,7 @@
 #include "kv/rocksdb_options.h"
 #include "kv/rocksdb_tombstones.h"
 #include "kv/table_pin.h"
+#include "kv/table_scrub.h"
 #include "runtime/real/priority.h"
 
 namespace hamster::kv {
@@ -37,11 +38,6 @@ constexpr runtime::Micros kShortestStall = std::chrono::milliseconds(1);  // Roc
 
 rocksdb::Slice slice(std::string_view text) { return {text.data(), text.size()}; }
 std::string_view view(const rocksdb::Slice& text) { return {text.data(), text.size()}; }
-
-// A table that is not there is as lost as one that does not verify.
-bool is_damage(const rocksdb::Status& status) {
-    return status.IsCorruption() || status.IsPathNotFound();
-}
 
 // RocksDB looks for a missing table under LevelDB's name last, and reports only that one.
 std::string text_of(const rocksdb::Status& status) {
@@ -233,6 +229,7 @@ struct Database {
     std::shared_ptr<rocksdb::Cache> blocks;
     std::unique_ptr<rocksdb::DB> db;
     std::unique_ptr<TombstoneSweeper> sweeper;  // ends before db
+    std::unique_ptr<TableScrub> scrub;          // the same
     std::atomic<bool> resuming{false};
 
     // The outcome of a read.
@@ -568,6 +565,8 @@ Result<std::unique_ptr<Store>> open_rocksdb(runtime::World* world, const std::st
         return listener->health() == Health::kGood && !listener->is_damaged();
     });
     database->listener->note_flushed(db->GetLatestSequenceNumber());  // no log: all is in tables
+    database->scrub = std::make_unique<TableScrub>(
+        db, ScrubPace(), [listener = database->listener] { listener->note_damage(); });
     return std::make_unique<RocksStore>(world, std::move(database), options.stalls);
 }
 

@@ -1,0 +1,51 @@
+// Verifies the checksum of each block of a store's tables, so that damage is found where nobody
+// reads (docs/adr/0098). A pass begins after each start, and again after each rest. It takes the
+// tables in a random order: a node that never ends a pass still comes to all. Private to the room.
+#pragma once
+
+#include <rocksdb/db.h>
+
+#include <chrono>
+#include <condition_variable>
+#include <cstdint>
+#include <functional>
+#include <mutex>
+#include <string>
+
+#include "runtime/real/drives/threads.h"
+
+namespace hamster::kv {
+
+struct ScrubPace {
+    std::chrono::microseconds first_after = std::chrono::seconds(30);
+    std::chrono::microseconds longest_pass = std::chrono::hours(1);  // of its pauses together
+    std::chrono::microseconds rest = std::chrono::hours(12);
+    std::chrono::microseconds retry_after = std::chrono::minutes(10);  // if a table did not open
+    std::uint64_t least_bytes_per_s = 512 << 10;
+};
+
+class TableScrub {
+  public:
+    // `db` outlives it. Its own thread calls `on_damage`, and then ends.
+    TableScrub(rocksdb::DB* db, ScrubPace pace, std::function<void()> on_damage);
+    // Breaks off, also within a table.
+    ~TableScrub();
+
+  private:
+    void run();
+    rocksdb::Status pass();
+    [[nodiscard]] bool is_live(std::uint64_t table) const;
+    void drop_cached_pages(const std::string& path) const;
+    // False: the store closes.
+    bool pause(std::chrono::microseconds duration);
+
+    rocksdb::DB* const db_;
+    const ScrubPace pace_;
+    const std::function<void()> on_damage_;
+    std::mutex mutex_;  // guards is_closing_
+    std::condition_variable closing_;
+    bool is_closing_ = false;
+    runtime::real::LazyThreads thread_{"table-scrub", 1, /*are_patient=*/true};
+};
+
+}  // namespace hamster::kv
