@@ -56,6 +56,12 @@ def test_the_advice_is_the_smallest_disk_that_helps_most_in_the_right_host() -> 
     assert plan("60x1TB")["best_addition"] is None
 
 
+def test_a_small_host_that_would_shrink_the_store_is_warned_of() -> None:
+    """Eleven shards on eleven hosts: each gets one, whatever its size."""
+    assert "hold the others back" in hamster("plan", "60x20TB", "-hosts", "10").stdout
+    assert "hold the others back" not in hamster("plan", "60x20TB", "-hosts", "11").stdout
+
+
 def test_a_rebuild_needs_a_disk_beyond_the_width() -> None:
     assert plan("3x4TB")["rebuilds_up_to_bytes"] == 0
     assert plan("4x4TB")["rebuilds_up_to_bytes"] == plan("3x4TB")["usable_bytes"]

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <map>
 #include <utility>
@@ -83,6 +84,17 @@ std::string lines_of(const std::vector<figures::Row>& rows, std::size_t texts) {
     return out;
 }
 
+// The last sentence is LayoutPolicy::leave_out_too_small().
+std::string_view shrinking_text(const DiskPlan& plan) {
+    const auto shrinks = [&plan](const Addition& one) {
+        return one.host == plan.hosts && one.outcome.bytes < plan.outcome.bytes / 10 * 9;
+    };
+    if (std::ranges::none_of(plan.additions, shrinks)) return "";
+    return "A new host with one disk would hold the others back: it gets a shard of every object, "
+           "and is full first.\nGive it as much space as the others have. If the stored objects "
+           "would not fit, it stays unused.\n";
+}
+
 std::string additions_text(const DiskPlan& plan, SizeText size) {
     std::vector<figures::Row> rows{{"ONE MORE DISK", "PROFILE", "SURVIVES", "HOLDS"}};
     for (const auto& [bytes, host, after] : plan.additions) {
@@ -117,6 +129,7 @@ std::string plan_text(const DiskPlan& plan, bool is_decimal) {
     const SizeText size = is_decimal ? decimal_text : base::bytes_text;
     std::string out = lines_of(summary_rows(plan, size), 2);
     if (!plan.additions.empty()) out += "\n" + additions_text(plan, size);
+    out += shrinking_text(plan);
     std::vector<figures::Row> rows{{"OTHER PROFILES", "SURVIVES", "HOLDS"}};
     for (const Outcome& other : plan.others) {
         rows.push_back(
