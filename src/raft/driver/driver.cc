@@ -177,6 +177,7 @@ Task<void> Driver::write_loop() {
         }
         Write write = writes_.pop();
         writing_ = true;
+        write_began_ = world_->clock.now();
         auto done = co_await perform(&write);
         writing_ = false;
         writes_done_.notify_all();

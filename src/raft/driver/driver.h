@@ -194,6 +194,7 @@ class Driver {
     Messenger messenger_;
     WriteQueue writes_;
     runtime::Signal write_queued_;
+    runtime::Time write_began_;  // while writing_
     CatchUp catch_up_;
     WriterQueue writers_;
     Proposals proposals_;

@@ -27,17 +27,19 @@ struct Unconfirmed {
     std::optional<LogIndex> index;  // it was confirmed up to here
     LogIndex applied;
     bool is_full = false;  // a write of this node waits for space
+    bool is_hung = false;  // one has been with the disk for an election's time
 };
 
 std::string reason_for(const Unconfirmed& read, const Driver& driver, const NodeId& self) {
     const Core& core = driver.core();
     // Such a node applies nothing, and after an election it cannot even ask.
-    if (core.is_disk_late() && core.role() != Role::kLeader) {
-        return read.is_full ? "the disk of this node is full" : "the disk of this node hangs";
-    }
-    if (read.index) {
+    const bool is_late = core.is_disk_late() && core.role() != Role::kLeader;
+    if (is_late && read.is_full) return "the disk of this node is full";
+    if (is_late && read.is_hung) return "the disk of this node hangs";
+    // Writes are also late when they are held back for apply: Driver::is_log_far_ahead().
+    if (read.index || (is_late && !read.asked.is_zero() && read.applied < core.commit())) {
         return fmt::format("this node is behind, it has applied entry {} of {}", read.applied.value,
-                           read.index->value);
+                           read.index.value_or(core.commit()).value);
     }
     if (read.asked.is_zero()) return driver.why_no_leader();
     if (read.asked == self) {
@@ -229,8 +231,14 @@ Task<Result<void>> Driver::read_barrier(std::function<void()> before_asking) {
     if (*mine.outcome) co_return Result<void>{};
     const Error& error = mine.outcome->error();
     if (error != ReadBarriers::not_confirmed()) co_return *mine.outcome;
-    const Unconfirmed read{mine.asked, mine.ticks > read_patience(options_.core), mine.index,
-                           applied_, fitness_.is_disk_full()};
+    const bool is_hung = writing_ && world_->clock.now() - write_began_ >=
+                                         options_.core.election_ticks * options_.tick;
+    const Unconfirmed read{mine.asked,
+                           mine.ticks > read_patience(options_.core),
+                           mine.index,
+                           applied_,
+                           fitness_.is_disk_full(),
+                           is_hung};
     co_return fail(error.code, error.context + ": " + reason_for(read, *this, options_.core.self));
 }
 

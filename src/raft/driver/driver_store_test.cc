@@ -81,6 +81,9 @@ TEST(DriverStore, AFollowerThatCannotApplyTakesOnlySoMuch) {
     }
     EXPECT_GT(leader->applied.size(), 1900U);
     EXPECT_LT(hung.driver->core().log().last().index.value, 1000U);
+    ASSERT_TRUE(hung.driver->core().is_disk_late());
+    const std::string why = why_not_read(cluster, hung);
+    EXPECT_TRUE(why.contains("this node is behind")) << why;
     ASSERT_TRUE(cluster.sim.run_on(*hung.machine, mend_store(&hung)));
     EXPECT_TRUE(cluster.sim.run_until([&] { return is_settled(cluster); }, Micros(30'000'000)));
 }
