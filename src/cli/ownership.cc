@@ -3,21 +3,27 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <grp.h>
+#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdio>
 #include <filesystem>
 #include <fstream>
+#include <map>
+#include <memory>
 #include <optional>
 #include <sstream>
 #include <system_error>
 #include <utility>
 #include <vector>
 
+#include "meta/recovery/checkpoint_file.h"
 #include "node/bucket_folders.h"
 #include "node/data_dir.h"
+#include "runtime/real/descriptors.h"
 #include "runtime/real/local_process.h"
 #include "runtime/real/strays.h"
 
@@ -169,6 +175,51 @@ Result<void> check_as_root(const std::string& data_dir) {
                             data_dir, user_name(*owner), how_to_run_as(*owner)));
 }
 
+using BackupFile = std::unique_ptr<std::FILE, decltype(&std::fclose)>;
+using OpenBackup = std::map<std::string, BackupFile>;  // by the name of the file
+
+// With the copies of tables that it names. Root has not named those, so they must not be links.
+Result<OpenBackup> open_backup(const std::filesystem::path& file) {
+    constexpr std::size_t kLongestTableList = 65 << 20;
+    OpenBackup all;
+    const auto add = [&all](const std::filesystem::path& path, int flags) -> Result<void> {
+        const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | flags);
+        BackupFile opened(fd < 0 ? nullptr : ::fdopen(fd, "r"), std::fclose);
+        struct stat status{};
+        if (!opened || ::fstat(fd, &status) != 0 || !S_ISREG(status.st_mode)) {
+            return fail(Code::kNotFound, fmt::format("there is no file {}", path.string()));
+        }
+        all.emplace(path.filename().string(), std::move(opened));
+        return {};
+    };
+    TRY(add(file, 0));
+    std::string start(kLongestTableList, '\0');
+    const ssize_t got = ::pread(::fileno(all.begin()->second.get()), start.data(), start.size(), 0);
+    if (got < 0) return fail(Code::kIo, fmt::format("{} cannot be read", file.string()));
+    start.resize(static_cast<std::size_t>(got));
+    runtime::real::raise_descriptor_limit();
+    for (const std::string& name : meta::copies_named_in(start)) {
+        TRY(add(file.parent_path() / name, O_NOFOLLOW));
+    }
+    return all;
+}
+
+bool copy_backup(const OpenBackup& from, const std::filesystem::path& folder) {
+    constexpr std::size_t kAtOnce = 1 << 30;
+    std::error_code error;
+    std::filesystem::remove_all(folder, error);  // a leftover
+    if (!std::filesystem::create_directory(folder, error)) return false;
+    for (const auto& [name, file] : from) {
+        const BackupFile to(std::fopen((folder / name).c_str(), "wxe"), std::fclose);
+        if (!to) return false;
+        ssize_t sent = 1;
+        while (sent > 0)
+            sent = ::sendfile(::fileno(to.get()), ::fileno(file.get()), nullptr, kAtOnce);
+        if (sent < 0) return false;
+    }
+    return true;
+}
+
 }  // namespace
 
 std::optional<std::string> why_owner_cannot_read(const std::string& data_dir,
@@ -212,23 +263,19 @@ Result<ReadableFile> read_as_owner(const std::string& data_dir, const std::strin
     struct stat owner{};
     const std::string format = data_dir + "/" + std::string(node::kFormatFile);
     if (::geteuid() != 0 || check_as_root(data_dir) || ::lstat(format.c_str(), &owner) != 0) {
-        return ReadableFile{path, false};
+        return ReadableFile{path, {}};
     }
-    std::ifstream from(path, std::ios::binary);
-    if (!from || !std::filesystem::is_regular_file(path, error)) {
-        return fail(Code::kNotFound, fmt::format("there is no file {}", file));
-    }
+    TRY_ASSIGN(const OpenBackup from, open_backup(file));
     if (::setgroups(0, nullptr) != 0 || ::setgid(owner.st_gid) != 0 ||
         ::setuid(owner.st_uid) != 0) {
         return fail(Code::kDenied, "root cannot become user " + user_name(owner.st_uid));
     }
     ::umask(S_IRWXG | S_IRWXO);
     const std::string copy = std::filesystem::absolute(data_dir + "/backup.tmp", error).string();
-    std::ofstream to(copy, std::ios::binary | std::ios::trunc);
-    if (from.peek() != std::ifstream::traits_type::eof()) to << from.rdbuf();
-    to.close();
-    if (to) return ReadableFile{copy, true};
-    std::filesystem::remove(copy, error);
+    if (copy_backup(from, copy)) {
+        return ReadableFile{(copy / std::filesystem::path(file).filename()).string(), copy};
+    }
+    std::filesystem::remove_all(copy, error);
     return fail(Code::kIo, fmt::format("{} cannot be copied to {}: is there space?", file, copy));
 }
 

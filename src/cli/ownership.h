@@ -24,8 +24,8 @@ std::optional<std::string> why_owner_cannot_read(const std::string& data_dir,
                                                  const std::string& file);
 
 struct ReadableFile {
-    std::string path;      // absolute
-    bool is_copy = false;  // in the data directory; to be removed after use
+    std::string path;    // absolute
+    std::string copies;  // a folder in the data directory, to be removed after use; or empty
 };
 // For a file that only root may read, and a directory that root must not write: root goes on as the
 // owner of the directory, with a copy of the file. Before there are other threads.

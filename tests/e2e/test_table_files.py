@@ -5,6 +5,7 @@ import re
 import secrets
 import shutil
 import subprocess
+import tempfile
 from pathlib import Path
 
 import pytest
@@ -12,6 +13,9 @@ from hamster_process import wait_for
 from test_disks import check, do, fill, node_on, under_load
 from test_lost_store import lose_store
 from test_metadata_checkpoints import checkpoints, damage_log, flip
+from test_recovery_keeps_shards import NOBODY
+
+from cluster import hamster
 
 TABLES_FROM_BYTES = 16 << 20
 
@@ -132,6 +136,26 @@ def test_a_rebuild_mends_a_damaged_copy_and_recover_uses_copies(small_home):
             do(node, "recover", "-force", *flags)
             assert node.start().client(30).request("HEAD", "/large/same")[0] == 200
             assert node.stop() == 0
+
+
+@pytest.mark.full
+def test_root_recovers_from_its_own_copies_for_the_user_of_the_node(small_home: Path) -> None:
+    with node_on(small_home, 1) as node, tempfile.TemporaryDirectory() as home:
+        write_two_sides(node.found())
+        taken = Path(node.data_dir, "checkpoints").rename(small_home / "taken")
+        lose_store(node)
+        damage_log(node)
+        Path(home).chmod(0o755)
+        data = Path(shutil.move(node.data_dir, home))
+        for path in [data, *data.rglob("*")]:
+            os.chown(path, NOBODY, NOBODY)
+        newest = max(taken.glob("*.checkpoint"))
+        run = hamster("recover", "-data-dir", data, "-from", newest, "-force")
+        assert run.returncode == 0, run
+        assert {path.stat().st_uid for path in data.rglob("*")} == {NOBODY}
+        assert not list(data.glob("*.tmp"))
+        shutil.copytree(data, node.data_dir)
+        assert node.start().client(30).request("HEAD", "/large/same")[0] == 200
 
 
 @pytest.mark.full

@@ -304,7 +304,7 @@ int run_recover(const Args& args, Terminal& terminal) {
         return drops ? drop_unknown(world, wanted, &terminal) : recover(world, wanted, &terminal);
     });
     std::error_code ignored;
-    if (backup->is_copy) std::filesystem::remove(backup->path, ignored);
+    if (!backup->copies.empty()) std::filesystem::remove_all(backup->copies, ignored);
     return code;
 }
 

@@ -300,6 +300,22 @@ Task<Result<void>> CheckpointReader::read_end() {
     co_return Result<void>{};
 }
 
+std::vector<std::string> copies_named_in(std::string_view file) {
+    std::vector<std::string> names;
+    if (!file.starts_with(kCheckpointMagic)) return names;
+    for (std::size_t at = kCheckpointMagic.size(); at + kFrameHeadBytes <= file.size();) {
+        const std::byte* const head = base::as_bytes(file).data() + at;
+        const std::string_view payload = file.substr(at + kFrameHeadBytes, base::load_le32(head));
+        proto::TableList list;
+        if (base::load_le32(head + 4) == static_cast<std::uint32_t>(FrameKind::kTables) &&
+            list.ParseFromString(std::string(payload))) {
+            for (const auto& table : list.tables()) names.push_back(copy_name(list.side(), table));
+        }
+        at += kFrameHeadBytes + payload.size() + kFrameSumBytes;
+    }
+    return names;
+}
+
 Task<Result<CheckpointInfo>> verify_checkpoint(runtime::World* world, runtime::Disk* disk,
                                                std::string path, Pace pace) {
     auto opened = co_await CheckpointReader::open(disk, path);

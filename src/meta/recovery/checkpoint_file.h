@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "meta/replica/snapshot.h"
 #include "runtime/world.h"
@@ -76,6 +77,9 @@ class CheckpointReader {
     std::uint64_t rows_ = 0;
     CheckpointInfo info_;
 };
+
+// The files that a checkpoint with these bytes needs beside it. Verifies nothing.
+std::vector<std::string> copies_named_in(std::string_view file);
 
 // Reads all of it. Errors as the reader's; kCorrupt also if it was written without some rows.
 // Copies of tables had all when they were made: their checksums are enough.
