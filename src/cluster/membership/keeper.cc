@@ -406,6 +406,12 @@ Task<void> Keeper::ask_now(Whom whom) {
 
 jobs::Step Keeper::keep_voters(jobs::Job* job) {
     if (!leads() || roster_->nodes().empty()) co_return jobs::Next::idle();
+    // A node alone has nothing to decide, and facts() asks all its disks and keys.
+    const raft::Members& members = replica_->driver().core().members();
+    if (members.is_lone_voter(self_id_) && members.learners.empty() &&
+        roster_->nodes().size() == 1 && roster_->nodes().contains(self_id_)) {
+        co_return jobs::Next::idle();
+    }
     Step step = next_step(facts());
     if (const auto* back = std::get_if<LetReturn>(&step)) {
         co_await let_return(back->node);
