@@ -15,7 +15,7 @@ namespace {
 // Up to so many bytes, the hash is a small part of what a request costs.
 constexpr std::uint64_t kHashedInPassing = 64 << 10;
 constexpr std::uint64_t kMostHashesAhead = 1 << 18;  // 30 MB
-constexpr runtime::Micros kLongestHashingAhead = std::chrono::seconds(4);
+constexpr runtime::Micros kLongestHashingAhead = std::chrono::seconds(8);
 // Of a run that is longer, too little could be hashed ahead to matter.
 constexpr runtime::Micros kLongestRunHashedAhead = std::chrono::seconds(20);
 
@@ -42,7 +42,7 @@ std::uint64_t Bodies::wanted_ahead() const {
 runtime::Task<void> Bodies::hash_ahead(runtime::World* world, const runtime::Stop* stop) {
     hashes_.resize(std::min(wanted_ahead(), kMostHashesAhead));
     if (hashes_.empty()) co_return;
-    const runtime::Micros share = (options_->warm_up + options_->duration) / 3;
+    const runtime::Micros share = (options_->warm_up + options_->duration) / 2;
     const runtime::Time end = world->clock.now() + std::min(share, kLongestHashingAhead);
     std::atomic<std::size_t> next = 0;
     const auto work = [this, world, stop, end, &next] {

@@ -105,7 +105,7 @@ def watch(node: Node, other: User, seconds: int) -> Scene:
 
 def beside(node: Node, users: tuple[User, User], warm_up: int, seconds: int, *flags) -> Scene:
     timed = ["-warm-up", warm_up, "-duration", seconds]
-    hashing_s = min((warm_up + seconds) / 3, 4)  # what the large load does before it begins
+    hashing_s = min((warm_up + seconds) / 2, 8)  # what the large load does before it begins
     until_then = f"{1000 * (hashing_s + warm_up):.0f}ms"
     get, put = small_loads(node, users[1], "-warm-up", until_then, "-duration", seconds)
     large = node.load(users[0], *LARGE, *timed, *flags)
