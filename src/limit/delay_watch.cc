@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <bit>
+#include <functional>
+#include <ranges>
 #include <utility>
 
 namespace hamster::limit {
@@ -15,6 +17,8 @@ constexpr Us kBatchLasts = kSecond;
 // leads to a repair is not normal.
 constexpr std::size_t kNormalBatches = 6;
 constexpr std::size_t kNewBatches = 3;
+// Nor does a batch that is so much slower than the calmest: a new layout can take longer to spread.
+constexpr Us kStallFactor = 4;
 // No client misses this time, and it is not worth a slower repair.
 constexpr Us kNeverLate = 2 * kMillisecond;
 constexpr Us kClientsStay = 2 * kSecond;
@@ -45,15 +49,21 @@ void DelayWatch::add(Us took, Us now, bool is_disturbed) {
 }
 
 void DelayWatch::learn() {
-    const std::size_t normal = batches_.size() - kNewBatches;
-    std::uint64_t turns = 0;
-    for (std::size_t i = 0; i < normal; ++i) turns += batches_[i].turns;
-    std::size_t step = batch_.counts.size();
-    for (std::uint64_t slowest = 0; slowest <= turns / 100;) {
-        --step;
-        for (std::size_t i = 0; i < normal; ++i) slowest += batches_[i].counts[step];
+    const auto p99 = [](const Batch& batch) {
+        std::size_t step = batch.counts.size();
+        for (std::uint64_t slowest = 0; slowest <= batch.turns / 100;)
+            slowest += batch.counts[--step];
+        return end_of_step(step);
+    };
+    const auto known = batches_ | std::views::take(batches_.size() - kNewBatches);
+    const Us calmest = std::ranges::min(known | std::views::transform(p99));
+    Batch normal;
+    for (const Batch& batch : known) {
+        if (p99(batch) > kStallFactor * std::max(calmest, kNeverLate)) continue;
+        normal.turns += batch.turns;
+        std::ranges::transform(normal.counts, batch.counts, normal.counts.begin(), std::plus());
     }
-    late_from_ = std::max(kNeverLate, end_of_step(step) * 5 / 4);
+    late_from_ = std::max(kNeverLate, p99(normal) * 5 / 4);
 }
 
 }  // namespace hamster::limit

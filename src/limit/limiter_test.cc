@@ -132,6 +132,16 @@ TEST(DelayWatch, LearnsOnlyWhileNoRepairDisturbs) {
     EXPECT_FALSE(watch.has_clients(now + 2 * kSecond));
 }
 
+TEST(DelayWatch, TheStallsBeforeARepairAreNotNormal) {
+    DelayWatch watch;
+    Us now = 0;
+    late_among(&watch, &now, 10 * kMillisecond, false);
+    for (int i = 0; i < 7 * 200; ++i) {
+        watch.add((i % 10 == 0 ? 200 : 10) * kMillisecond, now += 5 * kMillisecond, false);
+    }
+    EXPECT_EQ(late_among(&watch, &now, 30 * kMillisecond, true), 2000U);
+}
+
 TEST_F(LimiterTest, ARetryGoesFirstInItsOwnLine) {
     Ticket* const working = enter(1);
     enter(1);
