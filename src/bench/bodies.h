@@ -22,7 +22,7 @@ class Bodies {
     Bodies(const Options* options, const Plan* plan, std::uint64_t seed)
         : options_(options), plan_(plan), seed_(seed) {}
 
-    // Before the phase, on all cores. It takes a third of the phase's time, 4 s at most.
+    // Before the phase, on all cores. It takes half of the phase's time, 8 s at most.
     runtime::Task<void> hash_ahead(runtime::World* world, const runtime::Stop* stop);
     // Completes a PUT. False: hash_now() must follow. Any loop, like that.
     [[nodiscard]] bool give_to(Request* put) const;
