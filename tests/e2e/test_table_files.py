@@ -146,6 +146,7 @@ def test_root_recovers_from_its_own_copies_for_the_user_of_the_node(small_home: 
         lose_store(node)
         damage_log(node)
         Path(home).chmod(0o755)
+        Path(node.data_dir, "admin.sock").unlink(missing_ok=True)
         data = Path(shutil.move(node.data_dir, home))
         for path in [data, *data.rglob("*")]:
             os.chown(path, NOBODY, NOBODY)
