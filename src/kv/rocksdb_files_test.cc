@@ -238,7 +238,9 @@ bool comes(std::promise<void>* event) {
 }
 
 TEST_F(RocksDbDamage, TheScrubFindsItWithoutAReader) {
-    for_each_block([this](const Spot& spot) {
+    int blocks = 0;
+    for_each_block([&](const Spot& spot) {
+        if (++blocks % 7 != 0) return;  // the tests of verify() try each one
         must(open_by_hand(env_.get()));
         spot.flip();
         {
@@ -259,6 +261,7 @@ struct ScrubbedFiles final : rocksdb::FileSystemWrapper {
                                const rocksdb::IOOptions& options, rocksdb::Slice* got, char* space,
                                rocksdb::IODebugContext* context) const override {
             ++files->reads;
+            files->read_bytes += bytes;
             return target()->Read(offset, bytes, options, got, space, context);
         }
         ScrubbedFiles* files;
@@ -278,6 +281,7 @@ struct ScrubbedFiles final : rocksdb::FileSystemWrapper {
     std::function<bool(int)> may_open;
     int opens = 0;
     int reads = 0;
+    std::size_t read_bytes = 0;
 };
 
 // One table of 8 MiB, which is whole.
@@ -307,13 +311,13 @@ class RocksDbScrub : public RocksDbFiles {
 
 TEST_F(RocksDbScrub, ReadsLargePiecesAndBeginsAgain) {
     scrub_until_open(2, kNoPause, [](int nth) { return nth == 1; });
-    EXPECT_GE(files_->reads, 8);
+    EXPECT_GE(files_->read_bytes, 8U << 20);
     EXPECT_LE(files_->reads, 20);
 }
 
 TEST_F(RocksDbScrub, StopsWithinATable) {
     scrub_until_open(1, {.first_after{}, .least_bytes_per_s = 1}, [](int) { return true; });
-    EXPECT_LT(files_->reads, 8);
+    EXPECT_LT(files_->read_bytes, 3U << 20);
 }
 
 TEST_F(RocksDbScrub, TriesAgainWhatDidNotOpen) {

@@ -164,10 +164,16 @@ def test_each_table(saved, size, store, kind, when):
 
 @pytest.mark.full
 @pytest.mark.parametrize("store", STORES)
-def test_damage_that_nobody_reads_is_found(saved: Callable[..., Scene], store: str) -> None:
-    scene = saved(1, None)
-    node, table = scene.victim, scene.tables[store][-1]
-    scene.start_with(table, "metaindex", "running")  # it is read only to open the table
+def test_damage_that_nobody_reads_is_found(scenes: Callable[[int], Scene], store: str) -> None:
+    scene = scenes(1)
+    node = scene.victim
+    for turn in range(20):  # until the tables are so few that no compaction replaces them
+        assert node.stop() == 0
+        if len(tables := tables_in(node, store)) <= 2:
+            break
+        node.start()
+        scene.put(node.client(), f"more-{turn}", 5000)
+    scene.save().start_with(tables[0], "metaindex", "running")  # read only to open the table
     wait_for(node.log, lambda: "a table is damaged" in node.log(), limit_s=120)
     if store == "metadata":
         wait_for("an alarm", lambda: "metadata_damaged" in node.verb("status", "-json").stdout)
