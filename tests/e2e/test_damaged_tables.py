@@ -178,7 +178,7 @@ def test_damage_that_nobody_reads_is_found(scenes: Callable[[int], Scene], store
     if store == "metadata":
         wait_for("an alarm", lambda: "metadata_damaged" in node.verb("status", "-json").stdout)
     else:
-        wait_for(node.log, lambda: "rebuilding" in node.log(), limit_s=120)
+        wait_for(node.log, lambda: "ready:" in node.log().partition("rebuild its shard index")[2])
         node.wait_ready()
     scene.check_nothing_is_lost()
 
