@@ -14,6 +14,10 @@ namespace {
 
 // TLS 1.2 suites; those of 1.3 are all fine. Forward secrecy and AEAD only.
 constexpr const char* kCiphers = "ECDHE+AESGCM:ECDHE+CHACHA20";
+// Of TLS 1.3, for clients. Without vector AES the cipher is the largest cost of a GET, so the
+// fastest comes first, as in browsers.
+constexpr const char* kSuitesForClients =
+    "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256";
 // The one protocol we speak, as ALPN writes it: length, name.
 constexpr unsigned char kAlpn[] = {8, 'h', 't', 't', 'p', '/', '1', '.', '1'};
 
@@ -57,6 +61,7 @@ int choose_alpn(SSL*, const unsigned char** out, unsigned char* out_length,
 Result<SslContextPtr> make_server_context(const std::string& cert, const std::string& key) {
     ERR_clear_error();
     TRY_ASSIGN(SslContextPtr context, make_tls_context(TLS_server_method()));
+    HAMSTER_ASSERT(SSL_CTX_set_ciphersuites(context.get(), kSuitesForClients) == 1);
     if (const auto used = use_chain_file(context.get(), cert); !used) {
         return fail(Code::kInvalid, "certificate " + used.error().context);
     }
