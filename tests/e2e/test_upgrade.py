@@ -12,9 +12,9 @@ from steady_load import SteadyClient
 from tables import STORES, folder_of, tables_in
 
 RELEASE = "4c1e2eb"
-LAST_RELEASE = "d8b887e"
+LAST_RELEASE = "9622061"
 WITH_ROCKSDB_7 = "8edd5ea"  # the last such release
-LEVEL = 17  # that the cluster rises to
+LEVEL = 18  # that the cluster rises to
 CLIENTS = 4
 
 # The release knows no HAMSTER_TEST_SETTINGS, and all nodes need the same timers.

@@ -12,8 +12,8 @@ namespace {
 
 // By level.
 constexpr std::array<std::string_view, kLevel> kReleases{
-    "0.1.0",  "0.2.0",  "0.3.0",  "0.4.0",  "0.5.0",  "0.6.0",  "0.7.0",  "0.8.0", "0.9.0",
-    "0.10.0", "0.11.0", "0.12.0", "0.14.0", "0.15.0", "0.16.0", "0.17.0", "0.18.0"};
+    "0.1.0",  "0.2.0",  "0.3.0",  "0.4.0",  "0.5.0",  "0.6.0",  "0.7.0",  "0.8.0",  "0.9.0",
+    "0.10.0", "0.11.0", "0.12.0", "0.14.0", "0.15.0", "0.16.0", "0.17.0", "0.18.0", "0.19.0"};
 
 // Major, minor, patch; what is missing is 0. What cannot be read counts as the oldest.
 using Numbers = std::array<std::uint32_t, 3>;

@@ -13,7 +13,7 @@ namespace hamster::meta {
 inline constexpr std::uint32_t kFirstLevel = 1;
 // The highest one that this build knows. A new one needs its release in level.cc, and rows in
 // level_table.cc for what it brings.
-inline constexpr std::uint32_t kLevel = 17;
+inline constexpr std::uint32_t kLevel = 18;
 
 // From this level on, blobs without parity are re-encoded by themselves.
 inline constexpr std::uint32_t kAddsParityFrom = 3;
@@ -108,6 +108,10 @@ inline constexpr std::uint32_t kLikeMinioFrom = 16;
 
 // From this level on, rows and messages have the forms that very many objects need.
 inline constexpr std::uint32_t kScalesFrom = 17;
+
+// From this level on, a bucket can be a website, and a body can be compressed.
+inline constexpr std::uint32_t kWebsitesFrom = 18;
+inline constexpr std::uint32_t kCompressesFrom = 18;
 
 // The first release that knows the level, 1 to kLevel.
 std::string_view release_of(std::uint32_t level);

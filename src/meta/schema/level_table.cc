@@ -510,6 +510,17 @@ constexpr LevelRow kLevelRows[] = {
     {16, "TokenRule", "audience claim policies"},
 
     {17, "Foreign", "below"},
+
+    {18, "BucketSetting", "website compression"},
+    {18, "Website", "index error_key rules redirect_all"},
+    {18, "Website.Redirect", "protocol host key key_prefix status"},
+    {18, "Website.Rule", "if_prefix if_error redirect"},
+    {18, "Compression", "mode"},
+    {18, "Compression.Mode", "OFF ON ALSO_ENCRYPTED"},
+    {18, "ClusterSettings", "compression"},
+    {18, "Blob", "compressed"},
+    {18, "Compressed", "codec plain_size may_be_encrypted"},
+    {18, "Compressed.Codec", "NONE ZSTD"},
 };
 
 }  // namespace
