@@ -34,7 +34,7 @@ hamster_room(meta
         schema/site_versions.cc transfer/harms.cc transfer/site_expiry.cc transfer/site_guard.cc
         transfer/from_site.cc transfer/site_links.cc transfer/withheld.cc view/site_buckets.cc view/site_links.cc
         view/forced_delete.cc schema/version_mark.cc schema/cluster_settings.cc view/slashed_keys.cc
-        apply/disk_rows.cc schema/disks.cc
+        apply/disk_rows.cc schema/disks.cc view/compression.cc
         view/version_walk.cc view/view.cc view/view_access.cc view/view_cluster.cc view/view_layout.cc
         view/past_walk.cc view/restores.cc view/temporary_keys.cc view/usage.cc view/view_list.cc view/view_secrets.cc
     COLD "recovery/|tables/table_(copies|files|transfer)|apply/rehearsal|apply/apply_(access|bucket|cluster|identity|level|loss|quota|recovery|rotation)|transfer/(imports|remotes)"

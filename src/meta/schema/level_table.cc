@@ -511,6 +511,7 @@ constexpr LevelRow kLevelRows[] = {
 
     {17, "Foreign", "below"},
 
+    {18, "Bucket", "compression"},
     {18, "BucketSetting", "website compression"},
     {18, "Website", "index error_key rules redirect_all"},
     {18, "Website.Redirect", "protocol host key key_prefix status"},

@@ -1,0 +1,19 @@
+// Which new bodies are to be compressed, and what that choice is called. Any thread.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "base/result.h"
+#include "meta/view/view.h"
+
+namespace hamster::meta {
+
+// The bucket's own mode, else the cluster's. It reads one row at most.
+Result<proto::Compression::Mode> compression_of(const View& view, const proto::Bucket& bucket);
+
+// off, on or also-encrypted.
+std::string_view name_of_compression(proto::Compression::Mode mode);
+std::optional<proto::Compression::Mode> parse_compression(std::string_view name);
+
+}  // namespace hamster::meta
