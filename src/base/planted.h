@@ -87,7 +87,8 @@ enum class Bug {
     kCoverUnseen,      // a copy counts as equal although clients get another current version there
     kUnlockFollows,    // a lock of a replica is lifted without the consent of its site
     // Of nodes with several disks.
-    kStaleMirror,  // a start believes the first disk that has a log
+    kStaleMirror,    // a start believes the first disk that has a log
+    kSealedShrinks,  // an encrypted body is compressed although nobody has chosen that
 };
 
 struct PlantedBug {
