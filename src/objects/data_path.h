@@ -42,10 +42,11 @@ class DataPath final : public Service {
     // Control loop.
     runtime::Task<void> stop();
 
-    runtime::Task<Result<StoredBody>> store(BodySource* source,
-                                            std::optional<std::uint64_t> size_hint,
-                                            const keys::Sealer* sealer = nullptr) override {
-        return writer_.store(source, size_hint, sealer);
+    runtime::Task<Result<StoredBody>> store(
+        BodySource* source, std::optional<std::uint64_t> size_hint,
+        const keys::Sealer* sealer = nullptr,
+        proto::Compression::Mode mode = proto::Compression::OFF) override {
+        return writer_.store(source, size_hint, sealer, Width::kMayNarrow, mode);
     }
     runtime::Task<Result<StoredBody>> follow_layout(StoredBody body) override {
         return follower_.follow_layout(std::move(body));

@@ -32,7 +32,7 @@ class BodySource {
 // A body that is durable on its holders but referenced by nothing yet. Commit it with a command
 // that names it, or let it go: an uncommitted blob is collected as an orphan.
 struct StoredBody {
-    std::uint64_t size = 0;
+    std::uint64_t size = 0;              // of the plain bytes
     std::optional<proto::NewBlob> blob;  // nullopt when size is 0
     std::vector<base::DiskId> nodes;     // slot i lies on this disk, unless its missing bit is set
 };
@@ -58,10 +58,12 @@ class Service {
     // Errors of the source pass through unchanged; kNoSpace when so many disks are full
     // that there is no place, whoever is up; kUnavailable when too few nodes take their shards, if
     // possible before anything is read. Any loop: runs on
-    // the caller's. With a `sealer` the body is encrypted; null: it is stored as it comes.
-    virtual runtime::Task<Result<StoredBody>> store(BodySource* source,
-                                                    std::optional<std::uint64_t> size_hint,
-                                                    const keys::Sealer* sealer = nullptr) = 0;
+    // the caller's. With a `sealer` the body is encrypted. `mode`: whether it is compressed
+    // before; under a key of the client it never is.
+    virtual runtime::Task<Result<StoredBody>> store(
+        BodySource* source, std::optional<std::uint64_t> size_hint,
+        const keys::Sealer* sealer = nullptr,
+        proto::Compression::Mode mode = proto::Compression::OFF) = 0;
     // After a commit was refused because the layout had changed: has the nodes that the slots moved
     // to fetch their shards, or stores the body anew when it is too wide for the layout. Answers
     // what is to be committed instead, maybe another blob; kUnavailable when too few nodes could,
@@ -78,7 +80,7 @@ class Service {
     virtual runtime::Task<Result<std::unique_ptr<BodyReader>>> open(
         meta::View view, std::vector<proto::Part> parts, ByteRange range,
         const crypto::Key256* clients = nullptr) = 0;
-    // All of one blob as it is stored: an encrypted one stays so.
+    // All of one blob as it is stored: an encrypted or compressed one stays so.
     virtual runtime::Task<Result<std::unique_ptr<BodyReader>>> open_stored(
         meta::View view, meta::BlobEntry blob) = 0;
     // The part of body_memory_bytes that bodies in flight take, from 0 to 1. Any loop.

@@ -104,7 +104,8 @@ WritePath::WritePath(BodyWrite::Context context, LayoutSource* layout, BodyMemor
 
 Task<Result<StoredBody>> WritePath::store(BodySource* source,
                                           std::optional<std::uint64_t> size_hint,
-                                          const keys::Sealer* sealer, Width width) {
+                                          const keys::Sealer* sealer, Width width,
+                                          proto::Compression::Mode /*mode*/) {
     if (sealer != nullptr) return store_sealed(source, size_hint, sealer, width);
     return store_as_it_is(source, size_hint, width);
 }

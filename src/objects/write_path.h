@@ -24,10 +24,9 @@ class WritePath {
               LoopStates* loops, base::Metrics* metrics);
 
     // As in Service.
-    runtime::Task<Result<StoredBody>> store(BodySource* source,
-                                            std::optional<std::uint64_t> size_hint,
-                                            const keys::Sealer* sealer,
-                                            Width width = Width::kMayNarrow);
+    runtime::Task<Result<StoredBody>> store(
+        BodySource* source, std::optional<std::uint64_t> size_hint, const keys::Sealer* sealer,
+        Width width = Width::kMayNarrow, proto::Compression::Mode mode = proto::Compression::OFF);
     runtime::Task<void> discard(StoredBody body);
     // Whether a body of this size is likely to get its whole width now, all on healthy disks.
     [[nodiscard]] bool has_whole_place(std::uint64_t size) const;
