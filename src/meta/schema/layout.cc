@@ -55,6 +55,11 @@ std::unexpected<Error> malformed(const char* what) {
 }  // namespace
 
 std::uint64_t body_length(const proto::Blob& blob) {
+    const std::uint64_t packed = packed_length(blob);
+    return blob.has_compressed() && packed > 0 ? blob.compressed().plain_size() : packed;
+}
+
+std::uint64_t packed_length(const proto::Blob& blob) {
     return blob.has_seal() ? crypto::opened_length(blob.size()) : blob.size();
 }
 

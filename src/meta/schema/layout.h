@@ -40,9 +40,11 @@ struct GeometryEntry {
     proto::GeometryCount count;
 };
 
-// Bytes of the body, as clients know it: what is stored of an encrypted one is longer. 0: its row
-// makes no sense.
+// Bytes of the body, as clients know it. What is stored of an encrypted one is longer, and of a
+// compressed one shorter. 0: its row makes no sense.
 std::uint64_t body_length(const proto::Blob& blob);
+// Bytes after compression and before encryption. 0: as above.
+std::uint64_t packed_length(const proto::Blob& blob);
 // Slots that the blob uses: k + m, the first ones of its partition.
 std::uint32_t width_of(const proto::Blob& blob);
 // Whether the operator has accepted that the blob is lost. Then nothing waits for it, it is in no

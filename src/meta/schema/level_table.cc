@@ -520,8 +520,9 @@ constexpr LevelRow kLevelRows[] = {
     {18, "Compression.Mode", "OFF ON ALSO_ENCRYPTED"},
     {18, "ClusterSettings", "compression"},
     {18, "Blob", "compressed"},
-    {18, "Compressed", "codec plain_size may_be_encrypted"},
+    {18, "Compressed", "codec plain_size may_be_encrypted plain_hash"},
     {18, "Compressed.Codec", "NONE ZSTD"},
+    {18, "Command.replace_blob", "is_repacked"},
 };
 
 }  // namespace
