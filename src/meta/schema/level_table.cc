@@ -522,7 +522,7 @@ constexpr LevelRow kLevelRows[] = {
     {18, "Blob", "compressed"},
     {18, "Compressed", "codec plain_size may_be_encrypted plain_hash"},
     {18, "Compressed.Codec", "NONE ZSTD"},
-    {18, "Command.replace_blob", "is_repacked"},
+    {18, "ReplaceBlob", "is_repacked"},
 };
 
 }  // namespace
