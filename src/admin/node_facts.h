@@ -27,6 +27,8 @@ struct NodeFacts {
     std::string release;
     std::string s3_address;
     std::string admin_address;
+    // Such as http://BUCKET.localhost:8080/, with that very word. Empty: it serves no websites.
+    std::string website_url;
     bool allows_weak_keys = false;
     bool is_for_development = false;
     runtime::Time started;
