@@ -10,6 +10,7 @@ add_executable(hamster-sim
     events/calls.cc events/events.cc events/events_client.cc events/export_client.cc events/feed_reader.cc events/feed_watch.cc events/ledger.cc events/receiver.cc events/restore_client.cc events/rules.cc
     clusters/past.cc
     bad_media.cc
+    compression.cc clusters/compressing.cc
     clusters/lasting_faults.cc clusters/verdicts.cc
     clusters/last_shards.cc clusters/lost_watch.cc
     forming/fleet.cc forming/forming_plan.cc forming/forming_scenario.cc forming/outcome.cc forming/peer.cc forming/troubles.cc forming/writers.cc

@@ -13,9 +13,20 @@ namespace hamster::simulation {
 
 namespace {
 
+// Of `place` alone, so that the rest of a piece is a piece too.
+std::uint64_t shrinking_word(std::uint64_t place) {
+    constexpr std::uint64_t kStretchWords = 40'000;
+    const std::uint64_t index = place / 0x9E37ULL;
+    const std::uint64_t kind = runtime::mix64(index / kStretchWords) % 4;
+    if (kind == 0) return runtime::mix64(place);
+    if (kind == 1) return runtime::mix64(index / 64);         // to almost nothing
+    return runtime::mix64(place) & 0x1F1F'1F1F'1F1F'1F1FULL;  // long ones still get shards
+}
+
 void fill(Piece piece, std::uint64_t offset, std::uint64_t length, char* out) {
     const auto word_at = [piece](std::uint64_t at) {
-        return runtime::mix64(piece.seed + at / 8 * 0x9E37ULL);
+        const std::uint64_t place = piece.seed + at / 8 * 0x9E37ULL;
+        return piece.shrinks ? shrinking_word(place) : runtime::mix64(place);
     };
     const auto byte_at = [&](std::uint64_t at) {
         return std::bit_cast<std::array<char, 8>>(word_at(at))[at % 8];

@@ -12,6 +12,7 @@ namespace hamster::simulation {
 struct Piece {
     std::uint64_t seed = 0;
     std::uint64_t size = 0;
+    bool shrinks = false;  // in most of its stretches, which are a little longer than a frame
     bool operator==(const Piece&) const = default;
 };
 // The body of a version: one piece of a PUT, several of a multipart upload.

@@ -190,7 +190,7 @@ int run_many(std::vector<std::uint64_t> seeds, const Arguments& arguments, bool 
                    campaign.seeds.size());
     }
     for (const auto& [point, count] : tally.points) {
-        if (arguments.points || point.starts_with("verdict."))
+        if (arguments.points || point.starts_with("verdict.") || point.starts_with("compression."))
             fmt::print("  {}: {}\n", point, count);
     }
     fmt::print("{:.1f} seeds/s, {} requests, {:.0f} s simulated in {:.1f} s\n",

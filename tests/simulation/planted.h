@@ -58,6 +58,7 @@ inline constexpr std::array kClusterBugs = {
     base::PlantedBug{base::Bug::kReaderJoinsLate, "reader-joins-late"},
     base::PlantedBug{base::Bug::kEventLostAtNewLeader, "event-lost-at-new-leader"},
     base::PlantedBug{base::Bug::kCursorAhead, "cursor-ahead"},
+    base::PlantedBug{base::Bug::kSealedShrinks, "sealed-shrinks"},
 };
 
 // Those that machines with several disks are to find.

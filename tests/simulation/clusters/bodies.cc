@@ -22,7 +22,7 @@ std::string whole_etag(const Content& content) {
 }
 
 Piece Bodies::draw() {
-    const Piece piece{random_.next(), draw_size()};
+    const Piece piece{random_.next(), draw_size(), plan_->has_compression()};
     if (plan_->encrypts && piece.size >= kBeginning) {
         beginnings_.insert(bytes_of({piece}, 0, kBeginning));
     }

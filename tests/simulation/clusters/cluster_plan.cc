@@ -109,6 +109,16 @@ void draw_events(ClusterPlan& plan) {
     feed.move_cursor_every_ms = chance(50) ? 200 : 1000;
 }
 
+// With more of what it has to meet.
+void add_compression(ClusterPlan& plan) {
+    if (!plan.only_empty_bodies) plan.compresses = draw_compression(plan.seed);
+    if (!plan.has_compression()) return;
+    runtime::Prng random = runtime::Prng::split(plan.seed, "with compression");
+    plan.encrypts |= random.below(100) < 20;
+    plan.has_restores |= random.below(100) < 25;
+    if (plan.faults > 0) plan.kinds.push_back(ClusterFault::kShardsRot);
+}
+
 }  // namespace
 
 std::string_view name_of(ClusterFault fault) {
@@ -147,6 +157,7 @@ std::string ClusterPlan::text() const {
     if (has_restores) out += " restores";
     if (feed_bytes != 0) out += " small-feed";
     if (feed_age_ms != 0) out += " short-feed";
+    out += words_for(compresses);
     return out;
 }
 
@@ -222,6 +233,7 @@ ClusterPlan draw_cluster_plan(std::uint64_t seed) {
     draw_set_backs(plan);
     draw_verdicts(plan);
     draw_events(plan);
+    add_compression(plan);
     return plan;
 }
 

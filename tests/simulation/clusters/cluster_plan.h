@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "compression.h"
 #include "node/node.h"
 #include "runtime/prng.h"
 
@@ -91,11 +92,13 @@ struct ClusterPlan {
     std::uint64_t slice_bytes = 256 << 10;
     std::uint64_t small_bytes = 128 << 10;  // bodies up to this size are stored as copies
     std::uint64_t max_body_bytes = 600'000;
+    Compresses compresses = Compresses::kNothing;
     std::vector<std::string> keys;
     node::Options options;  // of every node; its addresses and names are its own
 
     [[nodiscard]] bool has(ClusterFault fault) const;
     [[nodiscard]] bool has_events() const { return has_webhooks || has_export || has_restores; }
+    [[nodiscard]] bool has_compression() const { return compresses != Compresses::kNothing; }
     [[nodiscard]] std::string text() const;
 };
 

@@ -11,6 +11,7 @@
 #include "base/assert.h"
 #include "clusters/access.h"
 #include "clusters/clients.h"
+#include "clusters/compressing.h"
 #include "clusters/encryption.h"
 #include "clusters/faults.h"
 #include "clusters/last_shards.h"
@@ -190,6 +191,10 @@ void ClusterScenario::work() {
     // It would go on for ever: nobody waits for it.
     if (plan_.encrypts)
         runtime::spawn(stage_.world->executor, gate_, "encryption", new_client().keep_encrypting());
+    if (plan_.has_compression()) {
+        runtime::spawn(stage_.world->executor, gate_, "compression",
+                       keep_switching_compression(&stage_));
+    }
     if (plan_.rotates) {
         old_certificates_ = copy_certificates(cluster_);
         runtime::spawn(stage_.world->executor, gate_, "rotations", keep_rotating(&stage_));
@@ -540,6 +545,9 @@ RunResult ClusterScenario::run() {
     }
     if (!report_.failed() && plan_.encrypts) check_encryption();
     if (!report_.failed() && plan_.rotates) check_rotations();
+    if (!report_.failed() && plan_.has_compression() && storage_.can_store({})) {
+        try_compressed_object(&stage_, &gate_, waiting());
+    }
     if (!report_.failed() && plan_.has_outage) outage();
     if (!report_.failed() && plan_.has_calamity) calamity();
     const auto read_all = [this] { read_through(cluster_.taking_part(), false); };
@@ -672,6 +680,7 @@ const std::set<std::string, std::less<>>& expected_cluster_points() {
     static const std::set<std::string, std::less<>> points = [] {
         std::set<std::string, std::less<>> all = kPointsBesideFaults;
         all.insert(kEventPoints.begin(), kEventPoints.end());
+        all.insert(kCompressionPoints.begin(), kCompressionPoints.end());
         all.insert(kVerdictPoints.begin(), kVerdictPoints.end());
         for (int i = 0; i < kClusterFaults; ++i) {
             all.insert(fmt::format("fault.{}", name_of(static_cast<ClusterFault>(i))));

@@ -69,8 +69,9 @@ std::string flaw_of_encryption(SimCluster& cluster, const Bodies& bodies) {
             if (!encrypted.contains(slice.shard.blob) || slice.length < kBeginning) continue;
             const auto content = member->machine().durable_content(slice.path);
             const auto begin = std::string_view(*content).substr(slice.payload_at, kBeginning);
-            if (!bodies.has_beginning(begin)) continue;
-            return fmt::format("{} has blob {} as it was sent", member->name(),
+            const bool is_zstd = begin.starts_with("\x28\xB5\x2F\xFD");
+            if (!bodies.has_beginning(begin) && !is_zstd) continue;
+            return fmt::format("{} has blob {} unencrypted", member->name(),
                                slice.shard.blob.hex());
         }
     }

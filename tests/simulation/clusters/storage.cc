@@ -526,6 +526,9 @@ std::optional<Violation> ClusterStorage::compare(Tidiness wanted) {
             const Found& there = found_[node];
             const auto at = there.find(shard);
             const bool is_good = at != there.end() && at->second.is_intact;
+            if (is_good && blob.blob.has_compressed() && losses_.shards.contains(shard)) {
+                cluster_->report().reached("compression.repaired");
+            }
             if (is_good) continue;
             const Member* const member = member_of(node);
             return Violation{"I10", fmt::format("{} is {} on {}", text_of(shard),

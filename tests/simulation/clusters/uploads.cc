@@ -18,7 +18,7 @@ std::string source_of(const std::string& key) { return fmt::format("{}/{}", kClu
 
 // Words of eight bytes are drawn one by one: from any of them on it is a piece of its own.
 Piece behind(const Piece& piece, std::uint64_t words) {
-    return {piece.seed + words * 0x9E37ULL, piece.size - words * 8};
+    return {piece.seed + words * 0x9E37ULL, piece.size - words * 8, piece.shrinks};
 }
 
 bool is_error_document(const S3Reply& reply) { return reply.ok() && !reply.code().empty(); }

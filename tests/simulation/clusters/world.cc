@@ -26,13 +26,14 @@ SimCluster::SimCluster(runtime::sim::Simulator* sim, Report* report, const Clust
     is_upgraded_ = !plan->has(ClusterFault::kStateDiffers) && releases_.below(100) < 92;
     // An upgrade often ends only after the faults, and IAM and quotas need the newest level.
     if (plan->revokes || plan->has_quotas) is_upgraded_ = false;
+    if (plan->has_compression() && releases_.below(100) < 75) is_upgraded_ = false;
     upgrade_at_ = now() + milliseconds(releases_.below(plan->has_events() ? 2000 : 20'000));
     constexpr std::array<std::string_view, 4> kZones = {"", "a", "b", "c"};
     const bool has_zones = chance(50);
     for (int i = 1; i <= plan->nodes; ++i) {
         node::Options options = plan->options;
         if (has_zones) options.zone = std::string(kZones[below(kZones.size())]);
-        if (plan->has_events()) options.control_address = ":9100";
+        if (plan->has_events() || plan->has_compression()) options.control_address = ":9100";
         members_.push_back(
             std::make_unique<Member>(sim, fmt::format("n{}", i), std::move(options)));
     }

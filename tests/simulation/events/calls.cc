@@ -93,7 +93,10 @@ Task<S3Reply> Calls::insist(S3Request request) {
 }
 
 Task<S3Reply> Calls::admin(std::string route, std::string json) {
-    Member* const member = some_member();
+    return admin_at(some_member(), std::move(route), std::move(json));
+}
+
+Task<S3Reply> Calls::admin_at(Member* member, std::string route, std::string json) {
     if (member == nullptr) co_return S3Reply();
     S3Client client(stage_->world, member->control_address(), member->clock_offset_ms());
     client.set_patience(stage_->patience);

@@ -44,6 +44,9 @@ class Calls {
     Task<S3Reply> insist(S3Request request);
     // Through the control socket. `route` as in the table of operations: "GET /v1/webhooks".
     Task<S3Reply> admin(std::string route, std::string json = {});
+    Task<S3Reply> admin_at(Member* member, std::string route, std::string json);
+    // Null: nobody serves, or the clients are to stop.
+    Member* some_member();
     // Whether it is there now.
     Task<bool> make_bucket(std::string name, bool has_lock, s3::SigningIdentity owner);
     // Waits for the level of the feed, and repeats the step until it succeeds. False: it has not
@@ -66,7 +69,6 @@ class Calls {
 
   private:
     [[nodiscard]] bool is_upgraded() const;
-    Member* some_member();
     void note(const std::string& what, const Member& at, const S3Reply& reply);
 
     ClientStage* stage_;

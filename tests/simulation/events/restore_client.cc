@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -31,7 +32,17 @@ bool makes_version(const proto::FeedRecord& record) {
 std::string hex_of_version(const std::string& id) { return base::hex_encode(base::as_bytes(id)); }
 
 std::string body_with(Tag tag, const ClusterPlan& plan) {
+    if (plan.has_compression()) return fmt::format("the body with tag {:.<600}", tag);
     return plan.only_empty_bodies || tag % 3 != 0 ? "" : fmt::format("the body with tag {}", tag);
+}
+
+bool is_compressed_version(SimCluster& cluster, const std::string& version) {
+    Member* const head = cluster.leader();
+    if (head == nullptr || !cluster.plan().has_compression()) return false;
+    const auto parts = stored_parts(head->node()->metadata().here(), kRestoredBucket);
+    return std::ranges::any_of(parts, [&](const StoredPart& part) {
+        return part.entry.blob.has_compressed() && hex_of_version(part.of.version_id()) == version;
+    });
 }
 
 }  // namespace
@@ -172,6 +183,9 @@ Task<void> RestoreClient::read(std::string key, std::string version, std::string
     const auto written = tags_.find(original);
     if (reply.ok() && reply.body == body_with(tag, stage_->cluster->plan()) &&
         (written == tags_.end() || written->second == tag)) {
+        if (is_compressed_version(*stage_->cluster, version)) {
+            stage_->cluster->report().reached("compression.restored");
+        }
         co_return stage_->cluster->report().reached("restore.read");
     }
     violation(fmt::format("the restored '{}' is answered {} with tag {} and '{}'", key,

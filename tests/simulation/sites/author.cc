@@ -27,7 +27,7 @@ Written* Author::note_new(std::string key, bool is_marker) {
     if (is_marker) return &written;
     const std::uint64_t size =
         stage_->chance(10) ? 0 : stage_->below(stage_->chance(5) ? 400'000 : 3000);
-    written.content.push_back({stage_->below(UINT64_MAX), size});
+    written.content.push_back({stage_->below(UINT64_MAX), size, stage_->plan.has_compression()});
     return &written;
 }
 
@@ -84,7 +84,8 @@ Task<void> Author::put(Written* written) {
 
 Task<void> Author::upload(Written* written) {
     if (stage_->plan.has_two_parts && !std::exchange(has_sent_two_parts_, true)) {
-        const Piece first{stage_->below(UINT64_MAX), meta::kMinPartBytes};
+        const Piece first{stage_->below(UINT64_MAX), meta::kMinPartBytes,
+                          stage_->plan.has_compression()};
         written->content.insert(written->content.begin(), first);
     }
     S3Request request = first_request(*written, "POST");
@@ -183,7 +184,17 @@ Task<void> Author::remove(Written* written) {
     }
 }
 
+// An import and a second site take the settings of the first one.
+Task<void> Author::switch_compression() {
+    const SitesPlan& plan = stage_->plan;
+    const bool is_here = plan.imports || plan.drill.is_paired || stage_->chance(50);
+    const std::string json =
+        some_compression_json(plan.compresses, kSharedBucket, stage_->below(100));
+    (void)co_await stage_->ask(is_here ? site_ : site_->other, operation("compression/set", json));
+}
+
 Task<void> Author::do_something() {
+    if (stage_->plan.has_compression() && stage_->chance(8)) co_await switch_compression();
     const std::uint64_t dice = stage_->below(100);
     const std::size_t count = site_->written.size();
     if (stage_->plan.is_drill() && count > 0 && stage_->chance(30)) {

@@ -20,6 +20,7 @@ class Author {
     Task<void> keep_writing();
 
   private:
+    Task<void> switch_compression();
     Written* note_new(std::string key, bool is_marker);
     S3Request first_request(const Written& written, std::string method);
     std::string later_date();

@@ -113,6 +113,7 @@ std::string SitesPlan::text() const {
     if (has_locks) out += follows_unlocks ? " locks unlocks" : " locks";
     if (ends_noncurrent) out += ends_current ? " lifecycle(all)" : " lifecycle(noncurrent)";
     if (has_null_versions) out += " null-versions";
+    out += words_for(compresses);
     out += fmt::format("; {} ms of:", lasts_ms);
     for (const Outage outage : outages) {
         out += fmt::format(" {}", kOutageNames[static_cast<std::size_t>(outage)]);
@@ -150,6 +151,7 @@ SitesPlan draw_sites_plan(std::uint64_t seed) {
         if (happens(random, share)) plan.outages.push_back(static_cast<Outage>(i));
     }
     plan.gap_ms = happens(random, 50) ? 1000 : 3000;
+    plan.compresses = draw_compression(seed);
     if (seed % 4 >= 2) make_drill(random, plan);
     return plan;
 }

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "compression.h"
 #include "node/node.h"
 
 namespace hamster::simulation::sites {
@@ -78,6 +79,7 @@ struct SitesPlan {
     std::vector<std::string> keys = {};
     bool has_null_versions = false;
     bool has_two_parts = false;
+    Compresses compresses = Compresses::kNothing;
     int early_requests = 0;  // before the rules and the faults
     int writers = 0;         // of each site that has a rule
     std::int64_t pace_ms = 0;
@@ -89,6 +91,7 @@ struct SitesPlan {
     DrillPlan drill = {};
 
     [[nodiscard]] bool is_drill() const { return !drill.rounds.empty(); }
+    [[nodiscard]] bool has_compression() const { return compresses != Compresses::kNothing; }
     [[nodiscard]] std::string text() const;
 };
 

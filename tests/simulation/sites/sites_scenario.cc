@@ -2,8 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <deque>
+#include <iterator>
 #include <utility>
+#include <vector>
 
 #include "base/assert.h"
 #include "sites/author.h"
@@ -46,6 +49,7 @@ class SitesScenario {
     Task<void> set_up();
     Task<void> judge();
     void work();
+    void look_at_compression();
     void spawn(Task<void> task);
     void pass(runtime::Micros time);
     void wait_for_clients();
@@ -116,6 +120,30 @@ Task<void> SitesScenario::judge() {
     for (Way& way : ways_) co_await way.inspector.judge();
 }
 
+void SitesScenario::look_at_compression() {
+    Report& report = stage_.report;
+    std::vector<StoredPart> parts;
+    for (const Site& site : stage_.sites) {
+        node::Node* const node = site.nodes.front()->node();
+        if (node == nullptr) continue;
+        std::ranges::move(stored_parts(node->metadata().here(), kSharedBucket),
+                          std::back_inserter(parts));
+    }
+    for (const StoredPart& part : parts) {
+        if (!part.entry.blob.has_compressed()) continue;
+        const std::string flaw = flaw_of_compression(part.entry, stage_.plan.compresses);
+        if (!flaw.empty()) report.violation("I12", flaw);
+        const auto is_its_copy = [&part](const StoredPart& other) {
+            return other.of.has_origin() && other.of.etag() == part.of.etag();
+        };
+        if (std::ranges::none_of(parts, is_its_copy)) continue;
+        report.reached(!part.of.has_origin() ? "compression.sent"
+                       : stage_.plan.imports ? "compression.imported"
+                                             : "compression.replica");
+        if (part.entry.blob.has_seal()) report.reached("compression.encrypted");
+    }
+}
+
 RunResult SitesScenario::run() {
     stage_.say(stage_.plan.text());
     wait_until_whole();
@@ -128,6 +156,7 @@ RunResult SitesScenario::run() {
         spawn(judge());
     }
     wait_for_clients();
+    look_at_compression();
     for (const Site& site : stage_.sites) {
         for (const auto& node : site.nodes) stage_.power_off(*node, runtime::Micros(0));
     }
@@ -165,6 +194,8 @@ const std::set<std::string, std::less<>>& expected_sites_points() {
             all.insert(fmt::format("fault.{}.a", name));
             all.insert(fmt::format("fault.{}.b", name));
         }
+        all.insert({"compression.sent", "compression.imported", "compression.replica",
+                    "compression.encrypted"});
         all.merge(sites::expected_drill_points());
         return all;
     }();

@@ -45,6 +45,10 @@ Task<void> Steward::make_buckets() {
     for (const Site& site : stage_->sites) {
         if (is_made_for_it(stage_->plan) && &site != from_) continue;
         (void)co_await stage_->insist(&site, setting_of("", ""));
+        if (!stage_->plan.has_compression() || stage_->chance(25)) continue;
+        const std::string json = compression_json(widest_mode(stage_->plan.compresses),
+                                                  stage_->chance(50) ? kSharedBucket : "");
+        (void)co_await stage_->demand(&site, operation("compression/set", json));
     }
 }
 
