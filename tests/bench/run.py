@@ -16,6 +16,7 @@ import page
 # How each program is told the binary.
 STEPS = {
     "compare": ["--binary"],
+    "compress": [],
     "disks": ["--binary"],
     "hard_disk": [],
     "history": [],
