@@ -14,6 +14,7 @@
 #include "s3/auth/auth_header.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/front/bucket_name.h"
+#include "s3/ops/bucket/bucket_website.h"
 #include "s3/ops/encryption.h"
 #include "transfer/site/description.h"
 
@@ -81,6 +82,9 @@ bool is_good_setting(const proto::BucketSetting& setting) {
                                    &proto::Lifecycle::Rule::date_ms);
     }
     if (setting.has_policy()) return parses(setting.policy().document(), PolicyKind::kBucket);
+    if (setting.has_website()) return s3::ops::check_website(setting.website()).has_value();
+    if (setting.has_compression())
+        return proto::Compression::Mode_IsValid(setting.compression().mode());
     const auto fits_in_headers = [](const proto::Cors::Rule& rule) {
         return std::ranges::all_of(rule.exposed(), is_one_line) &&
                std::ranges::all_of(rule.methods(), is_one_line);
@@ -115,6 +119,7 @@ bool is_good(const proto::Described& item) {
     const proto::ClusterSettings& settings = item.cluster().settings();
     return item.has_cluster() && proto::Ownership::Rule_IsValid(settings.new_buckets()) &&
            meta::check_cors_origins(settings) &&
+           proto::Compression::Mode_IsValid(settings.compression()) &&
            (!settings.has_max_retention() || meta::is_valid(settings.max_retention()));
 }
 

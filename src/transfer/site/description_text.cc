@@ -116,6 +116,7 @@ std::string setting_text(const proto::BucketSetting& setting) {
         return proto::Encryption::Kind_Name(wanted.kind()) +
                (wanted.key_id().empty() ? "" : " with the key " + wanted.key_id());
     }
+    if (setting.has_website()) return setting.website().ShortDebugString();
     if (!setting.has_lifecycle() && !setting.has_cors()) return meta::text_of(setting);
     item_texts::Parts out;
     for (const auto& rule : setting.lifecycle().rules())

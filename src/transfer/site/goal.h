@@ -34,6 +34,9 @@ struct Situation {
     std::map<std::string, proto::Difference> differences;  // by subject
 };
 
+inline constexpr std::string_view kLengthsBetray =
+    "Encrypted objects would be compressed, so their lengths would tell of their content.";
+
 // What a difference is about.
 struct Matter {
     std::string item;

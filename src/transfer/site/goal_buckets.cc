@@ -39,6 +39,8 @@ std::string_view harm_of(SettingKind kind) {
             return "New objects would be encrypted less, or under another key.";
         case BucketSetting::kAuditReads:
             return "Reads would not be recorded any more.";
+        case BucketSetting::kCompression:
+            return kLengthsBetray;
         case BucketSetting::kPolicy:
             return "It would open the copy to the public, or to a user of this site's own.";
         default:

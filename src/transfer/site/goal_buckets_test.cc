@@ -52,6 +52,8 @@ TEST_F(FollowedBucket, WhatIsHarmlessFollowsAtOnce) {
     set("encryption { kind: AES256 }");
     set("ownership { rule: WRITER }");
     set("audit_reads {}");
+    set("website { index: 'index.html' }");
+    set("compression { mode: ON }");
     set("lifecycle { rules { is_enabled: true upload_days: 7 } rules { days: 1 } }");
     lock("mode: RETENTION_GOVERNANCE days: 3");
     lock("mode: RETENTION_COMPLIANCE years: 10");

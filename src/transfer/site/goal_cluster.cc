@@ -6,6 +6,7 @@
 #include "meta/schema/cluster_settings.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/view/compression.h"
 #include "transfer/site/description_text.h"
 #include "transfer/site/goal.h"
 
@@ -18,6 +19,18 @@ constexpr std::string_view kHoldsForAll = "This also holds for the buckets of th
 constexpr std::size_t kOwnMasterKeys = 10;  // the first site cannot take the room for these
 
 Matter about(std::string what) { return {"cluster", "cluster", "settings", std::move(what)}; }
+
+void follow_compression(Goal* goal) {
+    const proto::Compression::Mode wanted = goal->at.wanted.cluster.settings().compression();
+    proto::ClusterSettings& next = *goal->description.cluster.mutable_settings();
+    if (next.compression() == wanted) return;
+    const std::string why = wanted == proto::Compression::ALSO_ENCRYPTED
+                                ? fmt::format("{} {}", kLengthsBetray, kHoldsForAll)
+                                : std::string(kHoldsForAll);
+    const Proposal proposal{std::string(meta::name_of_compression(next.compression())),
+                            std::string(meta::name_of_compression(wanted))};
+    if (goal->has_consent(about("compression"), why, proposal)) next.set_compression(wanted);
+}
 
 // What this site has made stricter is its own choice.
 void follow_settings(Goal* goal) {
@@ -54,6 +67,7 @@ void follow_settings(Goal* goal) {
         agreed("drop-first-slash", next.drops_first_slash(), wanted.drops_first_slash()));
     next.set_has_folders_as_buckets(agreed("folders-as-buckets", next.has_folders_as_buckets(),
                                            wanted.has_folders_as_buckets()));
+    follow_compression(goal);
     const proto::Quota& quota = goal->at.wanted.cluster.root_quota();
     if (agrees("quota-of-root",
                {quota_text(goal->at.here.cluster.root_quota()), quota_text(quota)})) {

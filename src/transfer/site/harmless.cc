@@ -194,6 +194,10 @@ bool is_harmless(const proto::DescribedBucket& bucket, SettingKind kind,
                     now.encryption().key_id() == wanted.encryption().key_id());
         case BucketSetting::kAuditReads:
             return is_set(wanted);
+        case BucketSetting::kCompression:
+            if (!is_set(wanted)) return !doubts;  // then this site's choice for all buckets holds
+            return wanted.compression().mode() != proto::Compression::ALSO_ENCRYPTED;
+        case BucketSetting::kWebsite:  // it serves only what is public anyway
         case BucketSetting::kTags:
         case BucketSetting::kCors:
             return !doubts;

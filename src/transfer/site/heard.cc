@@ -48,6 +48,7 @@ proto::DescribedBucket told_of(const proto::DescribedBucket& bucket, const proto
 // Why it cannot be taken; empty: it is. The rules judge buckets and identities themselves, because
 // one with a flaw has not gone.
 std::string take(const proto::HeardItem& heard, const crypto::Key256& key, Description* wanted) {
+    if (heard.item().empty()) return "It needs a higher level. Finish the upgrade of this site.";
     proto::Described item;
     if (!item.ParseFromString(heard.item()) || item_name(item) != heard.name() ||
         !item.secret().empty()) {
@@ -68,6 +69,12 @@ std::string take(const proto::HeardItem& heard, const crypto::Key256& key, Descr
 }  // namespace heard_parts
 
 void fit_to_level(Description* description, std::uint32_t level) {
+    if (level < meta::kCompressesFrom) description->cluster.mutable_settings()->clear_compression();
+    for (auto& [name, bucket] : description->buckets) {
+        if (level < meta::kCompressesFrom)
+            set_setting(&bucket, proto::BucketSetting::kCompression, {});
+        if (level < meta::kWebsitesFrom) set_setting(&bucket, proto::BucketSetting::kWebsite, {});
+    }
     if (level < meta::kLikeMinioFrom) {
         for (auto& [id, pair] : description->keys) pair.mutable_key()->clear_description();
         for (auto& [id, provider] : description->entities) {
@@ -81,6 +88,22 @@ void fit_to_level(Description* description, std::uint32_t level) {
         pair.mutable_key()->clear_stopped_ms();
         pair.mutable_key()->clear_name();
     }
+}
+
+std::map<std::string, proto::HeardItem> items_beyond_level(const Description& own,
+                                                           const proto::Site& site,
+                                                           std::uint32_t level) {
+    std::map<std::string, proto::HeardItem> items;
+    if (level >= meta::kWebsitesFrom) return items;
+    for (const auto& [name, bucket] : own.buckets) {
+        if (!is_set(setting_in(bucket, proto::BucketSetting::kWebsite)) ||
+            meta::is_left_out(site, name))
+            continue;
+        const std::string label = "website/" + name;
+        items[label].set_name(label);
+        items[label].set_digest(crypto::sha256(base::as_bytes(label)));
+    }
+    return items;
 }
 
 std::map<std::string, proto::HeardItem> items_to_tell(Description own, const proto::Site& site,

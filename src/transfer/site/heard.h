@@ -13,6 +13,11 @@ namespace hamster::transfer {
 
 // Leaves out what a site at this level cannot store, so that it takes the rest.
 void fit_to_level(Description* description, std::uint32_t level);
+// An empty item for each part of that which clients would miss after a promotion. Every release
+// shows such an item as a conflict, so the sites are not called ready, but replicas go on.
+std::map<std::string, proto::HeardItem> items_beyond_level(const Description& own,
+                                                           const proto::Site& site,
+                                                           std::uint32_t level);
 
 // By name. Without the users of pairings and their keys. Of what never follows, only the name.
 std::map<std::string, proto::HeardItem> items_to_tell(Description own, const proto::Site& site,

@@ -43,8 +43,9 @@ Result<void> Teller::describe_anew(const meta::View& view) {
     TRY_ASSIGN(const proto::Site site, meta::site_of(view));
     TRY_ASSIGN(const crypto::Key256 key, pairing_key(*context_, view));
     TRY_ASSIGN(Description own, description_of(view, *context_->secrets));
+    items_ = items_beyond_level(own, site, level_there_);
     fit_to_level(&own, level_there_);
-    items_ = items_to_tell(std::move(own), site, key, context_->keys);
+    items_.merge(items_to_tell(std::move(own), site, key, context_->keys));
     sum_.clear();
     for (const auto& [name, item] : items_) meta::toggle_digest(&sum_, item.digest());
     revision_ = head.revision();
