@@ -3,6 +3,7 @@
 
 #include "meta/schema/object_lock.h"
 #include "s3/ops/bucket/bucket_tagging.h"
+#include "s3/ops/bucket/bucket_website.h"
 #include "s3/ops/tags.h"
 #include "transfer/declaration/file_parts.h"
 #include "transfer/declaration/yaml_policy.h"
@@ -28,6 +29,8 @@ constexpr std::pair<BucketSetting::SettingCase, std::string_view> kSettingNames[
     {BucketSetting::kAuditReads, "audit-reads"},
     {BucketSetting::kReplication, "replication"},
     {BucketSetting::kReplicas, "accept-replicas"},
+    {BucketSetting::kWebsite, "website"},
+    {BucketSetting::kCompression, "compression"},
 };
 
 void take_bucket_tags(const Value& value, BucketSetting* out, Faults* faults) {
@@ -72,12 +75,28 @@ void take_grants(const Value& value, const Form& form, BucketSetting* out, Fault
     }
 }
 
+void take_website(const Value& value, const Form& form, proto::Website* out, Faults* faults) {
+    store(value, form, out);
+    if (!value.is_good) return;
+    if (out->has_redirect_all() ? value.items.size() > 1 : out->index().empty()) {
+        add_fault(faults, value.line, "website: it needs `index`, or nothing but `redirect-all`");
+    } else if (const auto checked = s3::ops::check_website(*out); !checked) {
+        const std::string& why = checked.error().message;
+        add_fault(faults, value.line, "website: " + (why.empty() ? "S3 does not take it" : why));
+    }
+}
+
+// Without a row, public access is blocked, and most other things are off.
+std::uint64_t word_without_row(BucketSetting::SettingCase kind) {
+    if (kind == BucketSetting::kCompression) return kAsTheCluster;
+    return kind == BucketSetting::kPublicAccess ? 1 : 0;
+}
+
 BucketSetting setting_from(const Value& value, BucketSetting::SettingCase kind,
                            const std::string& bucket, Faults* faults) {
     const Form& form = form_in("buckets").at(value.name);
     BucketSetting out;
-    // Without a row, public access is blocked, and everything else is off.
-    if (value.is_word && (value.number != 0) == (kind == BucketSetting::kPublicAccess)) return out;
+    if (value.is_word && value.number == word_without_row(kind)) return out;
     switch (kind) {
         case BucketSetting::kTags:
             take_bucket_tags(value, &out, faults);
@@ -111,6 +130,13 @@ BucketSetting setting_from(const Value& value, BucketSetting::SettingCase kind,
         case BucketSetting::kReplicas:
             store(value, form, out.mutable_replicas());
             break;
+        case BucketSetting::kWebsite:
+            take_website(value, form, out.mutable_website(), faults);
+            break;
+        case BucketSetting::kCompression:
+            out.mutable_compression()->set_mode(
+                static_cast<proto::Compression::Mode>(value.number));
+            break;
         default:
             return rules_in(value, kind, bucket, faults);
     }
@@ -122,7 +148,7 @@ Value value_of_setting(const BucketSetting& setting, BucketSetting::SettingCase 
     Value out;
     switch (setting.setting_case()) {
         case BucketSetting::SETTING_NOT_SET:
-            return word(kind == BucketSetting::kPublicAccess ? 1 : 0);
+            return word(word_without_row(kind));
         case BucketSetting::kPolicy:
             return {.text = setting.policy().document()};
         case BucketSetting::kOwnership:
@@ -131,6 +157,10 @@ Value value_of_setting(const BucketSetting& setting, BucketSetting::SettingCase 
             return word(1);
         case BucketSetting::kReplicas:
             return shown(setting.replicas(), form);
+        case BucketSetting::kWebsite:
+            return shown(setting.website(), form);
+        case BucketSetting::kCompression:
+            return word(static_cast<std::uint64_t>(setting.compression().mode()));
         case BucketSetting::kEncryption:
             out = shown(setting.encryption(), form);
             if (setting.encryption().kind() == proto::Encryption::KMS && out.find("key") == nullptr)

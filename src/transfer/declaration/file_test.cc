@@ -165,6 +165,11 @@ TEST(DeclarationFile, HasEveryStoredField) {
               "kind id name created_ms versions default_version last_version issuer ");
     EXPECT_EQ(lacking(proto::Lifecycle::Rule(), {rule("lifecycle")}), "form ");
     EXPECT_EQ(lacking(proto::Cors::Rule(), {rule("cors")}), "");
+    const Form& website = form_in("buckets").at("website");
+    const Form& routing = *website.at("rules").item;
+    EXPECT_EQ(lacking(proto::Website(), {website}), "");
+    EXPECT_EQ(lacking(proto::Website::Rule(), {routing}), "");
+    EXPECT_EQ(lacking(proto::Website::Redirect(), {routing.at("redirect")}), "");
     EXPECT_EQ(lacking(proto::Replication::Rule(), {rule("replication")}),
               "form arn echoed link since_ms pairing ");
     for (int i = 0; i < BucketSetting::descriptor()->field_count(); ++i) {

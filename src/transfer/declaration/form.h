@@ -54,6 +54,7 @@ struct Form {
     // Of a text, or of each name. It says what is wrong, or nothing.
     std::string (*flaw_of)(const std::string& text) = nullptr;
     access::PolicyKind policy = access::PolicyKind::kIdentity;
+    bool keeps_empty = false;  // an empty text means something else than none
 
     [[nodiscard]] const Field* find(std::string_view name) const;  // null: there is none
     [[nodiscard]] const Form& at(std::string_view name) const;
@@ -61,6 +62,8 @@ struct Form {
     [[nodiscard]] bool takes_bare_names() const;
 };
 const Form& form_of_file();
+// The word for the compression of a bucket that has none of its own.
+inline constexpr std::uint64_t kAsTheCluster = proto::Compression::Mode_ARRAYSIZE;
 
 // What a file says in one place, whichever way it is written.
 struct Value {

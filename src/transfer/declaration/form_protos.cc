@@ -106,7 +106,8 @@ bool says_something(const Message& message, const Field& field, const Slot* slot
     const auto& mirror = *message.GetReflection();
     if (field.is_required) return true;
     if (slot->is_repeated()) return mirror.FieldSize(message, slot) > 0;
-    if (slot->cpp_type() == Slot::CPPTYPE_STRING) return !mirror.GetString(message, slot).empty();
+    if (slot->cpp_type() == Slot::CPPTYPE_STRING && !field.form->keeps_empty)
+        return !mirror.GetString(message, slot).empty();
     return mirror.HasField(message, slot) != is_opposite(field);
 }
 

@@ -133,6 +133,10 @@ constexpr Form kFeedAge{.kind = Form::kSpan,
 constexpr Form kOrigin = text_that_is(origin);
 constexpr Form kOrigins{
     .kind = Form::kList, .words = kNone, .item = &kOrigin, .most = meta::kMaxCorsOrigins};
+constexpr std::string_view kCompressions[] = {"false", "true", "also-encrypted", "default"};
+constexpr Form kCompression{.words = std::span(kCompressions).first(kAsTheCluster)};
+constexpr Form kBucketCompression{.words = kCompressions};
+static_assert(kCompressions[kAsTheCluster] == "default");
 constexpr Field kSettingsFields[] = {
     {"default-object-ownership", &kOwnership, "new_buckets", "What new buckets begin with."},
     {"block-public-access", &kSwitch, "blocks_public_access", "No bucket can be public."},
@@ -143,6 +147,7 @@ constexpr Field kSettingsFields[] = {
     {"allow-public-policies", &kSwitch, "allows_public_policies", "New buckets take them."},
     {"drop-first-slash", &kSwitch, "drops_first_slash", "/a in a request means the key a."},
     {"folders-as-buckets", &kSwitch, "has_folders_as_buckets", "Empty ones, at a start."},
+    {"compression", &kCompression, "compression", "For buckets without a choice of their own."},
     {"encrypt-all", &kSwitch, "", "Every new object is encrypted."},
     {"root-quota", &kQuota, "", "The limits of all buckets of root together."},
 };
@@ -186,6 +191,34 @@ constexpr Field kCorsFields[] = {
 };
 constexpr Form kCorsRule = map_of(kCorsFields);
 constexpr Form kCors = list_of(kCorsRule, kNone);
+
+constexpr Form kKeyPart{.kind = Form::kText, .keeps_empty = true};
+constexpr Form kRedirectStatus{.kind = Form::kCount, .least = 300, .most = 399};
+constexpr Form kErrorStatus{.kind = Form::kCount, .least = 400, .most = 599};
+constexpr Field kRedirectFields[] = {
+    {"host", &kName, "host", "The host that visitors are sent to."},
+    {"protocol", &kName, "protocol", "http or https. Without it, that of the request."},
+    {"key", &kKeyPart, "key", "It replaces the whole key."},
+    {"prefix", &kKeyPart, "key_prefix", "Or this replaces the prefix of the rule."},
+    {"status", &kRedirectStatus, "status", "Without it, 301."},
+};
+constexpr Form kRedirect = map_of(kRedirectFields);
+constexpr Form kRedirectAll = map_of(std::span(kRedirectFields).first(2));
+constexpr Field kRoutingFields[] = {
+    {"prefix", &kKeyPart, "if_prefix", "Only keys that begin with this."},
+    {"on-error", &kErrorStatus, "if_error", "Only if the answer would have this status."},
+    {"redirect", &kRedirect, "redirect", "Where visitors are sent.", kNeeded},
+};
+constexpr Form kRoutingRule = map_of(kRoutingFields);
+constexpr Form kRouting = list_of(kRoutingRule);
+constexpr Form kPage{.kind = Form::kText, .least = 1};
+constexpr Field kWebsiteFields[] = {
+    {"index", &kPage, "index", "The page of each folder, such as index.html."},
+    {"error", &kPage, "error_key", "The key of the page for errors."},
+    {"rules", &kRouting, "rules", "Redirects. The first rule that fits counts."},
+    {"redirect-all", &kRedirectAll, "redirect_all", "Or every request goes to another host."},
+};
+constexpr Form kWebsite = map_of(kWebsiteFields, kNone);
 
 constexpr Field kNotifyFields[] = {
     kId,
@@ -272,6 +305,7 @@ constexpr Field kBucketFields[] = {
     {"lock", &kLock, "", "Object Lock, with or without a default retention. It is for good."},
     {"quota", &kQuota, "", "The limits of the bucket."},
     {"encryption", &kEncryption, "", "Of new objects that ask for none. true is SSE-S3."},
+    {"compression", &kBucketCompression, "", "Of new objects. default: as in `settings`."},
     {"public", &kFolders, "", "Folders whose objects everybody may read. true: all objects."},
     {"policy", &kBucketPolicy, "", "The bucket policy."},
     {"block-public-access", &kBlock, "", "All four of S3's switches, or those that are on."},
@@ -279,6 +313,7 @@ constexpr Field kBucketFields[] = {
     {"acl", &kAcl, "", "The grants of the bucket's ACL."},
     {"tags", &kTags, "", "The tags of the bucket."},
     {"cors", &kCors, "", "Which web pages may use the bucket."},
+    {"website", &kWebsite, "", "How it is served as a website. It makes nothing public."},
     {"lifecycle", &kLifecycle, "", "What expires, and when."},
     {"notifications", &kNotify, "", "Which events go to which webhook."},
     {"audit-reads", &kSwitch, "", "The audit export gets a record of each read."},

@@ -119,6 +119,7 @@ class BucketGoal {
         if (folders && (folders->empty() || !wanted_.settings.contains(BucketSetting::kAcl))) {
             TRY(check_acl_is_private());
         }
+        TRY(warn_of_idle_settings());
         return stored ? next_change() : creation();
     }
 
@@ -265,6 +266,28 @@ class BucketGoal {
         }
         at_->warnings.insert(
             "objects with a public ACL stay public, until `block-public-access` has `ignore-acls`");
+        return {};
+    }
+
+    // These two read as if they did more.
+    Outcome<> warn_of_idle_settings() {
+        const auto declared = [this](SettingKind kind) {
+            return wanted_.settings.contains(kind) ? setting_in(goal_, kind) : BucketSetting();
+        };
+        const auto ownership = setting_in(goal_, BucketSetting::kOwnership).ownership().rule();
+        if (!declared(BucketSetting::kWebsite).website().index().empty() &&
+            !setting_in(goal_, BucketSetting::kPolicy).has_policy() &&
+            ownership == proto::Ownership::ENFORCED) {
+            at_->warnings.insert("its website shows nothing until `public` says what is public");
+        }
+        if (declared(BucketSetting::kCompression).compression().mode() != proto::Compression::ON)
+            return {};
+        TRY_ASSIGN(const auto of_all, at_->view.encryption());
+        if ((of_all && of_all->is_on()) ||
+            setting_in(goal_, BucketSetting::kEncryption).has_encryption()) {
+            at_->warnings.insert(
+                "its objects are encrypted, so only `compression: also-encrypted` compresses them");
+        }
         return {};
     }
 
