@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from botocore.exceptions import ClientError
+from declaring import anonymous
 from import_command import importing, is_complete_only_with, job_of, s3_of
 from other_stores import (
     ceph,
@@ -207,6 +208,13 @@ def test_from_garage_which_has_no_versions(fresh, tmp_path):
         assert (counts["copied"], counts["different"]) == (1, 1)
         kept = objects_in(here)
         assert kept.pop("empty") and kept == objects_in(there)
+
+        # In Garage this alone makes the bucket public.
+        website = {"IndexDocument": {"Suffix": "index.html"}, "ErrorDocument": {"Key": "404.html"}}
+        there.put_bucket_website(Bucket="files", WebsiteConfiguration=website)
+        assert "web" in job_of(fresh, "-from", old.url, keys=keys, codes=[4])["undecided"]
+        assert website.items() <= here.get_bucket_website(Bucket="files").items()
+        assert anonymous(f"{fresh.endpoint}/files/large") == 403
 
 
 def test_from_seaweedfs_whose_listings_have_faults(fresh, tmp_path):

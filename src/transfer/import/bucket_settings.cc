@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "access/public.h"
+#include "meta/feed/values.h"
+#include "meta/schema/level.h"
 #include "meta/schema/retention_limit.h"
 #include "s3/front/bucket_name.h"
 #include "s3/ops/bucket/create_bucket.h"
@@ -75,10 +77,7 @@ class BucketSettingsPlanner {
     using Setting = proto::BucketSetting;
 
     static std::string name_of(const Setting& setting) {
-        if (setting.has_lifecycle()) return "lifecycle";
-        if (setting.has_encryption()) return "encryption";
-        if (setting.has_policy()) return "policy";
-        return setting.has_cors() ? "cors" : "tags";
+        return meta::name_of_setting(static_cast<std::uint32_t>(setting.setting_case()));
     }
 
     static const char* warning_if_public(const Setting& setting) {
@@ -174,7 +173,7 @@ class BucketSettingsPlanner {
     // An earlier import may have brought them, and the source has removed them since.
     Result<void> name_settings_only_here() {
         for (const auto kind : {Setting::kPolicy, Setting::kLifecycle, Setting::kEncryption,
-                                Setting::kCors, Setting::kTags}) {
+                                Setting::kCors, Setting::kTags, Setting::kWebsite}) {
             if (std::ranges::count(source_->settings, kind, &Setting::setting_case) > 0) continue;
             TRY_ASSIGN(const auto own, present(kind));
             if (!own) continue;
@@ -188,8 +187,25 @@ class BucketSettingsPlanner {
         return {};
     }
 
+    void explain(const Setting& kept) {
+        if (kept.has_website()) {
+            say(proto::Finding::NOTE,
+                "website: nodes serve it with `serve -website`, and show only what is public here");
+        } else if (kept.compression().mode() == proto::Compression::ALSO_ENCRYPTED) {
+            say(proto::Finding::NOTE,
+                "compression: as at the source, also of encrypted objects. Their lengths tell of "
+                "their content");
+        }
+    }
+
     Result<void> take(Setting setting) {
         const std::string name = name_of(setting);
+        TRY_ASSIGN(const proto::Level level, view_->level());
+        if ((setting.has_website() && level.level() < meta::kWebsitesFrom) ||
+            (setting.has_compression() && level.level() < meta::kCompressesFrom)) {
+            lose(name + ": it needs a higher level. Finish the upgrade here, and import again");
+            return {};
+        }
         TRY_ASSIGN(const auto own, present(setting.setting_case()));
         if (setting.has_lifecycle())
             setting.mutable_lifecycle()->set_day_ms(context_->s3->lifecycle_day_ms);
@@ -214,6 +230,7 @@ class BucketSettingsPlanner {
             lose("lifecycle: the rules would delete objects that are here already");
         } else {
             plan.settings.push_back(name);
+            explain(setting);
             if (!own) put(std::move(setting));
         }
         return {};
@@ -249,6 +266,7 @@ void keep_source_document(const std::string& setting, const http::Head& head, st
                           SourceDocuments* documents) {
     // The block of a whole Hamster overrules what the bucket says.
     if (head.find("x-hamster-blocks-public-access")) documents->refused.insert("publicAccessBlock");
+    if (const auto mode = head.find("x-hamster-compression")) documents->compression = *mode;
     if (head.find("x-hamster-unset") || documents->refused.contains(setting)) return;
     // A store that does not know the sub-resource may list the bucket instead.
     if (!body.empty() && !body.contains("<ListBucketResult"))
@@ -295,6 +313,7 @@ runtime::Task<s3client::Outcome<SourceBucket>> read_source_bucket(const Context*
             continue;
         }
         const s3client::Failure& failure = answer.error();
+        if (setting == "policy") documents.knows_policies = !failure.is_unsupported();
         if (failure.is_unsupported()) continue;
         if (setting == "versioning") {
             co_return std::unexpected(naming_bucket_right(failure, "s3:GetBucketVersioning"));

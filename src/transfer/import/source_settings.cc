@@ -12,8 +12,10 @@
 #include "access/public.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/object_lock.h"
+#include "meta/view/compression.h"
 #include "s3/ops/bucket/bucket_cors.h"
 #include "s3/ops/bucket/bucket_tagging.h"
+#include "s3/ops/bucket/bucket_website.h"
 #include "s3/ops/bucket/lifecycle_xml.h"
 #include "s3/ops/bucket/public_access.h"
 #include "s3/ops/encryption.h"
@@ -139,6 +141,29 @@ class SourceSettingsReader {
         if (!kept.rules().empty()) *add().mutable_cors() = std::move(kept);
     }
 
+    // It goes as a whole: without one of its rules, the later ones would get other requests.
+    void website() {
+        if (!setting_of("website", "WebsiteConfiguration").first_child()) return;
+        auto kept = s3::ops::parse_website(documents_->bodies.at("website"));
+        if (!is_read(kept, "website")) return;
+        // In Garage, this setting is what opens a bucket.
+        if (!documents_->knows_policies && !kept->has_redirect_all()) {
+            lose(
+                "website: who may see it. The source has no policies, so nothing becomes public "
+                "here. Run `hamster publish` after the import");
+        }
+        *add().mutable_website() = std::move(*kept);
+    }
+
+    void compression() {
+        const std::string& name = documents_->compression;
+        if (const auto mode = meta::parse_compression(name)) {
+            add().mutable_compression()->set_mode(*mode);
+        } else if (!name.empty()) {
+            lose(fmt::format("compression: `{}` is not known here", fit_for_report(name)));
+        }
+    }
+
     void tags() {
         s3::ops::Tags kept;
         const pugi::xml_node root = setting_of("tagging", "Tagging");
@@ -208,8 +233,6 @@ class SourceSettingsReader {
             lose("notifications: their targets are the source's. Add a webhook, and set them anew");
         if (!root_of("replication", "ReplicationConfiguration").child("Rule").empty())
             lose("replication: its targets are the source's. Add a remote, and set it anew");
-        if (!root_of("website", "WebsiteConfiguration").empty())
-            lose("website: Hamster serves none");
         const std::string* const acl = body("acl");
         if (acl != nullptr && acl_grants_to_others(*acl))
             lose("ACL: grants to others than the owner. Write a bucket policy for them");
@@ -344,6 +367,8 @@ s3client::Outcome<> take_source_documents(const SourceDocuments& documents, Sour
     reader.cors();
     reader.tags();
     reader.policy();
+    reader.website();
+    reader.compression();
     reader.without_counterpart();
     return {};
 }

@@ -15,6 +15,8 @@ namespace hamster::transfer {
 struct SourceDocuments {
     std::map<std::string, std::string> bodies = {};
     std::set<std::string> refused = {};  // the store will not show these
+    bool knows_policies = true;
+    std::string compression = {};  // only a Hamster tells it
 };
 
 // Sets all of `bucket` but its name and its lock. It fails only if the versioning is not known.

@@ -3,6 +3,7 @@
 #include <array>
 #include <utility>
 
+#include "meta/view/compression.h"
 #include "s3/ops/access.h"
 #include "s3/ops/answer.h"
 #include "s3/ops/bucket/bucket_setting.h"
@@ -30,7 +31,13 @@ runtime::Task<S3Result<Reply>> get_bucket_versioning(Context* context,
     if (versioning == proto::VERSIONING_ENABLED) xml.element("Status", "Enabled");
     if (versioning == proto::VERSIONING_SUSPENDED) xml.element("Status", "Suspended");
     xml.close();
-    co_return xml_reply(std::move(xml).take());
+    Reply reply = xml_reply(std::move(xml).take());
+    // For an import: S3 has no request for this setting.
+    const auto mode = meta::compression_of(access.view, access.bucket);
+    if (!mode) co_return std::unexpected(from_error(mode.error()));
+    if (access.bucket.has_compression() || *mode != proto::Compression::OFF)
+        reply.header("x-hamster-compression", std::string(meta::name_of_compression(*mode)));
+    co_return reply;
 }
 
 S3Result<proto::Versioning> parse_versioning(std::string_view xml) {
