@@ -33,9 +33,11 @@ EVERYTHING = {
     "updateStrategy": "OnDelete",
     "service": {"type": "LoadBalancer", "port": 443, "annotations": {"a": "b: c"}},
     "console": {"expose": True, "allowHttp": True, "service": {"type": "NodePort"}},
+    "website": {"expose": True, "domain": "sites.example.net"},
     "ingress": {
         "hosts": ["*.s3.example.com", "s3.example.com"],
         "consoleHost": "console.example.com",
+        "websiteHosts": ["*.sites.example.net"],
         "className": "nginx",
         "tlsSecret": "outside",
     },
@@ -76,6 +78,22 @@ def test_helm_lint(tmp_path):
 
 
 @with_helm
+def test_the_names_of_websites_lead_to_their_port(tmp_path: Path) -> None:
+    objects = rendered(tmp_path, **EVERYTHING)
+    rules = objects["Ingress", NAME]["spec"]["rules"]
+    backends = {rule["host"]: rule["http"]["paths"][0]["backend"]["service"] for rule in rules}
+    assert [one["port"]["name"] for one in backends.values()] == ["s3", "s3", "console", "website"]
+    (port,) = objects["Service", backends["*.sites.example.net"]["name"]]["spec"]["ports"]
+    (node,) = objects["StatefulSet", NAME]["spec"]["template"]["spec"]["containers"]
+    (number,) = (one["containerPort"] for one in node["ports"] if one["name"] == port["targetPort"])
+    assert {"name": "HAMSTER_WEBSITE", "value": f":{number}"} in node["env"]
+    assert {"port": number} in objects["NetworkPolicy", NAME]["spec"]["ingress"][1]["ports"]
+    # As after `helm upgrade --reuse-values` from a chart without websites.
+    older = rendered(tmp_path, existingSecret="keys", website=None, ingress={"websiteHosts": None})
+    assert "website" not in str(older).lower()
+
+
+@with_helm
 @pytest.mark.parametrize(
     ("values", "message"),
     [
@@ -109,6 +127,11 @@ def test_helm_lint(tmp_path):
                 "ingress": {"consoleHost": "c.example.com"},
             },
             "Set ingress.tlsSecret",
+        ),
+        ({"ingress": {"websiteHosts": ["a.example"]}}, "need website.expose"),
+        (
+            {"website": {"expose": True}, "ingress": {"hosts": ["a"], "websiteHosts": ["a"]}},
+            "already the name of S3",
         ),
         ({"monitoring": {"rules": "hamster.rules.yml"}}, "--set-file"),
     ],

@@ -24,9 +24,12 @@ services:
       HAMSTER_CONSOLE: ":9001"
       # Safe only as long as port 9001 is published on 127.0.0.1: keys cross it in clear.
       HAMSTER_CONSOLE_ALLOW_HTTP: "true"
+      # For websites, as http://BUCKET.localhost:9002: this line, and the port below.
+      # HAMSTER_WEBSITE: ":9002"
     ports:
       - 127.0.0.1:9000:9000
       - 127.0.0.1:9001:9001
+      # - 127.0.0.1:9002:9002
     volumes:
       # The folder above the disks: so a dead one does not keep the container from starting,
       # and one that is mounted later appears in it.

@@ -35,8 +35,8 @@ masterKey:
   existingSecret: ""
 
 tls:
-  # A Secret with tls.crt and tls.key. S3 and the console then speak HTTPS only. Not needed if TLS
-  # ends at the Ingress. A renewal needs no restart.
+  # A Secret with tls.crt and tls.key. S3, websites and the console then speak HTTPS only. Not needed
+  # if TLS ends at the Ingress. A renewal needs no restart.
   existingSecret: ""
 
 # Buckets that are made if they are missing. None is ever deleted.
@@ -99,11 +99,23 @@ console:
     port: 9001
     annotations: {}
 
+website:
+  # true: published buckets are served as websites, and get a Service.
+  expose: false
+  # As `serve -website-domain`, such as https://sites.example.net. A bucket is at BUCKET.DOMAIN.
+  domain: ""
+  service:
+    type: ClusterIP
+    port: 9002
+    annotations: {}
+
 ingress:
-  # Host names for S3. With none, and no consoleHost, there is no Ingress.
+  # Host names for S3. Without any host name here or below, there is no Ingress.
   hosts: []
   # Another host name, for the console. Needs console.expose.
   consoleHost: ""
+  # Other host names, for websites, such as "*.sites.example.net". Needs website.expose.
+  websiteHosts: []
   className: ""
   # A Secret with the certificate for all these names. Empty: plain HTTP.
   tlsSecret: ""
@@ -128,7 +140,7 @@ monitoring:
 networkPolicy:
   # Then only the nodes reach the cluster port. The lists are as `from` of a NetworkPolicy.
   enabled: false
-  # Who reaches S3 and the console. Empty: everybody.
+  # Who reaches S3, websites and the console. Empty: everybody.
   clients: []
   # Who reaches the metrics, which need no key and show names of buckets and users. Empty: nobody.
   monitors: []

@@ -23,12 +23,21 @@
 {{- end -}}
 {{- end -}}
 
+{{- if and (or .Values.ingress.websiteHosts (.Values.website).domain) (not (.Values.website).expose) -}}
+{{- fail "ingress.websiteHosts and website.domain need website.expose" -}}
+{{- end -}}
+{{- range .Values.ingress.websiteHosts -}}
+{{- if has . (append $.Values.ingress.hosts $.Values.ingress.consoleHost) -}}
+{{- fail (printf "ingress.websiteHosts: %s is already the name of S3 or the console" .) -}}
+{{- end -}}
+{{- end -}}
+
 {{- if and .Values.declaration .Values.declarationText -}}
 {{- fail "give declaration or declarationText, not both" -}}
 {{- end -}}
 {{- include "hamster.checkDeclared" (dict "path" "declaration" "value" .Values.declaration) -}}
 
-{{- $own := list "admin" "advertise" "apply" "buckets" "config" "console" "console-allow-http" "data-dir" "disks" "host" "init" "listen" "master-key-file" "no-s3" "node" "peers" "root-key-file" "s3" "tls-cert" "tls-key" "trusted-proxy" "zone" -}}
+{{- $own := list "admin" "advertise" "apply" "buckets" "config" "console" "console-allow-http" "data-dir" "disks" "host" "init" "listen" "master-key-file" "no-s3" "node" "peers" "root-key-file" "s3" "tls-cert" "tls-key" "trusted-proxy" "website" "website-domain" "zone" -}}
 {{- range $name, $_ := .Values.settings -}}
 {{- if has $name $own -}}
 {{- fail (printf "settings.%s: the chart decides this. See values.yaml for what you can set" $name) -}}

@@ -1,6 +1,7 @@
 {{- $name := include "hamster.name" . -}}
 {{- $ingress := .Values.ingress -}}
-{{- $hosts := append $ingress.hosts $ingress.consoleHost | compact -}}
+{{- $websites := $ingress.websiteHosts | default list -}}
+{{- $hosts := concat $ingress.hosts (list $ingress.consoleHost) $websites | compact -}}
 {{- if $hosts -}}
 {{- $annotations := deepCopy ($ingress.annotations | default dict) -}}
 {{- if .Values.tls.existingSecret -}}
@@ -24,7 +25,7 @@ spec:
   {{- end }}
   rules:
     {{- range $hosts }}
-    {{- $isConsole := eq . $ingress.consoleHost }}
+    {{- $port := eq . $ingress.consoleHost | ternary "console" (has . $websites | ternary "website" "s3") }}
     - host: {{ quote . }}
       http:
         paths:
@@ -32,8 +33,8 @@ spec:
             pathType: Prefix
             backend:
               service:
-                name: {{ $name }}{{ if $isConsole }}-console{{ end }}
+                name: {{ $name }}{{ if ne $port "s3" }}-{{ $port }}{{ end }}
                 port:
-                  name: {{ $isConsole | ternary "console" "s3" }}
+                  name: {{ $port }}
     {{- end }}
 {{- end }}

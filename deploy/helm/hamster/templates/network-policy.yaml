@@ -15,7 +15,7 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "hamster.selector" . | nindent 14 }}
-    - ports: [{port: 9000}, {port: 9001}]
+    - ports: [{port: 9000}, {port: 9001}{{ if (.Values.website).expose }}, {port: 9002}{{ end }}]
       {{- with .Values.networkPolicy.clients }}
       from:
         {{- toYaml . | nindent 8 }}

@@ -16,12 +16,13 @@ spec:
     - {name: admin, port: 10000, targetPort: admin}
 {{- $services := dict "s3" .Values.service }}
 {{- if .Values.console.expose }}{{ $_ := set $services "console" .Values.console.service }}{{ end }}
+{{- if (.Values.website).expose }}{{ $_ := set $services "website" .Values.website.service }}{{ end }}
 {{- range $port, $service := $services }}
 ---
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ $name }}{{ if eq $port "console" }}-console{{ end }}
+  name: {{ $name }}{{ if ne $port "s3" }}-{{ $port }}{{ end }}
   {{- include "hamster.metadata" $ | nindent 2 }}
     app.kubernetes.io/component: {{ $port }}
   {{- with $service.annotations }}

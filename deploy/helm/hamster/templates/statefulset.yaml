@@ -109,6 +109,14 @@ spec:
             - name: HAMSTER_CONSOLE_ALLOW_HTTP
               value: "true"
             {{- end }}
+            {{- if (.Values.website).expose }}
+            - name: HAMSTER_WEBSITE
+              value: ":9002"
+            {{- end }}
+            {{- with (.Values.website).domain }}
+            - name: HAMSTER_WEBSITE_DOMAIN
+              value: {{ quote . }}
+            {{- end }}
             - name: HAMSTER_ACCESS_KEY_ID_FILE
               value: /etc/hamster/secrets/access-key-id
             - name: HAMSTER_SECRET_ACCESS_KEY_FILE
@@ -133,6 +141,9 @@ spec:
           ports:
             - {name: s3, containerPort: 9000}
             - {name: console, containerPort: 9001}
+            {{- if (.Values.website).expose }}
+            - {name: website, containerPort: 9002}
+            {{- end }}
             - {name: admin, containerPort: 10000}
             - {name: cluster, containerPort: 7946}
           # /healthz is 200 while a node waits for its peers or a leader: a restart would not help.
