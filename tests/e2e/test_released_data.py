@@ -20,6 +20,7 @@ import key_contents  # noqa: E402
 import minio_contents  # noqa: E402
 import site_contents  # noqa: E402
 import transfer_contents  # noqa: E402
+import website_contents  # noqa: E402
 
 ARCHIVES = sorted(name for name in os.listdir(RELEASED) if name.endswith(".tar.xz"))
 PORTS = [11946, 11956, 11966]  # of the three: their metadata names them
@@ -95,6 +96,8 @@ def open_whole(archive, tmp_path, make_node=Node):
             key_contents.check(cluster.nodes[-1])
         if archive.split("-")[0] not in minio_contents.WITHOUT_MINIO:
             minio_contents.check(cluster.nodes[-1])
+        if archive.split("-")[0] not in website_contents.WITHOUT_WEBSITES:
+            website_contents.check(cluster.nodes[-1])
         for node in cluster.nodes:
             assert node.client().request("PUT", f"/{contents.BUCKET}/by-{node.name}", body=b"new")[0] == 200
             assert node.status()["contradictions"]["count"] == 0

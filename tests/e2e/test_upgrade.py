@@ -2,9 +2,11 @@
 again. Clients go on meanwhile, and nothing is lost or changed."""
 import os
 import subprocess
+from pathlib import Path
 
 import pytest
 from cluster import BINARY, Cluster, Node, hamster, wait_for
+from declaring import applied, refused
 from every_kind import EveryKind, ask, ask_list
 from hamster_process import ROOT
 from s3_client import Client
@@ -14,6 +16,7 @@ from tables import STORES, folder_of, tables_in
 RELEASE = "4c1e2eb"
 LAST_RELEASE = "9622061"
 WITH_ROCKSDB_7 = "8edd5ea"  # the last such release
+WITHOUT_WEBSITES = "9622061"  # likewise
 LEVEL = 18  # that the cluster rises to
 CLIENTS = 4
 
@@ -185,6 +188,32 @@ def test_a_cluster_of_the_last_release_goes_forth_and_back(tmp_path):
         hold_level(cluster.nodes[0])
         for binary in (BINARY, old, BINARY):
             upgrade.roll(binary)
+        upgrade.finish()
+
+
+def test_websites_and_compression_wait_for_the_last_node(tmp_path: Path) -> None:
+    website = b"<WebsiteConfiguration><IndexDocument><Suffix>a</Suffix></IndexDocument></WebsiteConfiguration>"
+    file = {"buckets": {"empty": {"website": {"index": "b"}, "compression": True}}}
+    with Cluster(tmp_path, binary=binary_of(WITHOUT_WEBSITES)) as cluster:
+        upgrade = Upgrade(cluster, tells_all=True)
+        n1, _, n3 = cluster.nodes
+        upgrade.roll(BINARY, lambda node: node is not n3)
+        assert n1.client().request("PUT", "/empty", {"website": ""}, body=website)[0] == 503
+        for line in "compress on", "compress empty off", "publish empty -force":
+            run = n1.verb(*line.split())
+            assert run.returncode == 1 and "0.19.0" in run.stderr, run
+        assert n3.client().request("GET", "/empty", {"policy": ""})[0] == 404
+        assert "0.19.0" in refused(n1, file)
+        assert applied(n1, n1.verb("export").stdout.split("buckets:\n")[0]) == {}
+
+        upgrade.roll(BINARY)
+        wait_level(n1, LEVEL)
+        assert n1.client().request("PUT", "/empty", {"website": ""}, body=website)[0] == 200
+        assert applied(n1, file)
+        n1.json("compress", "on")  # also for the last parts of the uploads that the release began
+        assert n1.client().request("PUT", "/empty/text", body=website * 9000)[0] == 200
+        assert n3.client().request("GET", "/empty/text")[2] == website * 9000
+        wait_for("bytes are saved", lambda: n3.json("usage").get("compressed", {}).get("saved_bytes"))
         upgrade.finish()
 
 

@@ -20,6 +20,7 @@ import key_contents  # noqa: E402
 import minio_contents  # noqa: E402
 import site_contents  # noqa: E402
 import transfer_contents  # noqa: E402
+import website_contents  # noqa: E402
 from cluster import Cluster, Node  # noqa: E402
 from hamster_process import DiskNode  # noqa: E402
 
@@ -73,6 +74,7 @@ def make(size: int, archive: str) -> None:
             contents.fill_sign_on(cluster.nodes[0])
             key_contents.fill(cluster.nodes[0])
             minio_contents.fill(cluster.nodes[0])
+            website_contents.fill(cluster.nodes[0])
             feed_contents.fill(cluster.nodes[0])
             with tempfile.TemporaryDirectory() as elsewhere, Cluster(elsewhere, 1) as source:
                 transfer_contents.fill(cluster.nodes[0], source.nodes[0])
