@@ -19,7 +19,9 @@ from proxies import nginx_command
 
 from cluster import wait_for
 
-KNOWN_HOSTS = f"MAP {FAR_HOST} 127.0.0.1, MAP localhost 127.0.0.1"
+KNOWN_HOSTS = ", ".join(
+    f"MAP {host} 127.0.0.1, MAP *.{host} 127.0.0.1" for host in (FAR_HOST, "localhost")
+)
 # This list replaces that of Playwright. The first ones draw the browser's own bars, which costs
 # more for each profile than most tests do. The others ask other hosts, or disturb automation.
 UNWANTED = (
@@ -88,6 +90,11 @@ def s3(hamster):
 def root(hamster):
     """The routes of the console as root, without a browser."""
     return Console(hamster.admin).sign_in()
+
+
+@pytest.fixture(scope="module")
+def website_port():
+    return free_port()
 
 
 @pytest.fixture

@@ -127,6 +127,35 @@ def cors(s3, **_):
     )
 
 
+def website(s3, root, **_):
+    rule = {"Condition": {"KeyPrefixEquals": "a/"}, "Redirect": {"ReplaceKeyPrefixWith": ""}}
+    pages = {"IndexDocument": {"Suffix": "theirs"}, "ErrorDocument": {"Key": " a\nb"}}
+    form = of_bucket(
+        s3,
+        "website",
+        "bucket_website",
+        "website",
+        "Change: Website",
+        {"Index page": "mine"},
+        RENAME[1],
+        WebsiteConfiguration=pages | {"RoutingRules": [rule]},
+    )
+    root.call("v1/publish", bucket="website", do="on").ok()
+    return form
+
+
+def compression(s3, root, **_):
+    s3.create_bucket(Bucket="packed")
+    root.call("v1/compression/set", bucket="packed", mode="off").ok()
+    return Form(
+        "buckets/packed/settings",
+        "Change: Compression",
+        lambda: root.call("v1/compression", bucket="packed").ok(),
+        {"Follow the cluster": True},
+        ('follows_cluster": false', 'follows_cluster": true'),
+    )
+
+
 def notifications(s3, root, **_):
     root.call("v1/webhooks/add", name="told", url=NOBODY).ok()
     filters = [{"Name": "Suffix", "Value": " .jpg"}, {"Name": "Prefix", "Value": ""}]
@@ -394,6 +423,7 @@ FORMS = [
     *(lifecycle, old_lifecycle, cors, notifications, encryption, no_encryption, retention, acls),
     *(block, tags, bucket_quota, user_quota, replicas, policy, role, provider_tokens),
     *(provider_client, webhook, remote, audit_export, audit_limits, cors_origins),
+    *(website, compression),
 ]
 
 

@@ -1373,6 +1373,51 @@ export const t = {
   },
 
   // Health, nodes and encryption.
+  website: {
+    about: "Show the files of this bucket to everybody, as the pages of a website.",
+    address: "Address",
+    change: { title: "Change the website", submit: "Save", done: "The website was saved" },
+    errorPage: "Error page",
+    errorPageHint: "The file that is shown for a missing page, such as 404.html.",
+    impossible: "This cannot be done",
+    index: "Index page",
+    indexAnswers: "The index page, for a single-page application",
+    indexHint: "The file in each folder that is shown for the folder.",
+    onlyRedirects: "All visitors are sent to another address.",
+    publish: { title: "Publish as a website", submit: "Publish", done: "The bucket is published" },
+    redirectsTo: "Redirects to",
+    rules: "Routing rules",
+    showsAll: "Everybody can read the files of this bucket, without a key.",
+    showsSome: "Visitors get only the files that a policy or an ACL makes public.",
+    singlePage: "Single-page application",
+    singlePageHint: "An address without a file shows the index page, with the status 404.",
+    takeBack: { title: "Unpublish this website?", submit: "Unpublish", done: "The website is off" },
+    title: "Website",
+  },
+
+  compression: {
+    about: "Clients notice nothing. Files that are already stored stay as they are.",
+    byCluster: "That is the setting of the cluster.",
+    clusterHas: (mode: string) => `Its setting is now “${mode}”.`,
+    follow: "Follow the cluster",
+    forBuckets: "This holds for all buckets without a setting of their own.",
+    modes: {
+      off: { label: "Off", hint: "New files are stored as they arrive." },
+      on: { label: "On", hint: "New files that shrink are compressed, unless they are encrypted." },
+      "also-encrypted": {
+        label: "On, also for encrypted files",
+        hint: "New files are compressed before the cluster encrypts them. Their length on disk then tells something about their content.",
+      },
+    },
+    newFiles: "Compression of new files",
+    noEffect: "New files here are encrypted, so “On” compresses none of them.",
+    notCounted: "This node has not yet counted what compression saves.",
+    saves: (size: string) => `Compression saves ${size}.`,
+    shrunk: (plain: string, stored: string) =>
+      `In the whole cluster, ${plain} are stored as ${stored}, before parity.`,
+    title: "Compression",
+  },
+
   operator: {
     // The status
     askAnother: "This page keeps asking. You can also open the console of another node.",

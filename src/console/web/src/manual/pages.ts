@@ -27,6 +27,7 @@ const PAGES: Partial<Record<string, string>> = {
   "settings/policy": "docs/guides/access.md#share-a-bucket",
   "settings/protection": "docs/guides/object-lock.md",
   "settings/replication": "docs/guides/replication.md",
+  "settings/website": "docs/guides/websites.md",
   sites: "docs/guides/sites.md",
   webhooks: "docs/guides/notifications.md",
 };

@@ -3,6 +3,7 @@ import type { QuotaLimits, UsagePage, UsageRow } from "api-types";
 import { useState } from "preact/hooks";
 
 import { admin, may } from "../api";
+import { CompressionSetting } from "../owner";
 import { go, href, useRoute } from "../router";
 import { t } from "../texts";
 import {
@@ -13,10 +14,12 @@ import {
   Field,
   Input,
   LinkButton,
+  Loaded,
   Meter,
   Name,
   Notice,
   Select,
+  Settings,
   SizeInput,
   Table,
   formatBytes,
@@ -25,6 +28,7 @@ import {
   openDialog,
   toast,
   useAction,
+  useLoad,
   visible,
 } from "../ui";
 import { Pages } from "./pages";
@@ -233,6 +237,27 @@ function UsageTable({ of, rows }: { of: Holder; rows: readonly UsageRow[] }) {
   );
 }
 
+/** Of the whole cluster: copies in several buckets share what is stored. */
+function Saved() {
+  const load = useLoad((signal) => admin("POST /v1/usage/buckets", {}, signal), []);
+  return (
+    <Loaded load={load}>
+      {({ compressed: sum }) => {
+        if (!sum) return <p class="muted">{t.compression.notCounted}</p>;
+        const sizes = [formatBytes(sum.plain_bytes), formatBytes(sum.stored_bytes)] as const;
+        return (
+          sum.bodies > 0 && (
+            <p>
+              <strong>{t.compression.saves(formatBytes(sum.saved_bytes))}</strong>{" "}
+              {t.compression.shrunk(...sizes)}
+            </p>
+          )
+        );
+      }}
+    </Loaded>
+  );
+}
+
 export function Usage() {
   const { by, owner } = useRoute().query;
   const of = by === "owner" ? "user" : "bucket";
@@ -240,6 +265,15 @@ export function Usage() {
   const ask = () => void openDialog((close) => <QuotaDialog of="user" onClose={close} />);
   return (
     <div class="stack">
+      {may("admin:GetCompression") ? (
+        <Settings>
+          <CompressionSetting>
+            <Saved />
+          </CompressionSetting>
+        </Settings>
+      ) : (
+        <Saved />
+      )}
       <div class="row spread">
         <div class="row">
           <Select

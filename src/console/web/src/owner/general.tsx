@@ -1,7 +1,9 @@
-// The first tab of the settings: what the bucket holds, its quota, its tags, and its end.
+// The first tab of the settings: what the bucket holds and how, its quota, its tags, and its end.
+import { may as mayAdminister } from "../api";
 import { links } from "../router";
 import { t } from "../texts";
 import { Badge, LinkButton, Loaded, Setting, Settings, formatCount } from "../ui";
+import { CompressionSetting } from "./compression";
 import { DeleteSetting } from "./delete_bucket";
 import { type Scope, useStored } from "./scope";
 import { TagsSetting } from "./tags";
@@ -13,12 +15,14 @@ export function General({ scope }: { scope: Scope }) {
   const load = useStored(scope, readUsage);
   const usage = load.data;
   const hasQuota = usage?.bytes !== undefined;
+  const seesCompression = mayAdminister("admin:GetCompression");
   return (
     <>
       <Loaded load={load}>{() => usage && <UsageFigures usage={usage} />}</Loaded>
-      {(hasQuota || may.list_uploads || may.tags.read) && (
+      {(hasQuota || seesCompression || may.list_uploads || may.tags.read) && (
         <Settings>
           {hasQuota && <QuotaSetting scope={scope} usage={usage} />}
+          {seesCompression && <CompressionSetting bucket={bucket} />}
           {may.list_uploads && (
             <Setting
               title={t.owner.uploads}

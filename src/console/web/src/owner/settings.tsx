@@ -31,6 +31,7 @@ import { PublicAccess } from "./public_access";
 import type { Scope } from "./scope";
 import { Uploads } from "./uploads";
 import { VersioningSetting } from "./versioning";
+import { Website } from "./website";
 
 function Protection({ scope }: { scope: Scope }) {
   const { versioning, lock, encryption } = scope.info.may;
@@ -76,7 +77,7 @@ const VIEWS: View[] = [
       info.may.tags.read ||
       info.may.list_uploads ||
       info.may.delete_bucket ||
-      may("admin:ListUsage"),
+      may("admin:ListUsage", "admin:GetCompression"),
   },
   { name: "uploads", Screen: Uploads, isAllowed: (info) => info.may.list_uploads },
   {
@@ -106,6 +107,12 @@ const VIEWS: View[] = [
     label: t.owner.policy,
     Screen: BucketPolicy,
     isAllowed: (info) => info.may.policy.read,
+  },
+  {
+    name: "website",
+    label: t.website.title,
+    Screen: Website,
+    isAllowed: (info) => may("admin:Publish") && info.may.policy.read,
   },
   { name: "cors", label: t.owner.cors, Screen: Cors, isAllowed: (info) => info.may.cors.read },
   {
