@@ -51,8 +51,9 @@ TRY_ALL = """async ({at, ticket, token, pair}) => {
 
 
 @pytest.fixture(scope="module")
-def hamster():
-    with Hamster(extra=["-console-allow-http"]) as node:
+def hamster(website_port):
+    websites = ["-website", f"127.0.0.1:{website_port}", "-website-domain", FAR_HOST]
+    with Hamster(extra=["-console-allow-http", *websites]) as node:
         yield node
 
 
@@ -68,13 +69,18 @@ def other_user(s3, root):
     s3.create_bucket(Bucket="site")
     set_policy(s3, "site", "*", "s3:GetObject")
     s3.put_object(Bucket="site", Key="index.html", Body="<body>Hello", ContentType="text/html")
+    root.call("v1/publish", bucket="site", do="on").ok()
     made = root.call("v1/users/create", name="mallory").ok()
     return {name: made[name] for name in ("access_key_id", "secret_access_key")}
 
 
 # Beyond loopback, over plain HTTP, browsers do not tell the server where a request comes from.
-@pytest.mark.parametrize("host", ["127.0.0.1", FAR_HOST])
-def test_a_page_from_the_s3_port_cannot_act(hamster, s3, root, other_user, open_console, host):
+@pytest.mark.parametrize(
+    ("host", "is_website"), [("127.0.0.1", False), (FAR_HOST, False), (FAR_HOST, True)]
+)
+def test_a_page_from_a_bucket_cannot_act(
+    hamster, website_port, s3, root, other_user, open_console, host, is_website
+):
     console = open_console(hamster.admin.replace("127.0.0.1", host)).sign_in(at="buckets/private")
     console.provokes(
         401,
@@ -87,11 +93,14 @@ def test_a_page_from_the_s3_port_cannot_act(hamster, s3, root, other_user, open_
         "sandboxed",
         "X-Frame-Options",
     )
-    site = hamster.endpoint.replace("127.0.0.1", host)
+    site = f"http://{host}:{hamster.port}/site"
+    reach = ""
+    if is_website:  # below the console's host, for which it can set cookies
+        site, reach = f"http://site.{host}:{website_port}", f"; domain={host}"
     console.visits(site)
     cookies = console.context.cookies()
     foreign = console.context.new_page()
-    foreign.goto(f"{site}/site/index.html")
+    assert foreign.goto(f"{site}/index.html").ok
 
     # It cannot know the token and the ticket. Here it is even given them.
     kept = json.loads(console.page.evaluate("localStorage['hamster:/:session']"))
@@ -125,11 +134,11 @@ def test_a_page_from_the_s3_port_cannot_act(hamster, s3, root, other_user, open_
     )
     plant = "(cookies) => cookies.forEach((cookie) => (document.cookie = cookie))"
     foreign.evaluate(
-        plant, [f"{name}={value}; path={path}" for path in ("/", "/api", "/api/session")]
+        plant, [f"{name}={value}; path={path}{reach}" for path in ("/", "/api", "/api/session")]
     )
     console.page.reload()
     expect(console.button("Account: root")).to_be_visible()
     console.context.clear_cookies()
-    foreign.evaluate(plant, [f"{name}={value}; path=/api"])
+    foreign.evaluate(plant, [f"{name}={value}; path=/api{reach}"])
     console.page.reload()
     expect(console.title).to_have_text("Sign in to Hamster")
