@@ -53,6 +53,20 @@ Answered follow_access(Txn& txn, const BucketId& id, const proto::PutBucketSetti
     return Answer{};
 }
 
+// Who stores a body finds the mode in the bucket's row.
+Answered follow_compression(Txn& txn, const BucketId& id, const proto::PutBucketSetting& command) {
+    const proto::Compression& wanted = command.setting().compression();
+    if (!proto::Compression::Mode_IsValid(wanted.mode())) {
+        return refuse(Answer::INVALID_REQUEST, "unknown mode of compression");
+    }
+    TRY_ASSIGN(auto rows, load_bucket(txn, id));
+    if (!rows) return refuse(Answer::NO_SUCH_BUCKET);
+    rows->bucket.clear_compression();
+    if (command.has_setting()) rows->bucket.mutable_compression()->set_mode(wanted.mode());
+    put_bucket(txn, id, *rows);
+    return Answer{};
+}
+
 }  // namespace
 
 bool has_acls(const proto::BucketSetting& setting) {
@@ -84,6 +98,9 @@ Result<std::optional<Answer>> judge_new_key(const Txn& txn, std::string_view key
 Answered apply_set_cluster_settings(Txn& txn, const proto::SetClusterSettings& command) {
     if (command.settings().has_max_retention() && !is_valid(command.settings().max_retention())) {
         return refuse(Answer::INVALID_REQUEST, "malformed limit of retention");
+    }
+    if (!proto::Compression::Mode_IsValid(command.settings().compression())) {
+        return refuse(Answer::INVALID_REQUEST, "unknown mode of compression");
     }
     const std::string row = system_row("settings");
     if (command.has_instead_of()) {
@@ -124,6 +141,10 @@ Answered apply_put_bucket_setting(Txn& txn, const proto::PutBucketSetting& comma
         TRY_ASSIGN(auto known, follow_lifecycle(txn, *id, command));
         if (known.status() != Answer::OK) return known;
     }
+    if (command.kind() == proto::BucketSetting::kCompression) {
+        TRY_ASSIGN(auto known, follow_compression(txn, *id, command));
+        if (known.status() != Answer::OK) return known;
+    }
     TRY_ASSIGN(const auto refusal, judge_notifications(txn, command.setting().notifications()));
     if (refusal) return *refusal;
     TRY_ASSIGN(auto followed, follow_access(txn, *id, command));
@@ -143,7 +164,8 @@ Answered put_first_settings(
     for (const proto::BucketSetting& setting : settings) {
         if (setting.setting_case() == proto::BucketSetting::SETTING_NOT_SET ||
             setting.has_lifecycle() || setting.has_policy() || setting.has_notifications() ||
-            setting.has_audit_reads() || setting.has_replication() || setting.has_replicas()) {
+            setting.has_audit_reads() || setting.has_replication() || setting.has_replicas() ||
+            setting.has_website() || setting.has_compression()) {
             return refuse(Answer::INVALID_REQUEST, "malformed setting of a bucket");
         }
         const auto kind = static_cast<std::uint32_t>(setting.setting_case());

@@ -4,6 +4,7 @@
 #include "meta/schema/level.h"
 #include "meta/testing/row_rules.h"
 #include "meta/testing/scene.h"
+#include "meta/view/compression.h"
 
 namespace hamster::meta {
 namespace {
@@ -165,6 +166,40 @@ TEST_F(Policies, SettingsAndReencodingAreRefusedWhenOthersAreInForce) {
         EXPECT_EQ(replica_.status(command), Answer::OK);
         EXPECT_EQ(replica_.status(command), Answer::SETTING_CHANGED);
     }
+}
+
+TEST_F(Policies, ABucketCompressesAsTheClusterUnlessItHasChosen) {
+    using proto::Compression;
+    const auto of_bucket = [](std::optional<Compression::Mode> mode) {
+        Command command;
+        auto& put = *command.mutable_put_bucket_setting();
+        put.set_bucket_id(kBucket);
+        put.set_kind(proto::BucketSetting::kCompression);
+        if (mode) put.mutable_setting()->mutable_compression()->set_mode(*mode);
+        return command;
+    };
+    const auto of_cluster = [](Compression::Mode mode) {
+        Command command;
+        command.mutable_set_cluster_settings()->mutable_settings()->set_compression(mode);
+        return command;
+    };
+    const auto after = [&](const Command& command, Answer::Status status = Answer::OK) {
+        EXPECT_EQ(level_needed_by(command), kCompressesFrom);
+        EXPECT_EQ(replica_.status(command), status);
+        return compression_of(replica_.view(), bucket()).value();
+    };
+    EXPECT_EQ(after(of_bucket(std::nullopt)), Compression::OFF);
+    EXPECT_EQ(after(of_cluster(Compression::ON)), Compression::ON);
+    EXPECT_EQ(after(of_bucket(Compression::OFF)), Compression::OFF);
+    EXPECT_EQ(after(of_bucket(std::nullopt)), Compression::ON);
+    const auto unknown = static_cast<Compression::Mode>(Compression::Mode_ARRAYSIZE);
+    EXPECT_EQ(after(of_bucket(unknown), Answer::INVALID_REQUEST), Compression::ON);
+    EXPECT_EQ(after(of_cluster(unknown), Answer::INVALID_REQUEST), Compression::ON);
+    EXPECT_EQ(after(of_bucket(Compression::ALSO_ENCRYPTED)), Compression::ALSO_ENCRYPTED);
+
+    Command create = create_bucket("logs", id16('b', 9));
+    create.mutable_create_bucket()->add_settings()->mutable_compression();
+    EXPECT_EQ(replica_.status(create), Answer::INVALID_REQUEST);
 }
 
 TEST_F(Policies, ARemovalThatFailsTakesBackNoDrain) {

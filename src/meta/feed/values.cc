@@ -3,8 +3,21 @@
 #include <fmt/format.h>
 
 #include "base/encoding.h"
+#include "meta/view/compression.h"
 
 namespace hamster::meta {
+
+namespace {
+
+std::string text_of_website(const proto::Website& site) {
+    if (site.has_redirect_all()) return "redirect " + site.redirect_all().host();
+    std::string text = "index " + site.index();
+    if (!site.error_key().empty()) text += ", error " + site.error_key();
+    if (!site.rules().empty()) text += fmt::format(", rules {}", site.rules_size());
+    return text;
+}
+
+}  // namespace
 
 std::string name_of_setting(std::uint32_t kind) {
     switch (kind) {
@@ -32,6 +45,10 @@ std::string name_of_setting(std::uint32_t kind) {
             return "replication";
         case proto::BucketSetting::kReplicas:
             return "replicas";
+        case proto::BucketSetting::kWebsite:
+            return "website";
+        case proto::BucketSetting::kCompression:
+            return "compression";
         default:
             return std::to_string(kind);
     }
@@ -42,6 +59,10 @@ std::string text_of(const proto::BucketSetting& setting) {
     if (setting.has_audit_reads()) return "on";
     if (setting.has_replicas())
         return setting.replicas().follows_unlocks() ? "on, with unlocks" : "on";
+    if (setting.has_website()) return text_of_website(setting.website());
+    if (setting.has_compression()) {
+        return std::string(name_of_compression(setting.compression().mode()));
+    }
     if (setting.has_acl()) return text_of(setting.acl());
     return setting.policy().document();
 }

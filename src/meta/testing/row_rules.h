@@ -61,6 +61,9 @@ class RowRules {
                 const auto bucket = parse<proto::Bucket>(value, "bucket");
                 if (bucket.has_policy()) know_policies_.insert(bucket.bucket_id());
                 if (bucket.has_acls()) know_acls_.insert(bucket.bucket_id());
+                if (bucket.has_compression()) {
+                    known_modes_[bucket.bucket_id()] = bucket.compression().mode();
+                }
                 if (bucket.records_reads()) know_reads_.insert(bucket.bucket_id());
                 return;
             }
@@ -138,7 +141,9 @@ class RowRules {
         }
     }
     void take_setting(const std::string& row, const std::string& value) {
-        if (has_acls(parse<proto::BucketSetting>(value, "setting"))) {
+        const auto setting = parse<proto::BucketSetting>(value, "setting");
+        if (setting.has_compression()) modes_[row.substr(0, 16)] = setting.compression().mode();
+        if (has_acls(setting)) {
             have_acls_.insert(row.substr(0, 16));
         }
         set_up_.insert(row.substr(0, row.size() - sizeof(std::uint32_t)));
@@ -183,6 +188,7 @@ class RowRules {
         require(shown == shown_, "listing rows");
         require(know_policies_ == have_policies_, "policies of buckets");
         require(know_acls_ == have_acls_, "buckets with ACLs");
+        require(known_modes_ == modes_, "compression of buckets");
         require(know_reads_ == record_reads_, "buckets that record reads");
         for (const auto& [bucket, counters] : counters_) {
             require(counters.has_lifecycle() == expire_.contains(bucket), "lifecycle", bucket);
@@ -370,6 +376,8 @@ class RowRules {
     std::set<std::string> have_policies_;  // buckets, by their settings
     std::set<std::string> have_acls_;      // the same two of ACLs
     std::set<std::string> know_acls_;
+    std::map<std::string, int> modes_;  // and of compression
+    std::map<std::string, int> known_modes_;
     std::set<std::string> know_reads_;
     std::set<std::string> record_reads_;
     std::set<std::string> know_policies_;  // the same, by their own rows
