@@ -94,10 +94,12 @@ Task<s3client::Outcome<>> put_into_own_bucket(const Context* context, s3client::
     auto hash = [&put] { return crypto::md5(base::as_bytes(put.body)); };
     std::string md5 =
         co_await runtime::run_blocking(&context->control->pool, hash, runtime::WorkKind::kComputes);
+    const auto mode = s3::ops::compression_in(access);
+    if (!mode) co_return as_store_says(mode.error());
     BodyInMemory source(put.body);
     const std::optional<keys::Sealer>& sealer = encryption->sealer;
     const keys::Sealer* const sealed_by = sealer ? &*sealer : nullptr;
-    auto body = co_await context->objects->store(&source, put.body.size(), sealed_by);
+    auto body = co_await context->objects->store(&source, put.body.size(), sealed_by, *mode);
     if (!body) co_return as_store_says(body.error());
 
     s3::ops::Stored stored{std::move(*body), std::move(md5), {}};

@@ -12,6 +12,7 @@
 #include "base/log.h"
 #include "crypto/digest.h"
 #include "meta/schema/limits.h"
+#include "meta/view/compression.h"
 #include "s3/audit/caller.h"
 #include "s3/ops/quotas.h"
 #include "s3/wire/checksum_names.h"
@@ -125,13 +126,21 @@ S3Result<> check_before_body(const Context& context, const RequestBody& body) {
     return {};
 }
 
-runtime::Task<S3Result<Stored>> store_request_body(Context* context, RequestBody* body,
+S3Result<proto::Compression::Mode> compression_in(const BucketAccess& target) {
+    const auto mode = meta::compression_of(target.view, target.bucket);
+    if (!mode) return std::unexpected(from_error(mode.error()));
+    return *mode;
+}
+
+runtime::Task<S3Result<Stored>> store_request_body(const BucketAccess* target, RequestBody* body,
                                                    proto::ChecksumAlgorithm algorithm,
                                                    std::optional<keys::Sealer> sealer) {
+    Context* const context = target->context;
+    CO_TRY_ASSIGN(const auto mode, compression_in(*target));
     body->want_md5();
     if (algorithm != proto::CHECKSUM_NONE) body->want_checksum(algorithm);
     auto stored =
-        co_await context->objects->store(body, body->length(), sealer ? &*sealer : nullptr);
+        co_await context->objects->store(body, body->length(), sealer ? &*sealer : nullptr, mode);
     if (!stored) {
         if (body->failure()) co_return std::unexpected(*body->failure());
         co_return std::unexpected(from_error(stored.error()));
@@ -144,12 +153,14 @@ runtime::Task<S3Result<Stored>> store_request_body(Context* context, RequestBody
     co_return out;
 }
 
-runtime::Task<S3Result<Stored>> store_copy(Context* context, const CopyOrigin* from,
+runtime::Task<S3Result<Stored>> store_copy(const BucketAccess* target, const CopyOrigin* from,
                                            objects::ByteRange range,
                                            proto::ChecksumAlgorithm algorithm,
                                            std::optional<keys::Sealer> sealer) {
     HAMSTER_ASSERT(range.offset >= from->parts_offset, range.offset, from->parts_offset);
     range.offset -= from->parts_offset;
+    Context* const context = target->context;
+    CO_TRY_ASSIGN(const auto mode, compression_in(*target));
     CO_TRY_ASSIGN(const bool was_sealed, has_sealed_bytes(*from, range));
     if (was_sealed && !sealer) {  // no copy puts onto a disk what encryption has kept from it
         const auto prepared = co_await context->keys->prepare(from->view);
@@ -172,8 +183,8 @@ runtime::Task<S3Result<Stored>> store_copy(Context* context, const CopyOrigin* f
         }
     } else {
         StoredAgain source(std::move(reader), algorithm, from->pace);
-        auto stored =
-            co_await context->objects->store(&source, range.length, sealer ? &*sealer : nullptr);
+        auto stored = co_await context->objects->store(&source, range.length,
+                                                       sealer ? &*sealer : nullptr, mode);
         if (!stored) co_return std::unexpected(from_error(stored.error()));
         out.body = std::move(*stored);
         out.md5 = source.md5();

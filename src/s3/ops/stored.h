@@ -8,6 +8,7 @@
 
 #include "objects/service.h"
 #include "s3/front/context.h"
+#include "s3/ops/access.h"
 #include "s3/ops/answer.h"
 #include "s3/ops/copy_source.h"
 #include "s3/wire/error.h"
@@ -29,14 +30,17 @@ S3Result<> check_put_size(std::uint64_t size);
 // What can be refused before a byte is read: a full disk, a missing or excessive length.
 S3Result<> check_before_body(const Context& context, const RequestBody& body);
 
+// How new bodies of the bucket are compressed.
+S3Result<proto::Compression::Mode> compression_in(const BucketAccess& target);
+
 // Reads the request's body to its verified end and stores it. `algorithm` is computed besides what
 // the client announced; the checksum in the result is of that algorithm, or of the announced one
 // when it is NONE. With a `sealer` the body is encrypted.
-runtime::Task<S3Result<Stored>> store_request_body(Context* context, RequestBody* body,
+runtime::Task<S3Result<Stored>> store_request_body(const BucketAccess* target, RequestBody* body,
                                                    proto::ChecksumAlgorithm algorithm,
                                                    std::optional<keys::Sealer> sealer);
 // Reads `range` of a copy's source and stores it anew, hashed. With a `sealer` it is encrypted.
-runtime::Task<S3Result<Stored>> store_copy(Context* context, const CopyOrigin* from,
+runtime::Task<S3Result<Stored>> store_copy(const BucketAccess* target, const CopyOrigin* from,
                                            objects::ByteRange range,
                                            proto::ChecksumAlgorithm algorithm,
                                            std::optional<keys::Sealer> sealer);

@@ -131,6 +131,7 @@ class VerifiedSource final : public objects::BodySource {
 
 Task<S3Result<Stored>> store_verified(Context* context, ForeignBody body,
                                       std::optional<keys::Sealer> sealer,
+                                      proto::Compression::Mode mode,
                                       std::shared_ptr<DigestBatcher> md5s) {
     const std::uint64_t size = body.size;
     if (size > 0 && context->objects->refuses_bodies()) {
@@ -142,7 +143,7 @@ Task<S3Result<Stored>> store_verified(Context* context, ForeignBody body,
         (void)co_await source.read(room);
     } else {
         const keys::Sealer* const sealed_by = sealer ? &*sealer : nullptr;
-        auto stored = co_await context->objects->store(&source, size, sealed_by);
+        auto stored = co_await context->objects->store(&source, size, sealed_by, mode);
         if (!stored && !source.failure) co_return std::unexpected(from_error(stored.error()));
         if (stored) source.hashes.body = std::move(*stored);
     }
@@ -159,7 +160,8 @@ Task<S3Result<Stored>> store_sealed(Context* context, ForeignBody body,
         co_return refuse(ErrorCode::kInvalidRequest, "Its seal is malformed.");
     }
     ForeignBody raw{body.source, crypto::sealed_length(body.size), body.sealed_md5};
-    auto read = co_await store_verified(context, std::move(raw), std::nullopt, std::move(md5s));
+    auto read = co_await store_verified(context, std::move(raw), std::nullopt,
+                                        proto::Compression::OFF, std::move(md5s));
     CO_TRY_ASSIGN(Stored && stored, read);
     if (!stored.body.blob) co_return refuse(ErrorCode::kInternalError);
     proto::Seal& seal = *stored.body.blob->mutable_geometry()->mutable_seal();
@@ -172,14 +174,16 @@ Task<S3Result<Stored>> store_sealed(Context* context, ForeignBody body,
     co_return std::move(stored);
 }
 
-Task<S3Result<Stored>> store_body(Context* context, ForeignBody body, NewEncryption encryption,
-                                  std::shared_ptr<DigestBatcher> md5s) {
+Task<S3Result<Stored>> store_body(const BucketAccess* target, ForeignBody body,
+                                  NewEncryption encryption, std::shared_ptr<DigestBatcher> md5s) {
     CO_TRY(check_put_size(body.size));
     CO_TRY(check_foreign_checksum(body.checksum));
+    Context* const context = target->context;
+    CO_TRY_ASSIGN(const auto mode, compression_in(*target));
     const bool is_sealed = encryption.record.kind() == proto::Encryption::CLIENT && body.size > 0;
-    auto storing =
-        is_sealed ? store_sealed(context, std::move(body), std::move(md5s))
-                  : store_verified(context, std::move(body), encryption.sealer, std::move(md5s));
+    auto storing = is_sealed ? store_sealed(context, std::move(body), std::move(md5s))
+                             : store_verified(context, std::move(body), encryption.sealer, mode,
+                                              std::move(md5s));
     auto stored = co_await std::move(storing);
     co_return stored;
 }
@@ -417,7 +421,7 @@ runtime::Task<S3Result<Taken>> Intake::put(ForeignVersion version, ForeignBody b
         if (version.foreign.has_checksum()) body.checksum = version.foreign.checksum();
         if (body.checksum.type() == proto::CHECKSUM_TYPE_COMPOSITE) body.checksum.Clear();
         auto read =
-            co_await foreign_intake::store_body(context_, std::move(body), encryption, md5s_);
+            co_await foreign_intake::store_body(&access, std::move(body), encryption, md5s_);
         CO_TRY_ASSIGN(stored, read);
     }
     proto::Command command = plan_put(access.bucket, version.key, {}, wanted.headers(), stored);
@@ -503,7 +507,7 @@ runtime::Task<S3Result<proto::Part>> Intake::put_part(std::string key, std::stri
         body.checksum.set_algorithm(begun.foreign().checksum().algorithm());
     }
     const NewEncryption encryption{begun.encryption(), sealer};
-    auto read = co_await foreign_intake::store_body(context_, std::move(body), encryption, md5s_);
+    auto read = co_await foreign_intake::store_body(&access, std::move(body), encryption, md5s_);
     CO_TRY_ASSIGN(Stored && stored, read);
     proto::Command command;
     proto::PutPart& change = *command.mutable_put_part();

@@ -75,7 +75,7 @@ runtime::Task<S3Result<Reply>> upload_part(Context* context, const VerifiedReque
 
     CO_TRY_ASSIGN(const NewEncryption encryption, part_encryption(*context, head, access, upload));
     auto read =
-        co_await store_request_body(context, body, upload.checksum_algorithm(), encryption.sealer);
+        co_await store_request_body(&access, body, upload.checksum_algorithm(), encryption.sealer);
     CO_TRY_ASSIGN(Stored stored, read);
     proto::Command command = plan_part(upload, part_of(stored, number));
     if (stored.body.blob) *command.mutable_put_part()->add_new_blobs() = *stored.body.blob;

@@ -74,7 +74,7 @@ runtime::Task<S3Result<std::optional<CopiedPart>>> copy_part_once(Context* conte
         command = plan_part(upload, shared_part(origin.version, number));
         command.mutable_put_part()->add_shared_blobs(origin.version.parts(0).blob_id());
     } else {
-        auto rewritten = co_await store_copy(context, &origin, range, upload.checksum_algorithm(),
+        auto rewritten = co_await store_copy(&target, &origin, range, upload.checksum_algorithm(),
                                              encryption.sealer);
         CO_TRY_ASSIGN(stored, rewritten);
         command = plan_part(upload, part_of(*stored, number));

@@ -149,7 +149,7 @@ runtime::Task<S3Result<std::optional<Copied>>> copy_once(Context* context,
     if (by_value || must_rewrite(*copy, origin.version) ||
         !can_share_bodies(origin.version.encryption(), encryption.record)) {
         auto rewritten =
-            co_await store_copy(context, &origin, objects::ByteRange{0, origin.version.size()},
+            co_await store_copy(&target, &origin, objects::ByteRange{0, origin.version.size()},
                                 algorithm_for(*copy, origin.version), encryption.sealer);
         CO_TRY_ASSIGN(stored, rewritten);
         take_stored(*stored, put);

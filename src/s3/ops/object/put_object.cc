@@ -87,7 +87,7 @@ runtime::Task<S3Result<PutOutcome>> write_object(Context* context, const Verifie
 
     const bool announced = body->announced() != proto::CHECKSUM_NONE;
     auto read = co_await store_request_body(
-        context, body, announced ? proto::CHECKSUM_NONE : kDefaultChecksum, encryption.sealer);
+        &access, body, announced ? proto::CHECKSUM_NONE : kDefaultChecksum, encryption.sealer);
     CO_TRY_ASSIGN(Stored && stored, read);
     auto fits = check_put_size(stored.body.size);
     if (!fits) {
