@@ -8,7 +8,7 @@ hamster_room(admin
         alarms/node_alarms.cc alarms/own_concerns.cc alarms/standing_alarms.cc
         alarms/health_checks.cc alarms/key_alarms.cc alarms/key_comparison.cc alarms/key_watch.cc
         alarms/own_health.cc alarms/site_alarms.cc metrics/site_gauges.cc
-        ops/feed/audit_reads.cc
+        ops/compression.cc ops/feed/audit_reads.cc
         ops/site/consent.cc
         ops/disks/disk_names.cc ops/disks/disk_status.cc ops/disks/disks.cc ops/disks/free_paths.cc
         ops/disks/own_disks.cc alarms/disk_alarms.cc metrics/disk_gauges.cc

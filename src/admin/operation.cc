@@ -10,6 +10,7 @@
 #include "admin/ops/access.h"
 #include "admin/ops/backup.h"
 #include "admin/ops/chosen_pairs.h"
+#include "admin/ops/compression.h"
 #include "admin/ops/copies.h"
 #include "admin/ops/declare/apply.h"
 #include "admin/ops/declare/export.h"
@@ -437,6 +438,12 @@ const Operation kOperations[] = {
         "Show what holds for the whole cluster"),
     row("SetSetting", "POST /v1/settings/set", "admin:SetSetting", kCluster, kChanges, set_setting,
         "Change what holds for the whole cluster"),
+    row("GetCompression", "POST /v1/compression", "admin:GetCompression", kCluster,
+        kReads | kAfterStart, get_compression,
+        "Show which new objects of a bucket or of the cluster are compressed"),
+    row("SetCompression", "POST /v1/compression/set", "admin:SetCompression", kCluster,
+        kChanges | kAfterStart, set_compression,
+        "Compress new objects of a bucket or of the cluster"),
 
     // Encryption, and the secrets of the cluster
     row("SetEncryption", "POST /v1/encryption", "admin:SetEncryption", kCluster,

@@ -20,7 +20,7 @@ hamster_room(cli
         verbs/losses.cc verbs/maintenance.cc verbs/master_key.cc verbs/new_node.cc verbs/objects.cc
         minio/command_line.cc minio/default_buckets.cc minio/openid.cc minio/protections.cc
         minio/server.cc minio/variables.cc minio/wishes.cc
-        verbs/audit_export.cc verbs/audit_reads.cc verbs/audit_verify.cc
+        verbs/audit_export.cc verbs/audit_reads.cc verbs/audit_verify.cc verbs/compress.cc
         verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/disk.cc
         verbs/confirm_move.cc
         verbs/import.cc

@@ -175,6 +175,7 @@ constexpr Example kSetupExamples[] = {
     {"apply store.yaml -dry-run"},
     {"settings show"},
     {"settings set block-public-access on"},
+    {"compress logs on"},
     {"health"},
     {"server /data --console-address :9001"},
 };

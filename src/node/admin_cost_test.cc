@@ -159,6 +159,8 @@ std::vector<Verb> basic_verbs() {
         {"/v1/audit/export/off", "{}"},
         {"/v1/settings/set", R"({"name":"max-retention","value":"10y"})"},
         {"/v1/settings", ""},
+        {"/v1/compression/set", R"({"bucket":"bucket7","mode":"on"})"},
+        {"/v1/compression", R"({"bucket":"bucket7"})"},
         {"/v1/master-keys/create", R"({"name":"k"})"},
         {"/v1/master-keys/rotate", R"({"name":"k"})"},
         {"/v1/master-keys/disable", R"({"name":"k"})"},

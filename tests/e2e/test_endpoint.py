@@ -112,6 +112,8 @@ SCRIPT = {
     "objects": 0,
     "audit reads records SHOW": 0,
     "audit reads records on": 0,
+    "compress records on": 0,
+    "compress": 0,
     "token": 0,
     "can-stop -node n1": 1,
     "transfer-leadership -to n2": 1,

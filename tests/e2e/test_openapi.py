@@ -33,6 +33,7 @@ CHANGES = {
     "SetQuota": {"of": "bucket", "name": "records", "bytes": 1000, "objects": None},
     "SetSetting": {"name": "block-public-access", "value": "on"},
     "CreateMasterKey": {"name": "k"},
+    "SetCompression": {"bucket": "records", "mode": "on"},
     "SetEncryption": {"do": "look"},
     "Optimize": {"do": "look"},
     "SetProfile": {"profile": "auto"},

@@ -6,6 +6,15 @@
 namespace hamster::admin {
 
 inline constexpr std::string_view kAboutData = R"(
+CompressionQuery CompressionRequest CompressionState
+  bucket: The bucket. Without this field: the cluster.
+CompressionRequest
+  mode: `on` leaves encrypted objects out. With `default`, a bucket follows the cluster.
+CompressionState
+  mode [off|on|also-encrypted]: What holds for new objects.
+  follows_cluster: The bucket has no choice of its own.
+  cluster_mode [off|on|also-encrypted]: What holds for buckets without a choice of their own.
+  encrypts: New objects are encrypted here, so `on` compresses none.
 UsageRequest
   bucket: Only this bucket. Not with `owner`, and not for the list of owners.
   owner: Only this owner, or its buckets.

@@ -109,6 +109,19 @@ Task<Result<Settings>> set_setting(Call* node, SettingRequest request) {
     if (request.caller != nullptr && request.name == kRetentionSetting) {
         co_return std::unexpected(needs_socket("the setting max-retention"));
     }
+    SettingsChange change = [&](const meta::View& view, proto::ClusterSettings* settings) {
+        const bool is_of_feed = request.name == kFeedSizeSetting || request.name == kFeedAgeSetting;
+        return is_of_feed
+                   ? change_feed_setting(view, request, node->metadata->stamp_now(), settings)
+                   : change_setting(*settings, request.name, request.value);
+    };
+    auto changed = co_await change_cluster_settings(node, std::move(change));
+    CO_TRY(changed);
+    auto shown = co_await shown_settings(node, node->metadata->here(), *changed);
+    co_return shown;
+}
+
+Task<Result<proto::ClusterSettings>> change_cluster_settings(Call* node, SettingsChange change) {
     constexpr int kTries = 64;  // of those who try at once, one succeeds each time
     for (int tried = 1;; ++tried) {
         auto viewed = co_await node->metadata->view();
@@ -118,17 +131,11 @@ Task<Result<Settings>> set_setting(Call* node, SettingRequest request) {
         proto::Command command;
         proto::SetClusterSettings& set = *command.mutable_set_cluster_settings();
         if (level.level() >= meta::kGuardsChangesFrom) *set.mutable_instead_of() = settings;
-        const bool is_of_feed = request.name == kFeedSizeSetting || request.name == kFeedAgeSetting;
-        CO_TRY(is_of_feed
-                   ? change_feed_setting(view, request, node->metadata->stamp_now(), &settings)
-                   : change_setting(settings, request.name, request.value));
+        CO_TRY(change(view, &settings));
         *set.mutable_settings() = settings;
         auto proposed = co_await node->changes()->propose(std::move(command));
         CO_TRY_ASSIGN(const proto::Answer answer, proposed);
-        if (answer.status() == proto::Answer::OK) {
-            auto shown = co_await shown_settings(node, view, settings);
-            co_return shown;
-        }
+        if (answer.status() == proto::Answer::OK) co_return settings;
         if (answer.status() != proto::Answer::SETTING_CHANGED || tried == kTries) {
             co_return fail(Code::kConflict, answer.detail());
         }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -71,5 +72,10 @@ struct SettingRequest {
     }
 };
 runtime::Task<Result<Settings>> set_setting(Call* node, SettingRequest request);
+
+// Commits what `change` makes of the settings, and answers that. It may run more than once.
+using SettingsChange = std::function<Result<void>(const meta::View&, proto::ClusterSettings*)>;
+runtime::Task<Result<proto::ClusterSettings>> change_cluster_settings(Call* node,
+                                                                      SettingsChange change);
 
 }  // namespace hamster::admin

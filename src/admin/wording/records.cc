@@ -38,11 +38,13 @@ struct NamedWords {
 };
 constexpr NamedWords kSettingWords[] = {
     {"acl", "ACL"},
+    {"compression", "compression"},
     {"cors", "CORS rules"},
     {"lifecycle", "lifecycle rules"},
     {"object-lock", "object lock"},
     {"ownership", "object ownership"},
     {"public-access", "block of public access"},
+    {"website", "website"},
 };
 // {} is what the operation was about.
 constexpr NamedWords kOperationWords[] = {
@@ -187,6 +189,9 @@ Sentence deed_of_setting(const AuditRecord& record) {
             record.is_removed ? "stopped logging the reads of {}" : "began to log the reads of {}",
             {bucket});
     }
+    if (record.subject == "compression" && record.is_removed) {
+        return say("let {} follow the compression of the cluster", {bucket});
+    }
     const std::string_view words = words_in(kSettingWords, record.subject);
     return say(record.is_removed ? "removed the {} of {}" : "set the {} of {}{}",
                {words.empty() ? as_name(record.subject) : say(words), bucket,
@@ -282,6 +287,10 @@ Sentence deed_in_general(const AuditRecord& record) {
     if (record.operation == "Apply") {
         return say(asked_in(record, {"adds"}) ? "set up the {}" : "changed the {}",
                    {as_name(asked_in(record, {"adds", "changes"}))});
+    }
+    if (record.operation == "SetCompression" && !about && !record.bucket) {
+        return say("set the compression of the cluster to {}",
+                   {in_quotes(asked_in(record, {"mode"}))});
     }
     if (record.operation == "SetSetting") {
         return say("changed the setting {} to {}",
