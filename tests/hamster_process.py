@@ -17,6 +17,7 @@ BINARY = os.environ.get("HAMSTER", os.path.join(ROOT, "build", "release", "hamst
 START_LIMIT_S = 120  # a hang, not a promise: only then the test gives up
 LIMIT_S = 60  # the same, for whatever else a test waits for
 CLI_LIMIT_S = 60
+COMPRESS = os.environ.get("COMPRESS")  # a choice of `hamster compress`, for each Hamster()
 MORE_ENVIRONMENT = {}  # of every hamster that is started: see conftest.py
 
 
@@ -240,7 +241,10 @@ class Hamster(Node):
         return hamster(*args, limit_s=START_LIMIT_S, binary=BINARY, **kwargs)
 
     def start(self, wait=True):
-        return super().start("-listen", self.listen, *self.extra, wait=wait)
+        super().start("-listen", self.listen, *self.extra, wait=wait)
+        if COMPRESS and wait and self.binary == BINARY:
+            self.json("compress", COMPRESS)
+        return self
 
     def wait_ready(self):
         """Returns the seconds from the call to the first good answer of /readyz."""

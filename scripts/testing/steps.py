@@ -138,7 +138,14 @@ SLOW_REAL = [
         "long tests and older releases",
         "-m 'full and not arm64' tests/e2e tests/compat tests/console",
         PROGRAMS,
-    )
+    ),
+    Step(
+        "clients with compression",
+        PROCESSES,
+        "env COMPRESS=also-encrypted " + pytest("-m 'not arm64' tests/compat"),
+        (BINARY, CLIENTS, PROGRAMS),
+        "tests",
+    ),
 ]
 SLOW_SIM = [
     simulation("more seeds", seeds(setting("MORE_SEEDS", 1700), after=SEEDS)),

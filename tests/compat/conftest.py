@@ -9,6 +9,7 @@ import names
 import pytest
 from aws_cli import AWS, run_aws
 from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Hamster, aws_environment
+from shrinking import shrinking
 
 DOMAIN = "objects.test"
 shared = []  # the server of all workers, kept by the process that hands out the tests
@@ -130,5 +131,5 @@ def tree(tmp_path):
     for name, size in sizes.items():
         path = root / name
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(rng.randbytes(size))
+        path.write_bytes(shrinking(size, rng))
     return root

@@ -5,6 +5,7 @@ import os
 import urllib.request
 
 from aws_cli import AWS
+from shrinking import shrinking
 from trees import same
 
 
@@ -17,7 +18,7 @@ def test_whole_job(run, endpoint, new_bucket, tmp_path):
     def aws(*args):
         return run(AWS, "--endpoint-url", endpoint, *args)
 
-    small, large, back = os.urandom(1000), os.urandom(50 << 20), tmp_path / "back"
+    small, large, back = shrinking(1000), shrinking(50 << 20), tmp_path / "back"
     (tmp_path / "large").write_bytes(large)
     (tmp_path / "small").write_bytes(small)
     url = f"s3://{new_bucket}"
@@ -97,7 +98,7 @@ def test_multipart_api(run, tmp_path):
                  "--checksum-algorithm", "CRC32C")["UploadId"]
     parts, whole = [], b""
     for number in (1, 2, 3):
-        data = os.urandom(5 << 20 if number < 3 else 100)
+        data = shrinking(5 << 20 if number < 3 else 100)
         whole += data
         (tmp_path / "part").write_bytes(data)
         answer = api(run, "upload-part", "--bucket", "aws-parts", "--key", "m", "--upload-id", upload,
@@ -119,7 +120,7 @@ def test_multipart_api(run, tmp_path):
 def try_encrypted(run, bucket, tmp_path, to_write, told, to_read=(), source=(), to_head=()):
     """What is stored or copied comes back, and answers tell how it is encrypted."""
     url = f"s3://{bucket}"
-    small, large = os.urandom(1000), os.urandom(20 << 20)
+    small, large = shrinking(1000), shrinking(20 << 20)
     (tmp_path / "small").write_bytes(small)
     (tmp_path / "large").write_bytes(large)
     run(AWS, "s3", "cp", "small", f"{url}/small", *to_write)

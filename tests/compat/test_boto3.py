@@ -1,6 +1,5 @@
 import hashlib
 import io
-import os
 import uuid
 
 import boto3
@@ -9,6 +8,7 @@ import urllib3
 from botocore.config import Config
 from botocore.exceptions import ClientError
 from hamster_process import ACCESS_KEY, SECRET_KEY
+from shrinking import shrinking
 
 
 def client(endpoint, **kw):
@@ -37,7 +37,7 @@ def code_of(call, *args, **kw):
 def test_whole_job(endpoint, new_bucket):
     s3 = client(endpoint)
     s3.create_bucket(Bucket=new_bucket)
-    small, large, signed = os.urandom(1000), os.urandom(50 << 20), os.urandom(100_000)
+    small, large, signed = shrinking(1000), shrinking(50 << 20), shrinking(100_000)
     s3.put_object(Bucket=new_bucket, Key="small", Body=small)
     s3.upload_fileobj(io.BytesIO(large), new_bucket, "large")
     s3.copy({"Bucket": new_bucket, "Key": "large"}, new_bucket, "copy")
@@ -57,7 +57,7 @@ def test_whole_job(endpoint, new_bucket):
 
 def test_round_trip(s3, bucket):
     for size in (0, 1, 4096, 128 << 10, (128 << 10) + 1, 1 << 20, 3_333_333):
-        data = os.urandom(size)
+        data = shrinking(size)
         put = s3.put_object(Bucket=bucket, Key=f"k{size}", Body=data, Metadata={"n": str(size)})
         assert put["ETag"] == f'"{hashlib.md5(data).hexdigest()}"'
         got = s3.get_object(Bucket=bucket, Key=f"k{size}")
@@ -65,7 +65,7 @@ def test_round_trip(s3, bucket):
 
 
 def test_streaming_upload_and_download(s3, bucket):
-    data = os.urandom(40 << 20)
+    data = shrinking(40 << 20)
     s3.upload_fileobj(io.BytesIO(data), bucket, "managed")
     out = io.BytesIO()
     s3.download_fileobj(bucket, "managed", out)
@@ -101,9 +101,9 @@ def test_listing(s3, bucket):
 
 def test_multipart_and_its_errors(s3, bucket):
     upload = s3.create_multipart_upload(Bucket=bucket, Key="m")["UploadId"]
-    first = os.urandom(5 << 20)
+    first = shrinking(5 << 20)
     one = s3.upload_part(Bucket=bucket, Key="m", UploadId=upload, PartNumber=1, Body=first)
-    s3.put_object(Bucket=bucket, Key="source", Body=os.urandom(6 << 20))
+    s3.put_object(Bucket=bucket, Key="source", Body=shrinking(6 << 20))
     two = s3.upload_part_copy(Bucket=bucket, Key="m", UploadId=upload, PartNumber=2,
                               CopySource=f"{bucket}/source", CopySourceRange="bytes=0-5242879")
     uploads = s3.list_multipart_uploads(Bucket=bucket)["Uploads"]
@@ -191,7 +191,7 @@ def test_presigned_and_post(hamster, bucket, config):
     ({"SSECustomerAlgorithm": "AES256", "SSECustomerKey": b"k" * 32},
      {"SSECustomerAlgorithm": "AES256", "SSECustomerKey": b"k" * 32})])
 def test_encrypted(s3, bucket, extra, read):
-    large = os.urandom(20 << 20)
+    large = shrinking(20 << 20)
     s3.put_object(Bucket=bucket, Key="small", Body=b"small", **extra)
     s3.upload_fileobj(io.BytesIO(large), bucket, "large", ExtraArgs=extra)
     for key, content in ("small", b"small"), ("large", large):

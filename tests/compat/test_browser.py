@@ -18,10 +18,11 @@ import boto3
 import pytest
 from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster
 from other_stores import client_of
+from shrinking import shrinking
 
 PAGES = pathlib.Path(__file__).parent / "browser"
 REPORT_LIMIT_S = 60  # a hang, not a promise
-FILE = os.urandom(300_000)
+FILE = shrinking(300_000)
 TYPE = "application/x-hamster"  # none that a form can have: the browser asks about it, too
 REFUSED = {"refused": "TypeError: Failed to fetch"}
 

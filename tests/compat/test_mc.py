@@ -9,6 +9,7 @@ import subprocess
 import pytest
 from accounts import verb
 from hamster_process import ACCESS_KEY, ROOT, SECRET_KEY
+from shrinking import shrinking
 from trees import same
 from waiting import wait_for
 from webhook_receiver import Receiver
@@ -42,7 +43,7 @@ def rows(text):
 
 def test_encrypted_in_parts(mc, new_bucket, kms_key, tmp_path):
     top = f"h/{new_bucket}"
-    large = os.urandom(17 << 20)  # parts begin above 16 MiB
+    large = shrinking(17 << 20)  # parts begin above 16 MiB
     (tmp_path / "large").write_bytes(large)
     own = ["--enc-c", f"{top}/own={base64.b64encode(os.urandom(32)).decode().rstrip('=')}"]
     mc("mb", top)

@@ -1,5 +1,4 @@
 import io
-import os
 from datetime import timedelta
 from urllib.parse import urlsplit
 
@@ -10,6 +9,7 @@ from minio.commonconfig import CopySource
 from minio.datatypes import PostPolicy
 from minio.deleteobjects import DeleteObject
 from minio.time import utcnow
+from shrinking import shrinking
 
 
 def content(client, bucket, key):
@@ -25,7 +25,7 @@ def test_whole_job(endpoint, new_bucket):
     client = Minio(urlsplit(endpoint).netloc, ACCESS_KEY, SECRET_KEY, secure=False)
     client.make_bucket(new_bucket)
     assert client.bucket_exists(new_bucket)
-    small, large, signed = os.urandom(1000), os.urandom(50 << 20), os.urandom(100_000)
+    small, large, signed = shrinking(1000), shrinking(50 << 20), shrinking(100_000)
     client.put_object(new_bucket, "small", io.BytesIO(small), len(small))
     client.put_object(new_bucket, "large", io.BytesIO(large), len(large))
     client.put_object(new_bucket, "stream", io.BytesIO(large), -1, part_size=10 << 20)

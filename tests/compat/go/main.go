@@ -239,6 +239,11 @@ func (c *client) deleteAll(ctx context.Context) error {
 func random(size int) []byte {
 	data := make([]byte, size)
 	rand.Read(data) // never fails
+	for i := range data {
+		if i%4 != 0 {
+			data[i] &= 0x81 // so that compression shrinks it
+		}
+	}
 	return data
 }
 

@@ -206,6 +206,9 @@ public final class Client {
     static byte[] random(int size) {
         byte[] data = new byte[size];
         RANDOM.nextBytes(data);
+        for (int i = 0; i < data.length; i++) {
+            if (i % 4 != 0) data[i] &= (byte) 0x81; // so that compression shrinks it
+        }
         return data;
     }
 

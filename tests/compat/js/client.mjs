@@ -13,6 +13,13 @@ import { Upload } from "@aws-sdk/lib-storage";
 import { createPresignedPost } from "@aws-sdk/s3-presigned-post";
 import { getSignedUrl } from "@aws-sdk/s3-request-presigner";
 
+// Random bytes that compression shrinks.
+function shrinking(size) {
+  const data = randomBytes(size);
+  for (let i = 0; i < size; i++) if (i % 4) data[i] &= 0x81;
+  return data;
+}
+
 const Bucket = process.argv[2];
 assert(Bucket, "usage: node client.mjs BUCKET");
 
@@ -45,7 +52,7 @@ async function parts(Key, data, Body) {
 }
 
 async function copy() {
-  const data = randomBytes(300_000);
+  const data = shrinking(300_000);
   await putAndGet("from here", data);
   const CopySource = `${Bucket}/from%20here`;
   await client.send(new CopyObjectCommand({ Bucket, Key: "copy", CopySource }));
@@ -63,7 +70,7 @@ async function request(url, method, body, headers) {
 }
 
 async function presigned() {
-  const data = randomBytes(100_000);
+  const data = shrinking(100_000);
   const target = { Bucket, Key: "presigned" };
   const put = await getSignedUrl(client, new PutObjectCommand(target));
   await request(put, "PUT", data, { "Content-Length": data.length });
@@ -71,7 +78,7 @@ async function presigned() {
 }
 
 async function form() {
-  const data = randomBytes(100_000);
+  const data = shrinking(100_000);
   const { url, fields } = await createPresignedPost(client, { Bucket, Key: "form" });
   const body = new FormData();
   Object.entries(fields).forEach(([name, value]) => body.append(name, value));
@@ -99,9 +106,9 @@ async function deleteAll() {
   await client.send(new DeleteBucketCommand({ Bucket }));
 }
 
-const large = randomBytes(50 << 20);
+const large = shrinking(50 << 20);
 await client.send(new CreateBucketCommand({ Bucket }));
-await putAndGet("small", randomBytes(1000));
+await putAndGet("small", shrinking(1000));
 await putAndGet("large", large);
 await parts("parts", large, large);
 await parts("stream", large, Readable.from([large.subarray(0, 1000), large.subarray(1000)]));

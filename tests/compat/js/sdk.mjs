@@ -10,20 +10,27 @@ import {
 import { Upload } from "@aws-sdk/lib-storage";
 import { getSignedUrl } from "@aws-sdk/s3-request-presigner";
 
+// Random bytes that compression shrinks.
+function shrinking(size) {
+  const data = randomBytes(size);
+  for (let i = 0; i < size; i++) if (i % 4) data[i] &= 0x81;
+  return data;
+}
+
 const client = new S3Client({ endpoint: process.env.AWS_ENDPOINT_URL, forcePathStyle: true });
 const Bucket = "js-bucket";
 const sha = (data) => createHash("sha256").update(data).digest("hex");
 
 await client.send(new CreateBucketCommand({ Bucket }));
 for (const size of [0, 1, 4096, 200_000, 3_000_000]) {
-  const data = randomBytes(size);
+  const data = shrinking(size);
   const put = await client.send(new PutObjectCommand({ Bucket, Key: `k${size}`, Body: data }));
   assert.equal(put.ETag, `"${createHash("md5").update(data).digest("hex")}"`);
   const got = await client.send(new GetObjectCommand({ Bucket, Key: `k${size}` }));
   assert.equal(sha(Buffer.from(await got.Body.transformToByteArray())), sha(data));
 }
 // A stream of unknown length goes through multipart with trailing checksums.
-const big = randomBytes(17 * 1024 * 1024);
+const big = shrinking(17 * 1024 * 1024);
 await new Upload({ client, params: { Bucket, Key: "stream", Body: Readable.from([big.subarray(0, 1000), big.subarray(1000)]) } }).done();
 const back = await client.send(new GetObjectCommand({ Bucket, Key: "stream" }));
 assert.equal(sha(Buffer.from(await back.Body.transformToByteArray())), sha(big));

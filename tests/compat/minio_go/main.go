@@ -81,6 +81,11 @@ func equal[T comparable](got, want T) {
 func random(size int) []byte {
 	data := make([]byte, size)
 	must(rand.Read(data))
+	for i := range data {
+		if i%4 != 0 {
+			data[i] &= 0x81 // so that compression shrinks it
+		}
+	}
 	return data
 }
 
