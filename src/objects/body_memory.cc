@@ -35,4 +35,10 @@ Task<Result<void>> BodyMemory::grow(Lease* lease, std::uint64_t bytes) {
     co_return fail(Code::kUnavailable, std::string(kNoBodyMemory));
 }
 
+Task<Result<void>> BodyMemory::grow_first(Lease* lease, std::uint64_t bytes, std::uint64_t next) {
+    auto room = co_await grow(lease, bytes + next);
+    lease->shrink_to(bytes);
+    co_return room;
+}
+
 }  // namespace hamster::objects

@@ -42,6 +42,9 @@ class BodyMemory {
 
     // Waits up to a few seconds for room; kUnavailable then.
     runtime::Task<Result<void>> grow(Lease* lease, std::uint64_t bytes);
+    // The same in bodies(), for who needs a second share of `next` bytes at once. It waits until
+    // both fit: else first shares could fill the budget, and all wait for their second.
+    runtime::Task<Result<void>> grow_first(Lease* lease, std::uint64_t bytes, std::uint64_t next);
 
   private:
     const LocalNode* node_;

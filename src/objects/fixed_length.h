@@ -13,6 +13,7 @@ inline constexpr std::uint64_t kLeastBytesToSealEarly = 4ULL << 20;
 class FixedLength {
   public:
     virtual ~FixedLength() = default;
+    // May turn false while the source is read, but not after it has given so many bytes.
     [[nodiscard]] virtual bool is_fixed_to(std::uint64_t bytes) const = 0;
 };
 

@@ -12,6 +12,7 @@
 #include "base/log.h"
 #include "kv/cold_reads.h"
 #include "objects/ahead_reader.h"
+#include "objects/compression/unpacking_reader.h"
 
 namespace hamster::objects {
 
@@ -261,7 +262,9 @@ ReadPath::ReadPath(StripeFetch::Context context, KeepSender* keep_sender, LoopSt
       node_(context.node),
       memory_(context.memory),
       keep_sender_(keep_sender),
-      loops_(loops) {
+      loops_(loops),
+      frames_read_(metrics->counter("hamster_compression_frames_read_total",
+                                    "Frames read of compressed bodies")) {
     metrics->gauge_fn("hamster_pinned_blobs", "Blobs being read",
                       [pins = pins_] { return static_cast<double>(pins->size()); });
 }
@@ -285,12 +288,60 @@ Task<Result<std::unique_ptr<BodyReader>>> ReadPath::open(meta::View view,
         auto looked_up = co_await kv::read(&node_->control->pool, look_up);
         CO_TRY(looked_up);
     }
-    const bool has_sealed =
-        std::ranges::any_of(extents, [](const Extent& one) { return one.blob->row.has_seal(); });
-    auto opening = has_sealed ? open_sealed(&view, std::move(extents), range.length, clients)
-                              : open_extents(std::move(extents));
+    const bool has_packed = std::ranges::any_of(
+        extents, [](const Extent& one) { return one.blob->row.has_compressed(); });
+    auto opening = has_packed ? open_packed(&view, std::move(extents), range.length, clients)
+                              : open_decrypted(&view, std::move(extents), clients);
     auto opened = co_await std::move(opening);
     co_return opened;
+}
+
+Task<ReadPath::Opened> ReadPath::open_packed(const meta::View* view, std::vector<Extent> extents,
+                                             std::uint64_t length, const crypto::Key256* clients) {
+    const Pins pins(pins_, blobs_of(extents));  // until the reader has its own
+    std::vector<Unpacking> unpackings;
+    unpackings.reserve(extents.size());
+    std::vector<Extent> framed;
+    std::uint64_t memory = 0;
+    for (const Extent& extent : extents) {
+        CO_TRY_ASSIGN(Unpacking unpacking, unpacking_of(extent));
+        if (unpacking.frames) memory = std::max(memory, unpacking.frames->memory_bytes());
+        if (unpacking.frames && unpacking.frames->must_look_up()) {  // only the first or the last
+            std::vector<Extent> entries;
+            add_framed_extents(extent, unpacking, &entries);
+            auto table = co_await open_decrypted(view, std::move(entries), clients);
+            CO_TRY(table);
+            auto looked_up = co_await look_up_frames(table->get(), &unpacking);
+            CO_TRY(looked_up);
+        }
+        add_framed_extents(extent, unpacking, &framed);
+        unpackings.push_back(std::move(unpacking));
+    }
+    Lease lease(memory_->bodies());
+    auto room = co_await memory_->grow_first(&lease, memory, largest_stripe(extents));
+    CO_TRY(room);
+    auto stored = co_await open_decrypted(view, std::move(framed), clients);
+    CO_TRY(stored);
+    auto opened = co_await unpacking_reader(std::move(*stored), std::move(unpackings),
+                                            std::move(lease), &node_->control->pool, &frames_read_);
+    // A long body is unpacked while the loop sends, if the node has room for that.
+    const std::uint64_t ahead_bytes = kBuffersAhead * kFrameBytes;
+    Lease ahead(memory_->bodies());
+    if (!opened || length <= ahead_bytes || !ahead.widen_to(ahead_bytes)) co_return opened;
+    LoopState* const loop = loops_->of(co_await runtime::asio::this_coro::executor);
+    co_return ahead_reader(std::move(*opened), &loop->gate, std::move(ahead));
+}
+
+Task<ReadPath::Opened> ReadPath::open_decrypted(const meta::View* view, std::vector<Extent> extents,
+                                                const crypto::Key256* clients) {
+    bool has_sealed = false;
+    std::uint64_t length = 0;
+    for (const Extent& extent : extents) {
+        has_sealed = has_sealed || extent.blob->row.has_seal();
+        length += extent.length;
+    }
+    if (has_sealed) return open_sealed(view, std::move(extents), length, clients);
+    return open_extents(std::move(extents));
 }
 
 Task<ReadPath::Opened> ReadPath::open_sealed(const meta::View* view, std::vector<Extent> extents,
@@ -342,6 +393,17 @@ Task<Result<std::unique_ptr<BodyReader>>> ReadPath::open_blob(meta::View view,
     std::vector<Extent> extents;
     extents.push_back({map->id, 0, size, size, std::move(map)});
     auto opened = co_await open_extents(std::move(extents));
+    co_return opened;
+}
+
+Task<ReadPath::Opened> ReadPath::open_plain(meta::View view, meta::BlobEntry blob) {
+    if (node_->is_stopping()) co_return fail(Code::kUnavailable, "the node is stopping");
+    const std::uint64_t size = meta::body_length(blob.blob);
+    if (size == 0) co_return fail(Code::kCorrupt, "a blob has no usable row");
+    CO_TRY_ASSIGN(auto map, map_blob(*node_, view, std::move(blob)));
+    std::vector<Extent> extents;
+    extents.push_back({map->id, 0, size, size, std::move(map)});
+    auto opened = co_await open_packed(&view, std::move(extents), size, nullptr);
     co_return opened;
 }
 

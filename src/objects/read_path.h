@@ -28,13 +28,16 @@ class ReadPath {
                                                             std::vector<proto::Part> parts,
                                                             ByteRange range,
                                                             const crypto::Key256* clients);
-    // The same for all of one blob, as it is stored: an encrypted one stays so. Slots that its row
-    // says are missing are not asked for, so a caller can leave a shard out by setting its bit.
+    // The same for all of one blob, as it is stored: still encrypted and compressed. Slots that its
+    // row says are missing are not asked for, so a caller can leave a shard out by setting its bit.
     runtime::Task<Result<std::unique_ptr<BodyReader>>> open_blob(meta::View view,
                                                                  meta::BlobEntry blob);
-    // The same for extents that have been looked up, at least one. `only`: of the one extent of an
-    // encrypted read. If that is a single piece, it is decrypted at once, and nothing of `only` is
-    // left to come.
+    // As open_blob(), but it gives the plain bytes.
+    runtime::Task<Result<std::unique_ptr<BodyReader>>> open_plain(meta::View view,
+                                                                  meta::BlobEntry blob);
+    // Stored bytes of extents that have been looked up, at least one. `only`: of the one extent of
+    // an encrypted read. If that is a single piece, it is decrypted at once, and nothing of `only`
+    // is left to come.
     runtime::Task<Result<std::unique_ptr<BodyReader>>> open_extents(std::vector<Extent> extents,
                                                                     Opening* only = nullptr);
 
@@ -43,6 +46,11 @@ class ReadPath {
 
   private:
     using Opened = Result<std::unique_ptr<BodyReader>>;
+    runtime::Task<Opened> open_packed(const meta::View* view, std::vector<Extent> extents,
+                                      std::uint64_t length, const crypto::Key256* clients);
+    // Decrypts what is encrypted, and unpacks nothing.
+    runtime::Task<Opened> open_decrypted(const meta::View* view, std::vector<Extent> extents,
+                                         const crypto::Key256* clients);
     runtime::Task<Opened> open_sealed(const meta::View* view, std::vector<Extent> extents,
                                       std::uint64_t length, const crypto::Key256* clients);
     runtime::Task<Opened> open_short(StripeRead read, Opening* only);
@@ -53,6 +61,7 @@ class ReadPath {
     BodyMemory* memory_;
     KeepSender* keep_sender_;
     LoopStates* loops_;
+    base::Counter& frames_read_;
     const std::shared_ptr<PinTable> pins_ = std::make_shared<PinTable>();
 };
 

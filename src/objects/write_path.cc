@@ -10,6 +10,7 @@
 #include "base/log.h"
 #include "base/planted.h"
 #include "objects/body_hash.h"
+#include "objects/compression/packing_source.h"
 #include "objects/filled_disk.h"
 #include "objects/fixed_length.h"
 #include "objects/sealed_body.h"
@@ -70,6 +71,10 @@ std::size_t first_capacity(std::optional<std::uint64_t> size_hint) {
     return base::round_up(size_hint.value_or(kSmallBlobBytes) + 1, base::kBlock);
 }
 
+std::uint64_t stream_share(erasure::Profile profile) {
+    return std::max(kStreamBytes, profile.width() * std::uint64_t{shards::kSliceBytes});
+}
+
 void copy_into(erasure::StripeBuilder* stripe, base::Bytes bytes) {
     while (!bytes.empty()) {
         const base::MutableBytes room = stripe->spare();
@@ -100,14 +105,53 @@ WritePath::WritePath(BodyWrite::Context context, LayoutSource* layout, BodyMemor
       loops_(loops),
       chooser_(context.node, layout, context.health),
       degraded_writes_(metrics->counter("hamster_degraded_writes_total",
-                                        "Bodies stored with fewer shards than planned")) {}
+                                        "Bodies stored with fewer shards than planned")),
+      packed_in_(metrics->counter("hamster_compression_in_bytes_total",
+                                  "Plain bytes of the bodies stored with compression on")),
+      packed_out_(metrics->counter("hamster_compression_out_bytes_total",
+                                   "Bytes that compression made of these bodies")) {}
 
 Task<Result<StoredBody>> WritePath::store(BodySource* source,
                                           std::optional<std::uint64_t> size_hint,
                                           const keys::Sealer* sealer, Width width,
-                                          proto::Compression::Mode /*mode*/) {
+                                          proto::Compression::Mode mode) {
+    if (mode == proto::Compression::ON && base::planted(base::Bug::kSealedShrinks)) {
+        mode = proto::Compression::ALSO_ENCRYPTED;
+    }
+    const bool may_be_encrypted = mode == proto::Compression::ALSO_ENCRYPTED;
+    const bool packs = sealer != nullptr ? may_be_encrypted && !sealer->clients
+                                         : may_be_encrypted || mode == proto::Compression::ON;
+    if (packs) return store_packed(source, size_hint, sealer, width, may_be_encrypted);
     if (sealer != nullptr) return store_sealed(source, size_hint, sealer, width);
     return store_as_it_is(source, size_hint, width);
+}
+
+// The hint stays that of the plain bytes: what follows copes with a body of another length.
+Task<Result<StoredBody>> WritePath::store_packed(BodySource* source,
+                                                 std::optional<std::uint64_t> size_hint,
+                                                 const keys::Sealer* sealer, Width width,
+                                                 bool may_be_encrypted) {
+    const auto table = layout_->cached();
+    const std::uint64_t share = stream_share(table ? table->profile() : erasure::Profile{});
+    Lease lease(memory_->bodies());
+    auto room = co_await memory_->grow_first(&lease, PackingSource::memory_bytes(size_hint), share);
+    CO_TRY(room);
+    PackingSource packing(source, size_hint, &node_->control->pool);
+    auto stored = co_await store(&packing, size_hint, sealer, width);
+    CO_TRY(stored);
+    const Packer& packer = packing.packer();
+    HAMSTER_ASSERT(stored->size == packer.framed_size(), stored->size, packer.framed_size());
+    packed_in_.add(packer.plain_size());
+    packed_out_.add(packer.framed_size());
+    stored->size = packer.plain_size();
+    if (packer.has_packed()) {
+        proto::Compressed& compressed = *stored->blob->mutable_geometry()->mutable_compressed();
+        compressed.set_codec(proto::Compressed::ZSTD);
+        compressed.set_plain_size(stored->size);
+        compressed.set_plain_hash(packer.plain_hash());
+        compressed.set_may_be_encrypted(may_be_encrypted);
+    }
+    co_return stored;
 }
 
 // A disk that became full under a body is no reason to refuse it for good while others have space:
@@ -258,8 +302,7 @@ Task<Result<StoredBody>> WritePath::store_stream(BodySource* source, base::Buffe
     target.hosts.clear();  // a stream cannot start again elsewhere
     // Its whole share at once: nobody holds a part of it and waits for the rest.
     Lease lease(memory_->bodies());
-    const std::uint64_t stripe_share = target.profile.width() * std::uint64_t{shards::kSliceBytes};
-    auto room = co_await memory_->grow(&lease, std::max(kStreamBytes, stripe_share));
+    auto room = co_await memory_->grow(&lease, stream_share(target.profile));
     CO_TRY(room);
     erasure::StripeBuilder stripe({target.profile, shards::kSliceBytes});
     copy_into(&stripe, head.bytes());
@@ -291,12 +334,16 @@ Task<Result<StoredBody>> WritePath::stream(BodySource* source, erasure::StripeBu
     Sealed sealed;
     BodyHash hash;
     const bool seals_early = may_seal_early(source, expected);
-    const std::uint64_t most = seals_early ? expected : UINT64_MAX;
+    std::uint64_t most = seals_early ? expected : UINT64_MAX;
     for (bool ended = false; !ended;) {
         auto room = co_await write->make_room();
         CO_TRY(room);
         auto filled =
             co_await fill_stripe(source, stripe, std::min(stripe_bytes, most - sealed.size));
+        if (filled && most == expected && !may_seal_early(source, expected)) {
+            most = UINT64_MAX;  // a frame has shrunk: with its table, the body has any length
+            filled = co_await fill_stripe(source, stripe, stripe_bytes);
+        }
         CO_TRY_ASSIGN(ended, filled);
         const bool has_bytes = stripe->size() > 0;
         sealed.size += stripe->size();

@@ -32,6 +32,10 @@ class WritePath {
     [[nodiscard]] bool has_whole_place(std::uint64_t size) const;
 
   private:
+    runtime::Task<Result<StoredBody>> store_packed(BodySource* source,
+                                                   std::optional<std::uint64_t> size_hint,
+                                                   const keys::Sealer* sealer, Width width,
+                                                   bool may_be_encrypted);
     runtime::Task<Result<StoredBody>> store_sealed(BodySource* source,
                                                    std::optional<std::uint64_t> size_hint,
                                                    const keys::Sealer* sealer, Width width);
@@ -65,6 +69,8 @@ class WritePath {
     LoopStates* loops_;
     TargetChooser chooser_;
     base::Counter& degraded_writes_;
+    base::Counter& packed_in_;
+    base::Counter& packed_out_;
 };
 
 }  // namespace hamster::objects

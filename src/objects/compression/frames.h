@@ -1,0 +1,96 @@
+// The frames of a compressed body, and their table (docs/formats/compression.md). Pure; any thread,
+// one at a time.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/bytes.h"
+#include "base/result.h"
+#include "objects/service.h"
+
+namespace hamster::objects {
+
+inline constexpr std::size_t kFrameBytes = 256UL * 1024;  // plain; the last one may be shorter
+inline constexpr std::size_t kFrameEntryBytes = 16;
+// Shorter frames gain less than the row of their blob takes.
+inline constexpr std::size_t kLeastPackedBytes = 512;
+
+constexpr std::uint64_t frame_table_bytes(std::uint64_t plain_size) {
+    return (plain_size / kFrameBytes + (plain_size % kFrameBytes != 0 ? 1 : 0)) * kFrameEntryBytes;
+}
+
+// Takes the frames of one body, in order.
+class Packer {
+  public:
+    // Of the next frame. Looks at a sample, in a microsecond or two.
+    [[nodiscard]] bool is_worth_a_try(base::Bytes plain) const;
+    // What is to be stored in place of `plain`; it has been unpacked and compared. Empty: `plain`.
+    base::Buffer add(base::Bytes plain, bool tries);
+    // If not, the body is a plain one and gets no table.
+    [[nodiscard]] bool has_packed() const { return stored_size_ < plain_size_; }
+    [[nodiscard]] base::Bytes table() const { return base::as_bytes(table_); }
+    [[nodiscard]] std::uint64_t plain_size() const { return plain_size_; }
+    // As BodyHash gives it.
+    [[nodiscard]] std::uint64_t plain_hash() const { return std::max<std::uint64_t>(1, hash_); }
+    [[nodiscard]] std::uint64_t framed_size() const {
+        return stored_size_ + (has_packed() ? table_.size() : 0);
+    }
+
+  private:
+    std::string table_;
+    std::uint64_t plain_size_ = 0;
+    std::uint64_t stored_size_ = 0;  // without the table
+    std::uint64_t hash_ = 0;         // of the last frame
+    bool was_last_packed_ = false;
+};
+
+// Makes a range of the plain bytes out of stored ones. It trusts none of these: what it gives has
+// been verified, and all else is kCorrupt. It is not to be used after an error.
+class Unpacker {
+  public:
+    // `framed_size`: frames and table. `wanted` is not empty, and lies within `plain_size`.
+    static Result<Unpacker> of(std::uint64_t framed_size, std::uint64_t plain_size,
+                               ByteRange wanted);
+
+    // The stored bytes to read now, which go to step() in this order.
+    [[nodiscard]] std::vector<ByteRange> ranges() const;
+    // Then ranges() has only a part of the table. After one step(), it has the frames.
+    [[nodiscard]] bool must_look_up() const;
+    // What step() takes next; may be 0.
+    [[nodiscard]] std::size_t step_bytes() const;
+    // What zstd must make in that step.
+    [[nodiscard]] std::size_t work_bytes() const;
+    // The first step takes the table and gives nothing. Each other gives what is wanted of a frame.
+    Result<base::Buffer> step(base::Buffer stored);
+    [[nodiscard]] bool is_done() const { return next_ > last_; }
+    // The most that it holds, with what goes in and comes out.
+    [[nodiscard]] std::uint64_t memory_bytes() const;
+
+  private:
+    struct Frame {
+        ByteRange stored;
+        std::size_t plain_bytes = 0;
+        std::uint64_t seed = 0;
+        std::uint64_t hash = 0;
+    };
+    Unpacker(std::uint64_t framed_size, std::uint64_t plain_size, ByteRange wanted);
+    // Then it is read at once: two reads would fetch the same slice.
+    [[nodiscard]] bool is_short() const { return framed_size_ <= kFrameBytes; }
+    [[nodiscard]] Frame frame(std::uint64_t number) const;
+    [[nodiscard]] Result<void> check_table() const;
+
+    std::uint64_t framed_size_;
+    std::uint64_t plain_size_;
+    std::uint64_t table_at_;
+    ByteRange wanted_;
+    std::uint64_t next_;  // these two are numbers of frames
+    std::uint64_t last_;
+    ByteRange held_range_;  // the entries that are needed; all of a short body
+    base::Buffer held_;
+};
+
+}  // namespace hamster::objects
