@@ -70,6 +70,29 @@ Result<bool> is_encrypted_now(const Txn& txn, const proto::Blob& old, const prot
     return level >= kEncryptsAllFrom;  // releases before that know no such change
 }
 
+// For a copy of the stored bytes, whose writer knows nothing of their form. False: it has another
+// length.
+Result<bool> inherit_form(const Txn& txn, const proto::Blob& old, proto::Blob* by) {
+    TRY_ASSIGN(const bool is_new_seal, is_encrypted_now(txn, old, *by));
+    if (!is_new_seal) by->clear_seal();
+    if (old.has_seal() && !base::planted(base::Bug::kSealLost)) *by->mutable_seal() = old.seal();
+    by->clear_compressed();
+    if (old.has_compressed()) *by->mutable_compressed() = old.compressed();
+    return (is_new_seal ? packed_length(*by) : by->size()) == old.size();
+}
+
+// The same plain bytes, as far as the rows tell, and no less protected.
+bool is_repacking_of(const proto::Blob& old, const proto::Blob& by) {
+    if (!old.has_compressed() || by.seal().is_clients()) return false;
+    if (old.has_seal() && (!by.has_seal() || by.seal().master() != old.seal().master())) {
+        return false;
+    }
+    const proto::Compressed& was = old.compressed();
+    if (!by.has_compressed()) return by.has_seal() || by.hash() == was.plain_hash();
+    return by.compressed().plain_hash() == was.plain_hash() &&
+           by.compressed().may_be_encrypted() == was.may_be_encrypted();
+}
+
 }  // namespace
 
 Answered apply_replace_blob(Txn& txn, const proto::ReplaceBlob& command) {
@@ -78,15 +101,19 @@ Answered apply_replace_blob(Txn& txn, const proto::ReplaceBlob& command) {
     TRY_ASSIGN(auto old, txn.load<proto::Blob>(blob_row(*id)));
     if (!old) return refuse(Answer::BLOB_GONE, "blob " + id->hex() + " is no longer there");
     proto::NewBlob by = command.by();
-    TRY_ASSIGN(const bool is_new_seal, is_encrypted_now(txn, *old, by.geometry()));
-    if (!is_new_seal) by.mutable_geometry()->clear_seal();
-    if (old->has_seal() && !base::planted(base::Bug::kSealLost)) {
-        *by.mutable_geometry()->mutable_seal() = old->seal();
+    bool is_as_long = false;
+    if (command.is_repacked()) {
+        if (!is_repacking_of(*old, by.geometry())) {
+            return refuse(Answer::INVALID_REQUEST, "the new blob cannot stand for the old one");
+        }
+        is_as_long = body_length(by.geometry()) == body_length(*old);
+    } else {
+        TRY_ASSIGN(is_as_long, inherit_form(txn, *old, by.mutable_geometry()));
     }
     TRY_ASSIGN(const auto refusal, judge_new_blob(txn, by));
     if (refusal) return *refusal;
     BlobEntry entry = new_entry(txn, by);
-    if ((is_new_seal ? body_length(entry.blob) : entry.blob.size()) != old->size()) {
+    if (!is_as_long) {
         return refuse(Answer::INVALID_REQUEST, "the new blob is not as long as the old one");
     }
     const auto named = old->logical().empty() ? id : BlobId::from_bytes(old->logical());

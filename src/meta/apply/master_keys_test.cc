@@ -95,6 +95,81 @@ TEST_F(MasterKeys, CanBeWantedForAllBodies) {
     EXPECT_EQ(replica_.status(put_object(kBucket, "open", id16('x', 11), 5)), Answer::OK);
 }
 
+// Bodies of 900 bytes.
+class CompressedBlobs : public MasterKeys {
+  protected:
+    CompressedBlobs() {
+        accepts(raise_level(kCompressesFrom));
+        accepts(put_master_key("m", 1));
+        accepts(put_master_key("other", 1));
+    }
+    static Command first(bool may_be_encrypted) {
+        return compressed_to(put_object(kBucket, "k", kBlob1, 900), 100, may_be_encrypted);
+    }
+    static Command anew(std::uint64_t size = 900) {
+        return repacked(replace_blob(kBlob1, kBlob2, size));
+    }
+    void accepts(const Command& command) { EXPECT_EQ(replica_.status(command), Answer::OK); }
+    bool is_invalid(const Command& command) {
+        return replica_.status(command) == Answer::INVALID_REQUEST;
+    }
+    proto::Blob row() { return replica_.view().find_blob(as_id<BlobId>(kBlob1))->value().blob; }
+};
+
+TEST_F(CompressedBlobs, AreCheckedWhenTheyCome) {
+    EXPECT_EQ(level_needed_by(first(false)), kCompressesFrom);
+    EXPECT_EQ(level_needed_by(anew()), kCompressesFrom);
+    const auto spoiled = [](void (*spoil)(proto::Blob&)) {
+        Command command = sealed(first(true), "m", 1);
+        spoil(*command.mutable_put_object()->mutable_new_blobs(0)->mutable_geometry());
+        return command;
+    };
+    EXPECT_TRUE(is_invalid(sealed(first(false), "m", 1)));
+    EXPECT_TRUE(is_invalid(spoiled([](auto& b) { b.mutable_seal()->set_is_clients(true); })));
+    EXPECT_TRUE(is_invalid(spoiled([](auto& b) { b.mutable_compressed()->clear_codec(); })));
+    EXPECT_TRUE(is_invalid(spoiled([](auto& b) { b.mutable_compressed()->set_plain_size(0); })));
+    EXPECT_TRUE(is_invalid(spoiled([](auto& b) { b.mutable_compressed()->set_plain_size(9); })));
+    EXPECT_TRUE(is_invalid(spoiled([](auto& b) { b.set_size(3); })));
+    EXPECT_TRUE(is_invalid(spoiled([](auto& b) { b.set_size(3 * kMaxObjectPutBytes); })));
+    accepts(sealed(first(true), "m", 1));
+    accepts(copy_object(kBucket, "copy", kBlob1, 900));
+}
+
+TEST_F(CompressedBlobs, KeepTheirFormInAnotherGeometry) {
+    accepts(first(true));
+    EXPECT_TRUE(is_invalid(replace_blob(kBlob1, kBlob2, 900)));
+    accepts(replace_blob(kBlob1, kBlob2, 100));
+    accepts(sealed(replace_blob(kBlob2, kBlob3, 100), "m", 1));
+    EXPECT_EQ(body_length(row()), 900U);
+    EXPECT_EQ(packed_length(row()), 100U);
+}
+
+TEST_F(CompressedBlobs, AreUnpackedToBeEncryptedWithoutTheChoice) {
+    accepts(first(false));
+    EXPECT_TRUE(is_invalid(sealed(replace_blob(kBlob1, kBlob2, 100), "m", 1)));
+    EXPECT_TRUE(is_invalid(sealed(compressed_to(anew(), 100, true), "m", 1)));
+    EXPECT_TRUE(is_invalid(sealed(anew(901), "m", 1)));
+    EXPECT_TRUE(is_invalid(anew())) << "another hash";
+    accepts(sealed(anew(), "m", 1));
+    EXPECT_FALSE(row().has_compressed());
+    EXPECT_TRUE(is_invalid(sealed(repacked(replace_blob(kBlob2, kBlob3, 900)), "m", 1)));
+}
+
+TEST_F(CompressedBlobs, GetANewKeyUnderTheSameMasterWhenRepacked) {
+    accepts(sealed(first(true), "m", 1));
+    const Command by_other_zstd = compressed_to(anew(), 120, true);
+    EXPECT_TRUE(is_invalid(by_other_zstd));
+    EXPECT_TRUE(is_invalid(sealed(by_other_zstd, "other", 1)));
+    Command other_bytes = sealed(by_other_zstd, "m", 1);
+    proto::NewBlob& by = *other_bytes.mutable_replace_blob()->mutable_by();
+    by.mutable_geometry()->mutable_compressed()->set_plain_hash(8);
+    EXPECT_TRUE(is_invalid(other_bytes));
+    accepts(sealed(by_other_zstd, "m", 1));
+    EXPECT_EQ(row().seal().key(), "key of " + kBlob2);
+    EXPECT_EQ(packed_length(row()), 120U);
+    EXPECT_EQ(bodies(), "1:1");
+}
+
 TEST_F(MasterKeys, CanBeWrappedOutside) {
     Command command = put_master_key("m", 1);
     command.mutable_put_master_key()->set_sealed(std::string(kMaxOutsideKeyBytes, 'w'));

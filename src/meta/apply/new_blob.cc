@@ -33,12 +33,21 @@ bool has_good_shape(const proto::Blob& blob) {
            erasure::is_valid(blob.size(), geometry);
 }
 
+// Lengths betray content, so encryption needs a choice. Bodies under a client's key are replicated
+// as they are stored.
+bool is_well_compressed(const proto::Blob& blob) {
+    if (blob.compressed().codec() != proto::Compressed::ZSTD) return false;
+    if (blob.size() > 2 * kMaxObjectPutBytes) return false;  // the plain length does not bound it
+    return !blob.has_seal() || (blob.compressed().may_be_encrypted() && !blob.seal().is_clients());
+}
+
 bool is_well_formed(const proto::NewBlob& candidate) {
     const proto::Blob& blob = candidate.geometry();
     const std::uint64_t length = body_length(blob);
     if (!id_of(candidate) || length == 0 || length > kMaxObjectPutBytes || !has_good_shape(blob)) {
         return false;
     }
+    if (blob.has_compressed() && !is_well_compressed(blob)) return false;
     if (blob.placed()) return blob.missing() >> width_of(blob) == 0 && blob.holder().empty();
     return blob.k() == 1 && blob.m() == 0 && blob.missing() == 0 &&
            (blob.holder().empty() || NodeId::from_bytes(blob.holder()));

@@ -98,6 +98,7 @@ std::optional<BlobCount> count_of(const BlobId& id, const proto::Blob& blob) {
     BlobCount count{{blob.k(), blob.m(), blob.missing()}, 1, body_length(blob), size};
     if (!blob.placed()) count.kind.holder = NodeId::from_bytes(blob.holder()).value_or(NodeId{});
     count.kind.is_encrypted = blob.has_seal();
+    count.kind.is_compressed = blob.has_compressed();
     for (std::size_t i = 1; i < kSizeClasses.size() && size >= kSizeClasses[i]; ++i)
         ++count.kind.size_class;
     const erasure::Geometry geometry{{blob.k(), blob.m()}, blob.slice_bytes()};
@@ -165,6 +166,20 @@ std::uint64_t BlobCensus::blobs_in(std::uint16_t partition) const {
 
 bool BlobCensus::is_large(std::uint16_t partition) const {
     return is_counted(partition) && blobs_in(partition) >= large_from_;
+}
+
+std::optional<BlobCount> BlobCensus::compressed() const {
+    if (!is_complete()) return std::nullopt;
+    BlobCount sum;
+    for (const std::vector<BlobCount>& partition : counts_) {
+        for (const BlobCount& count : partition) {
+            if (!count.kind.is_compressed) continue;
+            sum.blobs += count.blobs;
+            sum.bytes += count.bytes;
+            sum.stored_bytes += count.stored_bytes;
+        }
+    }
+    return sum;
 }
 
 void BlobCensus::reset() {

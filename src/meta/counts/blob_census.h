@@ -40,6 +40,7 @@ struct BlobKind {
     std::optional<base::NodeId> holder{};
     std::uint8_t size_class = 0;
     bool is_encrypted = false;
+    bool is_compressed = false;
     auto operator<=>(const BlobKind&) const = default;
 };
 
@@ -49,6 +50,9 @@ struct BlobCount {
     std::uint64_t bytes = 0;  // of their bodies, as clients know them
     std::uint64_t stored_bytes = 0;
     std::uint64_t hashes = 0;  // the sum of their shards::hash_of_shards()
+    [[nodiscard]] std::uint64_t saved_bytes() const {
+        return bytes > stored_bytes ? bytes - stored_bytes : 0;
+    }
     bool operator==(const BlobCount&) const = default;
 };
 
@@ -98,6 +102,8 @@ class BlobCensus {
     [[nodiscard]] bool is_complete() const { return counted_ == counts_.size(); }
     [[nodiscard]] std::size_t percent() const { return 100 * counted_ / counts_.size(); }
     [[nodiscard]] const BlobCounts& counts() const { return counts_; }
+    // The sum of all compressed blobs, without kind and hashes. Nullopt until is_complete().
+    [[nodiscard]] std::optional<BlobCount> compressed() const;
 
   private:
     [[nodiscard]] std::uint64_t blobs_in(std::uint16_t partition) const;

@@ -210,6 +210,14 @@ TEST(BlobCensus, GoldenRow) {
     for (std::size_t n = 2; n < row.size(); ++n) EXPECT_FALSE(decode_counts(row.substr(0, n)));
 }
 
+TEST(BlobCensus, GoldenRowOfCompressedBlobs) {
+    const std::vector<BlobCount> counts{{{1, 0, 0, {}, 0, false, true}, 3, 300, 48, 7}};
+    const std::string row = encode_counts(counts);
+    EXPECT_EQ(base::hex_encode(base::as_bytes(row)), "01040100000003ac023007");
+    EXPECT_EQ(decode_counts(row), counts);
+    EXPECT_FALSE(BlobCensus().compressed()) << "nothing is counted yet";
+}
+
 TEST(BlobCensus, ACountThatIsStoppedBeginsAnew) {
     History history(1);
     for (int i = 0; i < 50; ++i) history.change();

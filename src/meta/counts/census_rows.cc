@@ -12,6 +12,7 @@ namespace {
 constexpr char kCensusRowVersion = 1;
 constexpr std::uint64_t kKindHasHolder = 1;
 constexpr std::uint64_t kKindIsEncrypted = 2;
+constexpr std::uint64_t kKindIsCompressed = 4;
 constexpr std::size_t kHolderBytes = 16;
 
 }  // namespace
@@ -26,8 +27,9 @@ std::string encode_counts(const std::vector<BlobCount>& counts) {
     std::string row(1, kCensusRowVersion);
     for (const BlobCount& count : counts) {
         const BlobKind& kind = count.kind;
-        const std::uint64_t flags =
-            (kind.holder ? kKindHasHolder : 0) | (kind.is_encrypted ? kKindIsEncrypted : 0);
+        const std::uint64_t flags = (kind.holder ? kKindHasHolder : 0) |
+                                    (kind.is_encrypted ? kKindIsEncrypted : 0) |
+                                    (kind.is_compressed ? kKindIsCompressed : 0);
         const std::array<std::uint64_t, 9> numbers{
             flags,           kind.k,      kind.m,      kind.missing,
             kind.size_class, count.blobs, count.bytes, count.stored_bytes,
@@ -54,7 +56,8 @@ std::optional<std::vector<BlobCount>> decode_counts(std::string_view row) {
                       .m = static_cast<std::uint32_t>(m),
                       .missing = missing,
                       .size_class = static_cast<std::uint8_t>(size_class),
-                      .is_encrypted = (flags & kKindIsEncrypted) != 0};
+                      .is_encrypted = (flags & kKindIsEncrypted) != 0,
+                      .is_compressed = (flags & kKindIsCompressed) != 0};
         if ((flags & kKindHasHolder) != 0) {
             kind.holder = base::NodeId::from_bytes(row.substr(0, kHolderBytes));
             if (!kind.holder) return std::nullopt;

@@ -254,7 +254,12 @@ class OddCommands {
     Command of_blobs_stored_anew() {
         if (dice_.one_in(6)) return found_blob(blob());
         if (dice_.one_in(3)) return accept_loss(bucket(), key(), blob());
-        const Command replace = replace_blob(blob(), new_blob(), 5 * kMiB, now);
+        if (dice_.one_in(4)) {
+            return compressed_to(put_object(bucket(), key(), new_blob(), 5 * kMiB, now), kMiB,
+                                 true);
+        }
+        Command replace = replace_blob(blob(), new_blob(), 5 * kMiB, now);
+        if (dice_.one_in(4)) replace = repacked(compressed_to(replace, 2 * kMiB, true));
         return dice_.one_in(2) ? put_back(bucket(), key(), replace) : replace;
     }
     Command of_master_keys() {

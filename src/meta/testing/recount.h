@@ -18,8 +18,13 @@ inline Result<BlobCounts> recount(const View& view) {
         for (const auto& [id, blob] : entries) {
             if (is_accepted_as_lost(blob)) continue;
             const BlobCount one = count_of(id, blob).value();
-            BlobKind kind{blob.k(),       blob.m(), blob.missing(), {}, one.kind.size_class,
-                          blob.has_seal()};
+            BlobKind kind{blob.k(),
+                          blob.m(),
+                          blob.missing(),
+                          {},
+                          one.kind.size_class,
+                          blob.has_seal(),
+                          blob.has_compressed()};
             if (!blob.placed()) {
                 kind.holder = base::NodeId::from_bytes(blob.holder()).value_or(base::NodeId{});
             }

@@ -244,6 +244,23 @@ inline Command sealed(Command command, const std::string& master, std::uint32_t 
     for (auto& blob : blobs) seal(blob, master, version);
     return command;
 }
+// The same bodies, compressed to `size` bytes. Before sealed().
+inline Command compressed_to(Command command, std::uint64_t size, bool may_be_encrypted) {
+    proto::NewBlob& blob = command.has_replace_blob()
+                               ? *command.mutable_replace_blob()->mutable_by()
+                               : *command.mutable_put_object()->mutable_new_blobs(0);
+    proto::Compressed& compressed = *blob.mutable_geometry()->mutable_compressed();
+    compressed.set_codec(proto::Compressed::ZSTD);
+    compressed.set_plain_size(blob.geometry().size());
+    compressed.set_plain_hash(7);
+    compressed.set_may_be_encrypted(may_be_encrypted);
+    blob.mutable_geometry()->set_size(size);
+    return command;
+}
+inline Command repacked(Command command) {
+    command.mutable_replace_blob()->set_is_repacked(true);
+    return command;
+}
 // Of bodies that sealed() has made.
 inline Command reseal(const std::string& master, std::uint32_t version,
                       const std::vector<std::string>& blobs) {
