@@ -43,5 +43,9 @@ inline Likeness compare(std::uint64_t hash, const proto::Blob& old) {
 inline Likeness compare(const proto::Blob& anew, const proto::Blob& old) {
     return compare(anew.hash(), old);
 }
+// For the plain bytes of a compressed blob.
+inline Likeness compare_plain(std::uint64_t hash, const proto::Blob& old) {
+    return hash == old.compressed().plain_hash() ? Likeness::kSame : Likeness::kOther;
+}
 
 }  // namespace hamster::objects

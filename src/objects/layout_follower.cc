@@ -102,9 +102,9 @@ Task<Result<StoredBody>> LayoutFollower::store_anew(StoredBody body, base::BlobI
     }
     LOG_INFO("objects", "blob {} cannot follow the layout and is stored anew", blob.hex());
     stored->size = body.size;
-    if (body.blob->geometry().has_seal()) {
-        *stored->blob->mutable_geometry()->mutable_seal() = body.blob->geometry().seal();
-    }
+    proto::Blob& anew = *stored->blob->mutable_geometry();
+    if (row.has_seal()) *anew.mutable_seal() = row.seal();
+    if (row.has_compressed()) *anew.mutable_compressed() = row.compressed();
     co_await writer_->discard(std::move(body));
     co_return stored;
 }

@@ -120,6 +120,19 @@ TEST(FollowLayout, ABodyGetsTheParityThatTheLayoutHasGained) {
     run_scene({.nodes = 5}, parity_grows);
 }
 
+Task<void> compressed_is_stored_anew(SimCluster* cluster) {
+    co_await cluster->lay(2, 1, {1, 2, 3});
+    auto body = co_await store_on(cluster->node(1), 1, 100);
+    body.value().size = 900;
+    body->blob->mutable_geometry()->mutable_compressed()->set_plain_size(900);
+    co_await cluster->lay(3, 2, {1, 2, 3, 4, 5});
+    auto followed = co_await follow_layout_on(cluster->node(1), *body);
+    EXPECT_NE(followed.value().blob->blob_id(), body->blob->blob_id());
+    EXPECT_EQ(followed->size, 900U);
+    EXPECT_EQ(meta::body_length(followed->blob->geometry()), 900U);
+}
+TEST(FollowLayout, ACompressedBodyStaysOne) { run_scene({.nodes = 5}, compressed_is_stored_anew); }
+
 Task<void> some_cannot(SimCluster* cluster) {
     Pulls pulls;
     pulls.listen(cluster);

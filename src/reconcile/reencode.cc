@@ -44,6 +44,14 @@ bool is_better(const objects::StoredBody& body, const proto::Blob& old,
     return is == objects::profile_of(geometry.size(), *wanted) && geometry.missing() == 0;
 }
 
+bool is_to_be_unpacked(const proto::Blob& old, bool encrypts) {
+    return encrypts && old.has_compressed() && !old.compressed().may_be_encrypted();
+}
+
+std::uint64_t bytes_to_copy(const proto::Blob& old, bool encrypts) {
+    return is_to_be_unpacked(old, encrypts) ? meta::body_length(old) : old.size();
+}
+
 bool may_have_work(const meta::BlobCensus* census, std::uint16_t partition,
                    const proto::Reencode& wanted) {
     if (census == nullptr || !census->is_counted(partition)) return true;
@@ -137,10 +145,10 @@ Task<bool> Reencoder::reencode_page(std::vector<meta::BlobEntry> blobs, proto::R
         std::uint64_t bytes = 0;
         do {
             last = next->id;
-            bytes += next->blob.size();
+            bytes += bytes_to_copy(next->blob, wanted.encrypts());
             tries.push_back(try_one(std::move(*next++), wanted));
         } while (next != blobs.end() && tries.size() < at_once_.value() &&
-                 bytes + next->blob.size() <= kBytesAtOnce);
+                 bytes + bytes_to_copy(next->blob, wanted.encrypts()) <= kBytesAtOnce);
         const runtime::Time begun = context_->now();
         const std::vector<bool> go_on = co_await runtime::when_all(std::move(tries));
         at_once_.note(go_on.size(), context_->now() - begun);
@@ -242,7 +250,8 @@ Task<bool> Reencoder::is_worth_a_try(const meta::BlobEntry* entry) {
 // A failure leaves everything as it was. A blob that cannot be opened is no reason to leave the
 // others; what hinders the new one would hinder all of them.
 Task<bool> Reencoder::try_one(meta::BlobEntry entry, proto::Reencode wanted) {
-    if (objects::profile_of(entry.blob.size(), wanted).width() > context_->count_disks().up) {
+    const std::uint64_t size = bytes_to_copy(entry.blob, wanted.encrypts());
+    if (objects::profile_of(size, wanted).width() > context_->count_disks().up) {
         note_failure(entry.id, {Code::kUnavailable, "too few nodes are up"});
         co_return true;  // smaller ones may find enough, and this one has cost nothing
     }
@@ -291,8 +300,14 @@ Task<Result<void>> Reencoder::replace_by(objects::StoredBody body, const meta::B
 Task<Reencoder::Copy> Reencoder::copy(const meta::BlobEntry* entry, const keys::Sealer* sealer) {
     const proto::Blob& old = entry->blob;
     const std::uint32_t read = old.k() == 1 ? old.k() + old.m() : old.k();
+    // The reader of frames meets a wrong byte before the hash does.
+    const auto may_have_wrong_shard = [&](const Copy& made) {
+        return made.has_other_hash || (is_to_be_unpacked(old, sealer != nullptr) && !made.stored &&
+                                       made.stored.error().code == Code::kCorrupt);
+    };
     Copy copied = co_await copy_without(entry, 0, sealer);
-    for (std::uint32_t slot = 0; slot < read && copied.has_other_hash && old.m() > 0; ++slot) {
+    for (std::uint32_t slot = 0; slot < read && may_have_wrong_shard(copied) && old.m() > 0;
+         ++slot) {
         copied = co_await copy_without(entry, 1ULL << slot, sealer);
     }
     if (copied.has_other_hash && hopeless_.size() < kMaxUnreadable) hopeless_.insert(entry->id);
@@ -305,15 +320,18 @@ Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std:
     const Pacer::IsHeldBack is_held_back = [this, has_parity = entry->blob.m() > 0] {
         return has_parity && context_->overload().is_anywhere();
     };
-    co_await pacer_.take(entry->blob.size(), context_->options->repair_bytes_per_s, is_held_back);
+    const bool unpacks = is_to_be_unpacked(entry->blob, sealer != nullptr);
+    const std::uint64_t size = bytes_to_copy(entry->blob, sealer != nullptr);
+    co_await pacer_.take(size, context_->options->repair_bytes_per_s, is_held_back);
     meta::BlobEntry old = *entry;
     old.blob.set_missing(old.blob.missing() | slots);
     auto viewed = co_await context_->metadata->view();
     if (!viewed) co_return Copy{std::unexpected(std::move(viewed).error()), false, false};
-    auto opened =
-        co_await context_->data_path->reader().open_blob(std::move(*viewed), std::move(old));
+    objects::ReadPath& reader = context_->data_path->reader();
+    auto opening = unpacks ? reader.open_plain(std::move(*viewed), std::move(old))
+                           : reader.open_blob(std::move(*viewed), std::move(old));
+    auto opened = co_await std::move(opening);
     if (!opened) co_return Copy{std::unexpected(std::move(opened).error()), true, false};
-    const std::uint64_t size = entry->blob.size();
     objects::StoredSource body(opened->get(), size);
     WatchedSource source(&body, &pass_);
     HashedSource hashed(&source);  // what is encrypted is stored under another hash
@@ -326,7 +344,8 @@ Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std:
     if (stored) {
         const std::uint64_t hash =
             sealer == nullptr ? stored->blob->geometry().hash() : hashed.take_hash();
-        likeness = objects::compare(hash, entry->blob);
+        likeness = unpacks ? objects::compare_plain(hash, entry->blob)
+                           : objects::compare(hash, entry->blob);
     }
     if (likeness != objects::Likeness::kSame) {
         co_await context_->data_path->discard(std::move(*stored));
@@ -398,6 +417,8 @@ Task<Result<bool>> Reencoder::replace(const meta::BlobEntry* entry, objects::Sto
         proto::Command command;
         command.mutable_replace_blob()->set_blob_id(std::string(entry->id.view()));
         *command.mutable_replace_blob()->mutable_by() = *body->blob;
+        command.mutable_replace_blob()->set_is_repacked(
+            is_to_be_unpacked(entry->blob, body->blob->geometry().has_seal()));
         auto proposed = co_await context_->metadata->propose(std::move(command));
         CO_TRY_ASSIGN(const proto::Answer answer, proposed);
         switch (answer.status()) {

@@ -7,6 +7,9 @@
 // By itself it also widens the blobs that were written narrower, once their disks are back. The
 // metadata lists them.
 //
+// A compressed blob is copied as it is stored. Only to be encrypted it is unpacked, unless its row
+// allows both.
+//
 // A new blob replaces an old one only if both bodies have the same hash. A shard may hold wrong
 // bytes with a valid checksum, after a fault of memory. Then the body is read again without one
 // shard after the other, until the hash is right. Control loop.

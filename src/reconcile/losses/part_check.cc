@@ -79,12 +79,14 @@ Task<Result<PieceMarks>> PartCheck::run(FileFeed* feed, std::optional<crypto::Ke
     const std::uint64_t size = part_->row.size();
     PartSource plain(context_, feed, {part_->offset, size}, &marks, &digests_);
     std::optional<objects::SealingSource> sealed;
-    if (key) {
+    const bool is_compressed = part_->remains.entry.blob.has_compressed();
+    if (key && !is_compressed) {
         sealed.emplace(&plain, *key, size, &context_->control->pool,
                        objects::Lease(context_->data_path->memory().bodies()));
     }
     HashedSource hashed(sealed ? static_cast<objects::BodySource*>(&*sealed) : &plain);
-    auto read = co_await read_through(&hashed);
+    auto reading = is_compressed ? read_to_end(&hashed) : read_through(&hashed);
+    auto read = co_await std::move(reading);
     CO_TRY(read);
     CO_TRY(verdict(hashed.take_hash()));
     co_return marks;
@@ -104,6 +106,15 @@ Task<Result<void>> PartCheck::read_through(objects::BodySource* stored) {
         CO_TRY(compared);
     }
     co_return Result<void>{};
+}
+
+Task<Result<void>> PartCheck::read_to_end(objects::BodySource* plain) {
+    base::Buffer buffer(shards::kSliceBytes);
+    while (true) {
+        auto got = co_await plain->read(buffer.spare());
+        CO_TRY(got);
+        if (*got == 0) co_return Result<void>{};
+    }
 }
 
 Task<Result<base::Buffer>> PartCheck::read_slice(objects::BlobPlace::Shard shard,
@@ -154,7 +165,10 @@ Result<void> PartCheck::verdict(std::uint64_t hash) {
                                           base::hex_encode(base::as_bytes(is)),
                                           base::hex_encode(base::as_bytes(known_[i].value))));
     }
-    if (objects::compare(hash, part_->remains.entry.blob) != objects::Likeness::kSame) {
+    const proto::Blob& blob = part_->remains.entry.blob;
+    const objects::Likeness likeness =
+        blob.has_compressed() ? objects::compare_plain(hash, blob) : objects::compare(hash, blob);
+    if (likeness != objects::Likeness::kSame) {
         differences.emplace_back("it has another hash than the body that was stored");
     }
     differences.insert(differences.end(), other_shards_.begin(), other_shards_.end());

@@ -1,6 +1,7 @@
 // Checks that a range of a file has the same bytes as one part of a version. It compares all that
 // is known of the part: its MD5, its S3 checksums, the hash in its blob's row and, if the part is
-// lost, every slice that a member still has. It writes nothing. Control loop.
+// lost, every slice that a member still has. Another zstd gives other bytes, so of a compressed
+// part only the plain bytes are compared. It writes nothing. Control loop.
 #pragma once
 
 #include <cstdint>
@@ -59,6 +60,7 @@ class PartCheck {
     void expect(const proto::Checksum& checksum);
     // `stored`: the part as its blob has it.
     runtime::Task<Result<void>> read_through(objects::BodySource* stored);
+    static runtime::Task<Result<void>> read_to_end(objects::BodySource* plain);
     runtime::Task<Result<void>> compare_stripe(std::uint32_t stripe, base::Bytes bytes);
     runtime::Task<Result<base::Buffer>> read_slice(objects::BlobPlace::Shard shard,
                                                    std::uint32_t stripe);

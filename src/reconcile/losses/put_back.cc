@@ -77,6 +77,14 @@ Task<Result<objects::StoredBody>> PutBack::store(const Part* part, PieceMarks* m
     }
     std::vector<crypto::Digest> none;
     PartSource plain(context_, &feed_, {part->offset, part->row.size()}, marks, &none);
+    const keys::Sealer sealer{old.seal().master()};  // without a seal: the cluster's own key
+    if (old.has_compressed()) {                      // apply compares the hashes
+        const auto mode = old.compressed().may_be_encrypted() ? proto::Compression::ALSO_ENCRYPTED
+                                                              : proto::Compression::ON;
+        const keys::Sealer* const by = *key || gets_key ? &sealer : nullptr;
+        auto repacked = co_await context_->data_path->store(&plain, part->row.size(), by, mode);
+        co_return repacked;
+    }
     std::optional<objects::SealingSource> sealed;
     if (*key) {
         sealed.emplace(&plain, **key, part->row.size(), &context_->control->pool,
@@ -84,9 +92,8 @@ Task<Result<objects::StoredBody>> PutBack::store(const Part* part, PieceMarks* m
     }
     objects::BodySource* const source =
         sealed ? static_cast<objects::BodySource*>(&*sealed) : &plain;
-    const keys::Sealer own;
     auto stored =
-        co_await context_->data_path->store(source, old.size(), gets_key ? &own : nullptr);
+        co_await context_->data_path->store(source, old.size(), gets_key ? &sealer : nullptr);
     CO_TRY(stored);
     if (gets_key || objects::compare(stored->blob->geometry(), old) == objects::Likeness::kSame)
         co_return stored;
@@ -103,6 +110,7 @@ Task<Result<void>> PutBack::commit(const Part* part, objects::StoredBody* body) 
         lost_.name_in(&put);
         put.mutable_replace()->set_blob_id(std::string(part->remains.entry.id.view()));
         *put.mutable_replace()->mutable_by() = *body->blob;
+        put.mutable_replace()->set_is_repacked(part->remains.entry.blob.has_compressed());
         put.set_goes_on(done_.blobs > 0);
         auto proposed = co_await context_->metadata->propose(std::move(command));
         CO_TRY_ASSIGN(const proto::Answer answer, proposed);

@@ -1,7 +1,8 @@
 // Restores the lost parts of one version from a file. It first checks the whole file (part_check.h)
 // and writes nothing. Then it reads each lost part again, stores it like any body, and replaces the
 // lost blob in one command. Only that command makes the remaining old shards garbage. An encrypted
-// body keeps its key, so the same bytes are stored as before. Control loop.
+// body keeps its key, so the same bytes are stored as before. A compressed one may become other
+// bytes, which the old key must never encrypt: it gets a new key. Control loop.
 #pragma once
 
 #include <cstdint>
