@@ -213,7 +213,7 @@ std::vector<meta::GeometryEntry> counted_geometries(const meta::BlobCounts& coun
             sum.k = some.kind.k;
             sum.m = some.kind.m;
             sum.count.set_blobs(sum.count.blobs() + some.blobs);
-            sum.count.set_bytes(sum.count.bytes() + some.bytes);
+            sum.count.set_bytes(sum.count.bytes() + some.stored_bytes);
         }
     }
     std::vector<meta::GeometryEntry> all;
