@@ -128,6 +128,12 @@ void show_usage(base::Metrics* metrics, const UsageSurvey* survey) {
     metrics->gauge_fn("hamster_usage_counting",
                       "1 while the data from before an upgrade is being counted",
                       [survey] { return survey->is_counting ? 1 : 0; });
+    metrics->collect_gauges("hamster_compression_saved_bytes",
+                            "Bytes that compression saves of all that is stored, without parity",
+                            {}, [survey](base::Collected& out) {
+                                const auto saved = survey->saved_bytes;
+                                if (saved) out.add({}, static_cast<double>(*saved));
+                            });
     s3::ops::quota_refusals(metrics);  // the series exists before the first refusal
 }
 

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,11 +36,12 @@ struct QuotaUse {
 };
 
 struct UsageSurvey {
-    std::vector<LargeBucket> largest;  // by bytes; none is empty
-    std::vector<QuotaUse> fullest;     // those that are nearly full come first
-    std::uint64_t nearly_full = 0;     // limits, also those that `fullest` has no room for
-    std::uint64_t locked_bytes = 0;    // of all buckets
-    bool is_counting = false;          // what was stored below level 8
+    std::vector<LargeBucket> largest;          // by bytes; none is empty
+    std::vector<QuotaUse> fullest;             // those that are nearly full come first
+    std::uint64_t nearly_full = 0;             // limits, also those that `fullest` has no room for
+    std::uint64_t locked_bytes = 0;            // of all buckets
+    bool is_counting = false;                  // what was stored below level 8
+    std::optional<std::uint64_t> saved_bytes;  // by compression; the caller adds it, if it is known
 };
 
 // Not for a loop.

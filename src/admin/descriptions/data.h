@@ -21,6 +21,12 @@ UsageRequest
 UsagePage
   state [waiting|counting|counted]: How far the data from before level 8 is counted.
   rows: One row for each bucket or owner.
+  compressed: Of the whole cluster, on the first page of all buckets. Absent while the node counts.
+CompressedUsage
+  bodies: The objects and parts that are stored compressed. Copies that share one count once.
+  plain_bytes: Their size, as clients see it.
+  stored_bytes: What is stored of them, without parity.
+  saved_bytes: The difference.
 UsageRow
   name: The name of the bucket or owner.
   owner: The owner of this bucket.

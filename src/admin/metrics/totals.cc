@@ -63,6 +63,7 @@ constexpr std::string_view kOfTheCluster[] = {
     "hamster_bucket_locked_bytes",
     "hamster_bucket_objects",
     "hamster_buckets",
+    "hamster_compression_saved_bytes",
     "hamster_degraded_blobs",
     "hamster_durability_bytes",
     "hamster_durability_known",

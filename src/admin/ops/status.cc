@@ -9,6 +9,7 @@
 #include "admin/ops/copies.h"
 #include "admin/ops/wire_text.h"
 #include "base/node_names.h"
+#include "meta/counts/blob_census.h"
 #include "meta/schema/held_buckets.h"
 
 namespace hamster::admin {
@@ -177,7 +178,11 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
         status.nearly_full_quotas.push_back(
             {std::string(use.of), use.name, std::string(use.resource), use.used, use.limit});
     }
-    if (counted && counting == Counting::kAll) node->usage = std::move(usage);
+    if (counted && counting == Counting::kAll) {
+        usage.saved_bytes =
+            node->metadata->census().compressed().transform(&meta::BlobCount::saved_bytes);
+        node->usage = std::move(usage);
+    }
     status.copy = copy_status(*node, status);
     status.contradictions = contradictions_of(*node, counted);
     co_return status;

@@ -6,6 +6,7 @@
 #include "admin/ops/metadata_calls.h"
 #include "admin/ops/wire_text.h"
 #include "admin/usage_survey.h"
+#include "meta/counts/blob_census.h"
 #include "meta/view/usage.h"
 
 namespace hamster::admin {
@@ -230,8 +231,13 @@ std::span<const std::string_view> names_of_limits() {
 }
 
 Task<Result<UsagePage>> list_bucket_usage(Call* node, UsageRequest request) {
-    return read_on_pool<UsagePage>(
-        node, [request](const meta::View& view) { return bucket_usage_page(view, request); });
+    auto read = [&request](const meta::View& view) { return bucket_usage_page(view, request); };
+    auto page = co_await read_on_pool<UsagePage>(node, read);
+    if (!page || request.bucket || request.owner || request.after) co_return page;
+    if (const auto sum = node->metadata->census().compressed()) {
+        page->compressed = {sum->blobs, sum->bytes, sum->stored_bytes, sum->saved_bytes()};
+    }
+    co_return page;
 }
 
 Task<Result<UsagePage>> list_owner_usage(Call* node, UsageRequest request) {

@@ -53,11 +53,31 @@ inline constexpr std::string_view kUsageWaits = "waiting";  // for the level
 inline constexpr std::string_view kUsageCounting = "counting";
 inline constexpr std::string_view kUsageCounted = "counted";
 
+// Of the whole cluster. Copies share their bodies, so no bucket has a figure of its own.
+struct CompressedUsage {
+    std::uint64_t bodies = 0;
+    std::uint64_t plain_bytes = 0;
+    std::uint64_t stored_bytes = 0;
+    std::uint64_t saved_bytes = 0;
+    Fields fields() {
+        return {{"bodies", &bodies},
+                {"plain_bytes", &plain_bytes},
+                {"stored_bytes", &stored_bytes},
+                {"saved_bytes", &saved_bytes}};
+    }
+};
+
 struct UsagePage {
     std::string state{};
     std::vector<UsageRow> rows{};
     std::optional<std::string> next{};
-    Fields fields() { return {{"state", &state}, {"rows", &rows}, {"next", &next, kOrNull}}; }
+    std::optional<CompressedUsage> compressed{};
+    Fields fields() {
+        return {{"state", &state},
+                {"rows", &rows},
+                {"next", &next, kOrNull},
+                {"compressed", &compressed}};
+    }
 };
 struct UsageRequest {
     std::optional<std::string> bucket{};  // only this one

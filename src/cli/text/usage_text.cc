@@ -113,6 +113,13 @@ std::string usage_text(std::string_view state, const std::vector<admin::UsageRow
     return text;
 }
 
+std::string saving_text(const admin::CompressedUsage& compressed) {
+    return fmt::format("Compression saves {}: {} are stored as {}, without parity.",
+                       base::bytes_text(compressed.saved_bytes),
+                       base::bytes_text(compressed.plain_bytes),
+                       base::bytes_text(compressed.stored_bytes));
+}
+
 std::string quotas_text(const std::vector<admin::QuotaInfo>& quotas) {
     if (quotas.empty()) return "There are no quotas. `hamster quota set` makes one.";
     std::vector<UsageLine> lines;

@@ -13,6 +13,7 @@ namespace hamster::cli {
 // `state`: as in admin::UsagePage.
 std::string usage_text(std::string_view state, const std::vector<admin::UsageRow>& buckets,
                        const std::vector<admin::UsageRow>& owners);
+std::string saving_text(const admin::CompressedUsage& compressed);
 std::string quotas_text(const std::vector<admin::QuotaInfo>& quotas);
 // After a change: it also says when the quota is exceeded already.
 std::string quota_text(const admin::QuotaInfo& quota);

@@ -4,6 +4,7 @@
 #include <ostream>
 
 #include "admin/ops/encryption.h"
+#include "admin/ops/usage.h"
 #include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/reencoding.h"
@@ -14,11 +15,22 @@ namespace hamster::cli {
 
 namespace {
 
+// Empty also for a caller who may not see the usage.
+std::string warning_of_growth(const Args& args) {
+    const auto usage = ask(args, admin::list_bucket_usage, {});
+    if (!usage || !usage->compressed || usage->compressed->saved_bytes == 0) return {};
+    return fmt::format(
+        "Compressed objects are unpacked, unless they were written with `also-encrypted`.\n"
+        "That takes up to {} more, plus parity. To end it: hamster encrypt -stop\n",
+        base::bytes_text(usage->compressed->saved_bytes));
+}
+
 int encrypt_existing(const Args& args, Terminal& terminal) {
     auto now = ask(args, admin::set_encryption, {.action = "existing"});
     if (!now) return report_failure(terminal, now.error());
     const admin::WorkLeft begun = now->left.value_or(admin::WorkLeft{});
     if (begun.blobs_left + begun.bytes_at_start > 0) terminal.err << kOutdatesBackups;
+    if (begun.blobs_left > 0) terminal.err << warning_of_growth(args);
     if (begun.blobs_left > 0 && args.is_on("no-wait")) {
         return show(args, terminal, now->as_sent,
                     fmt::format("New objects are encrypted from now on. {} in older ones follow: "
@@ -64,7 +76,9 @@ constexpr std::string_view kEncryptLesson =
     "All new objects of the cluster are encrypted from then on, as if each client had asked for "
     "AES256. Clients\nneed no key and no change.\n\n"
     "-existing reads each older object and stores it again, encrypted; clients go first. Objects "
-    "keep their\nversion ids, ETags and dates. Run the command again to see the progress.\n";
+    "keep their\nversion ids, ETags and dates. Run the command again to see the "
+    "progress.\nCompressed objects grow to their full size, unless they were written with "
+    "`also-encrypted`.\n";
 
 constexpr Verb kEncryptVerbs[] = {
     {"encrypt", "", "Encrypt all objects of the cluster", kEncryptFlags, run_encrypt,

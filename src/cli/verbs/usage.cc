@@ -44,20 +44,20 @@ struct Gathered {
     }
 };
 
-// Answers the state of the first page: the count may end while the others are read.
-Result<std::string> gather_usage(
+// Answers the first page, for its state: the count may end while the others are read.
+Result<admin::UsagePage> gather_usage(
     const Args& args, admin::Handler<admin::Call, admin::UsageRequest, admin::UsagePage> list,
     Gathered<admin::UsageRow>* rows) {
     admin::UsageRequest request{.bucket = args.value("bucket"), .owner = args.value("user")};
-    std::string state;
+    admin::UsagePage first;
     do {
         TRY_ASSIGN(const auto page, ask(args, list, request));
-        if (state.empty()) state = page.state;
+        if (!request.after) first = {.state = page.state, .compressed = page.compressed};
         rows->add(page.rows, page.list_as_sent("rows"));
         request.after = page.next;
     } while (request.after);
     rows->sort_by([](const admin::UsageRow& row) { return std::string_view(row.name); });
-    return state;
+    return first;
 }
 
 int run_usage(const Args& args, Terminal& terminal) {
@@ -67,15 +67,20 @@ int run_usage(const Args& args, Terminal& terminal) {
     }
     Gathered<admin::UsageRow> buckets;
     Gathered<admin::UsageRow> owners;
-    const auto state = gather_usage(args, admin::list_bucket_usage, &buckets);
-    if (!state) return report_failure(terminal, state.error());
+    const auto first = gather_usage(args, admin::list_bucket_usage, &buckets);
+    if (!first) return report_failure(terminal, first.error());
     if (!args.was_given("bucket")) {
         const auto listed = gather_usage(args, admin::list_owner_usage, &owners);
         if (!listed) return report_failure(terminal, listed.error());
     }
-    const boost::json::object all{
-        {"state", *state}, {"buckets", buckets.as_json()}, {"owners", owners.as_json()}};
-    return show(args, terminal, all, usage_text(*state, buckets.typed(), owners.typed()));
+    boost::json::object all{
+        {"state", first->state}, {"buckets", buckets.as_json()}, {"owners", owners.as_json()}};
+    std::string text = usage_text(first->state, buckets.typed(), owners.typed());
+    if (const auto& compressed = first->compressed) {
+        all["compressed"] = admin::to_json(*compressed);
+        if (compressed->bodies > 0) text += "\n\n" + saving_text(*compressed);
+    }
+    return show(args, terminal, all, text);
 }
 
 int run_quota_list(const Args& args, Terminal& terminal) {
