@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/encoding.h"
 #include "objects/shard_write.h"
 #include "reconcile/testing/reconcile_scene.h"
 
@@ -105,6 +106,64 @@ TEST(ParityCheck, ReencodingKeepsTheRightBytes) {
     ReconcileScene scene = kParityScene;
     scene.reconcile_interval_ms = 1'000'000'000;
     run_reconciling(scene, reencoded);
+}
+
+// It shrinks to about a half.
+std::string hex_body() { return base::hex_encode(base::as_bytes(pattern_text(1, {0, 400'000}))); }
+
+class HexSource final : public objects::BodySource {
+  public:
+    Task<Result<std::size_t>> read(base::MutableBytes out) override {
+        const std::size_t n = std::min(out.size(), left_.size());
+        std::ranges::copy(left_.first(n), out.begin());
+        left_ = left_.subspan(n);
+        co_return n;
+    }
+
+  private:
+    const std::string body_ = hex_body();
+    base::Bytes left_ = base::as_bytes(body_);
+};
+
+Task<void> put_hex_compressed(SimNode* node, std::string key) {
+    auto prepared = co_await node->ring->prepare(node->group->here());
+    EXPECT_TRUE(prepared.has_value());
+    HexSource source;
+    auto body =
+        co_await node->objects->store(&source, std::nullopt, nullptr, proto::Compression::ON);
+    EXPECT_TRUE(body.value().blob->geometry().has_compressed());
+    std::vector<objects::StoredBody> bodies(1, *body);
+    auto committed = co_await node->commit(std::move(key), std::move(bodies));
+    EXPECT_TRUE(committed.has_value());
+}
+
+Task<void> unpacked_and_encrypted(SimCluster* cluster) {
+    co_await cluster->lay(2, 1, {1, 2, 3});
+    SimNode* const first = cluster->node(1);
+    for (const char* key : {"a", "b"}) {
+        co_await runtime::run_on(first->world->executor, put_hex_compressed(first, key));
+    }
+    co_await err_everywhere(cluster);
+    proto::Command command;
+    proto::Reencode& wanted = *command.mutable_set_reencode()->mutable_reencode();
+    wanted.set_k(2);
+    wanted.set_m(1);
+    wanted.set_encrypts(true);
+    const auto set = co_await cluster->propose(std::move(command));
+    EXPECT_EQ(set, proto::Answer::OK);
+    for (int i = 0; i < 4; ++i) co_await reconcile_all(cluster);
+    for (const meta::BlobEntry& entry : blobs_of(view_of(cluster))) {
+        EXPECT_TRUE(entry.blob.has_seal() && !entry.blob.has_compressed());
+    }
+    for (const char* key : {"a", "b"}) {
+        auto text = co_await get_on(first, key);
+        EXPECT_TRUE(text == hex_body()) << key;
+    }
+}
+TEST(ParityCheck, UnpackingKeepsTheRightBytes) {
+    ReconcileScene scene = kParityScene;
+    scene.reconcile_interval_ms = 1'000'000'000;
+    run_reconciling(scene, unpacked_and_encrypted);
 }
 
 }  // namespace
