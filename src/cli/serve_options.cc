@@ -141,6 +141,35 @@ Result<void> check_console_port(const node::Options& options) {
     return {};
 }
 
+// After -tls-cert is read.
+Result<void> read_website_flags(const Args& args, node::Options* options) {
+    const std::string given = args.value("website").value_or("");
+    const std::string domains = args.value("website-domain").value_or("");
+    if (given.empty() && !domains.empty()) {
+        return fail(Code::kInvalid, "-website-domain needs -website ADDRESS, such as :8080");
+    }
+    if (given.empty() || given == "none") return {};
+    TRY_ASSIGN(options->website_address, listen_on(given, "-website"));
+    options->s3.website_domain = s3::domains_of(domains);
+
+    std::string first = domains.substr(0, domains.find(','));
+    if (!first.contains("://")) {
+        const std::string& address = options->website_address;
+        first = fmt::format("{}://{}{}", options->tls_cert.empty() ? "http" : "https",
+                            first.empty() ? "localhost" : s3::domain_of(first),
+                            address.substr(address.rfind(':')));
+    }
+    const auto url = http::parse_url(first);
+    if (!url || url->target != "/") {
+        return fail(Code::kInvalid,
+                    "-website-domain is a name, or a URL without a path. Examples: "
+                    "sites.example.net, https://sites.example.net");
+    }
+    options->website_url = fmt::format("{}://BUCKET.{}/", url->origin.tls ? "https" : "http",
+                                       url->origin.host_header());
+    return {};
+}
+
 Result<std::uint64_t> lifecycle_day(const std::string& text) {
     const auto day = bench::parse_duration(text);
     if (!day) return fail(day.error(), "-lifecycle-day");
@@ -271,6 +300,7 @@ Result<node::Options> serve_options(const Args& args, const Terminal& terminal) 
     if (options.tls_cert.empty() != options.tls_key.empty()) {
         return fail(Code::kInvalid, "-tls-cert and -tls-key belong together");
     }
+    TRY(read_website_flags(args, &options));
     TRY_ASSIGN(const admin::RootCredentials pairs, root_keys(args));
     options.root = pairs.front();
     if (pairs.size() > 1) options.second_root = pairs.back();

@@ -4,6 +4,7 @@
 
 #include "runtime/task.h"
 #include "s3/front/operations.h"
+#include "s3/website/serve.h"
 
 namespace hamster::node {
 
@@ -39,10 +40,12 @@ Front::Front(runtime::World* world, objects::Service* objects, const s3::Setting
       door_(site != nullptr ? std::make_unique<console::Door>(site, &context_) : nullptr),
       mc_door_(mc_admin != nullptr ? std::make_unique<mcadmin::Door>(mc_admin, &context_)
                                    : nullptr),
-      server_(&context_, &credentials_, s3::run_operation,
+      server_(&context_, &credentials_,
+              options.serves_websites ? s3::website::serve_page : s3::run_operation,
               with_doors(options, door_.get(), mc_door_.get())) {
     context_.queries = &iam_;
     context_.is_of_console = site != nullptr;
+    context_.is_of_website = options.serves_websites;
 }
 
 void Front::answer_sites(transfer::Context transfers) {

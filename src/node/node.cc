@@ -124,6 +124,7 @@ class NodeImpl final : public Node {
     cluster::Host as_host();
     void open_control();
     Task<Result<void>> open_fronts();
+    Task<Result<void>> listen_on_all_loops(std::string address, s3::ServerOptions server);
     Task<Result<void>> open_console();
     s3::ServerOptions server_options(bool is_of_console);
     std::unique_ptr<Front> make_front(runtime::World* world, const s3::ServerOptions& server,
@@ -451,6 +452,7 @@ void NodeImpl::complete_backend(std::string name) {
     facts.allows_weak_keys = options_.allows_weak_root;
     facts.is_for_development = options_.is_for_development;
     facts.s3_address = options_.s3_address;
+    facts.website_url = options_.website_url;
     facts.admin_address = options_.admin_address;
     facts.keeps_unknown_shards = options_.reconcile.keeps_unknown_shards;
     backend_.metadata = group_.get();
@@ -579,21 +581,33 @@ Task<Result<void>> NodeImpl::open_fronts() {
         tls_ = std::move(*tls);
     }
     HAMSTER_ASSERT(!io_.empty());
-    if (options_.s3_address.empty()) co_return Result<void>{};
-    constexpr std::string_view kWhere = "the S3 address (-s3) cannot be used";
-    auto free = control_->network.check_free(options_.s3_address);
-    if (!free) co_return fail(std::move(free).error(), kWhere);
+    if (options_.s3_address.empty() && options_.website_address.empty()) co_return Result<void>{};
     if (options_.serves_mc_admin)
         mc_admin_ = std::make_unique<mcadmin::Shared>(&backend_, &options_.s3);
-    const s3::ServerOptions server = server_options(false);
-    for (runtime::World* world : io_) {
-        auto front = make_front(world, server, nullptr);
-        auto opened = co_await front->open(options_.s3_address, tls_.get());
-        fronts_.push_back(std::move(front));
-        if (!opened) co_return fail(std::move(opened).error(), kWhere);
+    s3::ServerOptions server = server_options(false);
+    auto opened = co_await listen_on_all_loops(options_.s3_address, server);
+    if (!opened) co_return fail(std::move(opened).error(), "the S3 address (-s3) cannot be used");
+    // The places for connections are shared: the descriptors of the process bound them.
+    server.serves_websites = true;
+    opened = co_await listen_on_all_loops(options_.website_address, server);
+    if (!opened) {
+        co_return fail(std::move(opened).error(),
+                       "the address of websites (-website) cannot be used");
     }
     // All of them listen: only now does any of them accept.
     for (const auto& front : fronts_) co_await front->serve();
+    co_return Result<void>{};
+}
+
+Task<Result<void>> NodeImpl::listen_on_all_loops(std::string address, s3::ServerOptions server) {
+    if (address.empty()) co_return Result<void>{};
+    CO_TRY(control_->network.check_free(address));
+    server.spread = std::make_shared<s3::Spread>();
+    for (runtime::World* world : io_) {
+        fronts_.push_back(make_front(world, server, nullptr));
+        auto opened = co_await fronts_.back()->open(address, tls_.get());
+        CO_TRY(opened);
+    }
     co_return Result<void>{};
 }
 
@@ -616,7 +630,6 @@ s3::ServerOptions NodeImpl::server_options(bool is_of_console) {
     server.places = std::make_shared<s3::Places>(
         is_of_console ? options_.console_connections : options_.max_connections, &metrics_,
         is_of_console);
-    if (!is_of_console) server.spread = std::make_shared<s3::Spread>();
     server.traffic = traffic_.get();
     server.may_stop = [this] { return stop_check_.may_stop(); };
     return server;
@@ -628,7 +641,8 @@ std::unique_ptr<Front> NodeImpl::make_front(runtime::World* world, const s3::Ser
         world, data_path_.get(), &options_.s3, &metrics_, ring_.get(), checks_.get(), root_.pairs(),
         group_.get(), identities_.get(), options_.fetch, server, site, mc_admin_.get());
     front->audit_to(feed_->audit_sink());
-    if (site == nullptr) front->answer_sites(transfers_->context_for_admin());
+    if (site == nullptr && !server.serves_websites)
+        front->answer_sites(transfers_->context_for_admin());
     front->trace_to(&trace_);
     front->mend_with(reconciler_->lost_bytes());
     return front;

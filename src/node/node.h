@@ -68,6 +68,8 @@ struct Options {
     bool must_encrypt = false;         // it serves no client until all new objects are encrypted
     std::string s3_address = "127.0.0.1:9000";  // empty: no S3 here
     std::string admin_address;                  // empty: no admin endpoint
+    std::string website_address;                // empty: no websites here
+    std::string website_url;                    // as in admin::NodeFacts
     std::string control_address;                // unix:/path; empty: no control API
     bool serves_mc_admin = true;                // MinIO's admin API, at the address of S3
     std::string tls_cert;                       // both or none

@@ -41,6 +41,7 @@ hamster_room(s3
         ops/object/object_lock.cc ops/object/post_object.cc ops/object/put_object.cc
         ops/object/put_object_tagging.cc ops/object/read_object.cc
         trace/entry.cc trace/lookups.cc trace/reason.cc trace/trace.cc
+        website/redirect.cc website/serve.cc website/visit.cc
         wire/aws_chunked_source.cc wire/aws_chunks.cc wire/checksum_names.cc wire/error.cc wire/form_fields.cc
         wire/form_reader.cc wire/http_body.cc wire/http_parser.cc wire/reply.cc wire/reply_head.cc
         wire/rfc2047.cc wire/transfer_chunks.cc wire/xml.cc

@@ -106,7 +106,7 @@ TracedRequest
   node: The node that served it.
   request_id: As the client was told it.
   client: The address of the client.
-  via: By the address of S3, in the console, or signed to the admin API.
+  via: By the address of S3, in the console, signed to the admin API, or to a website.
   user: Who sent it, also behind a role. Empty: not known.
   role: The role that was assumed.
   access_key: Its access key, if there is such a key.

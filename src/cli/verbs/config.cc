@@ -63,6 +63,7 @@ Result<void> check_ports_differ(const Args& args, const node::Options& options) 
         {"-s3", options.s3_address},
         {"-admin", options.admin_address},
         {"-console", options.console.address},
+        {"-website", options.website_address},
         {"-listen", args.value("listen").value_or("")}};
     for (const auto& [flag, text] : all) {
         for (const auto& [other_flag, other_text] : all) {

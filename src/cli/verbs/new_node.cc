@@ -200,6 +200,17 @@ constexpr Flag kServeFlags[] = {
      "which they send in X-Forwarded-For",
      ""},
 
+    heading("Websites",
+            with_choices(
+                "none",
+                {"website", "ADDRESS",
+                 "serve published buckets as websites here, with TLS if S3 has it; `none`: nowhere",
+                 ""})),
+    {"website-domain", "NAME",
+     "a website is at BUCKET.NAME, or at a host that is named like its bucket. Several with "
+     "commas. Behind a proxy, write the first as a URL: https://NAME",
+     ""},
+
     heading(
         "Console and monitoring",
         with_choices(

@@ -155,6 +155,7 @@ void say_ready(const node::Options& options, Serving* serving, Terminal* termina
     if (serving->on_ready) serving->on_ready(options);
     const bool teaches = !is_again && ::isatty(STDERR_FILENO) == 1;
     terminal->err << ready + "\n"
+                  << (options.website_url.empty() ? "" : "websites: " + options.website_url + "\n")
                   << console_line(options) << (teaches ? first_commands(options) : "")
                   << std::flush;
     serving->supervisor.say_ready(ready);

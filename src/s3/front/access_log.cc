@@ -135,6 +135,7 @@ std::vector<base::LogRecord> AccessEntry::records(const Operation* operation,
         .text("source_key", source_key_)
         .text("source_version_id", source_version_)
         .text("upload_id", upload_id_)
+        .text("via", via_)
         .text("target", query_.target)
         .text("new_access_key", notes_.new_access_key);
     if (part_number_) record.number("part_number", *part_number_);

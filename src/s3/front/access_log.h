@@ -31,6 +31,7 @@ class AccessEntry {
     void note_request(const VerifiedRequest& request);
     void note_query(const VerifiedQuery& query, const QueryName& name);
     void note_visit(const Identity& who, std::string name);  // work of a door
+    void note_website() { via_ = "website"; }
     void note_reply(const Reply& reply);
 
     // `operation`: null if the request is none of S3's, or was refused before it had one. The
@@ -46,6 +47,7 @@ class AccessEntry {
     std::string peer_;
     std::string request_id_;
     std::string forwarded_;  // the client's address, if `peer_` is a proxy that has named one
+    std::string_view via_;
     std::string method_;
     std::string path_;  // as sent
     std::string access_key_id_;

@@ -37,6 +37,7 @@ struct Settings {
     std::uint64_t lifecycle_day_ms = 0;
     std::vector<access::AddressRange> proxies = {};  // whose X-Forwarded-For is believed
     std::string console_url = {};                    // where browsers reach it; empty: not known
+    std::string website_domain = {};                 // as `domain`, for websites
 };
 
 class AuditSink;
@@ -67,9 +68,11 @@ struct Context {
     reconcile::LostBytes* lost_bytes = nullptr;  // null only in tests
     SiteService* site = nullptr;                 // answers a first site; null: nobody does
     Trace* trace = nullptr;                      // null: nobody can watch
+    bool is_of_website = false;  // its requests come through the listener for websites
 
     // How a request to `api` has come, as records say it.
     [[nodiscard]] std::string_view via(std::string_view api) const {
+        if (is_of_website) return "website";
         return is_of_console ? "console" : api;
     }
 };

@@ -45,6 +45,7 @@ struct ServerOptions {
     Door* minio_admin = nullptr;  // of this loop, for MinIO's admin API. Null: that is off
     // Whether the cluster can do without this node. Empty: it cannot.
     std::function<runtime::Task<bool>()> may_stop = {};
+    bool serves_websites = false;  // instead of S3
 };
 
 inline constexpr std::size_t kWritePiece = 256 * 1024;      // bytes
@@ -56,7 +57,7 @@ inline constexpr std::uint64_t kMaxLingerBytes = 64ULL << 20;
 struct Frontend {
     Context* context;
     Authenticator* authenticator;
-    Handler handler;  // of every request: run_operation(), except in tests
+    Handler handler;  // of every request: run_operation(), except for websites and tests
     RequestMetrics* metrics;
     ReplyHead* reply_head;
     SlowReaders* slow_readers;

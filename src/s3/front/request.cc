@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/assert.h"
+
 namespace hamster::s3 {
 
 // A request calls the next three functions about a hundred times. One copy of each stays in the
@@ -47,6 +49,18 @@ std::string RequestHead::url() const {
     std::string out = secure ? "https://" : "http://";
     out += header("host").value_or("localhost");
     return out + raw_path;
+}
+
+VerifiedRequest VerifiedRequest::for_page(std::string key, bool is_whole) const {
+    HAMSTER_ASSERT(identity_.is_anonymous());
+    VerifiedRequest page = *this;
+    page.key_ = std::move(key);
+    if (is_whole) {
+        std::erase_if(page.head_.headers, [](const Header& one) {
+            return one.name == "range" || one.name.starts_with("if-");
+        });
+    }
+    return page;
 }
 
 std::string_view trimmed(std::string_view text) {

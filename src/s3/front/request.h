@@ -125,6 +125,9 @@ class VerifiedRequest {
     }
     // The same request for the keys without their first slashes (s3/minio/first_slash.h).
     [[nodiscard]] VerifiedRequest without_first_slashes() const;
+    // The same read for another key of a website; only of a request that nobody has signed.
+    // `is_whole`: without its range and conditions.
+    [[nodiscard]] VerifiedRequest for_page(std::string key, bool is_whole) const;
 
   private:
     friend class Authenticator;

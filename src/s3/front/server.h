@@ -16,7 +16,7 @@ class Session;
 
 class Server {
   public:
-    // Everything pointed to must outlive the server. `handler`: run_operation(), except in tests.
+    // Everything pointed to must outlive the server. `handler`: as in Frontend.
     Server(Context* context, CredentialSource* credentials, Handler handler, ServerOptions options);
     Server(const Server&) = delete;
     Server& operator=(const Server&) = delete;

@@ -14,6 +14,8 @@
 #include "s3/front/route.h"
 #include "s3/minio/first_slash.h"
 #include "s3/minio/routes.h"
+#include "s3/website/serve.h"
+#include "s3/website/visit.h"
 
 namespace hamster::s3 {
 
@@ -88,7 +90,7 @@ runtime::Task<std::unique_ptr<RequestHead>> Session::read_head() {
         // RFC 9112 section 2.2: an empty line before a request is ignored.
         if (received_.view().starts_with("\r\n")) received_.consume(2);
         if (!received_.empty()) {
-            auto parsed = parse_head(received_.view());
+            auto parsed = parse_head(received_.view(), !is_of_website());
             if (!parsed) {
                 co_await refuse_head(parsed.error());
                 co_return nullptr;
@@ -120,6 +122,7 @@ Session::Exchange Session::begin_exchange() {
     exchange.request_id = request_id_of(world().random.next());
     if (frontend_->context->settings->access_log) {
         exchange.log = std::make_unique<AccessEntry>(stream_->peer(), exchange.request_id);
+        if (is_of_website()) exchange.log->note_website();
     }
     if (is_traced(*frontend_->context)) [[unlikely]] {
         exchange.trace =
@@ -138,8 +141,7 @@ void Session::Exchange::note(const Reply& reply) {
 runtime::Task<void> Session::refuse_head(S3Error error) {
     Exchange exchange = begin_exchange();
     exchange.ends_by_close = true;  // its client may hold a body back: see serve()
-    if (exchange.trace) exchange.trace->note_reason(reason_of(error));
-    Reply reply = error_reply(error, "", exchange.request_id, false);
+    Reply reply = reply_to(exchange, error);
     exchange.note(reply);
     const bool sent = co_await send(&exchange, &reply, true);
     account(exchange, sent, 0);
@@ -154,6 +156,7 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
     exchange.keep_alive = head->keep_alive;
     head->secure = stream_->is_tls();
     head->client = client_;
+    if (is_of_website()) website::keep_browser_headers(*head);
     if (exchange.log) exchange.log->note_head(*head, frontend_->context->settings->proxies);
     if (exchange.trace) exchange.trace->note_head(*head);
     Admission admission(frontend_->waiting_room, stream_.get());
@@ -166,7 +169,9 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
     if (is_crowded()) {
         frontend_->slow_readers->cut_one(exchange.began, frontend_->options.crowded_write);
     }
-    S3Result<Reply> result = co_await perform(&exchange, head, &http);
+    auto performing = is_of_website() ? perform_for_website(&exchange, head, &http)
+                                      : perform(&exchange, head, &http);
+    S3Result<Reply> result = co_await std::move(performing);
     const bool is_there = result || result.error().code != ErrorCode::kNoSuchBucket;
     if (!is_there && !exchange.bucket_host.empty()) {
         result.error().message =
@@ -178,7 +183,7 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
     if (!result) result = reply_to(exchange, result.error());
     Reply& reply = *result;
     // By which clients that signed for another region correct themselves.
-    if (is_there && !exchange.bucket.empty()) {
+    if (is_there && !exchange.bucket.empty() && !is_of_website()) {
         reply.header("x-amz-bucket-region", frontend_->context->settings->region);
     }
     if (exchange.cors.is_of_browser && exchange.method != "OPTIONS") {
@@ -231,7 +236,8 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
 
 Reply Session::reply_to(const Exchange& exchange, const S3Error& error) {
     if (exchange.trace) exchange.trace->note_reason(reason_of(error));
-    Reply reply = error_reply(error, exchange.resource, exchange.request_id, exchange.is_head());
+    const auto make = is_of_website() ? website::error_page : error_reply;
+    Reply reply = make(error, exchange.resource, exchange.request_id, exchange.is_head());
     if (error.code == ErrorCode::kSlowDown) {
         describe_slow_down(reply, frontend_->options.shed_status, world().random);
     }
@@ -308,6 +314,35 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
     CO_TRY(verified);
     auto reply = co_await run_handler(exchange, verified->get(), http);
     if (is_visit && !reply) tell_visitor(reply.error());
+    co_return reply;
+}
+
+runtime::Task<S3Result<Reply>> Session::perform_for_website(Exchange* exchange, RequestHead* head,
+                                                            HttpBody* http) {
+    Context* const context = frontend_->context;
+    if (is_ready_check(*head, context->settings->website_domain)) {
+        if (exchange->trace) exchange->trace->hide();
+        co_return answer_ready_check();
+    }
+    if (context->is_closed && context->is_closed())
+        co_return refuse(ErrorCode::kServiceUnavailable);
+    CO_TRY_ASSIGN(Address && address, website::address_of_page(*head, *context->settings));
+    exchange->bucket = address.bucket;
+    if (exchange->log) exchange->log->note_address(address);
+    if (exchange->trace) exchange->trace->note_address(*head, address);
+    exchange->cors = cors_question(*head);
+    S3Result<Reply> reply;
+    if (head->method == "OPTIONS") {
+        reply = co_await website::serve_preflight(context, address, exchange->cors);
+    } else {
+        auto verified =
+            co_await frontend_->authenticator->verify(head, &address, exchange->request_id);
+        CO_TRY(verified);
+        reply = co_await run_handler(exchange, verified->get(), http);
+    }
+    // Its CORS rules would tell that the bucket exists.
+    if (!reply && reply.error().code == ErrorCode::kNoSuchWebsiteConfiguration)
+        exchange->bucket.clear();
     co_return reply;
 }
 
@@ -476,9 +511,7 @@ runtime::Task<bool> Session::send(Exchange* exchange, Reply* reply, bool close) 
 }
 
 runtime::Task<bool> Session::send_instead(Exchange* exchange, Error error, bool close) {
-    const S3Error failure = from_error(error);
-    if (exchange->trace) exchange->trace->note_reason(reason_of(failure));
-    Reply reply = error_reply(failure, exchange->resource, exchange->request_id, false);
+    Reply reply = reply_to(*exchange, from_error(error));
     exchange->note(reply);
     const bool sent = co_await send(exchange, &reply, close);
     co_return sent;

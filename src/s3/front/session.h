@@ -71,6 +71,8 @@ class Session {
                                          HttpBody* http);
     runtime::Task<S3Result<Reply>> perform_form(Exchange* exchange, RequestHead head,
                                                 Address address, HttpBody* http);
+    runtime::Task<S3Result<Reply>> perform_for_website(Exchange* exchange, RequestHead* head,
+                                                       HttpBody* http);
     runtime::Task<Reply> perform_query(Exchange* exchange, RequestHead head, HttpBody* http);
     runtime::Task<Reply> answer_query(Exchange* exchange, const VerifiedQuery* query);
     Reply refusal_of_query(const Exchange& exchange, const S3Error& error);
@@ -103,6 +105,7 @@ class Session {
     std::string head_of(const Exchange& exchange, const Reply& reply, bool close);
     // Counts the request and logs it. `is_sent`: all of the reply.
     void account(Exchange& exchange, bool is_sent, std::uint64_t bytes_in);
+    [[nodiscard]] bool is_of_website() const { return frontend_->context->is_of_website; }
     [[nodiscard]] runtime::World& world() const { return *frontend_->context->world; }
 
     Frontend* frontend_;

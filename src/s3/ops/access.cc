@@ -1,5 +1,6 @@
 #include "s3/ops/access.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "kv/cold_reads.h"
@@ -69,6 +70,20 @@ bool looks_at_object(const RequestHead& head, const Question& question) {
     return head.header("if-match") || head.header("if-none-match");
 }
 
+// Of a missing key that the caller may read: whether tags could have made it private. If so, 404
+// here would tell that the keys with 403 exist.
+bool depends_on_tags(const BucketAccess& access, const std::string& key) {
+    std::vector<std::string> absent;
+    const Question read{.operation = &access.request->operation(),
+                        .bucket = access.bucket.name(),
+                        .key = key,
+                        .is_optional = true,
+                        .absent_keys = &absent};
+    if (!authorize(access.context, access.view, *access.request, read)) return true;
+    return std::ranges::any_of(
+        absent, [](const std::string& name) { return name.starts_with("s3:existingobjecttag/"); });
+}
+
 }  // namespace
 
 Result<std::optional<meta::VersionOutline>> BucketAccess::outline_of(
@@ -80,6 +95,7 @@ Result<std::optional<meta::VersionOutline>> BucketAccess::outline_of(
 
 bool BucketAccess::hides_missing(const std::string& key) const {
     if (!is_read) return false;
+    if (context->is_of_website && !depends_on_tags(*this, key)) return false;
     const SentFacts sent{{"s3:prefix", key}};
     const Question listing{
         .operation = &kListObjects, .bucket = bucket.name(), .sent = &sent, .is_optional = true};

@@ -34,7 +34,8 @@ struct BucketAccess {
     [[nodiscard]] Result<std::optional<meta::VersionOutline>> outline_of(
         const std::string& key, const std::optional<base::VersionId>& name) const;
 
-    // Who may not list a key does not learn that it is missing: AccessDenied.
+    // Who may not list a key does not learn that it is missing: AccessDenied. The visitor of a
+    // website does, if any object there would be public.
     [[nodiscard]] bool hides_missing(const std::string& key) const;
     // Authorizes the request's own operation, after precheck_bucket().
     [[nodiscard]] S3Result<> authorize_with(const SentFacts& sent) const;

@@ -32,7 +32,7 @@ struct Traced {
     std::string time = {};  // of its end
     std::string request_id = {};
     std::string client = {};
-    std::string via = {};   // s3, console or admin
+    std::string via = {};   // s3, console, admin or website
     std::string user = {};  // a name, root or anonymous; also the one behind a role
     std::string role = {};
     std::string access_key = {};

@@ -176,7 +176,7 @@ S3Result<> parse_connection(RequestHead& head) {
 }
 
 // `text` ends with the empty line.
-S3Result<> fill_head(std::string_view text, RequestHead& head) {
+S3Result<> fill_head(std::string_view text, bool reads_query, RequestHead& head) {
     TRY(check_lines(text));
     head.headers.reserve(16);
     HeadParser parser(&head);
@@ -188,17 +188,19 @@ S3Result<> fill_head(std::string_view text, RequestHead& head) {
     }
     TRY(join_repeated(head.headers));
     TRY(split_target(head));
-    TRY(parse_params(head.raw_query, &head.query));
+    if (reads_query) {
+        TRY(parse_params(head.raw_query, &head.query));
+    }
     TRY(parse_length(head));
     return parse_connection(head);
 }
 
 // The head is made where the caller gets it, so it is not moved.
-S3Result<std::optional<ParsedHead>> parse_whole_head(std::string_view text) {
+S3Result<std::optional<ParsedHead>> parse_whole_head(std::string_view text, bool reads_query) {
     S3Result<std::optional<ParsedHead>> result;
     ParsedHead& parsed = result->emplace();
     parsed.bytes = text.size();
-    if (auto filled = fill_head(text, parsed.head); !filled) {
+    if (auto filled = fill_head(text, reads_query, parsed.head); !filled) {
         result = std::unexpected(std::move(filled).error());
     }
     return result;
@@ -224,7 +226,7 @@ S3Result<> parse_params(std::string_view rest, std::vector<QueryParam>* out) {
     return {};
 }
 
-S3Result<std::optional<ParsedHead>> parse_head(std::string_view buffered) {
+S3Result<std::optional<ParsedHead>> parse_head(std::string_view buffered, bool reads_query) {
     // A bare LF or NUL is refused at once: the CRLF CRLF that ends the head may never come.
     const std::size_t end = buffered.find("\r\n\r\n");
     if (end == std::string_view::npos || end + 4 > kMaxHeadBytes) {
@@ -237,7 +239,7 @@ S3Result<std::optional<ParsedHead>> parse_head(std::string_view buffered) {
         }
         return std::optional<ParsedHead>();
     }
-    return parse_whole_head(buffered.substr(0, end + 4));
+    return parse_whole_head(buffered.substr(0, end + 4), reads_query);
 }
 
 }  // namespace hamster::s3

@@ -24,8 +24,8 @@ struct ParsedHead {
 // the connection cannot be used further.
 // Repeated headers are joined with "," where HTTP allows a list; a repeated single-valued one
 // (host, authorization, content-*, x-amz-* but not x-amz-meta-*) is refused, so every name occurs
-// once in the result.
-S3Result<std::optional<ParsedHead>> parse_head(std::string_view buffered);
+// once in the result. Without `reads_query` the head has no parameters, whatever `raw_query` holds.
+S3Result<std::optional<ParsedHead>> parse_head(std::string_view buffered, bool reads_query = true);
 
 // a=b&c=d, as a query or a form has it; added to `out`. InvalidURI.
 S3Result<> parse_params(std::string_view rest, std::vector<QueryParam>* out);

@@ -14,7 +14,7 @@
 
 namespace hamster::admin {
 
-inline constexpr std::array<std::string_view, 3> kTracedWays{"s3", "console", "admin"};
+inline constexpr std::array<std::string_view, 4> kTracedWays{"s3", "console", "admin", "website"};
 inline constexpr std::array<std::string_view, 6> kTracedPolicyKinds{"",    "identity", "session",
                                                                     "key", "bucket",   "trust"};
 

@@ -15,6 +15,9 @@ runtime::Task<S3Result<Reply>> head_object(Context* context, const VerifiedReque
     CO_TRY_ASSIGN(const BucketAccess& access, opened);
     CO_TRY_ASSIGN(const auto& outline, find_outline(access, request->key(), wanted));
     const proto::Version& version = outline.head();
+    if (context->is_of_website) {
+        CO_TRY(check_unsigned_read(*request, version));
+    }
     CO_TRY_ASSIGN(const ReadPlan& plan,
                   plan_read(request->head(), outline, context->world->clock.unix_ms()));
     if (plan.with_checksum) {  // AWS keeps checksums encrypted
