@@ -50,6 +50,10 @@ std::vector<Change> all_changes() {
          "<CORSConfiguration><CORSRule><AllowedOrigin>*</AllowedOrigin>"
          "<AllowedMethod>GET</AllowedMethod></CORSRule></CORSConfiguration>"},
         {"DeleteBucketCors", "DELETE /box?cors"},
+        {"PutBucketWebsite", "PUT /box?website",
+         "<WebsiteConfiguration><IndexDocument><Suffix>index.html</Suffix></IndexDocument>"
+         "</WebsiteConfiguration>"},
+        {"DeleteBucketWebsite", "DELETE /box?website"},
         {"PutBucketEncryption", "PUT /box?encryption",
          "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault>"
          "<SSEAlgorithm>AES256</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule>"

@@ -21,6 +21,7 @@ hamster_room(s3
         ops/foreign/batons.cc ops/foreign/intake.cc ops/foreign/judging.cc ops/foreign/replicas.cc
         ops/foreign/publishing_tags.cc ops/foreign/site_replicas.cc
         ops/foreign/site_messages.cc
+        ops/bucket/bucket_website.cc
         ops/bucket/bucket_cors.cc ops/bucket/bucket_encryption.cc ops/bucket/bucket_lifecycle.cc
         ops/bucket/bucket_notification.cc ops/bucket/bucket_replication.cc
         ops/bucket/replication_xml.cc

@@ -50,6 +50,9 @@ def test_s3cmd(run, hamster, tree, tmp_path):
         return run("s3cmd", "-c", config, *args, **kw)
 
     s3cmd("mb", "s3://s3cmd-bucket")
+    s3cmd("ws-create", "--ws-error=404.html", "s3://s3cmd-bucket")
+    assert "404.html" in s3cmd("ws-info", "s3://s3cmd-bucket")
+    s3cmd("ws-delete", "s3://s3cmd-bucket")
     s3cmd("put", "--recursive", tree, "s3://s3cmd-bucket/")
     listing = s3cmd("ls", "-r", "s3://s3cmd-bucket")
     assert "big.bin" in listing

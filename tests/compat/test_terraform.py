@@ -30,10 +30,10 @@ def test_whole_job(run, fresh, receiver, tmp_path):
     def tofu(*words):
         return run(TOFU / "bin" / "tofu", *words, extra_env={**env, "TF_CLI_ARGS": "-no-color"})
 
-    for name in ("main.tf", "notification.tf"):
+    for name in ("main.tf", "notification.tf", "website.tf"):
         shutil.copy(pathlib.Path(__file__).parent / "terraform" / name, tmp_path)
     tofu("init", f"-plugin-dir={TOFU / 'plugins'}")
-    assert "10 added" in tofu("apply", "-auto-approve")
+    assert "16 added" in tofu("apply", "-auto-approve")
     key = json.loads((tmp_path / "terraform.tfstate").read_text())["outputs"]["key"]["value"]
     app, line = client(fresh, "s3", key), {"Bucket": "logs", "Key": "line"}
     app.put_object(**line, Body=b"x")
@@ -49,5 +49,5 @@ def test_whole_job(run, fresh, receiver, tmp_path):
     said = tofu("apply", "-auto-approve", '-var=actions=["s3:GetObject"]')
     assert "0 added, 1 changed, 0 destroyed" in said
     assert app.get_object(**line)["Body"].read() == b"x"
-    assert "10 destroyed" in tofu("destroy", "-auto-approve")
+    assert "16 destroyed" in tofu("destroy", "-auto-approve")
     assert client(fresh, "iam").list_users()["Users"] == []

@@ -15,6 +15,7 @@
 #include "s3/ops/bucket/bucket_replication.h"
 #include "s3/ops/bucket/bucket_tagging.h"
 #include "s3/ops/bucket/bucket_versioning.h"
+#include "s3/ops/bucket/bucket_website.h"
 #include "s3/ops/bucket/create_bucket.h"
 #include "s3/ops/bucket/delete_bucket.h"
 #include "s3/ops/bucket/get_bucket_acl.h"
@@ -208,6 +209,12 @@ constexpr auto kRows = std::to_array<Operation>({
      Work::kControl, ops::put_bucket_tagging, kTakesBody},
     {"DeleteBucketTagging", bucket("DELETE", "tagging"), needs("s3:PutBucketTagging"), kNoKeys,
      Work::kControl, ops::delete_bucket_tagging},
+    {"GetBucketWebsite", bucket("GET", "website"), needs("s3:GetBucketWebsite"), kNoKeys,
+     Work::kControl, ops::get_bucket_website},
+    {"PutBucketWebsite", bucket("PUT", "website"), needs("s3:PutBucketWebsite"), kNoKeys,
+     Work::kControl, ops::put_bucket_website, kTakesBody},
+    {"DeleteBucketWebsite", bucket("DELETE", "website"), needs("s3:DeleteBucketWebsite"), kNoKeys,
+     Work::kControl, ops::delete_bucket_website},
     {"GetBucketCors", bucket("GET", "cors"), needs("s3:GetBucketCORS"), kNoKeys, Work::kControl,
      ops::get_bucket_cors},
     {"PutBucketCors", bucket("PUT", "cors"), needs("s3:PutBucketCORS"), kNoKeys, Work::kControl,
@@ -326,8 +333,6 @@ constexpr auto kRows = std::to_array<Operation>({
     {"GetBucketRequestPayment", bucket("GET", "requestPayment"),
      needs("s3:GetBucketRequestPayment"), kNoKeys, Work::kControl,
      ops::default_setting<"RequestPaymentConfiguration", "<Payer>BucketOwner</Payer>">},
-    {"GetBucketWebsite", bucket("GET", "website"), needs("s3:GetBucketWebsite"), kNoKeys,
-     Work::kControl, ops::no_setting<ErrorCode::kNoSuchWebsiteConfiguration>},
 });
 
 // The compiler refuses a row that leaves a part out. This refuses one whose part is empty.

@@ -67,8 +67,8 @@ TEST(Route, NamesExactlyOneOperation) {
 }
 
 TEST(Route, RefusesTheRest) {
-    for (const char* sub : {"website", "logging", "requestPayment", "accelerate", "analytics",
-                            "inventory", "metrics", "intelligent-tiering"}) {
+    for (const char* sub : {"logging", "requestPayment", "accelerate", "analytics", "inventory",
+                            "metrics", "intelligent-tiering"}) {
         EXPECT_EQ(refused("PUT", std::string("/bkt?") + sub), ErrorCode::kNotImplemented) << sub;
     }
     EXPECT_EQ(refused("POST", "/bkt/k?restore"), ErrorCode::kNotImplemented);
