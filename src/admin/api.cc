@@ -1,5 +1,7 @@
 #include "admin/api.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 #include "admin/backend.h"
@@ -39,6 +41,17 @@ class Api::SignedEntrance final : public Entrance {
         if (allowed) co_return Result<void>{};
         reason_ = allowed.error().reason;
         co_return access_denied(allowed.error().message);
+    }
+    Result<void> admit_to_bucket(const meta::View& view, const proto::Bucket& bucket,
+                                 std::string_view permission) override {
+        const auto allowed =
+            s3::authorize_in_bucket(&api_->context_, view, *query_, bucket, permission);
+        if (allowed) return {};
+        if (s3::row_of(allowed.error().code).status >= 500)
+            return fail(Code::kUnavailable, "this node cannot read your rights");
+        reason_ = allowed.error().reason;
+        return access_denied(
+            fmt::format("this needs {} on the bucket {}", permission, bucket.name()));
     }
     // For the trace, if a policy has refused it.
     [[nodiscard]] const s3::SharedReason& reason() const { return reason_; }

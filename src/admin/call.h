@@ -36,6 +36,7 @@ namespace hamster::admin {
 
 struct Backend;
 class DiskControl;
+class Entrance;
 class Identities;
 class MetadataBackup;
 class Recorder;
@@ -48,6 +49,7 @@ struct Call {
     runtime::World* control;
     meta::Replica* metadata;
     meta::OnBehalf* asked = nullptr;  // only for an operation with kChanges
+    Entrance* entrance = nullptr;     // of the request
 
     // For a command that is proposed later, or elsewhere.
     [[nodiscard]] proto::Caller caller() const {

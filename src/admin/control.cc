@@ -17,6 +17,10 @@ class SocketEntrance final : public Entrance {
 
     [[nodiscard]] Caller caller() const override { return nullptr; }
     Task<Result<void>> admit(const Operation* /*operation*/) override { co_return Result<void>{}; }
+    Result<void> admit_to_bucket(const meta::View& /*view*/, const proto::Bucket& /*bucket*/,
+                                 std::string_view /*permission*/) override {
+        return {};
+    }
     [[nodiscard]] Change change(const Operation& operation, std::string_view body) const override {
         return {operation, body, from_ != nullptr ? from_->local_peer() : std::nullopt};
     }

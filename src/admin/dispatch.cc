@@ -66,10 +66,12 @@ Result<void> check_url_parameters(const HttpRequest& request) {
 }
 
 // Its commands name who has asked. If it succeeds without one, it gets a record all the same.
-Task<Result<std::string>> perform_change(Backend* node, const Operation* operation, Caller caller,
-                                         const Change* change, std::string body) {
+Task<Result<std::string>> perform_change(Backend* node, const Operation* operation,
+                                         Entrance* entrance, const Change* change,
+                                         std::string body) {
     meta::OnBehalf asked(node->metadata, change->caller());
-    auto performed = co_await operation->perform(operation, node, caller, &asked, std::move(body));
+    auto performed =
+        co_await operation->perform(operation, node, entrance, &asked, std::move(body));
     if (!performed) co_return performed;
     node->feed->follow_export();
     if (asked.lacks_record() && !change->is_no_change_by_itself()) {
@@ -112,10 +114,10 @@ Task<HttpAnswer> dispatch(Backend* node, Entrance* entrance, HttpRequest request
     if (admitted) admitted = check_url_parameters(request);
     Result<std::string> performed;
     if (admitted && change) {
-        performed = co_await perform_change(node, operation, entrance->caller(), &*change,
-                                            std::move(request.body));
+        performed =
+            co_await perform_change(node, operation, entrance, &*change, std::move(request.body));
     } else if (admitted) {
-        performed = co_await operation->perform(operation, node, entrance->caller(), nullptr,
+        performed = co_await operation->perform(operation, node, entrance, nullptr,
                                                 std::move(request.body));
     } else {
         performed = std::unexpected(admitted.error());

@@ -23,6 +23,9 @@ class Entrance {
     [[nodiscard]] virtual Caller caller() const = 0;
     // After an error, the operation does not run.
     virtual runtime::Task<Result<void>> admit(const Operation* operation) = 0;
+    // For a handler that acts with the caller's own rights in S3.
+    virtual Result<void> admit_to_bucket(const meta::View& view, const proto::Bucket& bucket,
+                                         std::string_view permission) = 0;
     [[nodiscard]] virtual Change change(const Operation& operation,
                                         std::string_view body) const = 0;
 };

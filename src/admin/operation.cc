@@ -6,6 +6,7 @@
 #include <boost/json/serialize.hpp>
 #include <utility>
 
+#include "admin/dispatch.h"
 #include "admin/http_server.h"
 #include "admin/ops/access.h"
 #include "admin/ops/backup.h"
@@ -29,6 +30,7 @@
 #include "admin/ops/master_keys.h"
 #include "admin/ops/members.h"
 #include "admin/ops/metrics.h"
+#include "admin/ops/publish.h"
 #include "admin/ops/report.h"
 #include "admin/ops/rotation.h"
 #include "admin/ops/settings.h"
@@ -88,10 +90,11 @@ Task<std::string> answer_as_text(const Operation* operation, const Call* node, v
 }
 
 template <class Parts, class Request, class Answer>
-Task<Result<std::string>> perform(const Operation* operation, Backend* node, Caller caller,
+Task<Result<std::string>> perform(const Operation* operation, Backend* node, Entrance* entrance,
                                   meta::OnBehalf* asked, std::string body) {
     const Type* const listed = answer_sent_back(*operation, body);
     CO_TRY_ASSIGN(Request request, request_in<Request>(std::move(body), listed));
+    const Caller caller = entrance->caller();
     if (caller != nullptr) {
         CO_TRY(check_needs_no_socket(request.fields(), operation->request->fields()));
     }
@@ -99,6 +102,7 @@ Task<Result<std::string>> perform(const Operation* operation, Backend* node, Cal
     const auto handler = reinterpret_cast<Handler<Parts, Request, Answer>>(operation->handler);
     Parts parts(node);
     parts.asked = asked;
+    parts.entrance = entrance;
     auto answer = co_await handler(&parts, std::move(request));
     CO_TRY(answer);
     std::string text = co_await answer_as_text(operation, &parts, &*answer);
@@ -227,6 +231,11 @@ const Operation kOperations[] = {
         get_restore, "Say how far the restore of a bucket is, or how the last one ended"),
     row("StopRestore", "POST /v1/restore/stop", "admin:RestoreBucket", kCluster,
         kChanges | kAfterStart, stop_restore, "Stop a restore; what is restored stays so"),
+
+    // Websites
+    row("Publish", "POST /v1/publish", "admin:Publish", kCluster, kChanges | kCanLook | kAfterStart,
+        publish_bucket,
+        "Make a bucket a public website, with your rights in S3. `do`: on, off or look"),
 
     // Object lock
     row("GetRetentionReport", "POST /v1/retention", "admin:GetRetentionReport", kCluster,

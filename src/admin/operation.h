@@ -68,8 +68,8 @@ Error needs_socket(std::string_view what);
 struct Operation {
     using AnyHandler = void (*)();
     using Perform = runtime::Task<Result<std::string>> (*)(const Operation* self, Backend* node,
-                                                           Caller caller, meta::OnBehalf* asked,
-                                                           std::string body);
+                                                           Entrance* entrance,
+                                                           meta::OnBehalf* asked, std::string body);
 
     std::string_view name;
     std::string_view summary;  // one line for people, in the OpenAPI document

@@ -59,6 +59,7 @@ constexpr Example kAccessExamples[] = {
     {"oidc list"},
     {"oidc add https://login.example.com -audience hamster"},
     {"oidc remove https://login.example.com"},
+    {"publish blog -error-document 404.html"},
 };
 
 constexpr Example kUndoExamples[] = {
@@ -202,7 +203,7 @@ constexpr Subject kSubjects[] = {
     {"users", "Give an application or a person a key; set quotas", kUsersExamples,
      "Give each application a user of its own. A new user may make buckets, and use\n"
      "those. For other buckets it needs a policy: see `hamster help access`.\n"},
-    {"access", "Give permissions; set up groups and single sign-on", kAccessExamples},
+    {"access", "Give permissions; set up groups, single sign-on, websites", kAccessExamples},
     {"undo", "Undo deletes and overwrites; back up the metadata", kUndoExamples,
      "A restore undoes all changes since a moment, new uploads too. It removes no\n"
      "version, so you can undo it. `yesterday` is the start of that day, in UTC.\n"},

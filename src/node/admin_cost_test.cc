@@ -168,6 +168,7 @@ std::vector<Verb> basic_verbs() {
         {"/v1/master-keys", ""},
         {"/v1/encryption", R"({"do":"existing"})"},
         {"/v1/retention", R"({"bucket":"bucket7"})"},
+        {"/v1/publish", R"({"bucket":"bucket7","do":"on","dry_run":true})"},
         {"/v1/audit/reads", R"({"bucket":"bucket7","do":"on"})"},
         {"/v1/retention/hold", R"({"bucket":"bucket7"})"},
         {"/v1/retention/release", R"({"bucket":"bucket7","rollbacks":0})"},

@@ -109,6 +109,7 @@ SCRIPT = {
     "audit export set records": 1,
     "audit export -off": 0,
     "audit export off": 0,
+    "publish records -off": 0,
     "objects": 0,
     "audit reads records SHOW": 0,
     "audit reads records on": 0,

@@ -38,6 +38,7 @@ CHANGES = {
     "Optimize": {"do": "look"},
     "SetProfile": {"profile": "auto"},
     "CreateJoinToken": {},
+    "Publish": {"bucket": "records", "do": "look"},
     "SetAuditReads": {"bucket": "records", "do": "on"},
     "StartScrub": {},
     "ConfirmMove": {},

@@ -15,6 +15,24 @@ CompressionState
   follows_cluster: The bucket has no choice of its own.
   cluster_mode [off|on|also-encrypted]: What holds for buckets without a choice of their own.
   encrypts: New objects are encrypted here, so `on` compresses none.
+PublishRequest
+  do: Publish the bucket, take that back, or only see how it is.
+  dry_run: Change nothing, and answer how it would be.
+  index: The page of each folder. Not given: it stays, or is `index.html`.
+  error_document: The key of the page for what is missing. Empty: none. Not given: it stays.
+  single_page: The index is also the error document. Not given: it stays.
+Publication
+  website: The bucket has the settings of a website.
+  public: The statement that lets everybody read all objects is in force. `notes` tell of other
+    public access.
+  index: The page of each folder.
+  error_document: The key of the page for what is missing. Empty: none.
+  single_page: The index is also the error document.
+  rules: The number of routing rules.
+  redirect_to: Where all requests are sent. Empty: they are not.
+  urls: Where the asked node serves the website. A proxy may have other addresses.
+  changes: One sentence for each change. Empty: there is nothing to do.
+  notes: Warnings, as sentences.
 UsageRequest
   bucket: Only this bucket. Not with `owner`, and not for the list of owners.
   owner: Only this owner, or its buckets.

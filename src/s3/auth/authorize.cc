@@ -189,6 +189,31 @@ S3Result<> authorize_admin(Context* context, const VerifiedQuery& query, const R
     return std::unexpected(std::move(error));
 }
 
+S3Result<> authorize_in_bucket(Context* context, const meta::View& view, const VerifiedQuery& query,
+                               const proto::Bucket& bucket, std::string_view permission) {
+    Identity fresh;
+    TRY_ASSIGN(const Identity* who, confirm_key(context, view, query.identity(), &fresh));
+    TRY_ASSIGN(const BucketRules& rules, rules_of(&context->policies, view, bucket, *who));
+    const std::string resource = resource_of(bucket.name(), "");
+    if (!rules.refusal.empty())
+        return deny(*context, query.request_id(), {permission, resource, rules.refusal});
+    SentFacts given{{"s3:resourceaccount", std::string(kAccount)}};
+    if (query.head().secure) given.emplace_back("s3:tlsversion", "1.2");
+    RequestFacts::About about = facts_about(*context, query.head(), rights_of(*who));
+    about.given = &given;
+    const RequestFacts facts(about);
+    AccessCheck check(&rights_of(*who), &facts, rules.with(nullptr));
+    if (!check.allows(permission, resource)) return deny(*context, query.request_id(), check);
+    const auto is_of_signature = [](const std::string& key) {
+        return key.starts_with("s3:signature") || key == "s3:authtype" ||
+               key == "s3:x-amz-content-sha256";
+    };
+    if (std::ranges::none_of(facts.absent(), is_of_signature)) return {};
+    return deny(
+        *context, query.request_id(),
+        {permission, resource, "a policy tests the signature, which only S3 requests have"});
+}
+
 std::vector<std::string> admin_actions_of(Context* context, const VerifiedQuery& query,
                                           const Rights& who, std::uint32_t level) {
     std::vector<std::string> allowed;

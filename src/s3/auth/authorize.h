@@ -61,6 +61,9 @@ S3Result<> authorize_query(Context* context, const VerifiedQuery& query, const R
 // AccessDenied, with a message that names the action.
 S3Result<> authorize_admin(Context* context, const VerifiedQuery& query, const Rights& who,
                            std::uint32_t level, std::string_view action);
+// Of an admin operation that does to a bucket what S3 does with `permission`. AccessDenied.
+S3Result<> authorize_in_bucket(Context* context, const meta::View& view, const VerifiedQuery& query,
+                               const proto::Bucket& bucket, std::string_view permission);
 // All that authorize_admin() would allow for this request.
 std::vector<std::string> admin_actions_of(Context* context, const VerifiedQuery& query,
                                           const Rights& who, std::uint32_t level);

@@ -71,13 +71,8 @@ bool is_public(const Statements& statements) {
 }
 
 void allow_public_policy(DeclaredBucket* bucket, const proto::DescribedBucket& now) {
-    BucketSetting setting = setting_in(now, BucketSetting::kPublicAccess);
-    if (!is_set(setting)) {
-        setting.mutable_public_access()->set_blocks_acls(true);
-        setting.mutable_public_access()->set_ignores_acls(true);
-    }
-    setting.mutable_public_access()->set_blocks_policy(false);
-    setting.mutable_public_access()->set_restricts_bucket(false);
+    const BucketSetting setting =
+        allowing_public_policy(setting_in(now, BucketSetting::kPublicAccess));
     bucket->settings.emplace(BucketSetting::kPublicAccess, DeclaredSetting{bucket->line, setting});
 }
 
@@ -86,6 +81,38 @@ void allow_public_policy(DeclaredBucket* bucket, const proto::DescribedBucket& n
 
 bool is_public_folder(std::string_view text) {
     return text.ends_with('/') && !text.starts_with('/') && text.find_first_of("*?$") == text.npos;
+}
+
+proto::BucketSetting allowing_public_policy(proto::BucketSetting setting) {
+    if (!is_set(setting)) {
+        setting.mutable_public_access()->set_blocks_acls(true);
+        setting.mutable_public_access()->set_ignores_acls(true);
+    }
+    setting.mutable_public_access()->set_blocks_policy(false);
+    setting.mutable_public_access()->set_restricts_bucket(false);
+    return setting;
+}
+
+Result<PublicObjects> public_objects_in(const std::string& bucket, const std::string& document) {
+    TRY_ASSIGN(folding::Statements statements, folding::statements_of(document));
+    statements.all.push_back(folding::statement_for(bucket, ""));
+    PublicObjects out{.with = statements.document(), .without = document};
+    auto parsed = access::parse_policy(out.with, access::PolicyKind::kBucket);
+    if (!parsed || parsed->statements.size() != statements.all.size())
+        return fail(Code::kInvalid, "the policy of the bucket cannot be read");
+    const std::vector<Yaml> written = std::exchange(statements.all, {});
+    for (std::size_t i = 0; i + 1 < written.size(); ++i) {
+        access::Statement& one = parsed->statements[i];
+        one.sid.clear();
+        if (one == parsed->statements.back()) {
+            out.has_it = true;
+        } else {
+            statements.all.push_back(written[i]);
+            out.others.statements.push_back(std::move(one));
+        }
+    }
+    if (out.has_it) out.with = std::exchange(out.without, statements.document());
+    return out;
 }
 
 Result<void> fold_public_folders(DeclaredBucket* bucket, const proto::DescribedBucket& now) {

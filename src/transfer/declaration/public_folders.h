@@ -2,6 +2,7 @@
 // same that the console writes. Pure.
 #pragma once
 
+#include "access/policy.h"
 #include "base/result.h"
 #include "proto/description.pb.h"
 #include "transfer/declaration/declaration.h"
@@ -10,6 +11,19 @@ namespace hamster::transfer {
 
 // It ends with a slash, and has nothing that a policy would take for a pattern.
 bool is_public_folder(std::string_view text);
+
+// Block Public Access, with its two blocks of policies lifted. Those of ACLs stay.
+proto::BucketSetting allowing_public_policy(proto::BucketSetting setting);
+
+// A policy with and without the statement that lets everybody read all objects, under any Sid. One
+// of the two is the given document. An empty document is no policy.
+struct PublicObjects {
+    bool has_it = false;
+    std::string with;
+    std::string without;
+    access::Policy others = {};  // only its statements
+};
+Result<PublicObjects> public_objects_in(const std::string& bucket, const std::string& document);
 
 // Turns `public_folders` into a policy and a PublicAccess among `settings`. Where the bucket does
 // not name these, the rest of them stays as in `now`. kInvalid: more would be public than it says.

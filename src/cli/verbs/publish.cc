@@ -1,0 +1,80 @@
+// publish: makes a bucket a public website, after saying what becomes public; or takes that back.
+#include "admin/ops/publish.h"
+
+#include <fmt/format.h>
+
+#include <string>
+
+#include "cli/control_client.h"
+#include "cli/question.h"
+#include "cli/text/shown_text.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli {
+
+namespace {
+
+std::string publication_details(const admin::Publication& site) {
+    std::string text;
+    for (const std::string& one : site.changes) text += "- " + without_controls(one) + "\n";
+    for (const std::string& one : site.notes) text += "Note: " + without_controls(one) + "\n";
+    return text;
+}
+
+std::string publication_verdict(const admin::Publication& site, bool is_dry_run) {
+    if (is_dry_run && !site.changes.empty()) return "Nothing was changed: this is a dry run.";
+    if (!site.is_website) return fmt::format("{} is not a website.", site.bucket);
+    std::string text = fmt::format("{} is published.", site.bucket);
+    for (const std::string& url : site.urls) text += "\n  " + url;
+    return text;
+}
+
+int run_publish(const Args& args, Terminal& terminal) {
+    admin::PublishRequest request{.bucket = args.operands()[0],
+                                  .action = args.is_on("off") ? "off" : "on",
+                                  .dry_run = true,
+                                  .index = args.value("index"),
+                                  .error_document = args.value("error-document")};
+    if (request.error_document == "none") request.error_document = "";
+    if (args.was_said("single-page")) request.single_page = args.is_on("single-page");
+    const bool is_dry_run = args.is_on("dry-run");
+    bool has_asked = false;
+    if (!is_dry_run && !args.is_on("force")) {
+        const auto preview = ask(args, admin::publish_bucket, request);
+        if (!preview) return report_failure(terminal, preview.error());
+        has_asked = !preview->changes.empty();
+        const std::string question =
+            fmt::format("After this:\n{}Go on? [y/N] ", publication_details(*preview));
+        if (has_asked && !agrees(question, "-force", terminal)) return kExitFailed;
+    }
+    // What nobody has agreed to is not done, even if the bucket has changed since the preview.
+    request.dry_run = is_dry_run || (!has_asked && !args.is_on("force"));
+    return ask_and_show(args, terminal, admin::publish_bucket, request,
+                        [&](const admin::Publication& site) {
+                            return (has_asked ? "" : publication_details(site)) +
+                                   publication_verdict(site, request.dry_run);
+                        });
+}
+
+constexpr Flag kPublishFlags[] = {
+    kAskedNode,
+    {"index", "NAME", "the page of each folder; at first index.html", ""},
+    with_choices("none", {"error-document", "KEY", "the page for what is missing, or none", ""}),
+    {"single-page", "", "show the index for every missing page", ""},
+    {"off", "", "end the website, and take the public access back", ""},
+    {"dry-run", "", "only show what would change", ""},
+    {"force", "", "do not ask", ""},
+    kJson};
+
+constexpr Verb kPublishVerbs[] = {
+    {"publish", "BUCKET", "Make a bucket a public website", kPublishFlags, run_publish,
+     "Everybody can then read its objects, also over the S3 port, but not list them.\n"
+     "Routing rules, the rest of the policy and what you do not name stay as they are.\n"
+     "A node serves websites with `serve -website ADDRESS`.\n"},
+};
+
+}  // namespace
+
+std::span<const Verb> publish_verbs() { return kPublishVerbs; }
+
+}  // namespace hamster::cli
