@@ -13,6 +13,9 @@ from typing import Any, NamedTuple
 
 import boto3
 import pytest
+from botocore.auth import S3SigV4Auth, S3SigV4QueryAuth
+from botocore.awsrequest import AWSRequest
+from botocore.credentials import Credentials
 from console_client import Console
 from hamster_process import ACCESS_KEY, LIMIT_S, MORE_ENVIRONMENT, SECRET_KEY, Node, wait_for
 from ports import free_port
@@ -218,7 +221,7 @@ def test_it_only_reads_the_newest_version_whatever_the_policy_allows(site: Site)
     assert site.tells("/docs/") == site.tells("/docs") == site.tells("/never")
 
 
-def test_private_keys_look_like_missing_ones(node: Server, site: Site) -> None:
+def test_private_keys_look_like_missing_ones(site: Site) -> None:
     site.put("own/index.html", Tagging="secret=yes")
     site.put("own/moved", Tagging="secret=yes", WebsiteRedirectLocation="/secret")
     site.put("docs/index.html", ACL="public-read")
@@ -233,10 +236,11 @@ def test_private_keys_look_like_missing_ones(node: Server, site: Site) -> None:
         assert site.goes("/docs") == (302, "/docs/") and site.get("/docs/never").status == missing
         assert site.tells("/own/") == site.tells("/own/moved") == site.tells("/own/never")
         assert site.get("/own/").status == 403 and site.tells("/own") == site.tells("/never")
-    signed = node.client().sign(
-        "GET", "/own/index.html", {}, {"host": site.host}, "UNSIGNED-PAYLOAD"
-    )
-    assert site.tells("/own/index.html", **signed)[:2] == (403, "AccessDenied")
+    for signer in (S3SigV4Auth, S3SigV4QueryAuth):
+        request = AWSRequest("GET", f"http://{site.host}/own/index.html")
+        signer(Credentials(ACCESS_KEY, SECRET_KEY), "s3", "us-east-1").add_auth(request)
+        path = request.url.removeprefix(f"http://{site.host}")
+        assert site.tells(path, **dict(request.headers))[:2] == (403, "AccessDenied")
 
 
 def test_what_closes_a_site_at_the_s3_port_closes_it_here(node: Server, site: Site) -> None:
