@@ -12,6 +12,8 @@ from console_page import ConsolePage
 from hamster_process import Hamster, aws_environment
 from playwright.sync_api import expect
 
+pytestmark = pytest.mark.full
+
 SECRET = "the salaries"
 ODD_FILES = ["a b.txt", "a+b.txt", "a%20b.txt", "100%.txt", "why?#.txt", "q&a=;'<i>.txt", "🐹.txt"]
 ODD_PAGES = ["größe", "日本語", "c++", "v1.2"]

@@ -23,8 +23,10 @@ def test_a_bucket_is_published_and_taken_back(website_port, s3, console):
     assert refusal(s3.get_bucket_policy, Bucket="shop") == "NoSuchBucketPolicy"
     fill(console.dialog, {"Error page": "404.html"})
     console.dialog.get_by_label("Single-page application").check()
+    expect(console.dialog).to_contain_text("index.html for a missing page")
+    s3.put_object(Bucket="shop", Key="late.js")  # no reason to ask again
     submit(console, "Publish")
-    expect(console.page.get_by_text("Public", exact=True)).to_be_visible()
+    expect(console.page.get_by_text("Has public access")).to_be_visible()
     expect(console.link(url)).to_be_visible()
     console.look("website")
 
@@ -64,6 +66,7 @@ def test_nothing_becomes_public_that_the_dialog_has_not_named(s3, root, console)
     assert refusal(s3.get_bucket_policy, Bucket="wiki") == "NoSuchBucketPolicy"
 
 
+@pytest.mark.full
 def test_the_block_of_the_cluster_is_told_beforehand(s3, root, console):
     s3.create_bucket(Bucket="held")
     root.call("v1/settings/set", name="block-public-access", value="on").ok()

@@ -1376,6 +1376,7 @@ export const t = {
   website: {
     about: "Show the files of this bucket to everybody, as the pages of a website.",
     address: "Address",
+    afterwards: "After this step",
     change: { title: "Change the website", submit: "Save", done: "The website was saved" },
     errorPage: "Error page",
     errorPageHint: "The file that is shown for a missing page, such as 404.html.",
@@ -1390,7 +1391,7 @@ export const t = {
     showsAll: "Everybody can read the files of this bucket, without a key.",
     showsSome: "Visitors get only the files that a policy or an ACL makes public.",
     singlePage: "Single-page application",
-    singlePageHint: "An address without a file shows the index page, with the status 404.",
+    singlePageHint: "Missing pages show the index page, with status 404.",
     takeBack: { title: "Unpublish this website?", submit: "Unpublish", done: "The website is off" },
     title: "Website",
   },

@@ -40,13 +40,13 @@ function preview(request: PublishRequest, signal?: AbortSignal): Promise<Publica
 
 /** Without the number of files, which an upload changes all the time. */
 function gistOf({ changes }: Publication): string {
-  return changes.join("\n").replace(/\d[\d,.]*/g, "");
+  return changes.join("\n").replace(/[\d,]+ objects?/, "");
 }
 
 function Told({ sentences, warns }: { sentences: readonly string[]; warns?: boolean }) {
   if (sentences.length === 0) return null;
   return (
-    <Notice tone={warns ? "warning" : undefined} icon={warns ? "globe" : undefined}>
+    <Notice tone={warns ? "warning" : undefined} title={warns && t.website.afterwards}>
       <div class="stack tight">
         {sentences.map((text) => (
           <p key={text}>
