@@ -247,7 +247,9 @@ Task<void> many_parts(SimNode* node) {
         const auto next = co_await reader.value()->next();
         EXPECT_TRUE(base::as_text(next.value().bytes()) == text);
     }
-    EXPECT_LT(node->objects->memory().bodies()->used(), 2U << 20U);
+    // Each long body has this share when it is decrypted.
+    const std::uint64_t decrypting = node->encrypts ? 4 * kPiecesOnPool * crypto::kPieceBytes : 0;
+    EXPECT_LT(node->objects->memory().bodies()->used(), decrypting + 3 * kFrameBytes);
 }
 TEST(Compression, TenThousandPartsTakeLittleMemory) { run(many_parts); }
 
