@@ -168,7 +168,7 @@ std::vector<Verb> basic_verbs() {
         {"/v1/master-keys", ""},
         {"/v1/encryption", R"({"do":"existing"})"},
         {"/v1/retention", R"({"bucket":"bucket7"})"},
-        {"/v1/publish", R"({"bucket":"bucket7","do":"on","dry_run":true})"},
+        {"/v1/publish", R"({"bucket":"bucket7","do":"on"})"},
         {"/v1/audit/reads", R"({"bucket":"bucket7","do":"on"})"},
         {"/v1/retention/hold", R"({"bucket":"bucket7"})"},
         {"/v1/retention/release", R"({"bucket":"bucket7","rollbacks":0})"},
@@ -468,7 +468,8 @@ TEST(AdminRecords, EveryChangeLeavesOneThatNamesItsCallerAndNoSecret) {
                                                    : !of_iam->only_reads();
         const std::vector<proto::FeedRecord> asked = asked_records(cost);
         const bool has_key = of_admin != nullptr && name.starts_with("CreateUser");
-        EXPECT_EQ(asked.size(), !changes || status_of(cost.answer) != 200 ? 0U : has_key ? 2U : 1U);
+        const unsigned things = name == "Publish" ? 3U : has_key ? 2U : 1U;
+        EXPECT_EQ(asked.size(), changes && status_of(cost.answer) == 200 ? things : 0U);
         for (const proto::FeedRecord& record : asked) {
             EXPECT_EQ(record.operation(), name);
             EXPECT_EQ(record.via(), of_admin != nullptr   ? "socket"

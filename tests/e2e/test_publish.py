@@ -203,6 +203,12 @@ def test_other_public_statements_are_told_and_never_woken(store: Store, bucket: 
     assert "put them in force" in store.refusal(bucket)
 
 
+def test_an_index_that_visitors_cannot_read_is_told(store: Store, bucket: str) -> None:
+    store.s3.put_object(Bucket=bucket, Key="index.html", Body=b"x", ServerSideEncryption="aws:kms")
+    assert "cannot read index.html" in store.publish(bucket)["notes"][0]
+    assert store.unsigned("/", bucket)[0] == 400
+
+
 def test_a_refusal_changes_nothing(store: Store, bucket: str) -> None:
     assert "no bucket" in store.refusal("absent")
     assert "slash" in store.refusal(bucket, "-index", "a/b")
@@ -263,4 +269,4 @@ def test_it_acts_with_the_rights_of_the_caller(store: Store, bucket: str) -> Non
         assert "needs s3:PutBucketWebsite" in said_with(needed)
     store.s3.delete_bucket_policy(Bucket=bucket)
     assert "is published" in said_with(needed)
-    assert "ada" in store.node.verb("audit", "-bucket", bucket).stdout
+    assert store.node.verb("audit", "-bucket", bucket).stdout.count(" ada ") == 3

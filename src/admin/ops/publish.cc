@@ -221,12 +221,18 @@ void note_access(const Bucket& bucket, const access::Policy& others, Publication
     }
 }
 
-Result<void> note_missing(const meta::View& view, const Bucket& bucket, Publication* out) {
+Result<void> note_documents(const meta::View& view, const Bucket& bucket, Publication* out) {
     for (const std::string& key : {out->index, out->single_page ? "" : out->error_document}) {
         if (key.empty()) continue;
         TRY_ASSIGN(const auto newest, view.newest(bucket.id, key));
-        if (!newest || newest->delete_marker())
+        if (!newest || newest->delete_marker()) {
             out->notes.push_back(fmt::format("The bucket has no {} yet.", key));
+        } else if (const auto kind = newest->encryption().kind();
+                   kind == proto::Encryption::KMS || kind == proto::Encryption::CLIENT) {
+            out->notes.push_back(fmt::format(
+                "Visitors cannot read {}: it is encrypted with SSE-KMS or SSE-C. Use AES256.",
+                key));
+        }
     }
     return {};
 }
@@ -262,7 +268,7 @@ Result<Publication> outcome_of(const NodeFacts& node, const meta::View& view, co
     if (out.is_public && denies) {
         out.notes.emplace_back("What the policy denies stays denied.");
     } else if (out.is_public) {  // so it is no secret whether a key exists
-        TRY(note_missing(view, bucket, &out));
+        TRY(note_documents(view, bucket, &out));
     }
     if (out.is_website) add_addresses(node, &out);
     return out;
