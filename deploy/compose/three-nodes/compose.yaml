@@ -38,6 +38,8 @@ x-node: &node
     HAMSTER_CONSOLE: ":9001"
     # The console answers only this address, and policies see the client that it names.
     HAMSTER_TRUSTED_PROXY: *proxy-address
+    # For websites, as http://BUCKET.localhost:9002: this line, the port below, and the end of haproxy.cfg.
+    # HAMSTER_WEBSITE: ":9002"
   healthcheck:
     test: [CMD, /usr/bin/hamster, health]
     interval: 5s
@@ -67,6 +69,7 @@ services:
     ports:
       - 127.0.0.1:9000:9000
       - 127.0.0.1:9001:9001
+      # - 127.0.0.1:9002:9002
     volumes:
       - ./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro,z
     networks:
