@@ -193,7 +193,7 @@ constexpr Form kCorsRule = map_of(kCorsFields);
 constexpr Form kCors = list_of(kCorsRule, kNone);
 
 constexpr Form kKeyPart{.kind = Form::kText, .keeps_empty = true};
-constexpr Form kRedirectStatus{.kind = Form::kCount, .least = 300, .most = 399};
+constexpr Form kRedirectStatus{.kind = Form::kCount, .least = 301, .most = 399};
 constexpr Form kErrorStatus{.kind = Form::kCount, .least = 400, .most = 599};
 constexpr Field kRedirectFields[] = {
     {"host", &kName, "host", "The host that visitors are sent to."},
