@@ -31,7 +31,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kDeleteForgotten, 5},
         {Bug::kScanTrusted, 124},
     }};
-    constexpr std::array<std::pair<Bug, std::uint64_t>, 41> kClusters{{
+    constexpr std::array<std::pair<Bug, std::uint64_t>, 42> kClusters{{
         {Bug::kRaftVoteLost, 299},      {Bug::kRaftAckBeforeSync, 19},
         {Bug::kRaftStaleReads, 31},     {Bug::kRaftKeepConflict, 82},
         {Bug::kRaftVoteForShorter, 57}, {Bug::kPreconditionTooEarly, 31},
@@ -52,7 +52,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kWellIgnoresLinks, 69},   {Bug::kDownCounted, 166},
         {Bug::kChangeUnsent, 41},       {Bug::kLocksUncompared, 23},
         {Bug::kCoverUnseen, 2},         {Bug::kUnlockFollows, 22},
-        {Bug::kStaleMirror, 1},
+        {Bug::kStaleMirror, 1},         {Bug::kSealedShrinks, 1110},
     }};
     const auto seed_in = [bug](const auto& seeds) {
         const auto found =

@@ -213,15 +213,19 @@ Task<void> keep_switching_compression(ClientStage* stage) {
     SimCluster& cluster = *stage->cluster;
     const Compresses most = cluster.plan().compresses;
     Calls calls(stage, "compression");
-    bool has_begun = false;  // the cluster may not be at the level yet
+    bool has_begun = false;
     while (!stage->stop && !cluster.has_healed) {
+        Member* asked = calls.some_member();
+        if (asked != nullptr && asked->node()->metadata().level() < meta::kCompressesFrom) {
+            asked = nullptr;
+        }
         if (has_begun && cluster.plan().encrypts && calls.chance(10)) {
-            (void)co_await calls.admin(kEncryptRoute, R"({"do":"existing"})");
+            (void)co_await calls.admin_at(asked, kEncryptRoute, R"({"do":"existing"})");
         } else {
             std::string json = has_begun
                                    ? some_compression_json(most, kClusterBucket, calls.below(100))
                                    : compression_json(widest_mode(most));
-            const S3Reply reply = co_await calls.admin(kSwitchRoute, std::move(json));
+            const S3Reply reply = co_await calls.admin_at(asked, kSwitchRoute, std::move(json));
             has_begun |= reply.ok();
         }
         const auto rest_ms = static_cast<std::int64_t>(300 + calls.below(has_begun ? 4000 : 500));
