@@ -145,9 +145,11 @@ def test_folders_and_odd_names(site: Site) -> None:
         assert site.get(path).status == 404
 
 
-def test_ranges_conditions_and_stored_headers(site: Site) -> None:
+@pytest.mark.parametrize("compression", ["off", "on"])
+def test_ranges_conditions_and_stored_headers(site: Site, compression: str) -> None:
+    site.node.json("compress", site.name, compression)
     site.configure(**WITH_ERROR)
-    body = os.urandom(3 << 20)
+    body = os.urandom(1 << 20).hex().encode()
     etag = site.put("film", Body=body, ContentType="video/mp4", CacheControl="max-age=9")["ETag"]
     assert site.get("/film").body == body
     head = site.get("/film", "HEAD").headers
@@ -298,7 +300,7 @@ def test_logs_trace_audit_and_metrics(node: Server, site: Site) -> None:
     assert wait_for("the refusal", lambda: audited(refused, "own"))[0]["error"] == "AccessDenied"
     (line,) = wait_for("the log", lambda: [n for n in node.log().splitlines() if read in n])
     assert f"GetObject {site.name}/docs/ 200" in line and "via=website" in line
-    assert 'operation="GetObject",code="403"' in node.metrics()
+    assert 'code="403",operation="GetObject"' in node.metrics()
 
 
 def test_tls_without_s3_and_a_stop_during_a_download(tmp_path: Path) -> None:
