@@ -308,6 +308,12 @@ TEST_F(DurabilityOfRows, TheCensusKnowsTheLiveGeometriesWithoutTheGarbage) {
     EXPECT_EQ(counted(), (Numbers{2, 1, 2, 2 * kSize}));
 }
 
+TEST(CountedGeometries, HaveTheStoredBytesOfCompressedBlobs) {
+    meta::BlobCounts counts(1);
+    counts[0].push_back({.kind = {2, 1}, .blobs = 1, .bytes = 900, .stored_bytes = 100});
+    EXPECT_EQ(counted_geometries(counts).at(0).count.bytes(), 100U);
+}
+
 TEST_F(DurabilityOfRows, NodesThatStopTogetherMustLeaveEnoughForReadsAndWrites) {
     begin(7);
     lay_and_settle(4, 2, {1, 2, 3, 4, 5, 6});
