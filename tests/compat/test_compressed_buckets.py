@@ -139,9 +139,9 @@ def test_what_each_choice_compresses(fresh: Hamster) -> None:
         assert (shrinks(), shrinks(ServerSideEncryption="AES256")) == (plain, encrypted), words
     assert all(s3.get_object(Bucket="logs", Key=key)["Body"].read() == TEXT for key in keys)
     said = fresh.verb("audit").stdout
-    assert "set the compression of the cluster to `also-encrypted`" in said
-    assert "set the compression of the bucket `logs` to off" in said
-    assert "let the bucket `logs` follow the compression of the cluster" in said
+    assert 'set the compression of the cluster to "also-encrypted"' in said
+    assert 'set the compression of the bucket "logs" to "off"' in said
+    assert 'let the bucket "logs" follow the compression of the cluster' in said
 
 
 def test_what_encryption_keeps_out(hamster: Hamster, root: Any, new_bucket: str) -> None:
