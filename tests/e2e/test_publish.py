@@ -7,7 +7,7 @@ import json
 import os
 import subprocess
 import uuid
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import boto3
@@ -201,6 +201,39 @@ def test_other_public_statements_are_told_and_never_woken(store: Store, bucket: 
         Bucket=bucket, PublicAccessBlockConfiguration={"RestrictPublicBuckets": True}
     )
     assert "put them in force" in store.refusal(bucket)
+    assert "when the block is lifted" in str(store.publish(bucket, "-off")["notes"])
+
+
+def test_statements_for_some_addresses_are_not_woken(store: Store, bucket: str) -> None:
+    here = {"IpAddress": {"aws:SourceIp": "127.0.0.1"}}
+    lists = for_everybody("Allow", "s3:ListBucket", bucket, Condition=here)
+    store.publish(bucket)
+    store.set_policy(bucket, *store.statements(bucket), lists)
+    store.s3.put_public_access_block(
+        Bucket=bucket, PublicAccessBlockConfiguration={"RestrictPublicBuckets": True}
+    )
+    for flags in ([], ["-off"]):
+        assert "put them in force" in store.refusal(bucket, *flags)
+        assert store.unsigned(f"/{bucket}")[0] == 403
+
+
+def test_a_yes_covers_only_what_was_asked(store: Store, bucket: str) -> None:
+    def code_after(meanwhile: Callable[[], object], *flags: str) -> int:
+        keyboard, terminal = os.openpty()
+        line = [BINARY, "publish", bucket, *flags, "-data-dir", store.node.data_dir]
+        with (
+            open(terminal, "rb") as stdin,
+            subprocess.Popen(line, env=environment(), stdin=stdin, stderr=subprocess.PIPE) as run,
+            open(keyboard, "wb", 0) as keys,
+        ):
+            assert run.stderr and run.stderr.readline() == b"After this:\n"
+            meanwhile()
+            keys.write(b"y\n")
+            return run.wait(CLI_LIMIT_S)
+
+    assert code_after(lambda: store.s3.put_object(Bucket=bucket, Key="late")) == 0
+    code = code_after(lambda: store.publish(bucket, "-off"), "-single-page")
+    assert (code, store.unsigned(f"/{bucket}/index.html")[0]) == (1, 403)
 
 
 def test_an_index_that_visitors_cannot_read_is_told(store: Store, bucket: str) -> None:

@@ -115,6 +115,27 @@ Result<proto::Website> wanted_site(proto::Website site, const PublishRequest& re
     return site;
 }
 
+// Also under conditions that keep the policy from counting as public.
+bool allows_without_key(const access::Policy& policy) {
+    return std::ranges::any_of(policy.statements, [](const access::Statement& one) {
+        return one.effect == access::Effect::kAllow &&
+               std::ranges::count(one.principals, access::Principal::Kind::kEveryone,
+                                  &access::Principal::kind) > 0;
+    });
+}
+
+// One public statement makes the block refuse all callers without a key. That ends with the block,
+// and also with the statement.
+Result<void> check_wakes_nothing(const Bucket& bucket, const transfer::PublicObjects& policy) {
+    if (!bucket.is_restricted() || !policy.has_it || access::is_public(policy.others) ||
+        !allows_without_key(policy.others)) {
+        return {};
+    }
+    return fail(Code::kPrecondition,
+                "the bucket's policy has other statements for callers without a key, which Block "
+                "Public Access holds back. This would put them in force: edit the policy first");
+}
+
 Result<void> check_can_open(const meta::View& view, const Bucket& bucket,
                             const transfer::PublicObjects& policy) {
     TRY_ASSIGN(const proto::Level level, view.level());
@@ -144,6 +165,7 @@ Result<void> plan_on(const meta::View& view, const PublishRequest& request, Plan
     Bucket& bucket = plan->bucket;
     TRY_ASSIGN(const auto policy, policy_of(bucket));
     TRY(check_can_open(view, bucket, policy));
+    TRY(check_wakes_nothing(bucket, policy));
     const bool opens = !policy.has_it || bucket.is_restricted();
     if (opens) {
         TRY_ASSIGN(const proto::BucketCounters counters, view.counters(bucket.id));
@@ -172,6 +194,7 @@ Result<void> plan_off(Plan* plan) {
     Bucket& bucket = plan->bucket;
     TRY_ASSIGN(const auto policy, policy_of(bucket));
     if (!policy.has_it && !bucket.website.has_website()) return {};
+    TRY(check_wakes_nothing(bucket, policy));
     if (plan->set_policy(policy.without))
         plan->changes.emplace_back("The statement that lets everybody read leaves the policy.");
     const bool is_open_by_choice =
@@ -215,6 +238,8 @@ Result<Plan> allowed_plan(const Call& node, const meta::View& view, const Publis
 void note_access(const Bucket& bucket, const access::Policy& others, Publication* out) {
     if (!bucket.is_restricted() && access::is_public(others))
         out->notes.emplace_back("Other statements of the policy give public access. They stay.");
+    if (bucket.is_restricted() && access::is_public(others))
+        out->notes.emplace_back("The policy gives public access again when the block is lifted.");
     if (bucket.row.has_acls() && bucket.block.has_public_access() &&
         !bucket.block.public_access().ignores_acls() && !bucket.cluster.blocks_public_access()) {
         out->notes.emplace_back("ACLs can give public access in this bucket. They stay.");

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <ostream>
 #include <string>
 
 #include "cli/control_client.h"
@@ -29,6 +30,13 @@ std::string publication_verdict(const admin::Publication& site, bool is_dry_run)
     return text;
 }
 
+// Without the number of objects, which an upload changes all the time.
+std::string publication_gist(const admin::Publication& site) {
+    std::string text;
+    for (const std::string& one : site.changes) text += one.substr(0, one.find(": ")) + "\n";
+    return text;
+}
+
 int run_publish(const Args& args, Terminal& terminal) {
     admin::PublishRequest request{.bucket = args.operands()[0],
                                   .action = args.is_on("off") ? "off" : "on",
@@ -46,6 +54,13 @@ int run_publish(const Args& args, Terminal& terminal) {
         const std::string question =
             fmt::format("After this:\n{}Go on? [y/N] ", publication_details(*preview));
         if (has_asked && !agrees(question, "-force", terminal)) return kExitFailed;
+        const auto again = ask(args, admin::publish_bucket, request);
+        if (!again) return report_failure(terminal, again.error());
+        if (publication_gist(*again) != publication_gist(*preview)) {
+            terminal.err << "hamster: nothing has been changed: the bucket's settings are no "
+                            "longer the same. Run the command again\n";
+            return kExitFailed;
+        }
     }
     // What nobody has agreed to is not done, even if the bucket has changed since the preview.
     request.dry_run = is_dry_run || (!has_asked && !args.is_on("force"));
