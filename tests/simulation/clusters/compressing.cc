@@ -55,7 +55,7 @@ class PackedObject {
     // As the leader has it, or had it last.
     const meta::BlobEntry& stored();
     // False: a violation has been reported.
-    Task<bool> may_try_again(int tries, std::string_view what, const S3Reply& last);
+    Task<bool> may_try_again(int tries, std::string_view what, S3Reply last);
     Task<void> demand(std::string route, std::string json);
     // Answers the last step.
     Task<S3Reply> send_file(Member* to, std::string file);
@@ -79,7 +79,7 @@ const meta::BlobEntry& PackedObject::stored() {
     return stored_;
 }
 
-Task<bool> PackedObject::may_try_again(int tries, std::string_view what, const S3Reply& last) {
+Task<bool> PackedObject::may_try_again(int tries, std::string_view what, S3Reply last) {
     if (tries >= kPackedTries) {
         cluster_->report().violation(
             "I10", fmt::format("{} does not get done: {} {}", what, last.status, last.body));
