@@ -217,6 +217,18 @@ def test_statements_for_some_addresses_are_not_woken(store: Store, bucket: str) 
         assert store.unsigned(f"/{bucket}")[0] == 403
 
 
+def test_public_acls_are_not_woken(store: Store, bucket: str) -> None:
+    store.publish(bucket)
+    store.s3.put_public_access_block(
+        Bucket=bucket, PublicAccessBlockConfiguration={"RestrictPublicBuckets": True}
+    )
+    store.s3.delete_bucket_ownership_controls(Bucket=bucket)
+    store.s3.put_bucket_acl(Bucket=bucket, ACL="public-read")
+    for flags in ([], ["-off"]):
+        assert "IgnorePublicAcls" in store.refusal(bucket, *flags)
+        assert store.unsigned(f"/{bucket}")[0] == 403
+
+
 def test_a_yes_covers_only_what_was_asked(store: Store, bucket: str) -> None:
     def code_after(meanwhile: Callable[[], object], *flags: str) -> int:
         keyboard, terminal = os.openpty()

@@ -35,6 +35,10 @@ struct Bucket {
         return cluster.blocks_public_access() || !block.has_public_access() ||
                block.public_access().restricts_bucket();
     }
+    [[nodiscard]] bool heeds_public_acls() const {
+        return row.has_acls() && block.has_public_access() &&
+               !block.public_access().ignores_acls() && !cluster.blocks_public_access();
+    }
 };
 
 struct Step {
@@ -127,10 +131,13 @@ bool allows_without_key(const access::Policy& policy) {
 // One public statement makes the block refuse all callers without a key. That ends with the block,
 // and also with the statement.
 Result<void> check_wakes_nothing(const Bucket& bucket, const transfer::PublicObjects& policy) {
-    if (!bucket.is_restricted() || !policy.has_it || access::is_public(policy.others) ||
-        !allows_without_key(policy.others)) {
-        return {};
+    if (!bucket.is_restricted() || !policy.has_it || access::is_public(policy.others)) return {};
+    if (bucket.heeds_public_acls()) {
+        return fail(Code::kPrecondition,
+                    "the bucket may have public ACLs, which Block Public Access holds back. This "
+                    "would put them in force: set IgnorePublicAcls first");
     }
+    if (!allows_without_key(policy.others)) return {};
     return fail(Code::kPrecondition,
                 "the bucket's policy has other statements for callers without a key, which Block "
                 "Public Access holds back. This would put them in force: edit the policy first");
@@ -240,8 +247,7 @@ void note_access(const Bucket& bucket, const access::Policy& others, Publication
         out->notes.emplace_back("Other statements of the policy give public access. They stay.");
     if (bucket.is_restricted() && access::is_public(others))
         out->notes.emplace_back("The policy gives public access again when the block is lifted.");
-    if (bucket.row.has_acls() && bucket.block.has_public_access() &&
-        !bucket.block.public_access().ignores_acls() && !bucket.cluster.blocks_public_access()) {
+    if (bucket.heeds_public_acls()) {
         out->notes.emplace_back("ACLs can give public access in this bucket. They stay.");
     }
 }
