@@ -67,6 +67,11 @@ Task<Result<void>> ReplicaImpl::start(std::unique_ptr<raft::Log> log, raft::Appl
         auto noted = co_await driver.flushed(flushed, raft::Tail{});
         CO_TRY(noted);
     }
+    // Only the flusher shortens the log, and each start counts its bytes anew. So a node that
+    // writes little between its starts would keep all of it.
+    const std::uint64_t flushed_bytes =
+        driver.log().bytes_behind({}) - driver.log().bytes_behind(flushed.index);
+    if (flushed_bytes > context_.options.flush_after_bytes) flusher_.make_due();
     if (was_in_doubt && !driver.fitness().is_distrusted()) {  // nobody else votes any more
         auto forgotten = co_await damage_.give_up_doubt();
         CO_TRY(forgotten);
