@@ -1,6 +1,7 @@
 #include "reconcile/expirer.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "jobs/outlet.h"
@@ -21,13 +22,37 @@ Result<bool> is_expiry_due(const ReconcileContext& context) {
     return next_ms && *next_ms <= now_ms;
 }
 
-jobs::Step expire_some(const ReconcileContext* context, base::Counter* ended, jobs::Job* job) {
+// Older metadata can have rules that were removed since, and lack the object lock of a whole
+// bucket. A node that has joined later knows only from the others that the recovery is unfinished.
+// `finished`: how many recoveries need no more asking.
+runtime::Task<Result<bool>> is_recovery_unfinished(const ReconcileContext* context, int* finished) {
+    if (context->options->keeps_unknown_shards) co_return true;
+    CO_TRY_ASSIGN(const proto::Recoveries recoveries, context->metadata->here().recoveries());
+    if (recoveries.all_size() == *finished || !context->options->cluster_status) co_return false;
+    const auto status = co_await context->options->cluster_status();
+    CO_TRY(status);
+    bool have_all_told = true;
+    for (const auto& member : status->members()) {
+        if (!member.health().concerns().recovered_to().empty()) co_return true;
+        if (member.health().has_concerns()) continue;
+        if (member.is_reachable() && member.health().version().empty()) co_return true;  // not yet
+        have_all_told = false;
+    }
+    if (have_all_told) *finished = recoveries.all_size();
+    co_return false;
+}
+
+jobs::Step expire_some(const ReconcileContext* context, base::Counter* ended,
+                       int* finished_recoveries, jobs::Job* job) {
     CO_TRY_ASSIGN(const bool is_due, is_expiry_due(*context));
     if (!is_due) co_return jobs::Next::idle();
     if (jobs::is_shut(context->options->outlet)) co_return jobs::waits_for_outlet();
     // Two nodes may think so for a moment, which does no harm.
     CO_TRY_ASSIGN(const bool is_mine, context->is_first_up(context->metadata->here()));
     if (!is_mine) co_return jobs::Next::idle();
+    const auto is_unfinished = co_await is_recovery_unfinished(context, finished_recoveries);
+    CO_TRY(is_unfinished);
+    if (*is_unfinished) co_return jobs::Next::waits_for("`hamster recover -drop-unknown`");
     proto::Command command;
     command.mutable_expire()->set_limit(kWorkAtOnce);
     command.mutable_expire()->set_allows_short_days(context->options->allows_short_days);
@@ -50,8 +75,9 @@ jobs::Spec expiry_job(const ReconcileContext* context, base::Metrics* metrics) {
                           "Versions and unfinished uploads that lifecycle rules have ended, as far "
                           "as this node saw to it");
     const runtime::Micros every = std::min(kExpireEvery, context->interval());
+    const auto finished_recoveries = std::make_shared<int>(0);
     return {.name = "expiry", .every = every, .first_after = every, .step = [=](jobs::Job* job) {
-                return expire_some(context, ended, job);
+                return expire_some(context, ended, finished_recoveries.get(), job);
             }};
 }
 

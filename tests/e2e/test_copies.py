@@ -115,6 +115,7 @@ def test_a_restored_store_expires_nothing_before_its_locks_are_set_again():
         assert alarms(site) == {"store_is_copy"}
         assert versions() == ["evidence", "other"]
         site.hold("evidence", "ON")
+        assert "revoked after the backup" in site.run("confirm-move", code=1)
         site.run("confirm-move -force")
         wait_for(versions, lambda: versions() == ["evidence"])
         assert not alarms(site)

@@ -307,9 +307,10 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Set the locks again, then run `hamster retention release BUCKET`.",
      "docs/guides/object-lock.md#after-the-metadata-went-back"},
     {AlarmId::kRecoveryUnfinished, "recovery_unfinished", kWarning,
-     "Later changes are gone. Shards that this metadata does not know are kept, and take space.",
+     "Later changes are gone, so revoked keys can work again. Lifecycle rules rest. Shards that "
+     "this metadata does not know are kept, and take space.",
      "Check what is missing, and look for newer metadata. Only if none will be restored, run "
-     "`hamster recover -drop-unknown`: it deletes these shards for good.",
+     "`hamster recover -drop-unknown`: it deletes these shards for good, and lets the rules act.",
      "docs/guides/recover-cluster.md#after-a-recovery"},
     {AlarmId::kBackupOutdated, "backup_outdated", kWarning,
      "The cluster is in order, but this backup alone does not restore everything.",

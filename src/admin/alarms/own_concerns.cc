@@ -22,7 +22,10 @@ std::string why_clients_fail(const Backend& node) {
 // The part that counts has registered the counter, with its help.
 OwnConcerns::OwnConcerns(const Backend* node)
     : node_(node),
-      wrong_stripes_total_(&node->metrics->counter("hamster_parity_contradictions_total", "")) {}
+      wrong_stripes_total_(&node->metrics->counter("hamster_parity_contradictions_total", "")) {
+    // Others may ask before the first look, and would let lifecycle rules act.
+    found_.set_recovered_to(recovered_to(*node_).value_or(""));
+}
 
 void OwnConcerns::count_faults(std::uint64_t uptime_s) {
     RecentFaults::Counts corrupt;

@@ -121,7 +121,9 @@ std::string loss_text(const RecoveryPlan& plan) {
         "in a bucket with\n  object lock can be removed until you have checked the bucket and run "
         "`hamster retention release BUCKET`.\n"
         "- Users, keys and policies are as they were then: who was disabled or deleted since has "
-        "access again.\n",
+        "access again.\n"
+        "- Settings of buckets are as they were then, also object lock and lifecycle rules. So "
+        "these rules rest until\n  `hamster recover -drop-unknown`.\n",
         base::iso8601(plan.state.stamp_ms));
     if (!plan.rescue) return text;
     return text +
@@ -216,6 +218,8 @@ std::string kept_text(const node::KeptShards& kept) {
 runtime::Task<int> drop_unknown(runtime::World* world, Wanted wanted, Terminal* terminal) {
     auto kept = co_await node::count_kept_shards(world, wanted.options);
     if (!kept) co_return report_error(*terminal, kept.error());
+    terminal->out << "After this step on all nodes, lifecycle rules delete again. Check them and "
+                     "the locks first.\n";
     if (kept->unknown.shards + kept->misplaced.shards == 0 && !kept->has_uncounted) {
         terminal->out << "This node keeps 0 shards because of a recovery.\n";
     } else if (!is_agreed(wanted, kept_text(*kept), terminal)) {
@@ -259,7 +263,9 @@ runtime::Task<int> go_on_without_disks(const Offline* offline, Wanted wanted, Te
         "- A member of a cluster gets the metadata of the others.\n"
         "- A node alone keeps shards that it does not know, until `hamster recover -drop-unknown`. "
         "In a bucket\n  with object lock it removes nothing, until `hamster retention release "
-        "BUCKET`.\n",
+        "BUCKET`.\n"
+        "- Its lifecycle rules rest until -drop-unknown, too. Keys that were revoked in a lost "
+        "time work again.\n",
         fmt::join(offline->labelled, ", "), loss);
     if (!is_agreed(wanted, question, terminal)) co_return kExitFailed;
     wanted.options.disks = offline->disks;

@@ -54,7 +54,8 @@ Task<Result<void>> CopyGuard::examine(Start start) {
     if (provenance_ != Provenance::kOriginal) {
         LOG_WARN("cluster",
                  "this data directory is {} copy: the node sends nothing out. If it takes the "
-                 "place of the original, run `hamster confirm-move`",
+                 "place of the original, run `hamster confirm-move`. It lacks all later changes: "
+                 "keys that were revoked since work again, and later locks are missing",
                  provenance_ == Provenance::kIsolated ? "an isolated" : "a");
         co_return Result<void>{};
     }
