@@ -12,7 +12,7 @@
 
 #include "access/admin_actions.h"
 #include "access/condition_keys.h"
-#include "access/no_facts.h"
+#include "access/mistakes.h"
 #include "access/public.h"
 #include "base/encoding.h"
 #include "base/letters.h"
@@ -29,41 +29,6 @@ using access::Statement;
 
 constexpr std::size_t kMaxTypos = 3;
 constexpr std::string_view kS3ArnHead = "arn:aws:s3:::";
-
-// The condition keys that a request can have, beside those of S3 and the claims of providers. One
-// that ends with a slash takes any tag.
-constexpr auto kKeysOfRequests =
-    std::to_array<std::string_view>({"aws:CurrentTime",
-                                     "aws:EpochTime",
-                                     "aws:FederatedProvider",
-                                     "aws:MultiFactorAuthPresent",
-                                     "aws:PrincipalAccount",
-                                     "aws:PrincipalArn",
-                                     "aws:PrincipalIsAWSService",
-                                     "aws:PrincipalTag/",
-                                     "aws:PrincipalType",
-                                     "aws:Referer",
-                                     "aws:RequestedRegion",
-                                     "aws:RequestTag/",
-                                     "aws:ResourceAccount",
-                                     "aws:ResourceTag/",
-                                     "aws:SecureTransport",
-                                     "aws:SourceIp",
-                                     "aws:TagKeys",
-                                     "aws:TokenIssueTime",
-                                     "aws:UserAgent",
-                                     "aws:userid",
-                                     "aws:username",
-                                     "aws:ViaAWSService",
-                                     "iam:PolicyARN",
-                                     "iam:ResourceTag/",
-                                     "kms:CallerAccount",
-                                     "kms:EncryptionContext:aws:s3:arn",
-                                     "kms:EncryptionContextKeys",
-                                     "kms:ViaService",
-                                     "sts:DurationSeconds",
-                                     "sts:ExternalId",
-                                     "sts:RoleSessionName"});
 
 // Levenshtein's distance.
 std::size_t typos_between(std::string_view a, std::string_view b) {
@@ -110,15 +75,6 @@ std::uint32_t column_of_bad_json(std::string_view document) {
     const auto characters = std::ranges::count_if(before.substr(before.rfind('\n') + 1),
                                                   [](char c) { return (c & 0xC0) != 0x80; });
     return static_cast<std::uint32_t>(characters) + 1;
-}
-
-bool matches_an_action(const Pattern& action) {
-    const auto matches = [&action](std::string_view name) {
-        return action.matches(name, Pattern::Reading::kIgnoringCase, access::NoFacts()) == true;
-    };
-    return access::actions_like(action).any() ||
-           std::ranges::any_of(access::admin_actions(), matches) || matches("kms:Decrypt") ||
-           matches("kms:GenerateDataKey");
 }
 
 // kNothing, unless they are all of S3 and need the same.
@@ -184,7 +140,7 @@ class PolicyWarnings {
 
     // In the other kinds of policies the parser refuses both.
     void look_at_action(const Statement& statement, const Pattern& action) {
-        if (!matches_an_action(action)) {
+        if (!access::matches_an_action(action)) {
             add("unknown-action",
                 fmt::format("Hamster knows no action {}.{}", action.text(),
                             nearest_action(action.text())),
@@ -219,11 +175,12 @@ class PolicyWarnings {
         const auto is_it = [name](std::string_view one) {
             return base::same_ignoring_case(one, name);
         };
-        if (access::groups_of_s3_key(key) || std::ranges::any_of(kKeysOfRequests, is_it)) return;
+        if (access::groups_of_s3_key(key) || std::ranges::any_of(access::keys_of_requests(), is_it))
+            return;
         const auto is_of = [key](std::string_view service) { return key.starts_with(service); };
         // Any other may be the claim of a provider.
         if (std::ranges::none_of(std::array{"aws:", "s3:", "sts:", "iam:", "kms:"}, is_of)) return;
-        const std::string hint = nearest_among(kKeysOfRequests, name);
+        const std::string hint = nearest_among(access::keys_of_requests(), name);
         add("unknown-key", fmt::format("No request has the condition key {}.{}", key, hint),
             condition.values.front().text.line().number);
     }
@@ -244,14 +201,15 @@ class PolicyWarnings {
                 line_of(statement));
             return;
         }
-        const auto is_open = [](const access::Principal& one) {
-            return one.kind == access::Principal::Kind::kEveryone ||
-                   one.kind == access::Principal::Kind::kFederated;
+        const auto is_open = [&statement](const access::Principal& one) {
+            if (one.kind == access::Principal::Kind::kFederated)
+                return std::ranges::none_of(statement.conditions, access::chooses_people);
+            return one.kind == access::Principal::Kind::kEveryone && statement.conditions.empty();
         };
-        if (!statement.conditions.empty() || std::ranges::none_of(statement.principals, is_open))
-            return;
+        if (std::ranges::none_of(statement.principals, is_open)) return;
         add("no-condition",
-            "Without a condition, everybody whom this principal covers can assume the role: of a "
+            "No condition chooses people, so all whom this principal covers can assume the role: "
+            "of a "
             "provider, all who have an account there.",
             line_of(statement));
     }

@@ -53,6 +53,7 @@ Outcome<bool> is_switched_on(const Call& call, std::string_view name) {
 
 Outcome<> create_policy(Call& call) {
     TRY_ASSIGN(const std::string document, call.required("PolicyDocument"));
+    TRY(check_document(document, access::PolicyKind::kIdentity, access::kMostOfManagedPolicy));
     TRY(add_version(&call.subject, document, call.now_ms));
     return save_described(call);
 }
@@ -77,6 +78,7 @@ Outcome<> list_policies(Call& call) {
 
 Outcome<> create_policy_version(Call& call) {
     TRY_ASSIGN(const std::string document, call.required("PolicyDocument"));
+    TRY(check_document(document, access::PolicyKind::kIdentity, access::kMostOfManagedPolicy));
     TRY(add_version(&call.subject, document, call.now_ms));
     TRY_ASSIGN(const bool is_default, is_switched_on(call, "SetAsDefault"));
     if (is_default) call.subject.set_default_version(call.subject.last_version());

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "access/mistakes.h"
 #include "base/letters.h"
 #include "meta/schema/limits.h"
 #include "s3/auth/principals.h"
@@ -34,6 +35,17 @@ Outcome<> add_once(Texts* texts, std::string text, int most, std::string_view qu
     if (texts->size() >= most) return over_quota(quota, static_cast<std::size_t>(most));
     texts->Add(std::move(text));
     return {};
+}
+
+Outcome<access::Policy> valid_policy(std::string_view document, access::PolicyKind kind,
+                                     std::size_t most_bytes) {
+    auto policy = access::parse_policy(document, kind);
+    auto fits = access::check_size(document, kind, most_bytes);
+    if (policy && fits) fits = access::check_keys(*policy);
+    if (policy && fits) return std::move(*policy);
+    const access::PolicyError& error = fits ? policy.error() : fits.error();
+    return refuse(error.aws_code == kLimitExceeded.name ? kLimitExceeded : kMalformedPolicyDocument,
+                  fmt::format("{} ({})", error.aws_message, error.what));
 }
 
 }  // namespace
@@ -147,13 +159,10 @@ Outcome<> check_place(const meta::View& view, const Entity& entity) {
 
 Outcome<access::Policy> check_document(std::string_view document, access::PolicyKind kind,
                                        std::size_t most_bytes) {
-    auto policy = access::parse_policy(document, kind);
-    auto fits = access::check_size(document, kind, most_bytes);
-    if (policy && fits) fits = access::check_keys(*policy);
-    if (policy && fits) return std::move(*policy);
-    const access::PolicyError& error = fits ? policy.error() : fits.error();
-    return refuse(error.aws_code == kLimitExceeded.name ? kLimitExceeded : kMalformedPolicyDocument,
-                  fmt::format("{} ({})", error.aws_message, error.what));
+    TRY_ASSIGN(access::Policy policy, valid_policy(document, kind, most_bytes));
+    if (const auto meant = access::check_mistakes(policy); !meant)
+        return refuse(kMalformedPolicyDocument, meant.error().what);
+    return policy;
 }
 
 std::unexpected<Fault> not_found(Entity::Kind kind, std::string_view name) {
@@ -205,7 +214,8 @@ Outcome<> leave(Entity* user, const Entity& group) {
 }
 
 Outcome<> add_version(Entity* policy, std::string_view document, std::uint64_t now_ms) {
-    TRY(check_document(document, access::PolicyKind::kIdentity, access::kMostOfManagedPolicy));
+    // Imports and starts come here too, so it is the caller who looks for mistakes.
+    TRY(valid_policy(document, access::PolicyKind::kIdentity, access::kMostOfManagedPolicy));
     if (policy->versions_size() >= kMaxPolicyVersions) {
         return refuse(kLimitExceeded,
                       "A managed policy can have up to 5 versions. Delete one first.");

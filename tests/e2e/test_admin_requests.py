@@ -300,6 +300,9 @@ def test_verbs_warn_of_a_policy_as_the_console_does(node, tmp_path, action, reso
     assert said in told if said else not told
     for verb in ["policy", "create", "guard"], ["key", "create", "1", "-policy"]:
         run = node.verb(*verb, str(file), "-json")
+        if action == "s3:DeleteObjekt":
+            assert run.returncode == 1 and run.stderr.startswith(told)
+            continue
         assert (run.returncode, run.stderr) == (0, told)
         json.loads(run.stdout)
 
@@ -324,7 +327,7 @@ def test_a_deny_that_can_never_apply_gets_a_warning(node, tmp_path, resource, ke
     deny["Condition"] = {"StringEquals": {key: "a"}}
     (tmp_path / "p").write_text(json.dumps({"Version": "2012-10-17", "Statement": [deny]}))
     run = node.verb("policy", "create", "guard", str(tmp_path / "p"))
-    assert run.returncode == 0
+    assert run.returncode == (1 if key in ("aws:SourceIpp", "s3:prefx") else 0)
     assert said in run.stderr if said else not run.stderr
 
 

@@ -165,6 +165,7 @@ Outcome<> plan_policy(AccessChange& change, const PolicyRequest& request) {
     TRY(iam::check_place(*change.view, policy));
     policy.clear_versions();
     const auto document = access::in_aws_form(request.document, access::PolicyKind::kIdentity);
+    TRY(iam::check_document(document, access::PolicyKind::kIdentity, access::kMostOfManagedPolicy));
     TRY(iam::add_version(&policy, document, change.now_ms));
     return change.put(std::move(policy));
 }

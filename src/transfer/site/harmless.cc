@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "access/admin_actions.h"
+#include "access/mistakes.h"
 #include "access/policy.h"
 #include "base/letters.h"
 #include "s3/auth/built_in_policies.h"
@@ -222,22 +223,10 @@ void take_out_admin_actions(std::string* document) {
     *document = policy->statements.empty() ? std::string(kAllowsNothing) : access::to_json(*policy);
 }
 
-// Only certain people's tokens meet it. The audience is the same for all who use a client.
-bool chooses_people(const access::Condition& condition) {
-    const access::Operator& op = condition.op;
-    const auto is_narrow = [](const access::ConditionValue& value) {
-        return value.text.text().find_first_not_of("*?") != std::string::npos;
-    };
-    return !op.row->negated && !op.if_exists && op.row->family != access::Family::kNull &&
-           op.quantifier != access::Operator::Quantifier::kAll &&
-           !condition.key.ends_with(":aud") && !condition.key.starts_with("aws:") &&
-           !condition.key.starts_with("sts:") && std::ranges::all_of(condition.values, is_narrow);
-}
-
 bool trusts_anybody(const Statement& one) {
     return allows(one) && (one.not_principal || names(one, Principal::Kind::kEveryone) ||
                            (names(one, Principal::Kind::kFederated) &&
-                            std::ranges::none_of(one.conditions, chooses_people)));
+                            std::ranges::none_of(one.conditions, access::chooses_people)));
 }
 
 }  // namespace

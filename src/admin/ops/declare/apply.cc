@@ -150,6 +150,7 @@ Task<Result<AppliedDeclaration>> apply_declaration(WholeCall* node,
     CO_TRY(viewed);
     declare::Attempt at{node->whole,    declaration,   std::move(*viewed),
                         request.caller, request.force, 0};
+    at.is_start = request.text.empty();
     auto work = [&] { return declare::plan_of(at, request.source); };
     auto planned =
         co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kComputes);

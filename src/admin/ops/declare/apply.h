@@ -58,8 +58,8 @@ struct ApplyRequest {
 };
 runtime::Task<Result<AppliedDeclaration>> apply_file(WholeCall* node, ApplyRequest request);
 
-// For one that has been read: `text` and `secrets` do not count. kInvalid: it is refused, and
-// nothing has changed. `declaration` outlives the task.
+// For one that has been read: `secrets` do not count, and only a start has no `text`. kInvalid: it
+// is refused, and nothing has changed. `declaration` outlives the task.
 runtime::Task<Result<AppliedDeclaration>> apply_declaration(
     WholeCall* node, const transfer::Declaration* declaration, ApplyRequest request);
 

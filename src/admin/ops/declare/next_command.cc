@@ -6,10 +6,23 @@
 #include <memory>
 #include <utility>
 
+#include "access/mistakes.h"
 #include "admin/backend.h"
 #include "transfer/site/description_steps.h"
 
 namespace hamster::admin::declare {
+
+iam::Outcome<> Attempt::check_mistakes(std::string_view document, access::PolicyKind kind) {
+    const auto policy = access::parse_policy(document, kind);
+    if (!policy) return {};  // it is empty: the reader of the file has refused all others
+    const auto meant = access::check_mistakes(*policy);
+    if (meant) return {};
+    std::string why = meant.error().what;
+    if (meant.error().line != 0) why.erase(0, why.find(": ") + 2);  // not a line of the file
+    if (!is_start) return wrong(std::move(why));
+    warnings.insert(std::move(why));
+    return {};
+}
 
 std::vector<proto::Command> Attempt::commands(const transfer::Description& now,
                                               const transfer::Description& goal) const {

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "access/policy.h"
 #include "admin/operation.h"
 #include "iam/fault.h"
 #include "iam/namesakes.h"
@@ -31,6 +32,10 @@ struct Attempt {
     std::uint32_t line;  // of what is being judged; afterwards that of a fault, or of the command
     std::set<std::string> warnings{};
     bool changes_secret = false;
+    bool is_start = false;  // of a node, which must still start with the file that it had
+
+    // For a policy that changes: refuses what access::check_mistakes() finds. A start only warns.
+    iam::Outcome<> check_mistakes(std::string_view document, access::PolicyKind kind);
 
     // The commands between two descriptions.
     [[nodiscard]] std::vector<proto::Command> commands(const transfer::Description& now,

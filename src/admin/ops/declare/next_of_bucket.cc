@@ -192,6 +192,7 @@ class BucketGoal {
         const BucketSetting& setting = setting_in(goal_, kind);
         if (setting.has_policy()) {
             TRY(s3::ops::check_bucket_policy(at_->view, setting.policy().document(), now_.name()));
+            TRY(at_->check_mistakes(setting.policy().document(), access::PolicyKind::kBucket));
         }
         const auto* const rule =
             rule_that_deletes_more(setting.lifecycle(), setting_in(now_, kind).lifecycle());

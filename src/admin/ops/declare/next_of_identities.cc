@@ -116,6 +116,7 @@ Outcome<> complete_policy(Attempt& at, const DeclaredEntity& wanted, const Entit
     }
     const std::string& document = wanted.entity.versions(0).document();
     if (is_same_json(s3::document_of(old), document)) return {};
+    TRY(at.check_mistakes(document, access::PolicyKind::kIdentity));
     next->clear_versions();
     return iam::add_version(next, document, at.node->metadata->clocks_now());
 }
@@ -215,6 +216,15 @@ Outcome<> change_entity(Attempt& at, const DeclaredEntity& wanted, Entity* next)
     }
     keep_spelling(old, next);
     at.line = wanted.line;
+    for (const proto::Pair& policy : next->inline_policies()) {
+        const int place = iam::place_of(old.inline_policies(), policy.name());
+        if (place >= 0 && is_same_json(old.inline_policies(place).value(), policy.value()))
+            continue;
+        TRY(at.check_mistakes(policy.value(), access::PolicyKind::kIdentity));
+    }
+    if (next->trust_policy() != old.trust_policy()) {
+        TRY(at.check_mistakes(next->trust_policy(), access::PolicyKind::kTrust));
+    }
     return {};
 }
 
@@ -255,10 +265,11 @@ Next next_command(Attempt& at, const DeclaredEntity& wanted) {
 
 Outcome<> check_trusted(Attempt& at, const DeclaredEntity& role) {
     if (!turn_to(at, role, Entity::kTrustPolicyFieldNumber)) return {};
-    TRY_ASSIGN(const access::Policy policy,
-               iam::check_document(role.entity.trust_policy(), access::PolicyKind::kTrust,
-                                   2 * access::kMostOfTrustPolicy));
-    TRY_ASSIGN(std::string unknown, s3::unknown_principal(at.view, policy));
+    const auto policy =
+        access::parse_policy(role.entity.trust_policy(), access::PolicyKind::kTrust);
+    if (const auto good = policy.and_then(access::check_keys); !good)
+        return wrong(good.error().what);
+    TRY_ASSIGN(std::string unknown, s3::unknown_principal(at.view, *policy));
     if (!unknown.empty()) return wrong(std::move(unknown));
     return {};
 }
@@ -287,8 +298,10 @@ Next next_command(Attempt& at, const std::string& user, const transfer::Declared
     key.set_description(wanted.description.value_or(old.description()));
     key.set_is_inactive(wanted.is_inactive.value_or(old.is_inactive()));
     key.set_expires_ms(wanted.expires_ms.value_or(old.expires_ms()));
-    if (wanted.policy && !is_same_json(*wanted.policy, old.policy()))
+    if (wanted.policy && !is_same_json(*wanted.policy, old.policy())) {
+        TRY(at.check_mistakes(*wanted.policy, access::PolicyKind::kIdentity));
         key.set_policy(*wanted.policy);
+    }
     const std::uint64_t now_ms = at.node->metadata->clocks_now();
     if (key.expires_ms() != 0 && key.expires_ms() <= now_ms) at.warnings.insert("it has expired");
     proto::Command next;

@@ -8,6 +8,7 @@
 
 #include "access/actions.h"
 #include "access/minio_forms.h"
+#include "access/mistakes.h"
 #include "access/public.h"
 #include "base/text.h"
 #include "meta/schema/level.h"
@@ -116,6 +117,8 @@ runtime::Task<S3Result<Reply>> put_bucket_policy(Context* context, const Verifie
     CO_TRY_ASSIGN(const BucketAccess access, opened);
     CO_TRY_ASSIGN(const access::Policy policy,
                   check_bucket_policy(access.view, *text, request->bucket()));
+    if (const auto meant = access::check_mistakes(policy); !meant)
+        co_return refuse(ErrorCode::kMalformedPolicy, meant.error().what);
     CO_TRY_ASSIGN(const proto::PublicAccess blocked, public_access_of(access.view, access.id));
     if (blocked.blocks_policy() && access::is_public(policy))
         co_return refuse_public_policy(access);

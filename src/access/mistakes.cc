@@ -1,0 +1,228 @@
+#include "access/mistakes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <ranges>
+
+#include "access/admin_actions.h"
+#include "access/no_facts.h"
+#include "access/refusal.h"
+#include "base/letters.h"
+#include "base/result.h"
+#include "base/typos.h"
+
+namespace hamster::access {
+
+namespace {
+
+constexpr std::size_t kMostTypos = 2;  // with more, many real names would be taken for mistakes
+
+constexpr auto kKeysOfRequests =
+    std::to_array<std::string_view>({"aws:CurrentTime",
+                                     "aws:EpochTime",
+                                     "aws:FederatedProvider",
+                                     "aws:MultiFactorAuthPresent",
+                                     "aws:PrincipalAccount",
+                                     "aws:PrincipalArn",
+                                     "aws:PrincipalIsAWSService",
+                                     "aws:PrincipalTag/",
+                                     "aws:PrincipalType",
+                                     "aws:Referer",
+                                     "aws:RequestedRegion",
+                                     "aws:RequestTag/",
+                                     "aws:ResourceAccount",
+                                     "aws:ResourceTag/",
+                                     "aws:SecureTransport",
+                                     "aws:SourceIp",
+                                     "aws:TagKeys",
+                                     "aws:TokenIssueTime",
+                                     "aws:UserAgent",
+                                     "aws:userid",
+                                     "aws:username",
+                                     "aws:ViaAWSService",
+                                     "iam:PolicyARN",
+                                     "iam:ResourceTag/",
+                                     "kms:CallerAccount",
+                                     "kms:EncryptionContext:aws:s3:arn",
+                                     "kms:EncryptionContextKeys",
+                                     "kms:ViaService",
+                                     "sts:DurationSeconds",
+                                     "sts:ExternalId",
+                                     "sts:RoleSessionName"});
+
+// Real names of other stores: all of S3, and of other services those that look like one of ours.
+constexpr std::string_view kActionsElsewhere =
+    "s3:AllowVendedLogDeliveryForResource s3:AssociateAccessGrantsIdentityCenter "
+    "s3:CreateAccessGrant s3:CreateAccessGrantsInstance s3:CreateAccessGrantsLocation "
+    "s3:CreateAccessPoint s3:CreateAccessPointForObjectLambda s3:CreateJob "
+    "s3:CreateMultiRegionAccessPoint s3:CreateStorageLensGroup s3:DeleteAccessGrant "
+    "s3:DeleteAccessGrantsInstance s3:DeleteAccessGrantsInstanceResourcePolicy "
+    "s3:DeleteAccessGrantsLocation s3:DeleteAccessPoint s3:DeleteAccessPointForObjectLambda "
+    "s3:DeleteAccessPointPolicy s3:DeleteAccessPointPolicyForObjectLambda s3:DeleteJobTagging "
+    "s3:DeleteMultiRegionAccessPoint s3:DeleteObjectAnnotation s3:DeleteObjectVersionAnnotation "
+    "s3:DeleteStorageLensConfiguration s3:DeleteStorageLensConfigurationTagging "
+    "s3:DeleteStorageLensGroup s3:DescribeJob s3:DescribeMultiRegionAccessPointOperation "
+    "s3:DissociateAccessGrantsIdentityCenter s3:GetAccessGrant s3:GetAccessGrantsInstance "
+    "s3:GetAccessGrantsInstanceForPrefix s3:GetAccessGrantsInstanceResourcePolicy "
+    "s3:GetAccessGrantsLocation s3:GetAccessPoint s3:GetAccessPointConfigurationForObjectLambda "
+    "s3:GetAccessPointForObjectLambda s3:GetAccessPointPolicy "
+    "s3:GetAccessPointPolicyForObjectLambda s3:GetAccessPointPolicyStatus "
+    "s3:GetAccessPointPolicyStatusForObjectLambda s3:GetDataAccess s3:GetJobTagging "
+    "s3:GetMultiRegionAccessPoint s3:GetMultiRegionAccessPointPolicy "
+    "s3:GetMultiRegionAccessPointPolicyStatus s3:GetMultiRegionAccessPointRoutes "
+    "s3:GetObjectAnnotation s3:GetObjectVersionAnnotation "
+    "s3:GetObjectVersionAnnotationForReplication s3:GetStorageLensConfiguration "
+    "s3:GetStorageLensConfigurationTagging s3:GetStorageLensDashboard s3:GetStorageLensGroup "
+    "s3:ListAccessGrants s3:ListAccessGrantsInstances s3:ListAccessGrantsLocations "
+    "s3:ListAccessPoints s3:ListAccessPointsForObjectLambda s3:ListCallerAccessGrants s3:ListJobs "
+    "s3:ListMultiRegionAccessPoints s3:ListObjectAnnotations s3:ListObjectVersionAnnotations "
+    "s3:ListStorageLensConfigurations s3:ListStorageLensGroups "
+    "s3:PutAccessGrantsInstanceResourcePolicy s3:PutAccessPointConfigurationForObjectLambda "
+    "s3:PutAccessPointPolicy s3:PutAccessPointPolicyForObjectLambda "
+    "s3:PutAccessPointPublicAccessBlock s3:PutJobTagging s3:PutMultiRegionAccessPointPolicy "
+    "s3:PutObjectAnnotation s3:PutObjectVersionAnnotation s3:PutStorageLensConfiguration "
+    "s3:PutStorageLensConfigurationTagging s3:ReplicateObjectAnnotation "
+    "s3:SubmitMultiRegionAccessPointRoutes s3:UpdateAccessGrantsLocation "
+    "s3:UpdateBucketMetadataAnnotationTableConfiguration s3:UpdateJobPriority s3:UpdateJobStatus "
+    "s3:UpdateStorageLensGroup s3:DeleteBucketCors s3:ForceDeleteBucket "
+    "s3:GetBucketDefaultStorageClass s3:GetBucketQOS s3:HeadBucket s3:PutBucketQOS "
+    "s3:PutObjectFanOut s3:ResetBucketReplicationState admin:GetPolicy kms:Encrypt sts:AssumeRoot";
+constexpr std::string_view kKeysElsewhere =
+    "aws:sourceaccount s3:accessgrantscope s3:accessgrantslocationscope s3:annotation-prefix "
+    "s3:deliverysourcearn s3:existingjoboperation s3:existingjobpriority s3:jobsuspendedcause "
+    "s3:logtype s3:max-annotation-results s3:object-lock-event-hold "
+    "s3:object-lock-event-hold-duration-days s3:requestjoboperation s3:requestjobpriority "
+    "s3:resourcearnbeingauthorized s3:x-amz-object-annotation-directive s3:x-amz-object-if-match";
+
+// Anybody in the world can get their tokens, for any audience.
+// https://docs.aws.amazon.com/IAM/latest/UserGuide/id_roles_providers_oidc_secure-by-default.html
+constexpr auto kSharedProviders =
+    std::to_array<std::string_view>({"agent.buildkite.com", "app.terraform.io", "gitlab.com",
+                                     "token.actions.githubusercontent.com"});
+
+auto names_between_blanks(std::string_view text) {
+    return text | std::views::split(' ') |
+           std::views::transform([](auto name) { return std::string_view(name); });
+}
+
+std::vector<std::string_view> names_of_all_actions() {
+    std::vector<std::string_view> names{"kms:Decrypt", "kms:GenerateDataKey"};
+    for (const Action& action : known_actions()) names.push_back(action.name);
+    names.insert(names.end(), admin_actions().begin(), admin_actions().end());
+    return names;
+}
+
+bool stands_for_any(const Pattern& action, auto names) {
+    return std::ranges::any_of(names, [&action](std::string_view name) {
+        return action.matches(name, Pattern::Reading::kIgnoringCase, NoFacts()) == true;
+    });
+}
+
+// The nearest name of the same service, or none. `typed` is in lower case.
+std::string_view likely_meant(std::string_view typed, std::span<const std::string_view> names) {
+    const std::string_view service = typed.substr(0, typed.find(':') + 1);
+    std::string_view meant;
+    std::size_t least = kMostTypos + 1;
+    for (const std::string_view name : names) {
+        if (!name.starts_with(service) || typed.size() > name.size() + kMostTypos ||
+            name.size() > typed.size() + kMostTypos)
+            continue;
+        const std::size_t typos = base::typos_between(typed, base::lower_case(name));
+        if (typos < least) meant = name;
+        least = std::min(least, typos);
+    }
+    return meant;
+}
+
+std::string misspelled_text(std::string_view what, std::string_view typed, std::string_view meant) {
+    return fmt::format("there is no {} '{}', so this would not protect as meant{}", what, typed,
+                       meant.empty() ? "" : fmt::format(". Did you mean {}?", meant));
+}
+
+PolicyResult<> check_spelling(const Pattern& action, PolicyKind kind) {
+    if (matches_an_action(action) ||
+        stands_for_any(action, names_between_blanks(kActionsElsewhere)))
+        return {};
+    const std::string typed = base::lower_case(action.text());
+    const std::string_view meant =
+        action.is_fixed() ? likely_meant(typed, names_of_all_actions()) : "";
+    if (meant.empty() && !typed.starts_with("s3:")) return {};
+    return refuse(kind, Fault::kSyntax, action.line(),
+                  misspelled_text("action", action.text(), meant));
+}
+
+PolicyResult<> check_spelling(const Condition& condition, PolicyKind kind) {
+    const std::string_view key = condition.key;
+    if (groups_of_s3_key(key) || std::ranges::count(names_between_blanks(kKeysElsewhere), key) > 0)
+        return {};
+    const std::string_view name = key.contains('/') ? key.substr(0, key.find('/') + 1) : key;
+    const std::string_view meant = likely_meant(name, kKeysOfRequests);
+    if (meant.empty() ? !key.starts_with("s3:") : base::same_ignoring_case(meant, name)) return {};
+    return refuse(kind, Fault::kSyntax, condition.values.front().text.line(),
+                  misspelled_text("condition key", key, meant));
+}
+
+bool may_hold_without_key(const Operator& op) {
+    return op.row->negated || op.if_exists || op.row->family == Family::kNull ||
+           op.quantifier == Operator::Quantifier::kAll;
+}
+
+PolicyResult<> check_admitted(const Statement& allowing) {
+    const auto by_token = find_action("sts:AssumeRoleWithWebIdentity");
+    if (!by_token || !allowing.covers[*by_token] ||
+        std::ranges::any_of(allowing.conditions, chooses_people))
+        return {};
+    for (const Principal& one : allowing.principals) {
+        const bool is_any = one.kind == Principal::Kind::kEveryone;
+        if (!is_any && one.kind != Principal::Kind::kFederated) continue;
+        const std::string provider = is_any ? "PROVIDER" : one.text.substr(one.text.find('/') + 1);
+        const bool is_shared = std::ranges::count(kSharedProviders, provider) > 0;
+        if (!is_shared && !allowing.conditions.empty()) continue;
+        std::string what = fmt::format(
+            "everybody with an account at the provider would get this role. Add a Condition that "
+            "says who, for example on {}:sub",
+            provider);
+        if (!is_shared)
+            what += fmt::format(R"(. To admit all: {{"StringLike": {{"{}:sub": "*"}}}})", provider);
+        return refuse(PolicyKind::kTrust, Fault::kSyntax, allowing.actions.front().line(), what);
+    }
+    return {};
+}
+
+}  // namespace
+
+PolicyResult<> check_mistakes(const Policy& policy) {
+    for (const Statement& statement : policy.statements) {
+        const bool denies = statement.effect == Effect::kDeny;
+        for (const Pattern& action : statement.actions) {
+            if (denies == statement.not_action) break;  // there a mistake gives less
+            TRY(check_spelling(action, policy.kind));
+        }
+        for (const Condition& condition : statement.conditions) {
+            if (!denies && !may_hold_without_key(condition.op)) continue;
+            TRY(check_spelling(condition, policy.kind));
+        }
+        if (denies || policy.kind != PolicyKind::kTrust) continue;
+        TRY(check_admitted(statement));
+    }
+    return {};
+}
+
+bool matches_an_action(const Pattern& action) {
+    return stands_for_any(action, names_of_all_actions());
+}
+
+std::span<const std::string_view> keys_of_requests() { return kKeysOfRequests; }
+
+bool chooses_people(const Condition& condition) {
+    const auto is_narrow = [](const ConditionValue& value) {
+        return value.text.text().find_first_not_of("*?") != std::string::npos;
+    };
+    return !may_hold_without_key(condition.op) && !condition.key.ends_with(":aud") &&
+           !condition.key.starts_with("aws:") && !condition.key.starts_with("sts:") &&
+           std::ranges::all_of(condition.values, is_narrow);
+}
+
+}  // namespace hamster::access
