@@ -77,28 +77,39 @@ bool leaves_everything(const access::Attached& limit) {
            (allowed.contains("s3:*") && (allowed.contains("admin:*") || allowed.contains("iam:*")));
 }
 
-// Else a key could leave its limit or its end behind, as another key, user or role. The end of a
-// session does not count: its holder can get the next one, and after single sign-on has no other.
-Outcome<> check_limits_stay(const meta::View& view, const s3::Rights& who,
-                            const proto::Credential& signer, const proto::ChangeAccess& change) {
-    std::optional<proto::Credential> lasting;  // root and web tokens have none
-    if (!who.person.is_zero()) {
-        TRY_ASSIGN(lasting,
-                   view.credential(who.is_temporary ? who.parent_key : signer.access_key_id()));
-    }
-    if (std::ranges::all_of(who.of_session.all(), leaves_everything)) {
-        const bool ends = lasting && lasting->expires_ms() != 0;
-        if (!ends && std::ranges::all_of(who.of_key.all(), leaves_everything)) return {};
-        if (lasting) {
-            TRY_ASSIGN(const bool is_twin, is_twin_of(view, *lasting, change));
-            if (is_twin) return {};
-        }
-    }
-    TRY_ASSIGN(const bool is_harmless, gives_nothing(view, change));
-    if (is_harmless) return {};
+// The end of a session does not count: its holder can get the next one, and after single sign-on
+// has no other.
+bool has_limit_or_end(const s3::Rights& who, const std::optional<proto::Credential>& lasting) {
+    return (lasting && lasting->expires_ms() != 0) ||
+           !std::ranges::all_of(who.of_key.all(), leaves_everything) ||
+           !std::ranges::all_of(who.of_session.all(), leaves_everything);
+}
+
+std::unexpected<Fault> refuse_limited_key() {
     return refuse(kAccessDenied,
                   "Your key has an end or a policy of its own, and this change could give somebody "
                   "more. Use a key without them.");
+}
+
+Result<std::optional<proto::Credential>> lasting_key_behind(const meta::View& view,
+                                                            const s3::Rights& who,
+                                                            const std::string& signer) {
+    if (who.person.is_zero()) return std::nullopt;  // root and web tokens have none
+    return view.credential(who.is_temporary ? who.parent_key : signer);
+}
+
+// Else a key could leave its limit or its end behind, as another key, user or role.
+Outcome<> check_limits_stay(const meta::View& view, const s3::Rights& who,
+                            const proto::Credential& signer, const proto::ChangeAccess& change) {
+    TRY_ASSIGN(const auto lasting, lasting_key_behind(view, who, signer.access_key_id()));
+    if (!has_limit_or_end(who, lasting)) return {};
+    if (lasting && std::ranges::all_of(who.of_session.all(), leaves_everything)) {
+        TRY_ASSIGN(const bool is_twin, is_twin_of(view, *lasting, change));
+        if (is_twin) return {};
+    }
+    TRY_ASSIGN(const bool is_harmless, gives_nothing(view, change));
+    if (is_harmless) return {};
+    return refuse_limited_key();
 }
 
 std::unexpected<Fault> refuse_gifts(const access::AdminActions& gifts) {
@@ -113,11 +124,37 @@ std::unexpected<Fault> refuse_gifts(const access::AdminActions& gifts) {
                     more == 0 ? "" : fmt::format(" and {} more admin actions", more)));
 }
 
+struct PresentSigner {
+    proto::Credential key;
+    s3::Identity identity;
+};
+
+Outcome<PresentSigner> present_signer(const meta::View& view, const s3::Identity& by) {
+    TRY_ASSIGN(const auto signer, view.credential(by.access_key_id));
+    if (!signer) return refuse(kAccessDenied, "The key that signed is gone.");
+    s3::PolicyCache cache;
+    TRY_ASSIGN(const auto who, s3::identity_of_key(&cache, view, *signer));
+    if (!who) return refuse(kAccessDenied, "The key that signed may not be used any more.");
+    if (by.rights != nullptr && !by.rights->is_of_same_key(s3::rights_of(*who))) {
+        return refuse(kAccessDenied, "The key that signed is gone.");
+    }
+    return PresentSigner{*signer, *who};
+}
+
 }  // namespace
 
 bool has_all_admin_actions(const s3::Identity* by) {
     return is_root_or_socket(by) ||
            owned_by(s3::rights_of(*by)).count() == access::admin_actions().size();
+}
+
+Outcome<> check_has_no_limits(const meta::View& view, const s3::Identity* by) {
+    if (is_root_or_socket(by)) return {};
+    TRY_ASSIGN(const auto signer, present_signer(view, *by));
+    const s3::Rights& who = s3::rights_of(signer.identity);
+    TRY_ASSIGN(const auto lasting, lasting_key_behind(view, who, by->access_key_id));
+    if (has_limit_or_end(who, lasting)) return refuse_limited_key();
+    return {};
 }
 
 Outcome<> check_giving(const meta::View& view, const s3::Identity* by,
@@ -132,21 +169,15 @@ Outcome<> check_giving(const meta::View& view, const s3::Identity* by,
     if (!command.has_change_access()) return {};
 
     // Its rights as of this view, of which the revision of the command is, too.
-    TRY_ASSIGN(const auto signer, view.credential(by->access_key_id));
-    if (!signer) return refuse(kAccessDenied, "The key that signed is gone.");
-    s3::PolicyCache cache;
-    TRY_ASSIGN(const auto who, s3::identity_of_key(&cache, view, *signer));
-    if (!who) return refuse(kAccessDenied, "The key that signed may not be used any more.");
-    if (by->rights != nullptr && !by->rights->is_of_same_key(s3::rights_of(*who))) {
-        return refuse(kAccessDenied, "The key that signed is gone.");
-    }
+    TRY_ASSIGN(const auto signer, present_signer(view, *by));
+    const s3::Rights& who = s3::rights_of(signer.identity);
 
-    TRY_ASSIGN(const bool is_twin, is_twin_of(view, *signer, command.change_access()));
+    TRY_ASSIGN(const bool is_twin, is_twin_of(view, signer.key, command.change_access()));
     if (is_twin) return {};
     TRY_ASSIGN(const access::AdminActions gifts,
-               gifts_of(view, command.change_access(), ~owned_by(s3::rights_of(*who))));
+               gifts_of(view, command.change_access(), ~owned_by(who)));
     if (gifts.any()) return refuse_gifts(gifts);
-    return check_limits_stay(view, s3::rights_of(*who), *signer, command.change_access());
+    return check_limits_stay(view, who, signer.key, command.change_access());
 }
 
 }  // namespace hamster::iam

@@ -19,6 +19,10 @@ inline bool is_root_or_socket(const s3::Identity* by) {
 // Without a condition. One of them leads to the secret of the cluster, and so to everything.
 bool has_all_admin_actions(const s3::Identity* by);
 
+// For what leads to all secrets for good, as a join token does. AccessDenied if the key of `by` has
+// a limit or an end. It reads only the rows of `by`.
+Outcome<> check_has_no_limits(const meta::View& view, const s3::Identity* by);
+
 // AccessDenied, naming an action that `by` lacks; or because its key has a limit or an end, and so
 // gives nothing but keys like itself (docs/adr/0107). ServiceUnavailable for everybody, if the
 // command names a built-in policy that some node does not know yet.

@@ -109,3 +109,21 @@ def test_it_still_takes_away(site, limited):
             ("users/delete", {"name": user}),
         ]:
             assert who.refusal(*way) is None, way
+
+
+def test_it_lets_no_node_join_and_pairs_no_site(site, limited):
+    for who in limited:
+        assert is_denied(site.call(who.key, "cluster/token"), REFUSAL)
+        for route in "site/pair", "site/set", "site/promote":
+            assert is_denied(site.call(who.key, route, url=site.node.endpoint), REFUSAL)
+    site.call(administrator(site, session={}).key, "cluster/token").ok()
+
+
+def test_a_bucket_policy_does_not_lift_its_limit(site):
+    who = administrator(site, END | {"policy": document(allow("s3:Create*", "s3:PutBucketPolicy"))})
+    s3, bucket = site.client("s3", who.key), new_name()
+    s3.create_bucket(Bucket=bucket)
+    own = {"Principal": {"AWS": f"{ACCOUNT}user/{who.name}"}, "Resource": f"arn:aws:s3:::{bucket}"}
+    s3.put_bucket_policy(Bucket=bucket, Policy=document(allow("s3:*") | own))
+    with pytest.raises(s3.exceptions.ClientError, match="AccessDenied"):
+        s3.list_objects_v2(Bucket=bucket)

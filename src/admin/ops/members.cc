@@ -8,9 +8,11 @@
 #include <set>
 #include <utility>
 
+#include "admin/dispatch.h"
 #include "base/encoding.h"
 #include "cluster/cluster.h"
 #include "cluster/membership/level_policy.h"
+#include "iam/giving.h"
 
 namespace hamster::admin {
 
@@ -56,6 +58,8 @@ Releases releases_in(const cluster::Cluster& cluster, const proto::ClusterStatus
 }
 
 Task<Result<JoinToken>> create_join_token(ClusterCall* node, TokenRequest request) {
+    const auto allowed = iam::check_has_no_limits(node->metadata->here(), node->entrance->caller());
+    if (!allowed) co_return std::unexpected(allowed.error().as_error());
     cluster::Cluster& cluster = *node->cluster;
     auto minted =
         co_await cluster.join_server().mint(request.ttl_ms, cluster.address(), node->changes());

@@ -37,7 +37,9 @@ const transfer::Context* context_of(const TransferCall* node) {
     return &node->transfers->context_for_admin();
 }
 
-Result<void> check_may_pair(Caller caller) {
+Result<void> check_may_pair(const TransferCall* node, Caller caller) {
+    const auto allowed = iam::check_has_no_limits(node->metadata->here(), caller);
+    if (!allowed) return std::unexpected(allowed.error().as_error());
     if (iam::has_all_admin_actions(caller)) return {};
     const iam::Fault fault(
         iam::kAccessDenied,
@@ -227,7 +229,7 @@ Result<void> judge_hand_over(const SiteStanding& here, std::uint64_t now_ms) {
 }  // namespace site_ops
 
 Task<Result<PairedSite>> pair_site(TransferCall* node, PairSiteRequest request) {
-    CO_TRY(site_ops::check_may_pair(request.caller));
+    CO_TRY(site_ops::check_may_pair(node, request.caller));
     const bool leads = request.token.empty();
     if (leads ? request.url.empty() || request.force
               : !request.url.empty() || !request.ca.empty() || request.bytes_per_second) {
@@ -250,7 +252,7 @@ Task<Result<PairedSite>> pair_site(TransferCall* node, PairSiteRequest request) 
 
 Task<Result<PairedSite>> set_site(TransferCall* node, SetSiteRequest request) {
     if (request.url || request.ca) {
-        CO_TRY(site_ops::check_may_pair(request.caller));
+        CO_TRY(site_ops::check_may_pair(node, request.caller));
     }
     const auto here = co_await site_ops::standing_of(node);
     CO_TRY(here);
@@ -295,7 +297,7 @@ Task<Result<UnpairedSite>> unpair_site(TransferCall* node, Nothing /*request*/) 
 Task<Result<PromotedSite>> promote_site(TransferCall* node, PromoteSiteRequest request) {
     proto::Remote next;
     if (!request.url.empty() || !request.ca.empty()) {
-        CO_TRY(site_ops::check_may_pair(request.caller));
+        CO_TRY(site_ops::check_may_pair(node, request.caller));
         CO_TRY(set_remote_address({.url = request.url, .ca = request.ca, .caller = request.caller},
                                   &next));
     }
