@@ -28,6 +28,10 @@ std::string id_of_deleted(const Entity& entity) {
     return id;
 }
 
+bool may_spell(const std::string& document, const std::string& name) {
+    return document.contains(name) || document.contains('\\');
+}
+
 class OldName {
   public:
     explicit OldName(const Entity& entity)
@@ -39,7 +43,7 @@ class OldName {
     // nullopt: it gives the name nothing. One that cannot be read denies everything.
     [[nodiscard]] std::optional<std::string> taken_out_of(std::string document,
                                                           access::PolicyKind kind) const {
-        if (!document.contains(name_) && !document.contains('\\')) return std::nullopt;
+        if (!may_spell(document, name_)) return std::nullopt;
         auto wanted = access::parse_policy(document, kind);
         if (!wanted) return std::nullopt;
         const std::set<std::string> arns = replace_in(&*wanted);
@@ -169,6 +173,12 @@ Result<std::optional<Newcomer>> newcomer_in(const meta::View& view, const proto:
     }
     if (before && s3::arn_of(*before) == s3::arn_of(entity)) return std::nullopt;
     return Newcomer{std::move(entity)};
+}
+
+std::optional<std::string> without_grants_to(const Entity& entity, const std::string& document,
+                                             access::PolicyKind kind) {
+    if (!may_spell(document, entity.name())) return std::nullopt;
+    return OldName(entity).taken_out_of(document, kind);
 }
 
 Result<std::vector<OldGrant>> old_grants(const meta::View& view, const Newcomer& newcomer) {

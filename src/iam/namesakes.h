@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "access/policy.h"
 #include "iam/fault.h"
 #include "meta/group.h"
 
@@ -19,6 +20,10 @@ struct Newcomer {
 };
 // The user or role that the command makes, renames or moves. It reads a few rows.
 Result<std::optional<Newcomer>> newcomer_in(const meta::View& view, const proto::Command& command);
+
+// The policy with its grants to the name of this user or role ended. nullopt: it has none.
+std::optional<std::string> without_grants_to(const proto::Entity& entity,
+                                             const std::string& document, access::PolicyKind kind);
 
 struct OldGrant {
     std::string holder;     // "bucket NAME" or "role NAME"

@@ -30,7 +30,7 @@ hamster_room(transfer
         site/description.cc site/description_check.cc site/description_steps.cc
         site/description_text.cc site/follow_plan.cc site/follower.cc site/goal.cc
         site/goal_adoption.cc site/goal_buckets.cc site/goal_cluster.cc site/goal_entities.cc
-        site/goal_own_changes.cc site/goal_wider_ones.cc
+        site/goal_own_changes.cc site/goal_wider_ones.cc site/old_grants.cc
         site/goal_keys.cc site/goal_removals.cc site/harmless.cc site/heard.cc site/telling.cc
 
         # replication: the sender

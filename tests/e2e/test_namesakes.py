@@ -3,7 +3,8 @@
 import pytest
 from botocore.exceptions import ClientError
 from declaring import applied, as_key, saved, user_with_key
-from paired_sites import client_at, paired_sites, said
+from hamster_process import Hamster
+from paired_sites import client_at, pair_sites, paired_sites, said, site_call, wait_site
 from test_admin_rights import (
     ACCOUNT,
     ROOT_KEY,
@@ -141,3 +142,36 @@ def test_at_a_second_site():
         assert "choose another name" in said(second, "user create web", 1)
         said(first, "user create web")
         wait_for("the new policy", lambda: "AIDADELETEDUSERWEB" in policy_there())
+
+
+@pytest.mark.full
+def test_who_arrives_gets_nothing_from_the_policies_of_the_second_site():
+    arns = [f"{ACCOUNT}user/{name}" for name in ("web", "app", "stays")]
+    with Hamster() as first, Hamster() as second:
+        old = [second.json("user", "create", name) for name in ("web", "app", "stays")]
+        own = shared_with(client_at(second), arns)
+        iam = client_at(second, service="iam")
+        iam.create_role(RoleName="own", AssumeRolePolicyDocument=trusting(arns))
+        new = [first.json("user", "create", name) for name in ("web", "other")]
+        followed = shared_with(client_at(first), arns[0])
+        applied(first, {"buckets": {followed: {"versioning": True}}})
+        for name in "web", "app":
+            said(second, f"user delete {name}")
+        pair_sites(first, second)
+        wait_site(first, ready=True)
+        client_at(first, service="iam").update_user(UserName="other", NewUserName="app")
+        wait_for(
+            "the new name", lambda: "app" in [u["UserName"] for u in iam.list_users()["Users"]]
+        )
+        wait_site(first, ready=True)
+        site_call(second, "promote", agreed=True)
+
+        role = {"RoleArn": f"{ACCOUNT}role/own", "RoleSessionName": "job"}
+        for keys in new:
+            with denied():
+                client_at(second, keys).list_objects_v2(Bucket=own)
+            with denied():
+                client_at(second, keys, "sts").assume_role(**role)
+        client_at(second, new[0]).list_objects_v2(Bucket=followed)
+        client_at(second, old[2]).list_objects_v2(Bucket=own)
+        client_at(second, old[2], "sts").assume_role(**role)

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "transfer/site/old_grants.h"
+
 namespace hamster::transfer {
 
 namespace follow_plan {
@@ -66,7 +68,7 @@ proto::FollowedState counted(const Goal& goal) {
 }  // namespace follow_plan
 
 FollowPlan plan_following(const Situation& at, const iam::KeyMaker& maker) {
-    const Goal goal(&at);
+    Goal goal(&at);
     FollowPlan plan;
     plan.pairing = at.site.pairing();
     plan.revision = at.head.revision();
@@ -75,7 +77,9 @@ FollowPlan plan_following(const Situation& at, const iam::KeyMaker& maker) {
     if (!are_alike(goal.state, at.head.state())) {
         *plan.opening.emplace_back().mutable_note_following()->mutable_state() = goal.state;
     }
-    plan.steps = steps_between(at.here, goal.description, maker);
+    plan.steps = end_grants_of_namesakes(&goal);
+    for (DescriptionStep& step : steps_between(at.here, goal.description, maker))
+        plan.steps.push_back(std::move(step));
     plan.differences = follow_plan::rewrite(
         at.differences, goal.differences, &proto::NoteFollowing::add_differences,
         [](auto* row, const auto& key) { row->set_subject(key); });
