@@ -14,6 +14,7 @@
 #include "base/log.h"
 #include "crypto/digest.h"
 #include "meta/schema/site.h"
+#include "meta/view/feed.h"
 #include "meta/view/site.h"
 #include "node/declared_keys.h"
 #include "transfer/declaration/declaration.h"
@@ -73,6 +74,11 @@ Result<bool> was_set_up_before(const base::NodeId& node, const transfer::Declara
         if (stored && stored->created_ms() < joined_ms) return true;
     }
     return false;
+}
+
+bool has_feed_forgotten(const meta::View& view) {
+    const auto head = meta::feed_head(view).value_or(std::nullopt);
+    return head && head->bytes_before() > 0;
 }
 
 bool is_cluster_silent(const Error& error) {
@@ -340,6 +346,12 @@ Task<Result<void>> Declarations::change(const transfer::Declaration* wanted, std
     CO_TRY(applied);
     for (const admin::AppliedChange& one : applied->changes) {
         LOG_INFO("node", "{}: {} {}", source, one.is_new ? "added" : "changed", one.thing.text());
+        if (one.is_new && one.thing.kind == "key" && has_feed_forgotten(node_->metadata->here())) {
+            LOG_WARN("node",
+                     "{}: the key {} counts as new, but the audit log has dropped old records. If "
+                     "it was revoked before, delete it again and take it out of the file",
+                     source, one.thing.name);
+        }
     }
     if (lists_others && !applied->not_named.empty()) {
         LOG_INFO("node", "{} does not name these, and they stay: {}", source,

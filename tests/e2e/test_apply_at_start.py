@@ -169,6 +169,20 @@ def test_nor_does_one_whose_first_start_was_cut_short(tmp_path):
         assert "first start" not in Path(late.data_dir, "node.applied").read_text()
 
 
+@pytest.mark.full
+def test_a_start_warns_of_a_key_that_the_feed_may_have_forgotten():
+    with closing(Hamster(init=False)) as node:
+        node.flags = ["-init", "-apply", saved(node, user_with_key("first"))]
+        assert "counts as new" not in node.start().log()
+        applied(node, user_with_key("app"))
+        said(node, "key revoke app")
+        said(node, "settings set feed-size 16KiB -force")
+        applied(node, {"buckets": {f"bucket{n}": {} for n in range(200)}})
+        node.kill()
+        saved(node, user_with_key("app"))
+        assert "the key app counts as new" in node.start().log()
+
+
 def test_a_wrong_file_is_refused_before_a_store_is_made(tmp_path):
     node = Node(tmp_path, "data")
     path = saved(node, "buckets:\n  photos:\n    versoning: true\n")
