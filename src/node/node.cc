@@ -28,6 +28,7 @@
 #include "node/aside.h"
 #include "node/console_site.h"
 #include "node/declarations.h"
+#include "node/disks/accepted_loss.h"
 #include "node/disks/control_sockets.h"
 #include "node/disks/node_disks.h"
 #include "node/disks/stale.h"
@@ -215,6 +216,7 @@ Task<Result<void>> NodeImpl::start() {
     auto declared = co_await declarations_.start(&cluster_chores_);
     if (declared) declared = co_await declarations_.wait_for_encryption();
     CO_TRY(declared);
+    if (options_.shards.accept_lost_segments) co_await note_loss_accepted(&control_->disk);
     auto fronts = co_await open_fronts();
     CO_TRY(fronts);
     auto console = co_await open_console();

@@ -241,7 +241,6 @@ Task<Result<void>> ServiceImpl::open_node() {
         co_await Node::open(set_->world(), process_.io, process_.keys, std::move(options));
     CO_TRY_ASSIGN(node_, opened);
     has_opened_ = true;
-    if (*accepts) co_await note_loss_accepted(disk);
     co_return Result<void>{};
 }
 
