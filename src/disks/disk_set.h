@@ -99,6 +99,8 @@ class DiskSet {
     // What shards should leave free on this disk besides the usual reserve, so that it can take a
     // mirror, the store and the next checkpoint. 0 without labels.
     [[nodiscard]] virtual std::uint64_t room_for_metadata(base::DiskId disk) const = 0;
+    // The same for any disk with these roles.
+    [[nodiscard]] virtual std::uint64_t room_for_roles(bool is_mirror, bool has_store) const = 0;
 
     // Only from level 15 on. A disk of this node that is out of use comes back as what it was.
     virtual runtime::Task<Result<Member>> add(NewDisk disk) = 0;

@@ -19,6 +19,7 @@
 #include "cluster/membership/copy_guard.h"
 #include "cluster/membership/witness.h"
 #include "cluster/membership/witness_file.h"
+#include "disks/disk_set.h"
 #include "feed/export/exporter.h"
 #include "feed/readers.h"
 #include "meta/counts/blob_census.h"
@@ -369,10 +370,21 @@ Task<void> NodeImpl::attach_metadata() {
     witness_->start();
 }
 
-Task<Result<proto::ClusterStatus>> status_while_serving(const admin::Backend* node) {
+// What disks keep for the metadata does not count as free. Nodes do not tell how much that is, but
+// all have the same metadata. `set` may be null.
+Task<Result<proto::ClusterStatus>> space_for_shards(const admin::Backend* node,
+                                                    const disks::DiskSet* set) {
     if (node->state != State::kServing)
         co_return fail(Code::kUnavailable, "the node starts or stops");
-    co_return co_await node->cluster->keeper().status(cluster::LiveFrom::kCensus);
+    auto status = co_await node->cluster->keeper().status(cluster::LiveFrom::kCensus);
+    if (!status || set == nullptr) co_return status;
+    for (proto::ClusterStatus::Member& member : *status->mutable_members()) {
+        for (proto::DiskHealth& disk : *member.mutable_health()->mutable_disks()) {
+            const std::uint64_t kept = set->room_for_roles(disk.is_mirror(), disk.has_store());
+            disk.set_free_bytes(disk.free_bytes() - std::min(disk.free_bytes(), kept));
+        }
+    }
+    co_return status;
 }
 
 Task<Result<void>> NodeImpl::open_stores() {
@@ -391,7 +403,9 @@ Task<Result<void>> NodeImpl::open_stores() {
     options_.reconcile.keeps_unknown_shards =
         backend_.facts.restored_to_ms || cluster_->homecoming().epoch().keeps_shards();
     options_.reconcile.outlet = copy_guard_.outlet();
-    options_.reconcile.cluster_status = [this] { return status_while_serving(&backend_); };
+    options_.reconcile.cluster_status = [this] {
+        return space_for_shards(&backend_, options_.disks.set);
+    };
     options_.reconcile.census = &group_->census();
     if (const std::uint64_t blobs = options_.reconcile.large_partition_blobs; blobs > 0)
         group_->census().set_large_from(blobs);

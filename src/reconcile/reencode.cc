@@ -79,6 +79,13 @@ class WatchedSource final : public objects::BodySource {
 
 Error unreadable_blob() { return {Code::kCorrupt, "a blob cannot be read; the log names it"}; }
 
+// An error and no wait: it can last for ever, and no disk is full enough to be sure of an alarm.
+Error no_room_to_encrypt() {
+    return {Code::kPrecondition,
+            "encrypting pauses, to leave the free space to clients. Make room on the "
+            "fullest disk, or run `hamster encrypt -stop`"};
+}
+
 }  // namespace
 
 Reencoder::Reencoder(const ReconcileContext* context, base::Metrics* metrics)
@@ -95,7 +102,6 @@ jobs::Spec Reencoder::job() {
             .step = [this](jobs::Job* job) { return step(job); }};
 }
 
-// All partitions once: those from the bookmark on, then those before it.
 jobs::Step Reencoder::step(jobs::Job* job) {
     pass_.begin(job);
     CO_TRY_ASSIGN(const proto::Layout layout, context_->metadata->here().layout());
@@ -107,6 +113,23 @@ jobs::Step Reencoder::step(jobs::Job* job) {
         CO_TRY(widened);
         co_return pass_.end(std::move(*widened));
     }
+    if (pause_ && pause_->layout == layout.SerializeAsString() &&
+        pause_->disks_up == context_->count_disks().up && context_->now() < pause_->until) {
+        co_await resolve_contradictions();
+        const auto looked = co_await look_at_space();
+        if (!looked || !space_.has_room_for_a_refused_one()) {
+            pass_.note_error(looked ? no_room_to_encrypt() : looked.error());
+            co_return pass_.end(jobs::Next::busy());
+        }
+    }
+    co_return co_await reencode_all(layout);
+}
+
+// All partitions once: those from the bookmark on, then those before it.
+jobs::Step Reencoder::reencode_all(proto::Layout layout) {
+    pause_.reset();
+    space_.forget_refused();
+    const std::size_t disks_up = context_->count_disks().up;
     at_once_ = {};
     const std::uint64_t place = co_await bookmark_.open(layout.reencode().SerializeAsString());
     const auto first = static_cast<std::uint16_t>(place % base::partitions());
@@ -117,6 +140,13 @@ jobs::Step Reencoder::step(jobs::Job* job) {
         if (!is_through.value_or(false)) co_return pass_.end(jobs::Next::busy());
     }
     pass_.note_partition(base::partitions());
+    if (space_.has_refused()) {
+        if (!pass_.has_failed() && !pass_.has_worked()) {
+            const std::chrono::milliseconds longest(context_->options->full_walk_interval_ms);
+            pause_ = Pause{layout.SerializeAsString(), disks_up, context_->now() + longest};
+        }
+        pass_.note_error(no_room_to_encrypt());
+    }
     if (!pass_.has_failed()) bookmark_.move_to(0);
     co_return pass_.end(
         jobs::Next::waits_for("the other nodes: this one has stored its objects anew"));
@@ -182,7 +212,8 @@ Task<bool> Reencoder::reencode_page(std::vector<meta::BlobEntry> blobs, proto::R
 
 Task<Result<void>> Reencoder::look_at_space() {
     const auto& ask = context_->options->cluster_status;
-    const runtime::Micros every = space_.runs_low() ? kLookAtScarceSpaceEvery : kLookAtSpaceEvery;
+    const runtime::Micros every =
+        pause_ || space_.runs_low() ? kLookAtScarceSpaceEvery : kLookAtSpaceEvery;
     if (!ask || context_->now() < looked_at_space_ + every) co_return Result<void>{};
     const auto status = co_await ask();
     CO_TRY(status);
@@ -196,13 +227,7 @@ bool Reencoder::take_room_to_encrypt(const proto::Blob& blob, const proto::Reenc
     const std::uint64_t size = bytes_to_copy(blob, true);
     const std::uint64_t shard_bytes =
         size / std::max<std::uint64_t>(1, objects::profile_of(size, wanted).k);
-    if (space_.take(shard_bytes, is_to_be_unpacked(blob, true))) return true;
-    // An error and no wait: it can last for ever, and no disk is full enough to be sure of an
-    // alarm.
-    pass_.note_error({Code::kPrecondition,
-                      "encrypting pauses, to leave the free space to clients. Make room on the "
-                      "fullest disk, or run `hamster encrypt -stop`"});
-    return false;
+    return space_.take(shard_bytes, is_to_be_unpacked(blob, true));
 }
 
 // Only members do anything, those that are leaving as the last ones.

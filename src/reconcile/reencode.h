@@ -20,6 +20,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "base/metrics.h"
@@ -69,6 +70,7 @@ class Reencoder {
     Result<std::vector<meta::BlobEntry>> next_narrowed(const meta::View& view,
                                                        const proto::Reencode& wanted);
     // reencode.cc
+    jobs::Step reencode_all(proto::Layout layout);
     // These two: false if the pass ends early.
     runtime::Task<Result<bool>> reencode_range(Cursor cursor, proto::Reencode wanted);
     runtime::Task<bool> reencode_page(std::vector<meta::BlobEntry> blobs, proto::Reencode wanted);
@@ -116,6 +118,13 @@ class Reencoder {
     BatchSize at_once_;
     SpaceShare space_;
     runtime::Time looked_at_space_{INT64_MIN / 2};
+    // The last pass has lacked nothing but room. While this holds, another would end the same way.
+    struct Pause {
+        std::string layout;
+        std::size_t disks_up = 0;
+        runtime::Time until;
+    };
+    std::optional<Pause> pause_;
     Pacer pacer_;
     base::Counter& blobs_;
     base::Counter& bytes_;

@@ -1,7 +1,10 @@
 """A full disk: a lone node answers writes with 507, reads and deletes go on, and space returned is
 space used. In a cluster the other nodes take what a full one does not."""
+import base64
 import collections
 import contextlib
+import glob
+import hashlib
 import os
 import shutil
 import subprocess
@@ -10,7 +13,7 @@ import time
 import pytest
 from bodies import content, put_multipart
 from cluster import Cluster, Node, all_there, wait_for
-from hamster_process import Hamster
+from hamster_process import DiskNode, Hamster
 from s3_client import Client
 
 MIB = 1 << 20
@@ -200,4 +203,53 @@ def test_unpacking_to_encrypt_leaves_room_for_clients(small_disk, tmp_path, size
         subprocess.run(["mount", "-o", "remount,size=2g", small_disk], check=True)
         assert node.verb("encrypt", "-existing").returncode == 0
         assert "the disk is full" not in cluster.nodes[-1].log()
+        all_there(node, stored)
+
+
+@pytest.fixture
+def four_small_disks(tmp_path):
+    if os.geteuid() != 0:
+        pytest.skip("mounting a tmpfs needs root")
+    paths = [str(tmp_path / f"d{number}") for number in range(4)]
+    with contextlib.ExitStack() as mounts:
+        for path in paths:
+            os.mkdir(path)
+            subprocess.run(["mount", "-t", "tmpfs", "-o", "size=512m", "tmpfs", path], check=True)
+            mounts.callback(subprocess.run, ["umount", "-l", path], check=True)
+        yield paths
+
+
+def checkpoint_bytes(disk):
+    return max(map(os.path.getsize, glob.glob(f"{disk}/checkpoints/*.checkpoint")), default=0)
+
+
+@pytest.mark.full
+def test_encrypting_leaves_the_room_that_disks_keep_for_metadata(four_small_disks, tmp_path):
+    with DiskNode(tmp_path, "n1", four_small_disks) as node:
+        client = node.found().client(60)
+        for number in range(400):
+            origins = "".join(f"<AllowedOrigin>{os.urandom(100).hex()}</AllowedOrigin>" for _ in range(25))
+            rule = f"<CORSRule><AllowedMethod>GET</AllowedMethod>{origins}</CORSRule>"
+            cors = f"<CORSConfiguration>{rule * 10}</CORSConfiguration>".encode()
+            md5 = {"content-md5": base64.b64encode(hashlib.md5(cors).digest()).decode()}
+            assert client.request("PUT", f"/bucket{number}")[0] == 200
+            assert client.request("PUT", f"/bucket{number}", {"cors": ""}, body=cors, headers=md5)[0] == 200
+        wait_for("a large checkpoint", lambda: max(map(checkpoint_bytes, node.paths)) > 10 * MIB)
+        stored = {f"/bucket0/{number}": os.urandom(2 * MIB) for number in range(24)}
+        for path, body in stored.items():
+            assert client.request("PUT", path, body=body)[0] == 200
+        node.stop()
+        node.start()  # it measures the checkpoint now
+        without_mirror = min(node.paths, key=checkpoint_bytes)
+        kept = 64 * MIB + 4 * max(map(checkpoint_bytes, node.paths))
+        ballast = os.path.join(without_mirror, "ballast")
+        with open(ballast, "wb") as file:
+            os.posix_fallocate(file.fileno(), 0, shutil.disk_usage(without_mirror).free - kept - 24 * MIB)
+        time.sleep(3)  # until the node has told its free space
+        node.json("encrypt", "-existing", "-no-wait")
+        wait_for("the pause", lambda: "encrypting pauses" in node.verb("jobs").stdout)
+        assert "hamster_reencoded_blobs_total 0" in node.metrics()
+        os.remove(ballast)
+        assert node.verb("encrypt", "-existing").returncode == 0
+        assert "the disk is full" not in node.log()
         all_there(node, stored)

@@ -17,6 +17,15 @@ bool takes_shards(const proto::Node& node, const proto::DiskHealth& disk) {
     });
 }
 
+std::uint64_t disks_on_device_of(const proto::DiskHealth& disk, const proto::Health& health) {
+    const std::uint32_t device = disk.disk().shares_with();
+    if (device == 0) return 1;
+    const auto is_there = [device](const proto::DiskHealth& other) {
+        return other.disk().shares_with() == device;
+    };
+    return static_cast<std::uint64_t>(std::ranges::count_if(health.disks(), is_there));
+}
+
 }  // namespace
 
 void SpaceShare::renew(const proto::ClusterStatus& status) {
@@ -30,7 +39,8 @@ void SpaceShare::renew(const proto::ClusterStatus& status) {
         if (health.disks().empty()) note_disk(health.disk_free_bytes(), health.disk_total_bytes());
         for (const proto::DiskHealth& disk : health.disks()) {
             if (!takes_shards(member.node(), disk)) continue;
-            note_disk(disk.is_full() ? 0 : disk.free_bytes(), disk.total_bytes());
+            note_disk(disk.is_full() ? 0 : disk.free_bytes(), disk.total_bytes(),
+                      disks_on_device_of(disk, health));
         }
     }
     // All members write at once.
@@ -39,11 +49,12 @@ void SpaceShare::renew(const proto::ClusterStatus& status) {
     to_keep_ /= writers;
 }
 
-void SpaceShare::note_disk(std::uint64_t free_bytes, std::uint64_t total_bytes) {
+void SpaceShare::note_disk(std::uint64_t free_bytes, std::uint64_t total_bytes,
+                           std::uint64_t sharers) {
     if (total_bytes == 0) return;  // it is out of use
     const std::uint64_t reserve = shards::kept_free_of(total_bytes);
     const auto above = [&](std::uint64_t left) {
-        return free_bytes - std::min(free_bytes, reserve + left);
+        return (free_bytes - std::min(free_bytes, reserve + left)) / sharers;
     };
     to_borrow_ = std::min(to_borrow_, above(reserve / 2));
     to_keep_ = std::min({to_keep_, to_borrow_, above(total_bytes / 100 * kLeftToClientsPercent)});
@@ -53,9 +64,24 @@ bool SpaceShare::take(std::uint64_t shard_bytes, bool grows) {
     const std::uint64_t wanted = taken_before_ + taken_ + shard_bytes;
     const std::uint64_t most = grows ? to_keep_ : to_borrow_;
     runs_low_ |= wanted > most / 4;
-    if (wanted > most) return false;
+    if (wanted > most) {
+        std::uint64_t& least = grows ? least_to_keep_ : least_to_borrow_;
+        least = std::min(least, shard_bytes);
+        return false;
+    }
     taken_ += shard_bytes;
     return true;
+}
+
+bool SpaceShare::has_refused() const {
+    return std::min(least_to_borrow_, least_to_keep_) != UINT64_MAX;
+}
+
+bool SpaceShare::has_room_for_a_refused_one() const {
+    const auto fits = [taken = taken_before_ + taken_](std::uint64_t least, std::uint64_t most) {
+        return least != UINT64_MAX && taken + least <= most;
+    };
+    return fits(least_to_borrow_, to_borrow_) || fits(least_to_keep_, to_keep_);
 }
 
 }  // namespace hamster::reconcile

@@ -19,14 +19,22 @@ class SpaceShare {
     // New figures are needed soon.
     [[nodiscard]] bool runs_low() const { return runs_low_; }
 
+    // These two: of what take() has refused since forget_refused().
+    [[nodiscard]] bool has_refused() const;
+    [[nodiscard]] bool has_room_for_a_refused_one() const;
+    void forget_refused() { least_to_borrow_ = least_to_keep_ = UINT64_MAX; }
+
   private:
-    void note_disk(std::uint64_t free_bytes, std::uint64_t total_bytes);
+    // `sharers`: so many disks may have this free space in common.
+    void note_disk(std::uint64_t free_bytes, std::uint64_t total_bytes, std::uint64_t sharers = 1);
 
     // All in bytes of one disk.
     std::uint64_t to_borrow_ = 0;
     std::uint64_t to_keep_ = 0;
     std::uint64_t taken_ = 0;
     std::uint64_t taken_before_ = 0;
+    std::uint64_t least_to_borrow_ = UINT64_MAX;  // these two: the smallest shard that was refused
+    std::uint64_t least_to_keep_ = UINT64_MAX;
     bool runs_low_ = false;
 };
 

@@ -49,6 +49,29 @@ TEST_F(SharedSpace, ADiskThatLeavesDoesNotCount) {
     EXPECT_FALSE(share.take(1, true));
 }
 
+TEST_F(SharedSpace, DisksOnOneDeviceShareItsRoom) {
+    proto::Health* const health = second->mutable_health();
+    health->mutable_disks(0)->mutable_disk()->set_shares_with(1);
+    *health->add_disks() = health->disks(0);
+    share.renew(status);
+    EXPECT_TRUE(share.take(kUnit, true));
+    EXPECT_FALSE(share.take(1, true));
+}
+
+TEST_F(SharedSpace, ItKnowsWhenTheSmallestRefusedShardFits) {
+    share.renew(status);
+    EXPECT_FALSE(share.take(3 * kUnit, true));
+    EXPECT_FALSE(share.take(9 * kUnit, true));
+    share.renew(status);
+    EXPECT_TRUE(share.has_refused());
+    EXPECT_FALSE(share.has_room_for_a_refused_one());
+    second->mutable_health()->mutable_disks(0)->set_free_bytes(17 * kUnit);
+    share.renew(status);
+    EXPECT_TRUE(share.has_room_for_a_refused_one());
+    share.forget_refused();
+    EXPECT_FALSE(share.has_refused());
+}
+
 TEST_F(SharedSpace, WhatIsNotKnownIsNoRoom) {
     EXPECT_FALSE(share.take(1, false));
     first->clear_health();
