@@ -125,7 +125,9 @@ def test_after_a_hand_over_is_taken_back_a_promotion_asks(sites):
     client_at(first).put_object(Bucket="photos", Key="cat")
     assert "may be missing" in answering(b"n", second, "site promote", 1)
     assert second.status()["site"]["role"] == "second"
+    assert "no second site" not in said(second, "status")
     assert "Nothing is missing" not in answering(b"y", second, "site promote", 0)
+    assert "Note: this site has no second site any more" in said(second, "status")
     wait_alarms([first], "site_replaced")
     assert said(first, "status -check", 2).startswith("CRITICAL: this site is read-only")
 

@@ -11,6 +11,7 @@
 #include "base/node_names.h"
 #include "meta/counts/blob_census.h"
 #include "meta/schema/held_buckets.h"
+#include "meta/view/site.h"
 
 namespace hamster::admin {
 
@@ -100,6 +101,15 @@ std::string damage_of_stores(const Backend& node) {
         return "the shard index is damaged: restart this node, which rebuilds it";
     }
     return {};
+}
+
+// No alarm: a site may stay alone on purpose, and nothing would end it.
+void note_lone_promoted_site(const meta::View& view, std::vector<std::string>* notes) {
+    const proto::Site site = meta::site_of(view).value_or(proto::Site());
+    if (site.role() != proto::Site::ALONE || !site.was_first() || site.generation() == 0) return;
+    notes->emplace_back(
+        "this site has no second site any more: none can take over if it is lost. `hamster site "
+        "pair URL` makes one");
 }
 
 }  // namespace
@@ -194,6 +204,7 @@ Task<Result<Status>> get_status(WholeCall* call, Nothing /*request*/) {
     ClusterStatus cluster = co_await cluster_status(call);
     auto here = co_await node_status(node);
     CO_TRY(here);
+    if (cluster.view) note_lone_promoted_site(node->metadata->here(), &cluster.view->notes);
     Assessment assessment = assess(*here, node->alarms->look_at_self(), cluster, own_notes(*node));
     co_return Status{.here = std::move(*here),
                      .cluster = std::move(cluster),
