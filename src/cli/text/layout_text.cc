@@ -131,8 +131,10 @@ std::string layout_text(const admin::LayoutStatus& layout) {
     out += "\n";
     if (!layout.unused.empty()) out += unused_text(layout);
     if (layout.slots_moving > 0) {
-        out += fmt::format("Shards are being moved: {} to complete\n",
-                           count_text(layout.slots_moving, "slot"));
+        out += fmt::format(
+            "{}: {} to complete\n",
+            layout.stored.empty() ? "The layout is being set up" : "Shards are being moved",
+            count_text(layout.slots_moving, "slot"));
     }
     if (layout.degraded) out += "Some objects lack shards, which are being rebuilt\n";
     if (layout.reencode) out += reencode_text(*layout.reencode);

@@ -64,6 +64,14 @@ TEST(LayoutText, WhatIsUnderWay) {
     EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some)), HasSubstr("stored anew as 4+2\n"));
 }
 
+TEST(LayoutText, AnEmptyStoreMovesNoShards) {
+    json::object some = layout();
+    some["slots_moving"] = 2;
+    some["stored"] = json::array{};
+    EXPECT_THAT(layout_text(as<admin::LayoutStatus>(some)),
+                HasSubstr("\nThe layout is being set up: 2 slots to complete\n"));
+}
+
 TEST(LayoutText, ProgressHasAnEnd) {
     EXPECT_EQ(progress_text(0, 0), "[##############################] 100 %, 0 B left");
     EXPECT_EQ(progress_text(10, 20), "[..............................] 0 %, 20 B left");

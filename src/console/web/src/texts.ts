@@ -1516,6 +1516,7 @@ export const t = {
     droppingOld: "Old shards are being dropped",
     encrypting: "Older objects are being encrypted",
     moving: "Shards are being moved",
+    layingOut: "The layout is being set up",
     nextLevel: (level: number, next: number, why: string) =>
       `The cluster is at level ${level}. It goes to level ${next} by itself${why ? ` and waits for this: ${why}` : " now"}. Until then each node can go back to the release it ran before; afterwards it cannot.`,
     repairing: "Nodes fetch or rebuild the shards that they lack",

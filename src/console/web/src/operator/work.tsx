@@ -91,15 +91,14 @@ export function Work({ status }: { status: Status }) {
   if (!layout) return null;
   const members = membersOf(status);
   const moving = layout.slots_moving;
+  const moves = layout.stored.length > 0 ? t.operator.moving : t.operator.layingOut;
   const { restores = [], running_import: fetching } = status as Partial<Status>; // older nodes lack them
   const repairs = layout.degraded || members.some((member) => backlogOf(member).shards > 0);
   const parts = [
     ...members
       .filter((member) => member.leaving && !isDrained(member))
       .map((member) => <Draining key={member.node_id} status={status} member={member} />),
-    moving > 0 && (
-      <Job key="moves" title={t.operator.moving} detail={leftToMove(status)} left={moving} />
-    ),
+    moving > 0 && <Job key="moves" title={moves} detail={leftToMove(status)} left={moving} />,
     repairs && <Repair key="repair" members={members} />,
     layout.reencode && <Reencoding key={layout.reencode.since} reencode={layout.reencode} />,
     ...restores.map(({ bucket, keys, expected_keys: expected }) => (
