@@ -10,6 +10,7 @@
 #include "base/letters.h"
 #include "cli/disks/owners.h"
 #include "cli/disks/paths.h"
+#include "cli/ownership.h"
 #include "node/disks/open_set.h"
 #include "runtime/real/drives/devices.h"
 #include "runtime/real/local_process.h"
@@ -19,8 +20,22 @@ namespace hamster::cli {
 
 namespace {
 
+// Root goes on as the user of the node. Only after a refusal, because that waits for a disk that
+// hangs.
+runtime::Task<Result<std::vector<std::string>>> check_as_fitting_user(const Offline* offline) {
+    constexpr bool kForDevelopment = false;
+    auto found = co_await check_owners(offline->loops, offline->disks, kForDevelopment);
+    if (found || ::geteuid() != 0) co_return found;
+    for (const std::string& path : offline->disks.paths) {
+        CO_TRY_ASSIGN(const bool is_owner, go_on_as_owner(path));
+        if (!is_owner) continue;
+        co_return co_await check_owners(offline->loops, offline->disks, kForDevelopment);
+    }
+    co_return found;
+}
+
 runtime::Task<int> check_and_work(Offline offline, Terminal* terminal, const OfflineWork* work) {
-    auto found = co_await check_owners(offline.loops, offline.disks, /*is_for_development=*/false);
+    auto found = co_await check_as_fitting_user(&offline);
     if (!found) co_return report_error(*terminal, found.error());
     offline.labelled = std::move(*found);
     co_return co_await (*work)(&offline);

@@ -175,6 +175,24 @@ Result<void> check_as_root(const std::string& data_dir) {
                             data_dir, user_name(*owner), how_to_run_as(*owner)));
 }
 
+std::optional<struct stat> owner_to_become(const std::string& data_dir) {
+    struct stat owner{};
+    const std::string format = data_dir + "/" + std::string(node::kFormatFile);
+    if (::geteuid() != 0 || check_as_root(data_dir) || ::lstat(format.c_str(), &owner) != 0) {
+        return std::nullopt;
+    }
+    return owner;
+}
+
+Result<void> become_owner(const struct stat& owner) {
+    if (::setgroups(0, nullptr) != 0 || ::setgid(owner.st_gid) != 0 ||
+        ::setuid(owner.st_uid) != 0) {
+        return fail(Code::kDenied, "root cannot become user " + user_name(owner.st_uid));
+    }
+    ::umask(S_IRWXG | S_IRWXO);
+    return {};
+}
+
 using BackupFile = std::unique_ptr<std::FILE, decltype(&std::fclose)>;
 using OpenBackup = std::map<std::string, BackupFile>;  // by the name of the file
 
@@ -251,6 +269,13 @@ std::optional<std::string> why_owner_cannot_read(const std::string& data_dir,
     return std::nullopt;
 }
 
+Result<bool> go_on_as_owner(const std::string& data_dir) {
+    const auto owner = owner_to_become(data_dir);
+    if (!owner) return false;
+    TRY(become_owner(*owner));
+    return true;
+}
+
 Result<ReadableFile> read_as_owner(const std::string& data_dir, const std::string& file) {
     std::error_code error;
     const std::string path = std::filesystem::absolute(file, error).string();
@@ -260,17 +285,10 @@ Result<ReadableFile> read_as_owner(const std::string& data_dir, const std::strin
                                 "as the owner of the data directory",
                                 user_name(::geteuid()), file));
     }
-    struct stat owner{};
-    const std::string format = data_dir + "/" + std::string(node::kFormatFile);
-    if (::geteuid() != 0 || check_as_root(data_dir) || ::lstat(format.c_str(), &owner) != 0) {
-        return ReadableFile{path, {}};
-    }
+    const auto owner = owner_to_become(data_dir);
+    if (!owner) return ReadableFile{path, {}};
     TRY_ASSIGN(const OpenBackup from, open_backup(file));
-    if (::setgroups(0, nullptr) != 0 || ::setgid(owner.st_gid) != 0 ||
-        ::setuid(owner.st_uid) != 0) {
-        return fail(Code::kDenied, "root cannot become user " + user_name(owner.st_uid));
-    }
-    ::umask(S_IRWXG | S_IRWXO);
+    TRY(become_owner(*owner));
     const std::string copy = std::filesystem::absolute(data_dir + "/backup.tmp", error).string();
     if (copy_backup(from, copy)) {
         return ReadableFile{(copy / std::filesystem::path(file).filename()).string(), copy};

@@ -23,6 +23,10 @@ Result<void> check_not_of_minio(const std::string& data_dir);
 std::optional<std::string> why_owner_cannot_read(const std::string& data_dir,
                                                  const std::string& file);
 
+// If root must not write this directory of a node, all threads go on as its owner, for good.
+// False: the user stays.
+Result<bool> go_on_as_owner(const std::string& data_dir);
+
 struct ReadableFile {
     std::string path;    // absolute
     std::string copies;  // a folder in the data directory, to be removed after use; or empty

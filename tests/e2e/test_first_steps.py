@@ -91,17 +91,38 @@ def give_to(user, directory):
 
 
 @as_root
+@pytest.mark.parametrize("disks", [1, 2])
+def test_root_recovers_and_holds_the_level_as_the_owner(tmp_path, disks):
+    for folder in (tmp_path, *list(tmp_path.parents)[:-2]):
+        folder.chmod(folder.stat().st_mode | 0o011)
+    paths = [str(tmp_path / f"d{number}") for number in range(disks)]
+    with DiskNode(tmp_path, "n1", paths) as node:
+        node.found().stop()
+    for path in paths:
+        give_to(SERVICE, path)
+    recover = ["recover", "-force"]
+    if disks > 1:
+        shutil.rmtree(paths[0])
+        os.mkdir(paths[0])  # a mount point, which is root's
+        recover.append("-lost-disks")
+    for command in (recover, ["hold-level", "-off"]):
+        run = hamster(*command, "-data-dir", paths[0], *node.disk_flags)
+        is_needless = command is recover and disks == 1
+        assert "nothing to recover" in run.stderr if is_needless else run.returncode == 0, run
+        assert {os.lstat(path).st_uid for path, *_ in everything_in(paths[-1])} == {SERVICE}
+
+
+@as_root
 def test_root_does_not_break_the_directory_of_another_user(node, tmp_path):
     for folder in (tmp_path, *list(tmp_path.parents)[:-2]):
         folder.chmod(folder.stat().st_mode | 0o011)  # others may pass
     binary = shutil.copy(BINARY, tmp_path)  # the clone may lie in root's home
     give_to(SERVICE, node.data_dir)
     before = everything_in(node.data_dir)
-    for command in (["serve"], ["hold-level"], ["recover", "-force"]):
-        run = hamster(*command, "-data-dir", node.data_dir)
-        assert run.returncode == 1, command
-        assert f"{node.data_dir} belongs to user {SERVICE}, who could not" in run.stderr
-        assert everything_in(node.data_dir) == before
+    run = hamster("serve", "-data-dir", node.data_dir)
+    assert run.returncode == 1
+    assert f"{node.data_dir} belongs to user {SERVICE}, who could not" in run.stderr
+    assert everything_in(node.data_dir) == before
 
     # Its own user starts it; another one is told why nothing answers.
     flags = ["-s3", f"127.0.0.1:{free_port()}", "-listen", node.listen, "-admin", "none"]
