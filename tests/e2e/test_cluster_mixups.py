@@ -73,7 +73,8 @@ def test_a_member_that_runs_twice(three, leads, splits):
         node.json("transfer-leadership", "-to", node.name)
     assert node.stop() == 0
     copy = Node(three.home, "copy")
-    as_if_cloned = shutil.ignore_patterns("admin.sock", "disk.birth")  # a plain copy keeps apart
+    # Else it would call its original, and keep apart.
+    as_if_cloned = shutil.ignore_patterns("admin.sock", "disk.birth", "cluster.acquaintances")
     shutil.copytree(node.data_dir, copy.data_dir, ignore=as_if_cloned)
     node.start()
     three.wait_voters(3)

@@ -497,3 +497,20 @@ def test_copies_beside_their_cluster_do_not_disturb_it(tmp_path):
             all_there(node, {"/data/key": b"real"})
             assert not alarms(node)
             assert cluster.members()[node.name]["address"] == node.listen
+
+
+@pytest.mark.full
+def test_a_cloned_member_keeps_apart_from_its_original_which_can_still_move(tmp_path):
+    with Cluster(tmp_path) as cluster, contextlib.closing(Node(tmp_path, "clone")) as clone:
+        node = cluster.followers()[0]
+        assert node.stop() == 0
+        copy_of(node, clone.data_dir, "blocks")
+        node.start()
+        clone.start("-listen", clone.listen, wait=False)
+        wait_for(clone.log, lambda: f"original of this node runs at {node.listen}" in clone.log())
+        wait_for("its alarm", lambda: clone.status() and "store_is_copy" in alarms(clone))
+        assert clone.status()["copy"]["isolated"]
+        assert cluster.members()[node.name]["address"] == node.listen
+        clone.kill()
+        assert node.stop() == 0
+        assert node.start("-listen", clone.listen).status()["copy"] is None

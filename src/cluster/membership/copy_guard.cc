@@ -21,7 +21,7 @@ Task<bool> original_answers(runtime::World* control, base::NodeId self, std::str
     if (!credentials) co_return false;  // the start fails soon, and says why
     const runtime::Time deadline = control->clock.now() + kOriginalAnswersWithin;
     const auto stream =
-        co_await control->network.connect_node(std::move(address), to_tls(*credentials), deadline);
+        co_await control->network.connect_node(address, to_tls(*credentials), deadline);
     if (!stream) co_return false;
     const std::vector<std::string> shown = (*stream)->peer_certificates();
     (*stream)->close();
@@ -31,7 +31,14 @@ Task<bool> original_answers(runtime::World* control, base::NodeId self, std::str
     const auto vouched = vouched_by(*credentials, *certificate);
     if (!vouched) co_return false;
     const auto identity = vouched->at(0);
-    co_return identity.has_value() && identity->node == self;
+    if (!identity.has_value() || identity->node != self) co_return false;
+    LOG_WARN("cluster", "the original of this node runs at {}", address);
+    co_return true;
+}
+
+bool has_new_address(const CopyGuard::Start& start) {
+    return !start.former_address.empty() && !start.address.empty() &&
+           start.address != start.former_address;
 }
 
 }  // namespace
@@ -45,6 +52,9 @@ Task<Result<void>> CopyGuard::examine(Start start) {
     bool isolates = has_flag_;
     if (!isolates && provenance_ == Provenance::kCopied) {
         isolates = co_await must_keep_apart(std::move(start), facts.original_address);
+    } else if (!isolates && provenance_ == Provenance::kOriginal && has_new_address(start)) {
+        // No file tells the clone of a volume, and the members would follow it to its address.
+        isolates = co_await original_answers(control_, start.self, start.former_address);
     }
     if (isolates) {
         const auto marked = co_await mark_isolated(&control_->disk);
@@ -75,9 +85,7 @@ Task<bool> CopyGuard::must_keep_apart(Start start, std::string original_address)
     // Each member that it greets would set its own metadata aside.
     const bool is_elsewhere = !start.address.empty() && start.address != original_address;
     if (start.is_recovered && is_elsewhere) co_return true;
-    const bool runs = co_await original_answers(control_, start.self, original_address);
-    if (runs) LOG_WARN("cluster", "the original of this node runs at {}", original_address);
-    co_return runs;
+    co_return co_await original_answers(control_, start.self, std::move(original_address));
 }
 
 void CopyGuard::meet(Provenance theirs) {
