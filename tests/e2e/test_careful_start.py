@@ -14,7 +14,7 @@ from ports import free_port
 from s3_client import Client
 from stand_ins import certificate
 from test_configuration import NO_ROOT, local, serving, status_of, typed, variables
-from test_disks import do, empty, node_on
+from test_disks import check, do, empty, fill, node_on
 
 mounts = pytest.mark.skipif(os.geteuid() != 0, reason="it mounts")
 UNMOUNTED = "is in /etc/fstab, but is not mounted"
@@ -62,6 +62,53 @@ def test_no_store_is_made_where_a_disk_is_not_mounted(tmp_path, fresh):
     for declared in point, link:
         mounted = declaring(declared, f"mount --bind {other} {point}")
         assert typed("init", "-data-dir", point / declared.name, before=mounted).returncode == 0
+
+
+@mounts
+def test_a_unit_of_systemd_declares_a_disk_too(tmp_path):
+    point, run = tmp_path / "my disk", tmp_path / "run"
+    own, generated = run / "systemd/system/a.mount", run / "systemd/generator/a.mount"
+    for folder in point, own.parent, generated.parent:
+        folder.mkdir(parents=True)
+    text = f"[Mount]\n Where = {point}/ \n#Where=/old\n"
+
+    def init(name, then=""):
+        before = apart(f"mount -n --bind {run} /run\n{then}")
+        return typed("init", "-data-dir", point / name, "-listen", local(), before=before)
+
+    for unit in generated, own:
+        unit.write_text(text)
+        assert f"is in /{unit.relative_to(tmp_path)}, but is not mounted" in init("a").stderr
+        assert os.listdir(point) == []
+    assert init("mounted", f"mount -n --bind '{point}' '{point}'").returncode == 0
+    own.unlink()
+    own.symlink_to("/dev/null")
+    assert init("masked").returncode == 0
+    own.unlink()
+    generated.write_text(f"[Unit]\nSourcePath=/etc/fstab\n{text}")
+    assert init("its line is gone").returncode == 0
+
+
+@mounts
+@pytest.mark.parametrize("disks", [1, pytest.param(3, marks=pytest.mark.full)])
+def test_a_disk_that_is_unmounted_lazily_is_named_and_loses_nothing(tmp_path, disks):
+    with node_on(tmp_path, disks) as node:
+        disk, point = tmp_path / "disk", node.data_dir
+        for folder in disk, point:
+            os.mkdir(folder)
+        mount = ["mount", "--bind", disk, point]
+        for work in fill, check:
+            subprocess.run(mount, check=True)
+            try:
+                node.found()
+                assert "was unmounted" not in node.log()
+            finally:
+                subprocess.run(["umount", "-l", point], check=True)
+            wait_for("the warning", lambda: f"{point} was unmounted" in node.log())
+            work(node)
+            assert node.stop() == 0
+            assert node.log().count("was unmounted") == 1
+            assert os.listdir(point) == []
 
 
 @mounts

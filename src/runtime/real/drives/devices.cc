@@ -69,9 +69,15 @@ MountLine mount_over(const std::vector<MountLine>& mounts, const std::string& pa
     return best;
 }
 
+struct DeclaredMount {
+    std::string point;
+    std::string file;
+    std::string_view undoing;  // for the operator
+};
+
 // fstab(5). Those with `noauto` too: people mount an encrypted disk by hand.
-std::vector<std::string> declared_mount_points(const std::string& top) {
-    std::vector<std::string> points;
+std::vector<DeclaredMount> mounts_of_fstab(const std::string& top) {
+    std::vector<DeclaredMount> points;
     std::ifstream file(top + "/etc/fstab");
     for (std::string line; std::getline(file, line);) {
         std::string source;
@@ -80,7 +86,7 @@ std::vector<std::string> declared_mount_points(const std::string& top) {
         std::istringstream(line) >> source >> point >> type;
         if (source.starts_with('#') || !point.starts_with('/') || type == "swap") continue;
         while (point.size() > 1 && point.ends_with('/')) point.pop_back();
-        points.push_back(without_octal_escapes(point));
+        points.push_back({without_octal_escapes(point), "/etc/fstab", "remove its line"});
     }
     return points;
 }
@@ -114,6 +120,37 @@ std::vector<SystemPath> entries_of(const SystemPath& folder) {
         entries.push_back(at->path());
     }
     return entries;
+}
+
+// systemd.syntax(7). The last one counts. A path loses the slashes at its end.
+std::string setting_of_unit(const SystemPath& unit, std::string_view name) {
+    std::string value;
+    std::ifstream file(unit);
+    for (std::string line; std::getline(file, line);) {
+        const std::size_t equals = line.find('=');
+        std::string key;
+        std::istringstream(line.substr(0, equals)) >> key;
+        if (equals != std::string::npos && key == name) value = line.substr(equals + 1);
+    }
+    value.erase(0, value.find_first_not_of(" \t"));
+    return value.substr(0, value.find_last_not_of(" \t\r/") + 1);
+}
+
+// The operator's units, and generated ones, as those of ZFS. Not those in /usr/lib: a distribution
+// ships some that are never started. Of one name the first counts, and a masked one is empty.
+void add_mount_units(const std::string& top, std::vector<DeclaredMount>* declared) {
+    std::set<SystemPath> names;
+    for (const char* folder : {"/etc/systemd/system", "/run/systemd/system",
+                               "/run/systemd/generator", "/usr/local/lib/systemd/system"}) {
+        for (const SystemPath& unit : entries_of(top + folder)) {
+            if (unit.extension() != ".mount" || !names.insert(unit.filename()).second) continue;
+            // It outlasts its line until systemd reloads.
+            if (setting_of_unit(unit, "SourcePath") == "/etc/fstab") continue;
+            std::string point = setting_of_unit(unit, "Where");
+            if (!point.starts_with('/')) continue;
+            declared->push_back({std::move(point), unit.string(), "remove or mask that unit"});
+        }
+    }
 }
 
 // Through partitions, encryption, logical volumes and RAID.
@@ -217,10 +254,18 @@ std::string mount_id_of(const std::string& path) {
     return mount_over(read_mount_lines(""), path, "").id;
 }
 
+std::vector<std::string> mount_ids() {
+    std::vector<std::string> ids;
+    for (MountLine& mount : read_mount_lines("")) ids.push_back(std::move(mount.id));
+    return ids;
+}
+
 Result<void> check_mounted(const std::string& path, const std::string& top) {
     const std::vector<MountLine> mounts = read_mount_lines(top);
     if (mounts.empty()) return {};  // without /proc nobody can tell
-    for (const std::string& declared : declared_mount_points(top)) {
+    std::vector<DeclaredMount> all = mounts_of_fstab(top);
+    add_mount_units(top, &all);
+    for (const auto& [declared, file, undoing] : all) {
         // What is mounted is not touched: it may hang.
         if (std::ranges::contains(mounts, declared, &MountLine::point)) continue;
         const std::string point = behind_links(declared);
@@ -228,9 +273,9 @@ Result<void> check_mounted(const std::string& path, const std::string& top) {
         if (!(place + "/").starts_with(point + "/")) continue;
         if (mount_over(mounts, place, "").point.size() >= point.size()) continue;
         return fail(Code::kInvalid,
-                    fmt::format("{} is in /etc/fstab, but is not mounted, so nothing is made in "
-                                "{}. Mount it. If no disk belongs there, remove its line",
-                                declared, path));
+                    fmt::format("{} is in {}, but is not mounted, so nothing is made in "
+                                "{}. Mount it. If no disk belongs there, {}",
+                                declared, file, path, undoing));
     }
     return {};
 }

@@ -1,5 +1,5 @@
-// What Linux says about the device under a directory. It reads /proc, /sys, /run/udev and
-// /etc/fstab, never the directory. What is not there stays unknown. Any thread.
+// What Linux says about the device under a directory. It reads /proc, /sys, /run/udev, /etc/fstab
+// and units of systemd, never the directory. What is not there stays unknown. Any thread.
 #pragma once
 
 #include <string>
@@ -15,9 +15,12 @@ Device device_of(const std::string& path, const std::string& number, const std::
 
 // Changes when something else is mounted at the path, or above it.
 std::string mount_id_of(const std::string& path);
+// Of all that is mounted. No id comes again while a file of its mount is open.
+std::vector<std::string> mount_ids();
 
-// kInvalid: /etc/fstab has a mount at this absolute path or above it, and that is not there. The
-// path need not exist. It follows symbolic links, so it may block on a path that hangs.
+// kInvalid: /etc/fstab or a unit of systemd has a mount at this absolute path or above it, and that
+// is not there. The path need not exist. It follows symbolic links, so it may block on a path that
+// hangs.
 Result<void> check_mounted(const std::string& path, const std::string& top = "");
 
 // Of file systems on local disks, sorted.

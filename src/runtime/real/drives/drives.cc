@@ -1,11 +1,15 @@
 #include "runtime/real/drives/drives.h"
 
+#include <fcntl.h>
+#include <poll.h>
 #include <pthread.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
+#include <algorithm>
 #include <thread>
 
+#include "base/log.h"
 #include "runtime/real/cgroup.h"
 #include "runtime/real/disk.h"
 #include "runtime/real/drives/devices.h"
@@ -73,8 +77,9 @@ struct LinuxDrive final : Drive {
     const std::string given_path;
     const std::shared_ptr<DriveCalls> calls;
     const std::shared_ptr<DrivePool> threads;
-    std::unique_ptr<Disk> files;  // these two are set by its opening
+    std::unique_ptr<Disk> files;  // these three are set by its opening
     Device facts;
+    std::string mount_id;
 };
 
 // Blocks.
@@ -87,6 +92,7 @@ Result<void> open_drive(const std::shared_ptr<LinuxDrive>& drive, bool create,
     if (::stat((anchor.empty() ? path : anchor).c_str(), &facts) != 0) return os_error(errno, path);
     drive->facts = device_of(
         path, std::to_string(major(facts.st_dev)) + ":" + std::to_string(minor(facts.st_dev)));
+    drive->mount_id = mount_id_of(path);
     return {};
 }
 
@@ -100,8 +106,15 @@ class WatchedDrives final : public LinuxDrives {
     void stop() override;
 
   private:
+    struct Mounted {
+        std::weak_ptr<DriveCalls> calls;
+        std::string path;
+        std::string mount_id;
+    };
     void start();
     void watch();
+    void note_mount(const LinuxDrive& drive);
+    void warn_of_detached();
     std::vector<std::shared_ptr<DrivePool>> living();
 
     BlockingPool* pool_;
@@ -110,6 +123,7 @@ class WatchedDrives final : public LinuxDrives {
     std::thread watch_;
     std::mutex mutex_;  // guards what follows
     std::vector<std::weak_ptr<DrivePool>> watched_;
+    std::vector<Mounted> mounted_;
     std::condition_variable stopped_;
     bool is_stopped_ = false;
 };
@@ -147,7 +161,35 @@ Task<Result<std::shared_ptr<Drive>>> WatchedDrives::open(std::string path, bool 
     // Such as ENOTCONN of a file system whose program has ended.
     if (!opened && opened.error().code == Code::kClosed) opened.error().code = Code::kIo;
     CO_TRY(opened);
+    note_mount(*drive);
     co_return drive;
+}
+
+void WatchedDrives::note_mount(const LinuxDrive& drive) {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(mounted_, [](const Mounted& one) { return one.calls.expired(); });
+    if (drive.mount_id.empty()) return;
+    mounted_.push_back({drive.calls, drive.given_path, drive.mount_id});
+}
+
+// After `umount -l` a drive works as before. To cut it off would give up good shards.
+void WatchedDrives::warn_of_detached() {
+    std::unique_lock lock(mutex_);
+    std::vector<Mounted> all = std::exchange(mounted_, {});
+    lock.unlock();
+    const std::vector<std::string> ids = mount_ids();
+    std::erase_if(all, [&ids](const Mounted& one) {
+        if (ids.empty() || std::ranges::contains(ids, one.mount_id)) return false;
+        if (const auto calls = one.calls.lock(); calls && !calls->is_cut_off()) {
+            LOG_WARN("disks",
+                     "{} was unmounted, but the node still writes to that disk. Do not pull it. "
+                     "Mount it again, or the next start will miss it",
+                     one.path);
+        }
+        return true;
+    });
+    lock.lock();
+    mounted_.insert(mounted_.end(), all.begin(), all.end());
 }
 
 std::vector<std::shared_ptr<DrivePool>> WatchedDrives::living() {
@@ -161,6 +203,7 @@ std::vector<std::shared_ptr<DrivePool>> WatchedDrives::living() {
 }
 
 void WatchedDrives::watch() {
+    const Fd mounts(::open("/proc/self/mountinfo", O_RDONLY | O_CLOEXEC));
     for (Time last = steady_now();;) {
         std::unique_lock lock(mutex_);
         if (stopped_.wait_for(lock, kWatchEvery, [this] { return is_stopped_; })) return;
@@ -168,6 +211,8 @@ void WatchedDrives::watch() {
         const Time now = steady_now();
         for (const auto& one : living()) one->calls->watch(steady_now() - last > kLongestTurn);
         last = now;
+        pollfd change{.fd = mounts.get(), .events = POLLPRI, .revents = 0};
+        if (::poll(&change, 1, 0) > 0) warn_of_detached();
     }
 }
 
