@@ -3,6 +3,7 @@
 
 #include "kv/cold_reads.h"
 #include "kv/store.h"
+#include "runtime/cut_off.h"
 #include "runtime/prng.h"
 #include "runtime/testing/loops.h"
 #include "runtime/testing/stuck_drive.h"
@@ -86,6 +87,7 @@ TEST(RocksOnDrive, AStuckOneHoldsUpNoOtherAndIsNotDamaged) {
         const auto flushed = co_await one.store->flush();
         EXPECT_EQ(flushed.error().code, Code::kIo);
         EXPECT_EQ(before->get("7").error().code, Code::kIo);
+        EXPECT_TRUE(runtime::is_cut_off_error(before->get("7").error()));
         EXPECT_FALSE(one.store->is_damaged());
         before.reset();
         one.store.reset();

@@ -61,7 +61,7 @@ hamster_test(s3
         ops/commit_test.cc ops/end_to_end_test.cc ops/reading_test.cc ops/writing_test.cc
         ops/bucket/replication_xml_test.cc ops/listing/listing_test.cc
         trace/trace_test.cc
-        wire/form_reader_test.cc wire/http_parser_test.cc wire/xml_test.cc
+        wire/error_test.cc wire/form_reader_test.cc wire/http_parser_test.cc wire/xml_test.cc
     DEPS hamster_reconcile)
 hamster_fuzz(http_parser SOURCE wire/http_parser_fuzz.cc DEPS hamster_s3)
 hamster_fuzz(aws_chunks SOURCE wire/aws_chunks_fuzz.cc DEPS hamster_s3)

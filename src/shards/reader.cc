@@ -3,6 +3,7 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
+#include "runtime/cut_off.h"
 #include "runtime/framed_read.h"
 
 namespace hamster::shards {
@@ -125,7 +126,7 @@ runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
     // A drive that was given up says nothing about what is on it.
     const auto drive = core->world->disk.drive_of(core->segments_dir);
     if (drive != nullptr && !drive->why_cut_off().empty()) {
-        co_return fail(Code::kIo, drive->path() + " is out of use: " + drive->why_cut_off());
+        co_return runtime::cut_off_error(drive->path(), drive->why_cut_off());
     }
     if (unopened) {
         LOG_WARN("shards", "blob {} slot {} cannot be read now: {}", id.blob.hex(), id.slot.value,

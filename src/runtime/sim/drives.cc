@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "runtime/cut_off.h"
 #include "runtime/sim/disk.h"
 #include "runtime/sim/mounts.h"
 
@@ -77,7 +78,7 @@ class SimDrive final : public Drive, public Disk, public std::enable_shared_from
     }
 
     Result<void> check() {
-        if (!why_.empty()) return fail(Code::kIo, path_ + " is out of use: " + why_);
+        if (!why_.empty()) return cut_off_error(path_, why_);
         if (is_alive()) return {};
         ++refused_;
         return fail(Code::kIo, path_ + ": the simulated disk is dead");

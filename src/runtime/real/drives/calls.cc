@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <future>
 
+#include "runtime/cut_off.h"
 #include "runtime/real/socket.h"
 
 namespace hamster::runtime::real {
@@ -57,9 +58,7 @@ std::string DriveCalls::why_cut_off() const {
     return why_;
 }
 
-std::unexpected<Error> DriveCalls::refusal() const {
-    return fail(Code::kIo, path_ + " is out of use: " + why_cut_off());
-}
+std::unexpected<Error> DriveCalls::refusal() const { return cut_off_error(path_, why_cut_off()); }
 
 Micros DriveCalls::waited_since(Time floor) const {
     Time oldest = Time::never();
