@@ -175,17 +175,13 @@ PolicyResult<> check_admitted(const Statement& allowing) {
         std::ranges::any_of(allowing.conditions, chooses_people))
         return {};
     for (const Principal& one : allowing.principals) {
-        const bool is_any = one.kind == Principal::Kind::kEveryone;
-        if (!is_any && one.kind != Principal::Kind::kFederated) continue;
-        const std::string provider = is_any ? "PROVIDER" : one.text.substr(one.text.find('/') + 1);
-        const bool is_shared = std::ranges::count(kSharedProviders, provider) > 0;
-        if (!is_shared && !allowing.conditions.empty()) continue;
-        std::string what = fmt::format(
+        if (one.kind != Principal::Kind::kFederated) continue;
+        const std::string provider = one.text.substr(one.text.find('/') + 1);
+        if (std::ranges::count(kSharedProviders, provider) == 0) continue;
+        const std::string what = fmt::format(
             "everybody with an account at the provider would get this role. Add a Condition that "
             "says who, for example on {}:sub",
             provider);
-        if (!is_shared)
-            what += fmt::format(R"(. To admit all: {{"StringLike": {{"{}:sub": "*"}}}})", provider);
         return refuse(PolicyKind::kTrust, Fault::kSyntax, allowing.actions.front().line(), what);
     }
     return {};

@@ -1,5 +1,5 @@
 // Valid policies that give more than their author can have meant: a Deny with a misspelled name,
-// and a role for everybody at a provider. Pure; any thread.
+// and a role for everybody at a public provider. Pure; any thread.
 #pragma once
 
 #include <span>

@@ -414,7 +414,7 @@ def ways_by_roles(site):
 def ways_by_providers(site):
     host = new_name() + ".invalid"
     url, arn = f"https://{host}", f"{ACCOUNT}oidc-provider/{host}"
-    site.role(trusting(arn, Condition={"StringLike": {f"{host}:sub": "*"}}), GRANT)
+    site.role(trusting(arn), GRANT)
     yield "create_open_id_connect_provider", {"Url": url, "ClientIDList": ["a"]}
     named = {"OpenIDConnectProviderArn": arn}
     yield "add_client_id_to_open_id_connect_provider", {**named, "ClientID": "b"}

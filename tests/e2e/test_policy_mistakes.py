@@ -79,9 +79,9 @@ def test_a_role_for_web_tokens_says_who_gets_it(node):
     def create(name, text):
         return refusal(node, "iam", "create_role", RoleName=name, AssumeRolePolicyDocument=text)
 
-    for text in trust("id.invalid"), trust(GITHUB, aud="hamster"), trust(GITHUB, sub="*"):
+    for text in trust(GITHUB), trust(GITHUB, aud="hamster"), trust(GITHUB, sub="*"):
         assert "everybody" in create("open", text)
-    assert not create("all", trust("id.invalid", sub="*"))
+    assert not create("all", trust("id.invalid"))
     assert not create("client", trust("id.invalid", aud="hamster"))
     assert not create("ci", trust(GITHUB, sub="repo:ours/*"))
 
@@ -90,7 +90,7 @@ def test_apply_refuses_what_a_start_still_takes(node, tmp_path):
     file = tmp_path / "store.yaml"
     file.write_text(
         f"policies:\n  guard:\n    document: {policy(Action='s3:DeleteObjekt')}\n"
-        f"roles:\n  open:\n    trust: {trust('id.invalid')}\n"
+        f"roles:\n  open:\n    trust: {trust(GITHUB)}\n"
     )
     run = node.verb("apply", str(file))
     assert run.returncode != 0 and "DeleteObjekt" in run.stderr and "everybody" in run.stderr

@@ -37,9 +37,9 @@ export function linesOf(text: string): string[] {
     .filter(Boolean);
 }
 
-function conditionOf({ provider, who, claim, values }: Trust): object {
+function conditionOf({ provider, who, claim, values }: Trust): object | undefined {
+  if (who === "everybody") return undefined;
   const name = bareName(provider);
-  if (who === "everybody") return { StringLike: { [`${name}:sub`]: "*" } };
   return {
     [ONE_OF]: { [`${name}:${who === "claim" ? claim : who}`]: linesOf(values) },
     // At some providers, people can enter any address.
@@ -111,14 +111,8 @@ export function trustIn(text: string): Trust {
   }));
   if (users.every((user) => user.startsWith(`${ACCOUNT_ARN}:user/`)))
     forms.push({ ...NO_TRUST, kind: "users", users });
-  const isStored = (document: string) => JSON.stringify(read(document)) === JSON.stringify(stored);
-  // An older role for everybody has no condition.
-  const bare = (one: Trust) =>
-    JSON.stringify(read(documentOf(one)), (name, value: unknown) =>
-      name === "Condition" ? undefined : value,
-    );
   const form = forms.find(
-    (one) => isStored(documentOf(one)) || (one.who === "everybody" && isStored(bare(one))),
+    (one) => JSON.stringify(read(documentOf(one))) === JSON.stringify(stored),
   );
   return form ?? { ...NO_TRUST, kind: "text", text };
 }
