@@ -75,8 +75,8 @@ class Table:
             self.spots["index-partition"] = filters.stop + TRAILER_BYTES
 
     def is_compacted(self) -> bool:
-        """Whether a compaction wrote it for the last level."""
-        return self.properties["rocksdb.compression"] == b"ZSTD"
+        """Whether a compaction wrote it. Only a flush knows the time of its oldest key."""
+        return self.properties["rocksdb.oldest.key.time"] == b"\0"
 
     def is_of_rocksdb_7(self) -> bool:
         return "rocksdb.tail.start.offset" not in self.properties
