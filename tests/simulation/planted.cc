@@ -32,9 +32,9 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kScanTrusted, 124},
     }};
     constexpr std::array<std::pair<Bug, std::uint64_t>, 42> kClusters{{
-        {Bug::kRaftVoteLost, 2},        {Bug::kRaftAckBeforeSync, 19},
+        {Bug::kRaftVoteLost, 2},        {Bug::kRaftAckBeforeSync, 21},
         {Bug::kRaftStaleReads, 7},      {Bug::kRaftKeepConflict, 82},
-        {Bug::kRaftVoteForShorter, 57}, {Bug::kPreconditionTooEarly, 23},
+        {Bug::kRaftVoteForShorter, 57}, {Bug::kPreconditionTooEarly, 22},
         {Bug::kShardAckBeforeSync, 7},  {Bug::kAckBelowFloor, 50},
         {Bug::kLayoutFenceIgnored, 40}, {Bug::kSettleUnfetched, 27},
         {Bug::kParityWrong, 4},         {Bug::kRepairUnverified, 25},
@@ -50,7 +50,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kReaderJoinsLate, 22},    {Bug::kEventLostAtNewLeader, 25},
         {Bug::kLastShardRemoved, 10},   {Bug::kStopIgnoresLinks, 69},
         {Bug::kWellIgnoresLinks, 69},   {Bug::kDownCounted, 166},
-        {Bug::kChangeUnsent, 7},        {Bug::kLocksUncompared, 23},
+        {Bug::kChangeUnsent, 8},        {Bug::kLocksUncompared, 23},
         {Bug::kCoverUnseen, 2},         {Bug::kUnlockFollows, 26},
         {Bug::kStaleMirror, 1},         {Bug::kSealedShrinks, 1110},
     }};
