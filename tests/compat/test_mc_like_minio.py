@@ -241,7 +241,8 @@ def state_of(s3, prefix):
 def lines_of(output):
     """Sorted, because mc works on several objects at once."""
     lines = []
-    for line in output.splitlines():
+    # `mc pipe` draws its progress by the clock, also with --json.
+    for line in re.sub(r"\n \d+ B / \?[^{\n]*", "", output).splitlines():
         said = json.loads(line) if line.startswith("{") else {"text": line}
         if said.keys() & {"source", "speed"}:
             said = {name: value for name, value in said.items() if name not in PROGRESS}
