@@ -294,6 +294,8 @@ def test_info_follows_the_cluster(tmp_path, mc):
 def test_a_second_site_answers_as_to_our_own_commands():
     with paired_sites() as (first, second):
         first.client().request("PUT", "/both")
+        enabled = b"<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"
+        assert first.client().request("PUT", "/both", {"versioning": ""}, body=enabled)[0] == 200
         admin_of(first).bucket_quota_set("both", 4096)
         asked = "GET", V3 + "get-bucket-quota", {"bucket": "both"}
         wait_for("the quota", lambda: b"4096" in second.client().request(*asked)[2])
