@@ -164,9 +164,14 @@ PolicyResult<> check_spelling(const Condition& condition, PolicyKind kind) {
                   misspelled_text("condition key", key, meant));
 }
 
-bool may_hold_without_key(const Operator& op) {
-    return op.row->negated || op.if_exists || op.row->family == Family::kNull ||
-           op.quantifier == Operator::Quantifier::kAll;
+bool may_hold_without_key(const Condition& condition) {
+    const Operator& op = condition.op;
+    if (op.row->family == Family::kNull) {
+        return std::ranges::any_of(condition.values, [](const ConditionValue& value) {
+            return !base::same_ignoring_case(value.text.text(), "false");
+        });
+    }
+    return op.row->negated || op.if_exists || op.quantifier == Operator::Quantifier::kAll;
 }
 
 PolicyResult<> check_admitted(const Statement& allowing) {
@@ -197,7 +202,7 @@ PolicyResult<> check_mistakes(const Policy& policy) {
             TRY(check_spelling(action, policy.kind));
         }
         for (const Condition& condition : statement.conditions) {
-            if (!denies && !may_hold_without_key(condition.op)) continue;
+            if (!denies && !may_hold_without_key(condition)) continue;
             TRY(check_spelling(condition, policy.kind));
         }
         if (denies || policy.kind != PolicyKind::kTrust) continue;
@@ -216,9 +221,9 @@ bool chooses_people(const Condition& condition) {
     const auto is_narrow = [](const ConditionValue& value) {
         return value.text.text().find_first_not_of("*?") != std::string::npos;
     };
-    return !may_hold_without_key(condition.op) && !condition.key.ends_with(":aud") &&
-           !condition.key.starts_with("aws:") && !condition.key.starts_with("sts:") &&
-           std::ranges::all_of(condition.values, is_narrow);
+    return !may_hold_without_key(condition) && condition.op.row->family != Family::kNull &&
+           !condition.key.ends_with(":aud") && !condition.key.starts_with("aws:") &&
+           !condition.key.starts_with("sts:") && std::ranges::all_of(condition.values, is_narrow);
 }
 
 }  // namespace hamster::access

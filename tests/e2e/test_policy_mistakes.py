@@ -62,6 +62,8 @@ def test_misspelled_names_are_refused_and_real_ones_are_not(node):
     for key in "aws:securetransprot", "s3:prefx", "aws:principaltags/a":
         assert key in put(**asks(key))
         assert key in put(Effect="Allow", **asks(key, "StringNotEquals"))
+        assert key in put(Effect="Allow", Action="s3:*", Condition={"Null": {key: "true"}})
+        assert not put(Effect="Allow", Action="s3:*", Condition={"Null": {key: "false"}})
     for key in "aws:SourceAccount", "aws:PrincipalOrgID", "aws:PrincipalTag/a", "jwt:sub":
         assert not put(**asks(key))
 
