@@ -87,11 +87,20 @@ Task<Result<SharedRows>> ConfirmedReader::confirmed_rows(std::function<void()> b
 
 // Its log holds nothing but what it committed.
 Task<Result<void>> ConfirmedReader::catch_up_alone() {
+    constexpr std::chrono::seconds kWaitForRoom(5);  // the log tries again each second
     raft::Driver& driver = *context_->driver;
+    std::optional<runtime::Time> full_since;
     for (;;) {
         if (const auto& failure = driver.failure()) co_return std::unexpected(*failure);
         if (driver.fitness().is_store_full())
             co_return fail(Code::kNoSpace, "no space for the metadata store");
+        if (driver.fitness().is_disk_full()) {
+            const runtime::Time now = context_->control->clock.now();
+            if (!full_since) full_since = now;
+            if (now - *full_since > kWaitForRoom)
+                co_return fail(Code::kNoSpace, "no space for the log of the metadata");
+            if (context_->options.make_room) co_await context_->options.make_room();
+        }
         auto caught_up = co_await driver.read_barrier();
         if (caught_up) break;
         co_await context_->control->clock.sleep(kPoll);
