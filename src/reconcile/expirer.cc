@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <memory>
+#include <string>
 #include <utility>
 
 #include "jobs/outlet.h"
 #include "meta/schema/lifecycle.h"
+#include "proto/cluster.pb.h"
 
 namespace hamster::reconcile {
 
@@ -22,24 +24,39 @@ Result<bool> is_expiry_due(const ReconcileContext& context) {
     return next_ms && *next_ms <= now_ms;
 }
 
+bool is_from_before(const proto::Recovery& recovery, const proto::Node& member) {
+    return member.token_id().empty() || member.joined_ms() <= recovery.state_ms();
+}
+
 // Older metadata can have rules that were removed since, and lack the object lock of a whole
-// bucket. A node that has joined later knows only from the others that the recovery is unfinished.
-// `finished`: how many recoveries need no more asking.
-runtime::Task<Result<bool>> is_recovery_unfinished(const ReconcileContext* context, int* finished) {
-    if (context->options->keeps_unknown_shards) co_return true;
+// bucket. A node that has joined later knows only from the earlier ones that the recovery is
+// unfinished. `finished`: how many recoveries need no more asking. Empty: nothing is to wait for.
+runtime::Task<Result<std::string>> recovery_waits_for(const ReconcileContext* context,
+                                                      int* finished) {
+    const std::string last_step = "`hamster recover -drop-unknown`";
+    if (context->options->keeps_unknown_shards) co_return last_step;
     CO_TRY_ASSIGN(const proto::Recoveries recoveries, context->metadata->here().recoveries());
-    if (recoveries.all_size() == *finished || !context->options->cluster_status) co_return false;
+    if (recoveries.all_size() <= *finished || !context->options->cluster_status)
+        co_return std::string();
     const auto status = co_await context->options->cluster_status();
     CO_TRY(status);
     bool have_all_told = true;
+    bool has_earlier_one_answered = false;
+    std::string silent;
     for (const auto& member : status->members()) {
-        if (!member.health().concerns().recovered_to().empty()) co_return true;
-        if (member.health().has_concerns()) continue;
-        if (member.is_reachable() && member.health().version().empty()) co_return true;  // not yet
-        have_all_told = false;
+        const bool has_answered = !member.health().version().empty();
+        if (!member.health().concerns().recovered_to().empty()) co_return last_step;
+        if (member.is_reachable() && !has_answered)
+            co_return "an answer of " + member.node().name();
+        have_all_told &= member.health().has_concerns();
+        if (!is_from_before(*recoveries.all().rbegin(), member.node())) continue;
+        has_earlier_one_answered |= has_answered;
+        if (!has_answered) silent = member.node().name();
     }
+    if (!has_earlier_one_answered && !silent.empty())
+        co_return silent + ", which knows whether the last recovery is finished";
     if (have_all_told) *finished = recoveries.all_size();
-    co_return false;
+    co_return std::string();
 }
 
 jobs::Step expire_some(const ReconcileContext* context, base::Counter* ended,
@@ -50,9 +67,9 @@ jobs::Step expire_some(const ReconcileContext* context, base::Counter* ended,
     // Two nodes may think so for a moment, which does no harm.
     CO_TRY_ASSIGN(const bool is_mine, context->is_first_up(context->metadata->here()));
     if (!is_mine) co_return jobs::Next::idle();
-    const auto is_unfinished = co_await is_recovery_unfinished(context, finished_recoveries);
-    CO_TRY(is_unfinished);
-    if (*is_unfinished) co_return jobs::Next::waits_for("`hamster recover -drop-unknown`");
+    const auto lacking = co_await recovery_waits_for(context, finished_recoveries);
+    CO_TRY(lacking);
+    if (!lacking->empty()) co_return jobs::Next::waits_for(*lacking);
     proto::Command command;
     command.mutable_expire()->set_limit(kWorkAtOnce);
     command.mutable_expire()->set_allows_short_days(context->options->allows_short_days);

@@ -23,6 +23,7 @@ def test_nothing_expires_before_a_recovery_is_finished(tmp_path, joining):
         node.start()
         for _ in range(joining):
             cluster.grow()
+        cluster.wait_voters(1 + joining)
         rule = {"Status": "Enabled", "Filter": {}, "Expiration": {"Days": 1}}
         s3.put_bucket_lifecycle_configuration(
             Bucket="data", LifecycleConfiguration={"Rules": [rule]}
@@ -31,12 +32,22 @@ def test_nothing_expires_before_a_recovery_is_finished(tmp_path, joining):
         def is_gone():
             return s3.list_objects_v2(Bucket="data")["KeyCount"] == 0
 
-        def waits():
-            return any("-drop-unknown" in one.verb("jobs").stdout for one in cluster.nodes)
+        def waits_for(what):
+            return any(what in one.verb("jobs").stdout for one in cluster.nodes)
 
-        wait_for("the rule is due", lambda: is_gone() or waits())
+        wait_for("the rule is due", lambda: is_gone() or waits_for("-drop-unknown"))
         assert not is_gone()
         assert node.stop() == 0
+        if later := cluster.nodes[1:]:
+            for one in later:  # they forget what the first node has told
+                one.kill()
+            for one in later:
+                one.start(wait=False)
+            for one in later:
+                one.wait_ready()
+            s3 = client_at(later[0])
+            wait_for("they ask", lambda: is_gone() or waits_for(f"{node.name}, which knows"))
+            assert not is_gone()
         recovered(node, "-drop-unknown")
         node.start()
         wait_for("the rule acts", is_gone)
