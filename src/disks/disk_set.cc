@@ -39,7 +39,9 @@ class DiskSetImpl final : public DiskSet {
     }
     [[nodiscard]] proto::MirrorHealth health(bool can_rebuild_store) const override;
     [[nodiscard]] std::uint64_t room_for_metadata(base::DiskId disk) const override;
-    [[nodiscard]] std::uint64_t room_for_roles(bool is_mirror, bool has_store) const override;
+    [[nodiscard]] std::uint64_t checkpoint_bytes() const override {
+        return keeper_.checkpoint_bytes();
+    }
 
     Task<Result<Member>> add(NewDisk disk) override;
     Task<Result<void>> note_ready(std::vector<base::DiskId> disks) override;
@@ -194,12 +196,7 @@ std::uint64_t DiskSetImpl::room_for_metadata(base::DiskId disk) const {
     const Entry* const entry = set_.entry_of(disk);
     if (entry == nullptr) return 0;
     const Member member = member_of(*entry);
-    return room_for_roles(member.is_mirror, member.has_store);
-}
-
-// A store is about as large as a checkpoint, and a mirror has two. The log fits the usual reserve.
-std::uint64_t DiskSetImpl::room_for_roles(bool is_mirror, bool has_store) const {
-    return keeper_.checkpoint_bytes() * ((is_mirror ? 1U : 3U) + (has_store ? 0U : 1U));
+    return room_for_roles(checkpoint_bytes(), member.is_mirror, member.has_store);
 }
 
 Task<Result<Member>> DiskSetImpl::add(NewDisk disk) {

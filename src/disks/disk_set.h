@@ -99,8 +99,8 @@ class DiskSet {
     // What shards should leave free on this disk besides the usual reserve, so that it can take a
     // mirror, the store and the next checkpoint. 0 without labels.
     [[nodiscard]] virtual std::uint64_t room_for_metadata(base::DiskId disk) const = 0;
-    // The same for any disk with these roles.
-    [[nodiscard]] virtual std::uint64_t room_for_roles(bool is_mirror, bool has_store) const = 0;
+    // Of the largest one, when it was last measured.
+    [[nodiscard]] virtual std::uint64_t checkpoint_bytes() const = 0;
 
     // Only from level 15 on. A disk of this node that is out of use comes back as what it was.
     virtual runtime::Task<Result<Member>> add(NewDisk disk) = 0;
@@ -136,6 +136,12 @@ class DiskSet {
     [[nodiscard]] virtual bool may_be_stale() const = 0;
     virtual runtime::Task<Result<void>> forget_staleness() = 0;
 };
+
+// DiskSet::room_for_metadata() of a disk with these roles. A store is about as large as a
+// checkpoint, and a mirror has two. The log fits the usual reserve.
+inline std::uint64_t room_for_roles(std::uint64_t checkpoint, bool is_mirror, bool has_store) {
+    return checkpoint * ((is_mirror ? 1U : 3U) + (has_store ? 0U : 1U));
+}
 
 // Where the disks of the node with these paths are, for verbs that look for its socket. It locks
 // and writes nothing. Empty: no label was found.

@@ -32,6 +32,7 @@
 #include "node/disks/accepted_loss.h"
 #include "node/disks/control_sockets.h"
 #include "node/disks/node_disks.h"
+#include "node/disks/shard_space.h"
 #include "node/disks/stale.h"
 #include "node/failed_disk.h"
 #include "node/first_buckets.h"
@@ -370,23 +371,6 @@ Task<void> NodeImpl::attach_metadata() {
     witness_->start();
 }
 
-// What disks keep for the metadata does not count as free. Nodes do not tell how much that is, but
-// all have the same metadata. `set` may be null.
-Task<Result<proto::ClusterStatus>> space_for_shards(const admin::Backend* node,
-                                                    const disks::DiskSet* set) {
-    if (node->state != State::kServing)
-        co_return fail(Code::kUnavailable, "the node starts or stops");
-    auto status = co_await node->cluster->keeper().status(cluster::LiveFrom::kCensus);
-    if (!status || set == nullptr) co_return status;
-    for (proto::ClusterStatus::Member& member : *status->mutable_members()) {
-        for (proto::DiskHealth& disk : *member.mutable_health()->mutable_disks()) {
-            const std::uint64_t kept = set->room_for_roles(disk.is_mirror(), disk.has_store());
-            disk.set_free_bytes(disk.free_bytes() - std::min(disk.free_bytes(), kept));
-        }
-    }
-    co_return status;
-}
-
 Task<Result<void>> NodeImpl::open_stores() {
     identities_ = std::make_unique<admin::Identities>(group_.get(), keys_, secrets_->ring());
     ring_ = std::make_unique<keys::KeyRing>(group_.get(), keys_, secrets_->ring(),
@@ -404,7 +388,7 @@ Task<Result<void>> NodeImpl::open_stores() {
         backend_.facts.restored_to_ms || cluster_->homecoming().epoch().keeps_shards();
     options_.reconcile.outlet = copy_guard_.outlet();
     options_.reconcile.cluster_status = [this] {
-        return space_for_shards(&backend_, options_.disks.set);
+        return space_for_shards(&backend_, &control_->disk, options_.disks.set);
     };
     options_.reconcile.census = &group_->census();
     if (const std::uint64_t blobs = options_.reconcile.large_partition_blobs; blobs > 0)

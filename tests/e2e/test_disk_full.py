@@ -224,9 +224,14 @@ def checkpoint_bytes(disk):
 
 
 @pytest.mark.full
-def test_encrypting_leaves_the_room_that_disks_keep_for_metadata(four_small_disks, tmp_path):
-    with DiskNode(tmp_path, "n1", four_small_disks) as node:
+@pytest.mark.parametrize("with_one_disk", [[], ["n2", "n3"]], ids=["alone", "mixed"])
+def test_encrypting_leaves_the_room_that_disks_keep_for_metadata(four_small_disks, tmp_path, with_one_disk):
+    with DiskNode(tmp_path, "n1", four_small_disks) as node, contextlib.ExitStack() as stack:
         client = node.found().client(60)
+        nodes = [node]
+        for name in with_one_disk:
+            nodes.append(stack.enter_context(DiskNode(tmp_path, name, [str(tmp_path / name)])))
+            nodes[-1].start("-host", name, token=node.token())
         for number in range(400):
             origins = "".join(f"<AllowedOrigin>{os.urandom(100).hex()}</AllowedOrigin>" for _ in range(25))
             rule = f"<CORSRule><AllowedMethod>GET</AllowedMethod>{origins}</CORSRule>"
@@ -238,8 +243,9 @@ def test_encrypting_leaves_the_room_that_disks_keep_for_metadata(four_small_disk
         stored = {f"/bucket0/{number}": os.urandom(2 * MIB) for number in range(24)}
         for path, body in stored.items():
             assert client.request("PUT", path, body=body)[0] == 200
-        node.stop()
-        node.start()  # it measures the checkpoint now
+        for one in nodes:
+            one.stop()
+            one.start()  # it measures its metadata now
         without_mirror = min(node.paths, key=checkpoint_bytes)
         kept = 64 * MIB + 4 * max(map(checkpoint_bytes, node.paths))
         ballast = os.path.join(without_mirror, "ballast")
@@ -247,8 +253,9 @@ def test_encrypting_leaves_the_room_that_disks_keep_for_metadata(four_small_disk
             os.posix_fallocate(file.fileno(), 0, shutil.disk_usage(without_mirror).free - kept - 24 * MIB)
         time.sleep(3)  # until the node has told its free space
         node.json("encrypt", "-existing", "-no-wait")
-        wait_for("the pause", lambda: "encrypting pauses" in node.verb("jobs").stdout)
-        assert "hamster_reencoded_blobs_total 0" in node.metrics()
+        for one in nodes[1:] or nodes:
+            wait_for("the pause", lambda one=one: "encrypting pauses" in one.verb("jobs").stdout)
+        assert all("hamster_reencoded_blobs_total 0" in one.metrics() for one in nodes)
         os.remove(ballast)
         assert node.verb("encrypt", "-existing").returncode == 0
         assert "the disk is full" not in node.log()
