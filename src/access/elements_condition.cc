@@ -98,7 +98,12 @@ PolicyResult<> check_key(const std::string& key, Dialect dialect, Line line) {
     const auto invalid = [&](std::string_view why) {
         return refuse(dialect.kind, Fault::kKey, line, fmt::format("'{}' {}", key, why), key);
     };
-    if (is_vpc_key(key)) return invalid("is about private clouds, and no request here has it");
+    if (is_vpc_key(key)) {  // IAM's text for a bad key speaks of a missing vendor
+        const Fault fault = dialect.kind == PolicyKind::kBucket ? Fault::kKey : Fault::kForbidden;
+        return refuse(dialect.kind, fault, line,
+                      fmt::format("'{}' is about private clouds, and no request here has it", key),
+                      key);
+    }
     const std::size_t colon = key.find(':');
     if (colon == 0 || colon == std::string::npos || colon + 1 == key.size()) {
         return invalid("is no condition key; one looks like aws:SourceIp");

@@ -17,7 +17,8 @@ namespace hamster::access {
 
 namespace {
 
-constexpr std::size_t kMostTypos = 2;  // with more, many real names would be taken for mistakes
+constexpr std::size_t kMostTypos = 2;     // with more, many real names would be taken for mistakes
+constexpr std::size_t kLeastLetters = 5;  // before a wildcard; the same with fewer
 
 constexpr auto kKeysOfRequests =
     std::to_array<std::string_view>({"aws:CurrentTime",
@@ -102,6 +103,12 @@ constexpr auto kSharedProviders =
     std::to_array<std::string_view>({"agent.buildkite.com", "app.terraform.io", "gitlab.com",
                                      "token.actions.githubusercontent.com"});
 
+// Their claims that begin with the name of an account. Nor can a stranger choose one that ends in
+// `_id`, as they can a branch or an environment.
+constexpr std::string_view kClaimsOfOwners =
+    "actor enterprise job_workflow_ref namespace_path organization_slug project_path repository "
+    "repository_owner terraform_organization_name user_email user_login workflow_ref";
+
 auto names_between_blanks(std::string_view text) {
     return text | std::views::split(' ') |
            std::views::transform([](auto name) { return std::string_view(name); });
@@ -136,6 +143,24 @@ std::string_view likely_meant(std::string_view typed, std::span<const std::strin
     return meant;
 }
 
+// The same for the letters before a wildcard. These are few, so only one may be wrong.
+std::string likely_meant_start(std::string_view typed, std::span<const std::string_view> names) {
+    const std::string_view start = typed.substr(0, typed.find_first_of("*?"));
+    const std::string_view service = start.substr(0, start.find(':') + 1);
+    if (service.empty() || start.size() < service.size() + kLeastLetters) return "";
+    std::string meant;
+    for (const std::string_view name : names) {
+        if (!name.starts_with(service)) continue;
+        for (const std::size_t size : {start.size() - 1, start.size(), start.size() + 1}) {
+            const std::string_view part = name.substr(0, size);
+            const std::size_t typos = base::typos_between(start, base::lower_case(part));
+            if (typos == 0) return "";
+            if (typos == 1) meant = fmt::format("{}*", part);
+        }
+    }
+    return meant;
+}
+
 std::string misspelled_text(std::string_view what, std::string_view typed, std::string_view meant) {
     return fmt::format("there is no {} '{}', so this would not protect as meant{}", what, typed,
                        meant.empty() ? "" : fmt::format(". Did you mean {}?", meant));
@@ -146,8 +171,9 @@ PolicyResult<> check_spelling(const Pattern& action, PolicyKind kind) {
         stands_for_any(action, names_between_blanks(kActionsElsewhere)))
         return {};
     const std::string typed = base::lower_case(action.text());
-    const std::string_view meant =
-        action.is_fixed() ? likely_meant(typed, names_of_all_actions()) : "";
+    const auto names = names_of_all_actions();
+    const std::string meant = action.is_fixed() ? std::string(likely_meant(typed, names))
+                                                : likely_meant_start(typed, names);
     if (meant.empty() && !typed.starts_with("s3:")) return {};
     return refuse(kind, Fault::kSyntax, action.line(),
                   misspelled_text("action", action.text(), meant));
@@ -174,10 +200,26 @@ bool may_hold_without_key(const Condition& condition) {
     return op.row->negated || op.if_exists || op.quantifier == Operator::Quantifier::kAll;
 }
 
+bool names_an_owner(const Condition& condition) {
+    const std::string_view key = condition.key;
+    const std::string_view claim = key.substr(key.rfind(':') + 1);
+    const bool has_label = claim == "sub" || claim == "terraform_full_workspace";  // as `repo:`
+    if (!has_label && !claim.ends_with("_id") &&
+        std::ranges::count(names_between_blanks(kClaimsOfOwners), claim) == 0)
+        return false;
+    if (condition.op.row->negated || condition.op.row->family == Family::kNull) return false;
+    if (claim != "sub" && may_hold_without_key(condition)) return false;  // each token has a `sub`
+    return std::ranges::all_of(condition.values, [has_label](const ConditionValue& value) {
+        const std::string_view text = value.text.text();
+        const std::size_t end = text.find_first_of("/:@", has_label ? text.find(':') + 1 : 0);
+        return text.find_first_of("*?") >= end;
+    });
+}
+
 PolicyResult<> check_admitted(const Statement& allowing) {
     const auto by_token = find_action("sts:AssumeRoleWithWebIdentity");
     if (!by_token || !allowing.covers[*by_token] ||
-        std::ranges::any_of(allowing.conditions, chooses_people))
+        std::ranges::any_of(allowing.conditions, names_an_owner))
         return {};
     for (const Principal& one : allowing.principals) {
         if (one.kind != Principal::Kind::kFederated) continue;
@@ -185,7 +227,7 @@ PolicyResult<> check_admitted(const Statement& allowing) {
         if (std::ranges::count(kSharedProviders, provider) == 0) continue;
         const std::string what = fmt::format(
             "everybody with an account at the provider would get this role. Add a Condition that "
-            "says who, for example on {}:sub",
+            "names your organization without a wildcard, for example on {}:sub",
             provider);
         return refuse(PolicyKind::kTrust, Fault::kSyntax, allowing.actions.front().line(), what);
     }

@@ -1,6 +1,7 @@
 """A policy that would give more than its author meant is refused when it is written."""
 
 import json
+import re
 
 import boto3
 import pytest
@@ -57,6 +58,14 @@ def test_misspelled_names_are_refused_and_real_ones_are_not(node):
         assert action in put(Action=["s3:GetObject", action])
         assert action in put(Effect="Allow", NotAction=action)
         assert not put(Effect="Allow", Action=action)
+    assert "mean admin:Delete*?" in put(Action="admin:Delte*")
+    assert "mean iam:Create*?" in put(Action="iam:Craete*")
+    for service in "iam", "kms", "sts":
+        model = SESSION.client(service, endpoint_url=node.endpoint).meta.service_model
+        for name in model.operation_names:
+            ends = [word.end() for word in re.finditer("[a-z]+", name)]
+            assert not put(Action=[f"{service}:{name[:end]}*" for end in ends])
+    assert "prohibited field aws:sourcevpce" in put(**asks("aws:SourceVpce"))
     real = "s3:*AccessPoint* s3:ForceDeleteBucket S3:deleteobject admin:GetPolicy admin:Heal"
     assert not put(Action=[*real.split(), "kms:Encrypt", "sts:AssumeRoot", "ec2:*"])
     for key in "aws:securetransprot", "s3:prefx", "aws:principaltags/a":
@@ -83,6 +92,13 @@ def test_a_role_for_web_tokens_says_who_gets_it(node):
 
     for text in trust(GITHUB), trust(GITHUB, aud="hamster"), trust(GITHUB, sub="*"):
         assert "everybody" in create("open", text)
+    for sub in "repo:*", "repo:*/*:ref:refs/heads/main", "repo:ours*", "*:environment:prod":
+        assert "everybody" in create("open", trust(GITHUB, sub=["repo:ours/*", sub]))
+    assert "everybody" in create("open", trust(GITHUB, ref="refs/heads/main", environment="prod"))
+    assert not create("owner", trust(GITHUB, sub="repo:*", repository_owner_id="7"))
+    assert not create("group", trust("gitlab.com", project_path="ours/*"))
+    for_all = trust(GITHUB, sub="repo:ours/x:*").replace("StringLike", "ForAllValues:StringLike")
+    assert not create("one", for_all)
     assert not create("all", trust("id.invalid"))
     assert not create("client", trust("id.invalid", aud="hamster"))
     assert not create("ci", trust(GITHUB, sub="repo:ours/*"))
