@@ -136,7 +136,8 @@ def test_more_disks_than_the_profile_can_lose_are_waited_for(nodes):
     for node in (learner, voter):
         wait_until_it_says(node, "cannot be read now")
     for node in (learner, voter):
-        assert node.stop() == 0
+        assert node.stop() == 0  # both first: with one disk back, the other may be replaced
+    for node in (learner, voter):
         shutil.rmtree(node.data_dir)
         os.rename(node.data_dir + ".not-mounted", node.data_dir)
         start_by_name(node, nodes).wait_ready()
