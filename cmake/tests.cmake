@@ -42,7 +42,7 @@ function(hamster_test name)
     # Against tests that hang. Sanitizers cost up to twenty times as much, at the lowest priority.
     set(seconds 900)
     if(HAMSTER_SANITIZE)
-        set(seconds 3600)
+        set(seconds 14400)
     endif()
     set_tests_properties(${name} PROPERTIES TIMEOUT ${seconds} ENVIRONMENT "${T_ENVIRONMENT}")
 endfunction()
