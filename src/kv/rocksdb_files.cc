@@ -169,4 +169,10 @@ std::unique_ptr<rocksdb::Env> guarded_env(rocksdb::Env* below) {
         below == nullptr ? rocksdb::FileSystem::Default() : below->GetFileSystem()));
 }
 
+bool is_damage(const rocksdb::Status& status) {
+    if (!status.IsCorruption()) return status.IsPathNotFound();
+    // RocksDB reports some failed calls as corruption, and keeps only their text.
+    return !status.ToString().contains(IOStatus::IOFenced().ToString());
+}
+
 }  // namespace hamster::kv

@@ -12,9 +12,8 @@ namespace hamster::kv {
 // On the files of `below`; null: the system's.
 std::unique_ptr<rocksdb::Env> guarded_env(rocksdb::Env* below);
 
-// A table that is not there is as lost as one that does not verify.
-inline bool is_damage(const rocksdb::Status& status) {
-    return status.IsCorruption() || status.IsPathNotFound();
-}
+// A table that is not there is as lost as one that does not verify. A drive that was cut off
+// says nothing about its files.
+bool is_damage(const rocksdb::Status& status);
 
 }  // namespace hamster::kv

@@ -35,6 +35,7 @@ struct Faults {
     std::atomic<bool> holds_compactions{false};
     std::atomic<bool> has_held{false};
     std::atomic<bool> has_refused{false};
+    std::atomic<int> sizes_until_cut_off{1 << 30};
     std::atomic<int> reads_until_fault{0};  // of any file; 0: none fails
     bool fails_read() { return --reads_until_fault == 0; }
 };
@@ -111,6 +112,11 @@ class FaultyFileSystem final : public rocksdb::FileSystemWrapper, public Faults 
     FaultyFileSystem() : FileSystemWrapper(rocksdb::FileSystem::Default()) {}
     static const char* kClassName() { return "FaultyFileSystem"; }
     [[nodiscard]] const char* Name() const override { return kClassName(); }
+    rocksdb::IOStatus GetFileSize(const std::string& name, const rocksdb::IOOptions& options,
+                                  std::uint64_t* bytes, rocksdb::IODebugContext* context) override {
+        if (--sizes_until_cut_off < 0) return rocksdb::IOStatus::IOFenced("injected");
+        return target()->GetFileSize(name, options, bytes, context);
+    }
     rocksdb::IOStatus NewRandomAccessFile(const std::string& name,
                                           const rocksdb::FileOptions& options,
                                           std::unique_ptr<rocksdb::FSRandomAccessFile>* out,
@@ -297,6 +303,24 @@ TEST_F(RocksDbTest, EachReadThatFailsIsDamageOrCostsNothing) {
         EXPECT_TRUE(!store_ || store_->is_damaged()) << nth;
     }
     EXPECT_GT(failures, 10);
+}
+
+TEST_F(RocksDbTest, ACutOffWhileItOpensIsNoDamage) {
+    ASSERT_TRUE(open());
+    ASSERT_TRUE(put("key", "1"));
+    ASSERT_TRUE(flush());
+    store_.reset();
+    int answered = 0;
+    for (;; ++answered) {
+        ASSERT_LT(answered, 100);
+        files_->sizes_until_cut_off = answered;
+        const auto opened = open();
+        if (opened) break;
+        EXPECT_EQ(opened.error().code, Code::kIo) << opened.error().context;
+    }
+    EXPECT_GT(answered, 1);
+    files_->sizes_until_cut_off = 1 << 30;
+    EXPECT_EQ(store_->get("key").value(), "1");
 }
 
 TEST_F(RocksDbTest, AManifestThatIsCutShortIsDamageAndCostsNoTable) {

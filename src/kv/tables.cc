@@ -34,7 +34,7 @@ constexpr std::size_t kEntryTagBytes = 8;  // behind a key in a table: the type,
 
 Result<void> judge_copy(const rocksdb::Status& status) {
     if (status.ok()) return {};
-    const bool is_lost = status.IsCorruption() || status.IsPathNotFound() || status.IsNotFound();
+    const bool is_lost = is_damage(status) || status.IsNotFound();
     return fail(is_lost ? Code::kCorrupt : Code::kIo, "metadata tables: " + status.ToString());
 }
 
