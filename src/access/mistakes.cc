@@ -104,9 +104,9 @@ constexpr auto kSharedProviders =
                                      "token.actions.githubusercontent.com"});
 
 // Their claims that begin with the name of an account. Nor can a stranger choose one that ends in
-// `_id`, as they can a branch or an environment.
+// `_id`, as they can a branch, an environment or the public workflow in `job_workflow_ref`.
 constexpr std::string_view kClaimsOfOwners =
-    "actor enterprise job_workflow_ref namespace_path organization_slug project_path repository "
+    "actor enterprise namespace_path organization_slug project_path repository "
     "repository_owner terraform_organization_name user_email user_login workflow_ref";
 
 auto names_between_blanks(std::string_view text) {
@@ -150,7 +150,7 @@ std::string likely_meant_start(std::string_view typed, std::span<const std::stri
     if (service.empty() || start.size() < service.size() + kLeastLetters) return "";
     std::string meant;
     for (const std::string_view name : names) {
-        if (!name.starts_with(service)) continue;
+        if (!name.starts_with(service) || start.size() > name.size() + 1) continue;
         for (const std::size_t size : {start.size() - 1, start.size(), start.size() + 1}) {
             const std::string_view part = name.substr(0, size);
             const std::size_t typos = base::typos_between(start, base::lower_case(part));
@@ -200,9 +200,9 @@ bool may_hold_without_key(const Condition& condition) {
     return op.row->negated || op.if_exists || op.quantifier == Operator::Quantifier::kAll;
 }
 
-bool names_an_owner(const Condition& condition) {
-    const std::string_view key = condition.key;
-    const std::string_view claim = key.substr(key.rfind(':') + 1);
+bool names_an_owner(const Condition& condition, const std::string& provider) {
+    if (!condition.key.starts_with(provider + ":")) return false;
+    const std::string claim = condition.key.substr(provider.size() + 1);
     const bool has_label = claim == "sub" || claim == "terraform_full_workspace";  // as `repo:`
     if (!has_label && !claim.ends_with("_id") &&
         std::ranges::count(names_between_blanks(kClaimsOfOwners), claim) == 0)
@@ -218,13 +218,13 @@ bool names_an_owner(const Condition& condition) {
 
 PolicyResult<> check_admitted(const Statement& allowing) {
     const auto by_token = find_action("sts:AssumeRoleWithWebIdentity");
-    if (!by_token || !allowing.covers[*by_token] ||
-        std::ranges::any_of(allowing.conditions, names_an_owner))
-        return {};
+    if (!by_token || !allowing.covers[*by_token]) return {};
     for (const Principal& one : allowing.principals) {
         if (one.kind != Principal::Kind::kFederated) continue;
         const std::string provider = one.text.substr(one.text.find('/') + 1);
         if (std::ranges::count(kSharedProviders, provider) == 0) continue;
+        const auto narrows = [&](const Condition& each) { return names_an_owner(each, provider); };
+        if (std::ranges::any_of(allowing.conditions, narrows)) continue;
         const std::string what = fmt::format(
             "everybody with an account at the provider would get this role. Add a Condition that "
             "names your organization without a wildcard, for example on {}:sub",

@@ -99,6 +99,9 @@ def test_a_role_for_web_tokens_says_who_gets_it(node):
     assert not create("group", trust("gitlab.com", project_path="ours/*"))
     for_all = trust(GITHUB, sub="repo:ours/x:*").replace("StringLike", "ForAllValues:StringLike")
     assert not create("one", for_all)
+    for key in "token.actions.github.com:sub", "gitlab.com:sub", f"{GITHUB}:x:sub":
+        assert "everybody" in create("open", for_all.replace(f"{GITHUB}:sub", key))
+    assert "everybody" in create("open", trust(GITHUB, job_workflow_ref="ours/x/ci.yml@main"))
     assert not create("all", trust("id.invalid"))
     assert not create("client", trust("id.invalid", aud="hamster"))
     assert not create("ci", trust(GITHUB, sub="repo:ours/*"))
