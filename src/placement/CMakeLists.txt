@@ -2,6 +2,12 @@ hamster_room(placement PLAIN
     SOURCES balance.cc draft.cc encoding.cc even.cc fill.cc layout.cc movement.cc profile.cc score.cc table.cc
             first_slots.cc ladder.cc tolerance.cc tree.cc usable.cc vacate.cc
     DEPS hamster_erasure)
+if(HAMSTER_FUZZ)
+    # Tests of all rooms spend their time in these loops, and no fuzzer reaches them. With the checks
+    # of the sanitizers, even std::max is too large for clang's own limit of inlining.
+    set_property(SOURCE draft.cc even.cc fill.cc PROPERTY COMPILE_OPTIONS -O2 ${HAMSTER_NO_COUNTERS}
+        -mllvm=-inline-threshold=1000 -fno-sanitize-address-outline-instrumentation)
+endif()
 # A case is a whole table, or a dozen: a hundred of each property take minutes.
 set(placement_cases 20)
 if(HAMSTER_SANITIZE)
