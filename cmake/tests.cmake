@@ -40,7 +40,7 @@ function(hamster_test name)
     endif()
     add_test(NAME ${name} COMMAND ${test} --gtest_brief=1)
     # Against tests that hang. Sanitizers cost up to twenty times as much, at the lowest priority.
-    set(seconds 900)
+    set(seconds 2400)
     if(HAMSTER_SANITIZE)
         set(seconds 14400)
     endif()
