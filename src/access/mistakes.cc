@@ -103,10 +103,9 @@ constexpr auto kSharedProviders =
     std::to_array<std::string_view>({"agent.buildkite.com", "app.terraform.io", "gitlab.com",
                                      "token.actions.githubusercontent.com"});
 
-// Their claims that begin with the name of an account. Nor can a stranger choose one that ends in
-// `_id`, as they can a branch, an environment or the public workflow in `job_workflow_ref`.
+// Their claims, and labels within `sub`, whose values begin with the name of an account.
 constexpr std::string_view kClaimsOfOwners =
-    "actor enterprise namespace_path organization_slug project_path repository "
+    "actor enterprise namespace_path organization organization_slug project_path repo repository "
     "repository_owner terraform_organization_name user_email user_login workflow_ref";
 
 auto names_between_blanks(std::string_view text) {
@@ -200,19 +199,25 @@ bool may_hold_without_key(const Condition& condition) {
     return op.row->negated || op.if_exists || op.quantifier == Operator::Quantifier::kAll;
 }
 
+// A stranger can choose a branch, an environment or the public workflow in `job_workflow_ref`.
+bool is_claim_of_owner(std::string_view claim) {
+    return claim.ends_with("_id") ||
+           std::ranges::count(names_between_blanks(kClaimsOfOwners), claim) > 0;
+}
+
 bool names_an_owner(const Condition& condition, const std::string& provider) {
     if (!condition.key.starts_with(provider + ":")) return false;
     const std::string claim = condition.key.substr(provider.size() + 1);
     const bool has_label = claim == "sub" || claim == "terraform_full_workspace";  // as `repo:`
-    if (!has_label && !claim.ends_with("_id") &&
-        std::ranges::count(names_between_blanks(kClaimsOfOwners), claim) == 0)
-        return false;
+    if (!has_label && !is_claim_of_owner(claim)) return false;
     if (condition.op.row->negated || condition.op.row->family == Family::kNull) return false;
     if (claim != "sub" && may_hold_without_key(condition)) return false;  // each token has a `sub`
     return std::ranges::all_of(condition.values, [has_label](const ConditionValue& value) {
         const std::string_view text = value.text.text();
-        const std::size_t end = text.find_first_of("/:@", has_label ? text.find(':') + 1 : 0);
-        return text.find_first_of("*?") >= end;
+        const std::size_t start = has_label ? text.find(':') + 1 : 0;
+        // At GitHub, each repository can choose the label that its `sub` begins with.
+        if (start > 0 && !is_claim_of_owner(text.substr(0, start - 1))) return false;
+        return text.find_first_of("*?") >= text.find_first_of("/:@", start);
     });
 }
 
@@ -226,8 +231,9 @@ PolicyResult<> check_admitted(const Statement& allowing) {
         const auto narrows = [&](const Condition& each) { return names_an_owner(each, provider); };
         if (std::ranges::any_of(allowing.conditions, narrows)) continue;
         const std::string what = fmt::format(
-            "everybody with an account at the provider would get this role. Add a Condition that "
-            "names your organization without a wildcard, for example on {}:sub",
+            "everybody can get a token of this provider, and no Condition of this Allow names "
+            "your organization. Use the key {}:sub, with the whole name before any wildcard: "
+            "repo:NAME/* at GitHub, project_path:NAME/* at GitLab, else organization:NAME:*",
             provider);
         return refuse(PolicyKind::kTrust, Fault::kSyntax, allowing.actions.front().line(), what);
     }

@@ -102,6 +102,11 @@ def test_a_role_for_web_tokens_says_who_gets_it(node):
     for key in "token.actions.github.com:sub", "gitlab.com:sub", f"{GITHUB}:x:sub":
         assert "everybody" in create("open", for_all.replace(f"{GITHUB}:sub", key))
     assert "everybody" in create("open", trust(GITHUB, job_workflow_ref="ours/x/ci.yml@main"))
+    for sub in "ref:refs/heads/main", "environment:prod", "job_workflow_ref:ours/x/ci.yml@*":
+        assert "everybody" in create("open", trust(GITHUB, sub=sub))
+    assert not create("by-id", trust(GITHUB, sub="repository_owner_id:7:*"))
+    assert not create("lab", trust("gitlab.com", sub="project_path:ours/*"))
+    assert not create("runs", trust("app.terraform.io", sub="organization:ours:*"))
     assert not create("all", trust("id.invalid"))
     assert not create("client", trust("id.invalid", aud="hamster"))
     assert not create("ci", trust(GITHUB, sub="repo:ours/*"))
