@@ -52,7 +52,9 @@ def test_each_place_has_its_own_help(console):
 def test_a_search_leads_to_a_section(console):
     page = console.page
     console.go()
-    page.goto(urllib.parse.urljoin(page.url, "manual"))
+    url = urllib.parse.urljoin(page.url, "manual")
+    assert 'rel="icon"' in page.request.get(url).text()  # or the browser may ask for /favicon.ico
+    page.goto(url)
     expect(page.get_by_role("heading", level=1)).to_have_text("The manual")
     search = page.get_by_label("Search the manual")
     search.fill("<b>no-such-word")

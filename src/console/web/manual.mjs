@@ -105,7 +105,8 @@ export function manual(root) {
     }
     files.push({ path, type, plain });
   }
-  const toSlash = '<!doctype html><meta http-equiv="refresh" content="0; url=manual/">';
+  const toSlash = `<!doctype html><link rel="icon" href="icon.svg">
+<meta http-equiv="refresh" content="0; url=manual/">`;
   files.push(
     { ...files[0], path: "/manual/" },
     { path: "/manual", type: TYPES[".md"], plain: toSlash },
