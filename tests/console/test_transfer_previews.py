@@ -238,10 +238,12 @@ def test_nothing_in_a_file_runs(hamster, s3, console):
     # The same files do run where nothing stops them.
     console.visits(elsewhere)
     tab = console.context.new_page()
-    for key in ("a.svg", "a.html", "active.pdf"):
-        with tab.expect_event("dialog"):
+    # Wait for each script: Chromium crashes if a profile is closed while a PDF shows an alert.
+    for key, scripts in (("a.svg", 1), ("a.html", 1), ("active.pdf", 3)):
+        alerts.clear()
+        with tab.expect_event("dialog", lambda _, scripts=scripts: len(alerts) == scripts):
             tab.goto(s3.generate_presigned_url("get_object", {"Bucket": "shown", "Key": key}))
-    assert set(alerts) == {"ran"}
+        assert alerts == ["ran"] * scripts
 
 
 def test_a_link_works_after_signing_out(s3, console):
