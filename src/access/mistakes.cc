@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 #include <ranges>
 
 #include "access/admin_actions.h"
@@ -103,10 +104,16 @@ constexpr auto kSharedProviders =
     std::to_array<std::string_view>({"agent.buildkite.com", "app.terraform.io", "gitlab.com",
                                      "token.actions.githubusercontent.com"});
 
-// Their claims, and labels within `sub`, whose values begin with the name of an account.
+// Their claims, and labels within `sub`, whose values begin with the name of an account, or are ids
+// that the provider gave. A stranger can choose the others: a branch, an environment, a tag, a
+// shared runner, or the public workflow in `job_workflow_ref`.
 constexpr std::string_view kClaimsOfOwners =
-    "actor enterprise namespace_path organization organization_slug project_path repo repository "
-    "repository_owner terraform_organization_name user_email user_login workflow_ref";
+    "actor actor_id cluster_id enterprise enterprise_id environment_node_id job_namespace_id "
+    "job_project_id namespace_id namespace_path organization organization_id organization_slug "
+    "pipeline_id project_id project_path queue_id repo repository repository_id repository_owner "
+    "repository_owner_id terraform_organization_id terraform_organization_name "
+    "terraform_project_id terraform_stack_id terraform_workspace_id user_email user_id user_login "
+    "workflow_ref";
 
 auto names_between_blanks(std::string_view text) {
     return text | std::views::split(' ') |
@@ -199,10 +206,21 @@ bool may_hold_without_key(const Condition& condition) {
     return op.row->negated || op.if_exists || op.quantifier == Operator::Quantifier::kAll;
 }
 
-// A stranger can choose a branch, an environment or the public workflow in `job_workflow_ref`.
 bool is_claim_of_owner(std::string_view claim) {
-    return claim.ends_with("_id") ||
-           std::ranges::count(names_between_blanks(kClaimsOfOwners), claim) > 0;
+    return std::ranges::count(names_between_blanks(kClaimsOfOwners), claim) > 0;
+}
+
+// Where the owner's name begins in `label:value:label:value`. At GitHub, each repository can choose
+// the labels and their order.
+std::optional<std::size_t> start_of_owner(std::string_view subject) {
+    std::size_t next = 0;
+    bool is_label = true;
+    for (const auto field : subject | std::views::split(':')) {
+        next += field.size() + 1;
+        if (is_label && is_claim_of_owner(std::string_view(field))) return next;
+        is_label = !is_label;
+    }
+    return std::nullopt;
 }
 
 bool names_an_owner(const Condition& condition, const std::string& provider) {
@@ -212,12 +230,11 @@ bool names_an_owner(const Condition& condition, const std::string& provider) {
     if (!has_label && !is_claim_of_owner(claim)) return false;
     if (condition.op.row->negated || condition.op.row->family == Family::kNull) return false;
     if (claim != "sub" && may_hold_without_key(condition)) return false;  // each token has a `sub`
-    return std::ranges::all_of(condition.values, [has_label](const ConditionValue& value) {
+    return std::ranges::all_of(condition.values, [&](const ConditionValue& value) {
         const std::string_view text = value.text.text();
-        const std::size_t start = has_label ? text.find(':') + 1 : 0;
-        // At GitHub, each repository can choose the label that its `sub` begins with.
-        if (start > 0 && !is_claim_of_owner(text.substr(0, start - 1))) return false;
-        return text.find_first_of("*?") >= text.find_first_of("/:@", start);
+        const bool is_bare_id = provider == "agent.buildkite.com" && !text.contains(':');
+        const auto start = has_label && !is_bare_id ? start_of_owner(text) : 0;
+        return start && text.find_first_of("*?") >= text.find_first_of("/:@", *start);
     });
 }
 
@@ -231,9 +248,10 @@ PolicyResult<> check_admitted(const Statement& allowing) {
         const auto narrows = [&](const Condition& each) { return names_an_owner(each, provider); };
         if (std::ranges::any_of(allowing.conditions, narrows)) continue;
         const std::string what = fmt::format(
-            "everybody can get a token of this provider, and no Condition of this Allow names "
-            "your organization. Use the key {}:sub, with the whole name before any wildcard: "
-            "repo:NAME/* at GitHub, project_path:NAME/* at GitLab, else organization:NAME:*",
+            "everybody can get a token of this provider, and no Condition of this Allow keeps "
+            "other organizations out. Use the key {}:sub, with your whole name before any wildcard "
+            "in each value: repo:NAME/* at GitHub, project_path:NAME/* at GitLab, else "
+            "organization:NAME:*. Or add StringEquals on a claim such as repository_owner_id",
             provider);
         return refuse(PolicyKind::kTrust, Fault::kSyntax, allowing.actions.front().line(), what);
     }

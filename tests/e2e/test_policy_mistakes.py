@@ -104,6 +104,14 @@ def test_a_role_for_web_tokens_says_who_gets_it(node):
     assert "everybody" in create("open", trust(GITHUB, job_workflow_ref="ours/x/ci.yml@main"))
     for sub in "ref:refs/heads/main", "environment:prod", "job_workflow_ref:ours/x/ci.yml@*":
         assert "everybody" in create("open", trust(GITHUB, sub=sub))
+    assert "everybody" in create("open", trust(GITHUB, sub="pull_request"))
+    assert "everybody" in create("open", trust("gitlab.com", runner_id="7"))
+    assert "everybody" in create("open", trust(GITHUB, repo_property_team_id="7"))
+    for sub in "environment:repo:ref:refs/heads/main", "environment:prod:repository_owner:*":
+        assert "everybody" in create("open", trust(GITHUB, sub=sub))
+    assert not create("second", trust(GITHUB, sub="environment:prod:repository_owner:ours"))
+    cluster_id = "0191f956-0000-4000-8000-000000000007"
+    assert not create("kite", trust("agent.buildkite.com", sub=cluster_id))
     assert not create("by-id", trust(GITHUB, sub="repository_owner_id:7:*"))
     assert not create("lab", trust("gitlab.com", sub="project_path:ours/*"))
     assert not create("runs", trust("app.terraform.io", sub="organization:ours:*"))
