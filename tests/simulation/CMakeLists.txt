@@ -1,7 +1,7 @@
 # What judges a history. Apart from the simulator, so that it has tests of its own.
 hamster_room(simulation SOURCES history.cc linearizability.cc DEPS hamster_runtime_sim)
 target_include_directories(hamster_simulation PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
-hamster_test(simulation SOURCES linearizability_test.cc)
+hamster_test(simulation SOURCES campaign.cc campaign_test.cc linearizability_test.cc planted.cc)
 
 add_executable(hamster-sim
     campaign.cc clusters/attack.cc clusters/bodies.cc clusters/checks.cc clusters/clients.cc clusters/disks.cc clusters/encryption.cc clusters/errands.cc clusters/faults.cc

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -19,8 +20,21 @@ namespace hamster::simulation {
 
 namespace {
 
-// A seed that says nothing for so long hangs in real time.
-constexpr int kSilenceSeconds = 300;
+// For a seed that hangs without computing. Long, since on a busy machine a sound one waits too.
+constexpr int kSilenceSeconds = 3600;
+
+// SIGVTALRM ends this process when it has computed for so many more seconds.
+void limit_cpu_time(int seconds) {
+    itimerval timer{};
+    timer.it_value.tv_sec = seconds;
+    if (::setitimer(ITIMER_VIRTUAL, &timer, nullptr) != 0) ::_exit(3);
+}
+
+Failure failure_by_death(std::uint64_t seed, int status) {
+    if (WIFSIGNALED(status) && WTERMSIG(status) == SIGVTALRM)
+        return {seed, "I10", "the seed computes without end"};
+    return {seed, "assert", fmt::format("the process died with status {}", status)};
+}
 
 void send_line(int fd, const std::string& line) {
     const std::string text = line + "\n";
@@ -44,6 +58,7 @@ std::string packed(std::string_view text) { return base::hex_encode(base::as_byt
         if (campaign.within_s > 0 && std::chrono::steady_clock::now() - began >= within) break;
         const std::uint64_t seed = campaign.seeds[i];
         send_line(fd, fmt::format("begin {}", seed));
+        limit_cpu_time(campaign.most_cpu_s);
         RunResult outcome = campaign.run(seed, false);
         const bool again =
             campaign.repeat_every > 0 && i % static_cast<std::size_t>(campaign.repeat_every) == 0;
@@ -139,9 +154,7 @@ class Parent {
             if (fds[i].revents != 0 && !read_from(children_[i])) {
                 const int status = finish(children_[i]);
                 if (!children_[i].ended && !tally_.failure) {
-                    tally_.failure =
-                        Failure{children_[i].seed, "assert",
-                                fmt::format("the process died with status {}", status)};
+                    tally_.failure = failure_by_death(children_[i].seed, status);
                 }
                 children_.erase(children_.begin() + static_cast<std::ptrdiff_t>(i));
             }
