@@ -20,6 +20,15 @@ constexpr Micros kNoticedWithin = std::chrono::seconds(15);
 constexpr Micros kPromptWithin = std::chrono::milliseconds(490);
 constexpr Micros kWholeWithin = std::chrono::seconds(240);
 
+// If a flaky disk decides whether a node has enough disks, it can spoil any start, and can work
+// just while the node is told to do without it. Three starts are not enough then.
+Micros time_to_serve(Rack& rack) {
+    const bool needs_luck = std::ranges::any_of(rack.bays(), [](const Bay* bay) {
+        return bay->ailment == Ailment::kFlaky && bay->host->lacks_majority();
+    });
+    return needs_luck ? 3 * kServesWithin : kServesWithin;
+}
+
 void try_can_stop(Rack& rack, Tenants& tenants) {
     Host& host = *rack.any_of(rack.able());
     const auto verdict = rack.ask<admin::StopVerdict>(
@@ -58,7 +67,7 @@ void demand_reads(Rack& rack, Tenants& tenants) {
             }
             return tenants.read_all(*rack.any_of(rack.able()));
         },
-        kServesWithin);
+        time_to_serve(rack));
     if (!failed.empty()) rack.report.violation("I1", "not all can be read: " + failed);
 }
 
@@ -73,7 +82,7 @@ void demand_writes(Rack& rack, Tenants& tenants) {
     const bool with_bodies = places.size() > 1 || rack.bays().size() == 1;
     const Host& host = *rack.any_of(rack.able());
     const std::string failed = rack.until_nothing_lacks(
-        [&] { return tenants.write_some(host, with_bodies); }, kServesWithin);
+        [&] { return tenants.write_some(host, with_bodies); }, time_to_serve(rack));
     if (!failed.empty()) rack.report.violation("I26", "no write is taken: " + failed);
 }
 
@@ -119,7 +128,7 @@ void demand_truth(Rack& rack, Tenants& tenants, bool tries) {
             status = rack.ask<admin::Status>(asked, "GET /v1/status");
             return status ? untruth_in(rack, *status) : status.error().context;
         },
-        is_steady ? kNoticedWithin : kServesWithin);
+        is_steady ? kNoticedWithin : time_to_serve(rack));
     if (!untruth.empty()) {
         return rack.report.violation("I23", "the status of " + asked.name() + ": " + untruth);
     }
