@@ -265,7 +265,9 @@ void SimCluster::tend(Member& member) {
     give_up(member);
     const auto& failure = process->node->metadata().driver().failure();
     if (!failure || member.is_stopping) return;
-    if (!member.is_suspect && !member.is_removed) {
+    // A snapshot from before the upgrade lets the old release start, until it gets newer entries.
+    const bool is_too_old = member.was_set_back && was_too_old(member, *failure);
+    if (!member.is_suspect && !member.is_removed && !is_too_old) {
         report_->violation("I10", fmt::format("{} takes no part any more, without reason: {}",
                                               member.name(), failure->context));
     }
