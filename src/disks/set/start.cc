@@ -222,30 +222,33 @@ Task<void> believe_first_log(Ledger* ledger) {
         one.seat->role = &one == ranked.data() ? Role::kMirror : Role::kNone;
 }
 
-// All disks were restored from a backup or a snapshot, but the fast directory was not. Its store
-// names shards that they do not have.
-Task<bool> is_fast_store_ahead(SetParts* set) {
+// Why the store in the fast directory does not belong to the log on the disks. Empty: it does.
+Task<std::string_view> why_fast_store_misfits(SetParts* set) {
     const SetRecord record = set->ledger.record();
     const bool has_all = std::ssize(set->ledger.seats()) == record.disks_size();
-    if (!has_all || set->options.fast_dir.empty() || record.store_key() != record.set_id())
-        co_return false;
+    if (set->options.fast_dir.empty() || record.store_key() != record.set_id()) co_return "";
+    // During a recovery, the store of the era before may be the best metadata that is left.
+    const bool is_recovered = record.era() != 0 && !record.may_be_stale();
+    if (!has_all && !is_recovered) co_return "";
     const Sight sight = co_await set->search.look_at(set->options.fast_dir);
-    if (!sight.label || !sight.is_of(record)) co_return false;
+    if (!sight.label || !sight.is_of(record)) co_return "";
     const SetRecord& its = sight.label->record();
-    co_return its.era() == record.era() && its.last_number() == record.last_number() &&
-        is_later(its, record);
+    if (is_recovered && its.era() < record.era()) co_return "were recovered without";
+    // All disks were restored from a backup. The store names shards that they do not have.
+    const bool is_ahead = has_all && its.era() == record.era() &&
+                          its.last_number() == record.last_number() && is_later(its, record);
+    co_return is_ahead ? "are older than" : "";
 }
 
 // One disk that was copied to a new drive does not make the node a copy.
 Task<Result<void>> write_first_records(SetParts* set, std::vector<Present> present,
                                        bool has_moved) {
     const bool is_copy = 2 * std::ranges::count_if(present, was_copied) > std::ssize(present);
-    const bool drops_store = co_await is_fast_store_ahead(set);
+    const std::string_view misfit = co_await why_fast_store_misfits(set);
+    const bool drops_store = !misfit.empty();
     if (drops_store) {
-        LOG_WARN(
-            "disks",
-            "the disks are older than {}, as after a restore: the metadata is made anew from them",
-            set->options.fast_dir);
+        LOG_WARN("disks", "the disks {} {}: the metadata is made anew from them", misfit,
+                 set->options.fast_dir);
     }
     // A label forgets that it is a copy only together with a record that knows it.
     const auto swap_births = [&present] {
