@@ -2,7 +2,7 @@ hamster_room(admin
     SOURCES
         api.cc openapi.cc request_reader.cc sent_back.cc descriptions/descriptions.cc
         call.cc change_log.cc control.cc credentials.cc dispatch.cc endpoints.cc
-        fields.cc http_server.cc identities.cc key_uses.cc
+        fields.cc http_server.cc identities.cc key_uses.cc revoked_pairs.cc
         metadata_backup.cc operation.cc root_pairs.cc usage_survey.cc
         alarms/alarm.cc alarms/alarm_watch.cc alarms/assessment.cc alarms/cluster_alarms.cc
         alarms/node_alarms.cc alarms/own_concerns.cc alarms/standing_alarms.cc

@@ -30,7 +30,7 @@ hamster_room(meta
         transfer/foreign.cc transfer/news.cc transfer/imports.cc transfer/links.cc transfer/owed.cc transfer/remotes.cc
         transfer/site.cc transfer/site_news.cc view/site.cc
         view/feed.cc view/feed_targets.cc view/imports.cc view/links.cc view/named_versions.cc view/outline.cc
-        transfer/following.cc view/following.cc view/key_uses.cc
+        transfer/following.cc view/following.cc view/key_uses.cc view/deleted_keys.cc
         schema/site_versions.cc transfer/harms.cc transfer/site_expiry.cc transfer/site_guard.cc
         transfer/from_site.cc transfer/site_links.cc transfer/withheld.cc view/site_buckets.cc view/site_links.cc
         view/forced_delete.cc schema/version_mark.cc schema/cluster_settings.cc view/slashed_keys.cc

@@ -266,7 +266,7 @@ Task<Result<void>> Declarations::apply_new(transfer::Declaration wanted, const D
     for (const std::string& id : *ended) {
         LOG_WARN("node",
                  "{}: the key {} was revoked or has another secret now, and a start does not undo "
-                 "that. Take it out of the file, give it a new secret, or run `hamster apply`",
+                 "that. Take it out of the file, or give it a new secret and run `hamster apply`",
                  one->source, id);
     }
     co_return changed;
@@ -349,7 +349,7 @@ Task<Result<void>> Declarations::change(const transfer::Declaration* wanted, std
         if (one.is_new && one.thing.kind == "key" && has_feed_forgotten(node_->metadata->here())) {
             LOG_WARN("node",
                      "{}: the key {} counts as new, but the audit log has dropped old records. If "
-                     "it was revoked before, delete it again and take it out of the file",
+                     "it was revoked before level 19, delete it again and take it out of the file",
                      source, one.thing.name);
         }
     }

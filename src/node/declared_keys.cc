@@ -7,9 +7,11 @@
 #include <utility>
 
 #include "admin/ops/declare/plan.h"
+#include "admin/revoked_pairs.h"
 #include "base/encoding.h"
 #include "crypto/digest.h"
 #include "feed/record_filter.h"
+#include "meta/view/deleted_keys.h"
 #include "meta/view/feed.h"
 
 namespace hamster::node {
@@ -22,6 +24,16 @@ bool has_declared_secret(const proto::FeedRecord& record) {
     return record.operation() == "Apply" &&
            (!feed::text_in_details(details, "adds").empty() ||
             details.contains(admin::declare::kSecretChanges) || details.contains(R"("is_cut")"));
+}
+
+// Whether the key was deleted, and this user has not got it again.
+Result<bool> was_taken_from(const meta::View& view, const std::string& user,
+                            const std::string& access_key_id) {
+    TRY_ASSIGN(const auto deleted, meta::deleted_keys(view, access_key_id));
+    if (deleted.empty()) return false;
+    TRY_ASSIGN(const auto stored, view.credential(access_key_id));
+    TRY_ASSIGN(const auto holder, view.entity(proto::Entity::USER, user));
+    return !stored || !holder || holder->id() != stored->user_id();
 }
 
 }  // namespace
@@ -77,8 +89,20 @@ Result<std::vector<std::string>> SeenKeys::leave_out_ended(const meta::View& vie
     std::set<std::string> unseen;
     for (transfer::DeclaredEntity& user : wanted->entities) {
         for (transfer::DeclaredKey& key : user.keys) {
-            if (!key.secret) continue;
-            const bool is_seen = marks_.contains(mark_of(key.access_key_id, key.secret->value));
+            TRY_ASSIGN(const bool is_taken,
+                       was_taken_from(view, user.entity.name(), key.access_key_id));
+            if (!key.secret) {
+                if (is_taken) revoked.insert(key.access_key_id);
+                continue;
+            }
+            const iam::KeyPair pair{key.access_key_id, key.secret->value};
+            TRY_ASSIGN(const bool is_revoked, admin::was_revoked(view, identities, pair));
+            const bool is_seen =
+                is_revoked || marks_.contains(mark_of(key.access_key_id, key.secret->value));
+            if (is_taken && is_seen) {
+                revoked.insert(key.access_key_id);
+                continue;
+            }
             TRY_ASSIGN(const auto stored, view.credential(key.access_key_id));
             if (!stored) (is_seen ? revoked : unseen).insert(key.access_key_id);
             if (!stored || !is_seen) continue;

@@ -63,7 +63,7 @@ def test_a_changed_file_brings_no_ended_key_back():
     def lacking_after_start(file):
         node.kill()
         saved(node, file)
-        return sorted(applied(node.start(), file, "-dry-run"))
+        return sorted(applied(node.start(), file, "-dry-run", "-force"))
 
     old = dict.fromkeys(["revoked", "deleted", "replaced", "renewed", "twice", "kept"], SECRET)
     new = "new-" + SECRET
@@ -82,8 +82,41 @@ def test_a_changed_file_brings_no_ended_key_back():
         # Nor does the way back from a file without them. Somebody who means it can.
         assert lacking_after_start(locked_for(1)) == []
         assert lacking_after_start(file) == ended
-        applied(node, file)
+        assert refused(node, file).count("was revoked") == 4
+        applied(node, file, "-force")
         as_key(node, "revoked").list_buckets()
+        assert applied(node, file) == {}
+
+
+def test_apply_tells_a_revoked_secret_from_a_new_one():
+    leaked, renewed = user_with_key("app"), user_with_key("app", "new-" + SECRET)
+    with closing(Hamster()) as node:
+        applied(node.start(), leaked)
+        said(node, "key revoke app")
+        assert "was revoked" in refused(node, leaked)
+        applied(node, renewed)
+        assert "was revoked" in refused(node, leaked)
+        said(node, "key revoke app")
+        said(node, "rotate-secret")
+        node.kill()
+        assert "was revoked" in refused(node.start(), renewed)
+        assert "was revoked" in refused(node, leaked)
+        applied(node, user_with_key("app", "third-" + SECRET))
+
+
+def test_a_revoked_key_stops_no_start():
+    file = {"users": user_with_key("moved")["users"] | user_with_key("bare")["users"]}
+    with closing(Hamster()) as node:
+        applied(node.start(), file)
+        for name in file["users"]:
+            said(node, f"key revoke {name}")
+        applied(node, {"users": {"heir": user_with_key("moved", "new-" + SECRET)["users"]["moved"]}})
+        del file["users"]["bare"]["keys"][0]["secret-key"]
+        node.kill()
+        node.flags = ["-apply", saved(node, file)]
+        node.start()
+        assert all(f"the key {name} was revoked" in node.log() for name in file["users"])
+        as_key(node, "moved", "new-" + SECRET).list_buckets()
 
 
 @pytest.mark.full
@@ -139,7 +172,7 @@ def test_a_further_node_brings_no_revoked_key_back(tmp_path):
         said(first, "key revoke app")
         late = cluster.new_node("late").start("-apply", saved(first, file), token=first.token())
         wait_for(late.log, lambda: is_ready(late))
-        assert list(applied(first, file, "-dry-run")) == ["key app"]
+        assert list(applied(first, file, "-dry-run", "-force")) == ["key app"]
         assert "undoes nothing: key app" in late.log()
 
         # To a member that had no file, all but that key is news.
@@ -148,7 +181,7 @@ def test_a_further_node_brings_no_revoked_key_back(tmp_path):
         file |= locked_for(1)
         member.start("-apply", saved(first, file))
         wait_for(member.log, lambda: is_ready(member))
-        assert list(applied(first, file, "-dry-run")) == ["key app"]
+        assert list(applied(first, file, "-dry-run", "-force")) == ["key app"]
 
 
 def test_nor_does_one_whose_first_start_was_cut_short(tmp_path):
@@ -165,12 +198,12 @@ def test_nor_does_one_whose_first_start_was_cut_short(tmp_path):
         late.kill()
         late.start("-apply", saved(first, file))
         wait_for(late.log, lambda: is_ready(late))
-        assert list(applied(first, file, "-dry-run")) == ["key app"]
+        assert list(applied(first, file, "-dry-run", "-force")) == ["key app"]
         assert "first start" not in Path(late.data_dir, "node.applied").read_text()
 
 
 @pytest.mark.full
-def test_a_start_warns_of_a_key_that_the_feed_may_have_forgotten():
+def test_a_start_brings_no_key_back_that_the_feed_has_forgotten():
     with closing(Hamster(init=False)) as node:
         node.flags = ["-init", "-apply", saved(node, user_with_key("first"))]
         assert "counts as new" not in node.start().log()
@@ -180,7 +213,12 @@ def test_a_start_warns_of_a_key_that_the_feed_may_have_forgotten():
         applied(node, {"buckets": {f"bucket{n}": {} for n in range(200)}})
         node.kill()
         saved(node, user_with_key("app"))
-        assert "the key app counts as new" in node.start().log()
+        assert "the key app was revoked" in node.start().log()
+        with pytest.raises(ClientError, match="InvalidAccessKeyId"):
+            as_key(node, "app").list_buckets()
+        node.kill()
+        saved(node, user_with_key("other"))
+        assert "the key other counts as new" in node.start().log()
 
 
 def test_a_wrong_file_is_refused_before_a_store_is_made(tmp_path):

@@ -151,6 +151,14 @@ def test_users_that_are_left_out_are_in_the_report(old, fresh, tmp_path):
     assert " weak: " in findings_of(fresh, "left_out")
 
 
+def test_a_repeated_import_brings_no_revoked_key_back(fresh, tmp_path):
+    (tmp_path / "iam.zip").write_bytes(export_with_a_weak_key())
+    importing(fresh, "-iam", tmp_path / "iam.zip", codes=[4])
+    fresh.json("key", "delete", "app")
+    assert "revoked here" in importing(fresh, "-iam", tmp_path / "iam.zip", codes=[4]).stdout
+    assert fresh.json("key", "list", "-user", "app")["keys"] == []
+
+
 @pytest.mark.full
 def test_an_import_of_users_may_take_longer_than_other_commands(fresh, tmp_path):
     (tmp_path / "iam.zip").write_bytes(export_with_a_weak_key(more_users=1500))

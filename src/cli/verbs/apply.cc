@@ -58,7 +58,7 @@ int run_apply(const Args& args, Terminal& terminal) {
 constexpr Flag kApplyFlags[] = {
     kAskedNode,
     {"dry-run", "", "only show the difference", ""},
-    {"force", "", "agree to rules by which stored data can be deleted", ""},
+    {"force", "", "agree to rules that delete data, and set revoked keys again", ""},
     kJson};
 
 constexpr Verb kApplyVerbs[] = {

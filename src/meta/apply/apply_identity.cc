@@ -4,6 +4,7 @@
 #include "meta/apply/session_counts.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
+#include "meta/view/deleted_keys.h"
 
 namespace hamster::meta {
 
@@ -29,6 +30,21 @@ Answered erase_user_rows(Txn& txn, const std::string& user_id) {
     txn.erase(quota_row(*id));
     txn.erase(owner_usage_row(*id));
     return next_access_revision(txn);
+}
+
+Result<void> remember_deleted(Txn& txn, const proto::Credential& key) {
+    if (key.has_session() || key.access_key_id().starts_with(kTemporaryKey)) return {};
+    // Replicas of older releases do not look at the level here.
+    const auto level = load_level(txn);
+    if (!level && level.error().code != Code::kContradiction) return std::unexpected(level.error());
+    if (!level || *level < kRemembersDeletedKeysFrom) return {};
+    proto::Credential left;
+    left.set_access_key_id(key.access_key_id());
+    left.set_user_id(key.user_id());
+    left.set_sealed_secret(key.sealed_secret());
+    left.set_secret(key.secret());
+    txn.put(deleted_key_row(key.access_key_id(), txn.index()), left);
+    return {};
 }
 
 }  // namespace
@@ -83,7 +99,9 @@ Answered apply_delete_user(Txn& txn, const proto::DeleteUser& command) {
     for (const Txn::Row& row : rows) {
         proto::Credential credential;
         if (!credential.ParseFromString(row.value)) return Txn::contradiction(row.key);
-        if (credential.user_id() == command.user_id()) txn.erase(row.key);
+        if (credential.user_id() != command.user_id()) continue;
+        txn.erase(row.key);
+        TRY(remember_deleted(txn, credential));
     }
     return answer;
 }
@@ -96,6 +114,7 @@ Answered apply_erase_user(Txn& txn, const proto::ChangeAccess::EraseUser& comman
             return refuse(Answer::NO_SUCH_CREDENTIAL);
         }
         txn.erase(credential_row(id));
+        TRY(remember_deleted(txn, *key));
     }
     return erase_user_rows(txn, command.user_id());
 }
@@ -104,6 +123,7 @@ Result<void> erase_credential(Txn& txn, const std::string& row, const std::strin
     txn.erase(row);
     proto::Credential key;
     if (!key.ParseFromString(value)) return {};
+    TRY(remember_deleted(txn, key));
     return uncount_session(txn, key);
 }
 

@@ -120,7 +120,7 @@ class Resealing {
         return true;
     }
     Result<bool> renew_row(Txn& txn, const std::string& row) {
-        switch (static_cast<Table>(row.front())) {
+        switch (form_of_secret_row(row)) {
             case Table::kMasterKey: {
                 TRY_ASSIGN(auto key, txn.load<proto::MasterKey>(row));
                 for (auto& version : *key->mutable_versions()) {

@@ -4,6 +4,7 @@
 #include "meta/schema/level.h"
 #include "meta/testing/row_rules.h"
 #include "meta/testing/scene.h"
+#include "meta/view/deleted_keys.h"
 
 namespace hamster::meta {
 namespace {
@@ -77,6 +78,27 @@ TEST_F(Rotations, OfTheSecretEndWhenNothingIsLeftUnderTheOldOne) {
     EXPECT_EQ((*replica_.view().trust())->sealed_ca_key(), "SEALED");
     EXPECT_EQ(replica_.status(begin_secret(1, 3)), Answer::SECRET_CHANGED);
     EXPECT_EQ(replica_.status(begin_secret(2, 3)), Answer::OK);
+}
+
+TEST_F(Rotations, PassTheSecretsOfDeletedKeys) {
+    const auto remove = [this](const std::string& id) {
+        Command command;
+        command.mutable_delete_credential()->set_access_key_id(id);
+        EXPECT_EQ(replica_.status(command), Answer::OK);
+    };
+    ASSERT_EQ(replica_.status(put_credential(kUser, "C", "c")), Answer::OK);
+    remove("C");  // below the level, nothing is left of it
+    ASSERT_EQ(replica_.status(raise_level(kRemembersDeletedKeysFrom, {1, 2})), Answer::OK);
+    remove("A");
+    ASSERT_EQ(replica_.status(begin_secret(1, 2)), Answer::OK);
+    ASSERT_EQ(replica_.status(advance_rotation(secret_mark(2), {1, 2})), Answer::OK);
+    ASSERT_EQ(replica_.status(reseal_secrets({{"sealed", "SEALED"}})), Answer::OK);
+    remove("B");
+    EXPECT_EQ(left(), "a b sealed");
+    ASSERT_EQ(replica_.status(reseal_secrets({{"a", "A"}, {"b", "B"}, {"sealed", "SEALED"}})),
+              Answer::OK);
+    EXPECT_FALSE(rotation());
+    EXPECT_EQ(deleted_keys(replica_.view(), "B").value().at(0).sealed_secret(), "B");
 }
 
 TEST_F(Rotations, PassTheSecretsOfProviders) {

@@ -13,7 +13,7 @@ namespace hamster::meta {
 inline constexpr std::uint32_t kFirstLevel = 1;
 // The highest one that this build knows. A new one needs its release in level.cc, and rows in
 // level_table.cc for what it brings.
-inline constexpr std::uint32_t kLevel = 18;
+inline constexpr std::uint32_t kLevel = 19;
 
 // From this level on, blobs without parity are re-encoded by themselves.
 inline constexpr std::uint32_t kAddsParityFrom = 3;
@@ -112,6 +112,11 @@ inline constexpr std::uint32_t kScalesFrom = 17;
 // From this level on, a bucket can be a website, and a body can be compressed.
 inline constexpr std::uint32_t kWebsitesFrom = 18;
 inline constexpr std::uint32_t kCompressesFrom = 18;
+
+// From this level on, an import leaves room for the versions that it has left out.
+inline constexpr std::uint32_t kLeavesRoomFrom = 19;
+// From this level on, the cluster remembers the keys that were deleted.
+inline constexpr std::uint32_t kRemembersDeletedKeysFrom = 19;
 
 // The first release that knows the level, 1 to kLevel.
 std::string_view release_of(std::uint32_t level);

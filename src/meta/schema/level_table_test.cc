@@ -20,8 +20,8 @@ namespace pb = google::protobuf;
 constexpr std::string_view kTable = "kLevelRows in src/meta/schema/level_table.cc";
 
 // How many names each released level has, from level 1 on. A release adds its number.
-constexpr std::array<std::size_t, 18> kReleasedNames{305, 18,  24,  46,  85, 143, 82, 37, 11,
-                                                     0,   231, 232, 216, 49, 27,  12, 1,  28};
+constexpr std::array<std::size_t, 19> kReleasedNames{305, 18,  24,  46, 85, 143, 82, 37, 11, 0,
+                                                     231, 232, 216, 49, 27, 12,  1,  28, 0};
 
 using Names = std::set<std::string>;
 

@@ -22,9 +22,9 @@ TEST(Level, OfReleases) {
     EXPECT_EQ(level_of("0.16.0"), 15U);
     EXPECT_EQ(level_of("0.17.0"), 16U);
     EXPECT_EQ(level_of("0.18.0"), 17U);
-    EXPECT_EQ(level_of("0.19.0"), kLevel);
+    EXPECT_EQ(level_of("0.19.0"), 18U);
     EXPECT_EQ(level_of("1.0"), kLevel);
-    EXPECT_EQ(level_of("1.0.0-rc.1"), 18U);
+    EXPECT_EQ(level_of("1.0.0-rc.1"), 19U);
     EXPECT_EQ(level_of("0.2.0-rc1"), 2);
     EXPECT_EQ(level_of(""), 1);
     EXPECT_EQ(level_of("unknown"), 1);

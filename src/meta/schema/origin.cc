@@ -15,6 +15,9 @@ using PlaceNumber = __uint128_t;
 
 // From a neighbour: five more versions fit between them, each in the middle of what is left.
 constexpr PlaceNumber kPlaceStep = 64;
+// An import takes this share of a gap for a version, so that thousands fit, with room between them.
+constexpr PlaceNumber kSharesOfGap = 1024;
+constexpr PlaceNumber kWidestStep = PlaceNumber{1} << 40U;  // far less than a millisecond
 
 PlaceNumber number_of_place(const VersionId& id) {
     const char* const bytes = id.view().data();
@@ -115,6 +118,21 @@ VersionId place_for(const PlaceWish& wish) {
         place = place <= low ? low + step : high - step;
     }
     return foreign_place(std::min(place, number_of_place(wish.latest)));
+}
+
+VersionId roomy_place_for(const PlaceWish& wish, const VersionId& below) {
+    PlaceNumber place = number_of_place(wish.by_date) | 1U;
+    const PlaceNumber latest = number_of_place(wish.latest) | 1U;
+    const PlaceNumber low = wish.older ? number_of_place(*wish.older) : 0;
+    const PlaceNumber high = wish.newer ? number_of_place(*wish.newer) : latest + 1;
+    if (low < high && (place <= low || place >= high)) {
+        const PlaceNumber gap = high - std::max(low, number_of_place(below));
+        const PlaceNumber step =
+            std::clamp(gap / kSharesOfGap, std::min(kPlaceStep, gap / 2), kWidestStep);
+        // An import fills a gap from above.
+        place = wish.newer || place >= high ? high - step : low + step;
+    }
+    return foreign_place(std::min(place, latest));
 }
 
 VersionId place_below(const VersionId& place) {

@@ -55,6 +55,9 @@ struct PlaceWish {
 // Between the neighbours if there is room, and below all that is made later. Apply uses it, so
 // every release must answer the same.
 base::VersionId place_for(const PlaceWish& wish);
+// The same for an import: it leaves room for versions that a later import fits in. `below`: the
+// next place in use below `wish.newer`.
+base::VersionId roomy_place_for(const PlaceWish& wish, const base::VersionId& below);
 // The next place below it, if that one is taken.
 base::VersionId place_below(const base::VersionId& place);
 

@@ -27,6 +27,7 @@ using proto::FeedRecord;
 constexpr int kMostPlacesTried = 1000;
 constexpr int kMostNamesBelow = 16;
 constexpr std::size_t kMostVersionsPassed = 1000;
+constexpr unsigned kSpreadBits = 24;
 
 bool comes_by_import(const proto::Foreign& foreign) {
     return foreign.origin().way() == proto::Origin::IMPORT;
@@ -143,6 +144,35 @@ std::uint64_t exact_date_ms(const proto::Foreign& foreign) {
     return has_date ? uuid_ms(id->view()) : foreign.modified_ms();
 }
 
+// Zero: there is none.
+Result<VersionId> place_in_use_below(const Txn& txn, const ForeignKey& at, const VersionId& place,
+                                     const std::optional<proto::Version>& null) {
+    TRY_ASSIGN(const auto rows, txn.scan(version_row(at.bucket, at.key, place) + '\0',
+                                         after_prefix(version_prefix(at.bucket, at.key)), 1));
+    proto::Version next;
+    if (!rows.empty() && !next.ParseFromString(rows.front().value)) {
+        return Txn::contradiction(rows.front().key);
+    }
+    std::string below = next.version_id();
+    if (null && null->order() < place.view()) below = std::max(below, null->order());
+    return VersionId::from_bytes(below).value_or(VersionId{});
+}
+
+Result<VersionId> place_of_imported(const Txn& txn, const ForeignKey& at, PlaceWish wish,
+                                    const std::optional<proto::Version>& null) {
+    // Spreads versions of one date. In the present millisecond, the room above is the clients'.
+    const std::uint64_t date_ms = uuid_ms(wish.by_date.view());
+    if (date_ms < txn.stamp_ms()) {
+        const std::uint64_t index = std::min(txn.index().value, UINT64_MAX >> kSpreadBits);
+        wish.by_date = commit_order_id(date_ms, base::LogIndex{index << kSpreadBits});
+    }
+    VersionId below;
+    if (wish.newer) {
+        TRY_ASSIGN(below, place_in_use_below(txn, at, *wish.newer, null));
+    }
+    return roomy_place_for(wish, below);
+}
+
 // nullopt: there is no room.
 Result<std::optional<VersionId>> free_place(const Txn& txn, const ForeignKey& at,
                                             const proto::Foreign& foreign) {
@@ -163,6 +193,9 @@ Result<std::optional<VersionId>> free_place(const Txn& txn, const ForeignKey& at
     }
     TRY_ASSIGN(const auto null, txn.load<proto::Version>(version_row(at.bucket, at.key, {})));
     VersionId place = place_for(wish);
+    if (level >= kLeavesRoomFrom && comes_by_import(foreign)) {
+        TRY_ASSIGN(place, place_of_imported(txn, at, wish, null));
+    }
     for (int tried = 0; tried < kMostPlacesTried; ++tried) {
         TRY_ASSIGN(const bool is_taken, txn.exists(version_row(at.bucket, at.key, place)));
         if (!is_taken && (!null || null->order() != place.view())) return place;

@@ -56,8 +56,47 @@ class Transfer : public FeedScene {
         for (int i = 0; i < 5; ++i) ok(expire(100));
     }
 
+    // Version `i` of the key, with the neighbours that are `here`.
+    void import_between(const std::string& key, std::size_t i, std::uint64_t date_ms,
+                        std::set<std::size_t>* here) {
+        Command command = put_foreign(kBucket, key, "v" + std::to_string(i), date_ms);
+        proto::Foreign& foreign = *command.mutable_put_object()->mutable_foreign();
+        const auto at = here->insert(i).first;
+        if (at != here->begin())
+            foreign.set_older(name_bytes("v" + std::to_string(*std::prev(at))));
+        if (std::next(at) != here->end())
+            foreign.set_newer(name_bytes("v" + std::to_string(*std::next(at))));
+        ok(command);
+    }
+    // The first import brings the two ends, the next each hundredth version, the last one the rest.
+    void import_in_three_runs(std::size_t first, std::uint64_t date_ms,
+                              std::uint64_t goes_back_ms) {
+        constexpr std::size_t kNewest = 900;
+        ok(raise_level(kLeavesRoomFrom));
+        std::set<std::size_t> here;
+        const auto bring = [&](std::size_t i) {
+            ++replica.now;
+            if (!here.contains(i)) import_between("k", i, date_ms - i * goes_back_ms, &here);
+        };
+        bring(first);
+        for (const std::size_t step : {kNewest, std::size_t{100}, std::size_t{1}}) {
+            for (std::size_t i = 0; i <= kNewest; i += step) bring(kNewest - i);
+        }
+        std::vector<std::string> newest_first(kNewest + 1);
+        for (const std::size_t i : here) newest_first[kNewest - i] = "v" + std::to_string(i);
+        EXPECT_EQ(shown_ids(), newest_first);
+    }
+
     const BucketId bucket = as_id<BucketId>(kBucket);
 };
+
+TEST_F(Transfer, LaterImportsFillGapsInOneSecond) { import_in_three_runs(0, 5000, 0); }
+
+TEST_F(Transfer, LaterImportsFillGapsWhereDatesGoBack) { import_in_three_runs(0, 5000, 1); }
+
+TEST_F(Transfer, LaterImportsFillGapsAheadOfOurClock) {
+    import_in_three_runs(900, kStart + meta::kDayMs, 0);
+}
 
 TEST_F(Transfer, VersionsKeepTheirOrderHoweverTheyArriveAndWhateverTheDatesSay) {
     // In one second, back in time, and ahead of our clock.
@@ -65,27 +104,21 @@ TEST_F(Transfer, VersionsKeepTheirOrderHoweverTheyArriveAndWhateverTheDatesSay) 
                                            kStart + meta::kDayMs};
     std::vector<std::size_t> arrival{0, 1, 2, 3, 4};
     int round = 0;
-    do {
-        const std::string key = "key " + std::to_string(++round);
-        std::set<std::size_t> here;
-        for (const std::size_t i : arrival) {
-            Command command = put_foreign(kBucket, key, "v" + std::to_string(i), dates[i]);
-            proto::Foreign& foreign = *command.mutable_put_object()->mutable_foreign();
-            const auto at = here.insert(i).first;
-            if (at != here.begin())
-                foreign.set_older(name_bytes("v" + std::to_string(*std::prev(at))));
-            if (std::next(at) != here.end())
-                foreign.set_newer(name_bytes("v" + std::to_string(*std::next(at))));
-            ok(command);
-        }
-        ListQuery query;
-        query.prefix = key;
-        query.limit = dates.size();
-        std::string order;
-        const auto page = replica.view().list_versions(bucket, query, std::nullopt).value();
-        for (const VersionEntry& entry : page.entries) order += shown_id_of(entry.version);
-        ASSERT_EQ(order, "v4v3v2v1v0") << ::testing::PrintToString(arrival);
-    } while (std::ranges::next_permutation(arrival).found);
+    for (const std::uint32_t level : {kLeavesRoomFrom - 1, kLeavesRoomFrom}) {
+        ok(raise_level(level));
+        do {
+            const std::string key = "key " + std::to_string(++round);
+            std::set<std::size_t> here;
+            for (const std::size_t i : arrival) import_between(key, i, dates[i], &here);
+            ListQuery query;
+            query.prefix = key;
+            query.limit = dates.size();
+            std::string order;
+            const auto page = replica.view().list_versions(bucket, query, std::nullopt).value();
+            for (const VersionEntry& entry : page.entries) order += shown_id_of(entry.version);
+            ASSERT_EQ(order, "v4v3v2v1v0") << ::testing::PrintToString(arrival);
+        } while (std::ranges::next_permutation(arrival).found);
+    }
 }
 
 TEST_F(Transfer, ReplicasFromAClockThatIsAheadKeepTheirOrderWithoutTheirNeighbours) {

@@ -78,7 +78,7 @@ Result<OldSecrets> View::old_secrets(const proto::Rotation& rotation) const {
     std::size_t rows = 0;
     TRY_ASSIGN(const proto::Level level, this->level());
     for (const std::string& all : secret_row_prefixes(level.level())) {
-        const auto table = static_cast<Table>(all.front());
+        const Table table = form_of_secret_row(all);
         const auto it = snapshot_->iterate_below(after_prefix(all));
         for (it->seek(std::max(all, rotation.resealed_to() + '\0')); it->valid(); it->next()) {
             if (out.size() >= kEnoughSecrets || ++rows > kMaxResealedRows) return out;

@@ -9,6 +9,7 @@
 #include "admin/ops/access.h"
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/declare/next_command.h"
+#include "admin/revoked_pairs.h"
 #include "crypto/sealed_for.h"
 #include "iam/giving.h"
 #include "iam/key_names.h"
@@ -290,6 +291,12 @@ Next next_command(Attempt& at, const std::string& user, const transfer::Declared
     if (wanted.secret && (!stored || wanted.secret->value != pair.secret_access_key)) {
         pair.secret_access_key = wanted.secret->value;
         TRY(check_chosen_pair(UsersCall(at.node), pair));
+        TRY_ASSIGN(const bool is_revoked, was_revoked(at.view, *at.node->identities, pair));
+        if (is_revoked && !at.is_forced) {
+            return wrong(
+                "this key was revoked: take it out of the file, or give it a new secret. To set it "
+                "all the same, add -force");
+        }
         at.changes_secret = stored.has_value();
     }
     proto::Credential key = old;

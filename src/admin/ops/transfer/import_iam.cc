@@ -9,6 +9,7 @@
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/metadata_calls.h"
 #include "admin/ops/users.h"
+#include "admin/revoked_pairs.h"
 #include "base/encoding.h"
 #include "iam/key_names.h"
 #include "iam/rules.h"
@@ -21,6 +22,15 @@ namespace hamster::admin {
 using runtime::Task;
 
 namespace {
+
+Result<void> check_imported_pair(const UsersCall& node, const meta::View& view,
+                                 const KeyPair& pair) {
+    TRY(check_chosen_pair(node, pair));
+    TRY_ASSIGN(const bool is_revoked, was_revoked(view, *node.identities, pair));
+    if (!is_revoked) return {};
+    return fail(Code::kInvalid,
+                "it was revoked here. `hamster key create` with -access-key makes it again");
+}
 
 // Not for a loop.
 Result<transfer::IamPlan> plan_iam_import(const UsersCall& node, const meta::View& view,
@@ -41,7 +51,8 @@ Result<transfer::IamPlan> plan_iam_import(const UsersCall& node, const meta::Vie
         .now_ms = now_ms,
         .new_id = [&node] { return node.identities->key_maker().new_id(); },
         .judge_user_name = [&](const std::string& name) { return why_not(check_user_name(name)); },
-        .judge_pair = [&](const KeyPair& pair) { return why_not(check_chosen_pair(node, pair)); },
+        .judge_pair =
+            [&](const KeyPair& pair) { return why_not(check_imported_pair(node, view, pair)); },
         .keeps_key_names = level.level() >= meta::kTracksKeysFrom};
     for (const auto kind : {proto::Entity::POLICY, proto::Entity::GROUP}) {
         TRY_ASSIGN(auto some, view.entities(kind));

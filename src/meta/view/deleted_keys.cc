@@ -1,0 +1,28 @@
+#include "meta/view/deleted_keys.h"
+
+#include "meta/schema/secret_rows.h"
+#include "meta/view/view_rows.h"
+
+namespace hamster::meta {
+
+namespace {
+
+std::string deleted_keys_with(std::string_view access_key_id) {
+    return all_deleted_keys().append(access_key_id) + '\0';
+}
+
+}  // namespace
+
+std::string deleted_key_row(std::string_view access_key_id, base::LogIndex index) {
+    std::string row = deleted_keys_with(access_key_id);
+    base::put_be64(row, index.value);
+    return row;
+}
+
+Result<std::vector<proto::Credential>> deleted_keys(const View& view,
+                                                    std::string_view access_key_id) {
+    const std::string all = deleted_keys_with(access_key_id);
+    return load_all<proto::Credential>(view.rows(), all, after_prefix(all), SIZE_MAX);
+}
+
+}  // namespace hamster::meta
