@@ -19,6 +19,7 @@ import contents  # noqa: E402
 import feed_contents  # noqa: E402
 import key_contents  # noqa: E402
 import minio_contents  # noqa: E402
+import revoked_contents  # noqa: E402
 import site_contents  # noqa: E402
 import transfer_contents  # noqa: E402
 import website_contents  # noqa: E402
@@ -99,6 +100,8 @@ def open_whole(archive, tmp_path, make_node=Node):
             minio_contents.check(cluster.nodes[-1])
         if archive.split("-")[0] not in website_contents.WITHOUT_WEBSITES:
             website_contents.check(cluster.nodes[-1])
+        if archive.split("-")[0] not in revoked_contents.WITHOUT_REVOKED:
+            revoked_contents.check(cluster.nodes[-1])
         for node in cluster.nodes:
             assert node.client().request("PUT", f"/{contents.BUCKET}/by-{node.name}", body=b"new")[0] == 200
             assert node.status()["contradictions"]["count"] == 0
