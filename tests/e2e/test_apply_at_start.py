@@ -110,7 +110,8 @@ def test_a_revoked_key_stops_no_start():
         applied(node.start(), file)
         for name in file["users"]:
             said(node, f"key revoke {name}")
-        applied(node, {"users": {"heir": user_with_key("moved", "new-" + SECRET)["users"]["moved"]}})
+        heir = user_with_key("moved", "new-" + SECRET)["users"]["moved"]
+        applied(node, {"users": {"heir": heir}})
         del file["users"]["bare"]["keys"][0]["secret-key"]
         node.kill()
         node.flags = ["-apply", saved(node, file)]
