@@ -76,6 +76,10 @@ jobs::Next LinkSender::step(const meta::View& view, const proto::Link& link) {
         if (link.owed() <= link.failed() && !queue_.has_keys()) set_error({});
         start_keys(queue_.take_due(view, link, order_at(*destination), context_->now()));
     }
+    // What an earlier sender has noted can be applied after this one began.
+    if (link.error().empty() != error_.empty() && settlement_.is_idle() && job_->goes_on()) {
+        settlement_.set_error(error_);
+    }
     return report(link).after(rest(link));
 }
 

@@ -148,6 +148,17 @@ class LinkSenderTest : public ::testing::Test {
     std::unique_ptr<LinkSender> sender;
 };
 
+TEST_F(LinkSenderTest, ALateErrorOfAnEarlierSenderDoesNotStay) {
+    replicate();
+    pass(1000);
+    Command late;
+    late.mutable_settle_copies()->set_link(link().number());
+    late.mutable_settle_copies()->set_error("it refuses connections");
+    ok(late);
+    pass(1000);
+    EXPECT_EQ(link().error(), "");
+}
+
 TEST_F(LinkSenderTest, AnotherStoreGetsEachVersionOnceAndInOrder) {
     std::map<std::string, Ids> written;
     const auto write_round = [&] {

@@ -23,6 +23,7 @@ class LinkSettlement {
     runtime::Task<void> settle(Item item);
     // As in proto::Link.
     void set_error(std::string error);
+    [[nodiscard]] bool is_idle() const { return state_ == State::kIdle; }
     [[nodiscard]] std::uint64_t items_settled() const { return items_settled_; }
     runtime::Task<void> stop() { return gate_.close(); }
 
