@@ -307,7 +307,12 @@ void SimCluster::failed_to_start(Member& member, const Error& error) {
         error.code == Code::kNoSpace && member.disk().capacity_bytes < kMemberCapacity;
     const bool is_cut =
         member.has_rotten_metadata && error.context.contains("a scan has missed rows");
-    const bool is_excused = is_full || is_cut || (error.code == Code::kIo && member.is_suspect);
+    // Without its vote, a node waits one minute for a leader among the others. Then it ends.
+    const Member* const head = leader();
+    const bool lacks_vote = member.has_rotten_metadata && error.context.starts_with("meta/vote");
+    const bool has_waited = lacks_vote && !has_healed && (head == nullptr || head->is_paused());
+    const bool is_excused =
+        is_full || is_cut || has_waited || (error.code == Code::kIo && member.is_suspect);
     if (was_joining && !is_excused) {
         join_failed(member, error);
     } else if (!is_excused) {
