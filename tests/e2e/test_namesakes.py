@@ -118,7 +118,7 @@ def test_the_policies_of_a_file_are_meant_for_its_users(site, s3):
     applied(site.node, file)
     other = shared_with(s3, arn)
     site.node.json("user", "delete", "app")
-    (warning,) = site.node.json("apply", saved(site.node, file))["warnings"]
+    (warning,) = site.node.json("apply", saved(site.node, file), "-force")["warnings"]
     assert other in warning and applied(site.node, file) == {}
     as_key(site.node, "app").list_objects_v2(Bucket="declared")
 
