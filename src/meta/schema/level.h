@@ -115,6 +115,8 @@ inline constexpr std::uint32_t kCompressesFrom = 18;
 
 // From this level on, an import leaves room for the versions that it has left out.
 inline constexpr std::uint32_t kLeavesRoomFrom = 19;
+// From this level on, a replica can name the versions that lie above it against their dates.
+inline constexpr std::uint32_t kNamesAboveFrom = 19;
 // From this level on, the cluster remembers the keys that were deleted.
 inline constexpr std::uint32_t kRemembersDeletedKeysFrom = 19;
 

@@ -523,6 +523,8 @@ constexpr LevelRow kLevelRows[] = {
     {18, "Compressed", "codec plain_size may_be_encrypted plain_hash"},
     {18, "Compressed.Codec", "NONE ZSTD"},
     {18, "ReplaceBlob", "is_repacked"},
+
+    {19, "Foreign", "above"},
 };
 
 }  // namespace

@@ -21,7 +21,7 @@ constexpr std::string_view kTable = "kLevelRows in src/meta/schema/level_table.c
 
 // How many names each released level has, from level 1 on. A release adds its number.
 constexpr std::array<std::size_t, 19> kReleasedNames{305, 18,  24,  46, 85, 143, 82, 37, 11, 0,
-                                                     231, 232, 216, 49, 27, 12,  1,  28, 0};
+                                                     231, 232, 216, 49, 27, 12,  1,  28, 1};
 
 using Names = std::set<std::string>;
 

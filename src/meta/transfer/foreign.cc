@@ -4,7 +4,6 @@
 #include <tuple>
 #include <utility>
 
-#include "base/encoding.h"
 #include "meta/apply/bypasses.h"
 #include "meta/feed/values.h"
 #include "meta/schema/held_buckets.h"
@@ -25,7 +24,7 @@ using Answer = proto::Answer;
 using proto::FeedRecord;
 
 constexpr int kMostPlacesTried = 1000;
-constexpr int kMostNamesBelow = 16;
+constexpr int kMostNames = 16;
 constexpr std::size_t kMostVersionsPassed = 1000;
 constexpr unsigned kSpreadBits = 24;
 
@@ -73,6 +72,23 @@ Result<std::optional<VersionId>> place_of_neighbour(const Txn& txn, const Foreig
     return VersionId::from_bytes(place_of(*version));
 }
 
+// The first that is here, and lies above `floor`.
+Result<std::optional<VersionId>> place_of_first(
+    const Txn& txn, const ForeignKey& at,
+    const google::protobuf::RepeatedPtrField<std::string>& names,
+    const std::optional<VersionId>& floor) {
+    for (int i = 0; i < std::min(names.size(), kMostNames); ++i) {
+        TRY_ASSIGN(const auto place, place_of_neighbour(txn, at, names[i]));
+        if (place > floor) return place;
+    }
+    return std::nullopt;
+}
+
+// A millisecond earlier leaves room for all that come between the two.
+VersionId well_below(const Txn& txn, const VersionId& place) {
+    return commit_order_id(std::max<std::uint64_t>(uuid_ms(place.view()), 1) - 1, txn.index());
+}
+
 // The ids of one Hamster are in the order of its versions.
 bool is_later_than(const proto::Version& replica, const proto::Foreign& foreign) {
     return std::tuple(replica.modified_ms(), std::string_view(replica.origin().version())) >
@@ -106,9 +122,7 @@ Result<PlaceWish> below_later_replicas(const Txn& txn, const ForeignKey& at,
         if (place->is_zero() || (neighbour && place->view() <= neighbour->view())) break;
         if (is_replica(below) ? is_later_than(below, foreign)
                               : level >= kHasSitesFrom && was_made_just_after(below, foreign)) {
-            // A millisecond earlier leaves room for all that come between the two.
-            const std::uint64_t place_ms = base::get_be64(place->view().data()) >> 16U;
-            wish.by_date = commit_order_id(std::max<std::uint64_t>(place_ms, 1) - 1, txn.index());
+            wish.by_date = well_below(txn, *place);
             wish.newer = place;
             wish.older = neighbour;
             lacks_floor = true;
@@ -182,10 +196,17 @@ Result<std::optional<VersionId>> free_place(const Txn& txn, const ForeignKey& at
     PlaceWish wish{.by_date = commit_order_id(date_ms, txn.index()),
                    .latest = commit_order_id(txn.stamp_ms(), txn.index())};
     TRY_ASSIGN(wish.older, place_of_neighbour(txn, at, foreign.older()));
-    for (int i = 0; !wish.older && i < std::min(foreign.below_size(), kMostNamesBelow); ++i) {
-        TRY_ASSIGN(wish.older, place_of_neighbour(txn, at, foreign.below(i)));
+    if (!wish.older) {
+        TRY_ASSIGN(wish.older, place_of_first(txn, at, foreign.below(), std::nullopt));
     }
     TRY_ASSIGN(wish.newer, place_of_neighbour(txn, at, foreign.newer()));
+    TRY_ASSIGN(const auto above, place_of_first(txn, at, foreign.above(), wish.older));
+    if (above) {
+        const VersionId ceiling =
+            wish.newer && wish.newer > wish.older ? std::min(*wish.newer, *above) : *above;
+        wish.newer = ceiling;
+        if (wish.by_date >= ceiling) wish.by_date = well_below(txn, ceiling);
+    }
     if (!comes_by_import(foreign)) {
         TRY_ASSIGN(wish, below_later_replicas(txn, at, foreign, wish));
     } else if (level >= kHasSitesFrom && wish.newer && !wish.older) {

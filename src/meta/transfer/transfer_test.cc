@@ -151,6 +151,42 @@ TEST_F(Transfer, AReplicaWhoseNeighbourIsMissingLiesAboveThoseBelowIt) {
     EXPECT_EQ(shown_ids(), (std::vector<std::string>{"new", "old"}));
 }
 
+TEST_F(Transfer, ReplicasStayBelowWhatWasWrittenHereWithAClockThatIsBehind) {
+    ok(raise_level(kNamesAboveFrom));
+    ok(take_replicas(kBucket, false));
+    const std::string written = put("k").version_id();
+    std::vector<std::string> newest_first = shown_ids();
+    for (std::uint64_t i = 1; i <= 50; ++i) {
+        ++replica.now;
+        const std::string id = "v" + std::to_string(i);
+        Command late = as_replica(put_foreign(kBucket, "k", id, kStart + meta::kDayMs + i));
+        proto::Foreign& foreign = *late.mutable_put_object()->mutable_foreign();
+        foreign.set_older(name_bytes("v" + std::to_string(i - 1)));
+        foreign.set_newer(name_bytes("v" + std::to_string(i + 1)));
+        foreign.add_above(name_bytes("removed"));
+        foreign.add_above(written);
+        ok(late);
+        newest_first.insert(newest_first.begin() + 1, id);
+    }
+    EXPECT_EQ(shown_ids(), newest_first);
+}
+
+TEST_F(Transfer, ANameAboveThatLiesTooLowHereIsPassedOver) {
+    ok(raise_level(kNamesAboveFrom));
+    ok(take_replicas(kBucket, false));
+    ok(as_replica(put_foreign(kBucket, "k", "low", 1000)));
+    ok(as_replica(put_foreign(kBucket, "k", "older", 2000)));
+    ok(as_replica(put_foreign(kBucket, "k", "top", 3000)));
+    Command late = as_replica(put_foreign(kBucket, "k", "late", 9000));
+    proto::Foreign& foreign = *late.mutable_put_object()->mutable_foreign();
+    foreign.set_older(name_bytes("older"));
+    foreign.set_newer(name_bytes("low"));
+    foreign.add_above(name_bytes("low"));
+    foreign.add_above(name_bytes("top"));
+    ok(late);
+    EXPECT_THAT(shown_ids(), ElementsAre("top", "late", "older", "low"));
+}
+
 TEST_F(Transfer, AnOlderVersionDoesNotHideWhatAClientHasWritten) {
     const Answer written = put("k");
     ok(put_foreign(kBucket, "k", "old", 1000));

@@ -50,6 +50,7 @@ struct Shipment {
     bool may_be_there = false;       // it has a Copy, or an earlier attempt may have got through
     std::uint64_t recovered_ms = 0;  // as in proto::Foreign
     std::vector<std::string> below = {};  // likewise
+    std::vector<std::string> above = {};  // likewise
 };
 struct Arrival {
     std::string remote_version = {};  // as in proto::Copy

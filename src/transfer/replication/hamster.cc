@@ -165,6 +165,7 @@ class Delivery {
         foreign.set_older(shipment->older);
         foreign.mutable_below()->Assign(shipment->below.begin(), shipment->below.end());
         foreign.set_newer(shipment->newer);
+        foreign.mutable_above()->Assign(shipment->above.begin(), shipment->above.end());
         foreign.set_is_one_piece(goes_in_parts(version) && !version.multipart());
         foreign.set_as_of(shipment->as_of);
         if (version.has_changed()) *foreign.mutable_changed() = version.changed();

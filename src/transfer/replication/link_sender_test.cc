@@ -9,6 +9,7 @@
 #include "meta/schema/level.h"
 #include "meta/schema/origin.h"
 #include "meta/testing/scene.h"
+#include "meta/testing/transfer_commands.h"
 #include "transfer/replication/links.h"
 #include "transfer/testing/slow_metadata.h"
 
@@ -157,6 +158,27 @@ TEST_F(LinkSenderTest, ALateErrorOfAnEarlierSenderDoesNotStay) {
     ok(late);
     pass(1000);
     EXPECT_EQ(link().error(), "");
+}
+
+TEST_F(LinkSenderTest, AVersionNamesThoseAboveItThatAreDatedEarlier) {
+    Ids names{put("key")};
+    for (std::uint64_t i = 1; i <= 40; ++i) {
+        const std::string id = fmt::format("v{}", i);
+        Command command = put_foreign(kBucket, "key", id, 1000 + i);
+        command.mutable_put_object()->mutable_foreign()->set_older(names.back());
+        ok(command);
+        names.push_back(name_bytes(id));
+    }
+    put("key");
+    replicate();
+    pass(60'000);
+    const std::vector<Shipment>& got = far.got["key"];
+    ASSERT_EQ(got.size(), 42U);
+    Ids nearest_and_highest(names.begin() + 1, names.begin() + 16);
+    nearest_and_highest.push_back(names.back());
+    EXPECT_EQ(got[0].above, nearest_and_highest);
+    EXPECT_EQ(got[0].newer, names[1]);
+    EXPECT_EQ(got[1].above, Ids{});
 }
 
 TEST_F(LinkSenderTest, AnotherStoreGetsEachVersionOnceAndInOrder) {

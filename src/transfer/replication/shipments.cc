@@ -52,22 +52,33 @@ Result<void> name_older_ones(const meta::View& view, const base::BucketId& bucke
     return {};
 }
 
-Result<void> name_neighbours(const meta::View& view, const base::BucketId& bucket,
+// From the top. While dates and order agree, the receiver needs no more than the first page.
+Result<void> name_newer_ones(const meta::View& view, const base::BucketId& bucket,
                              const proto::Replication& rules, std::uint64_t link,
                              Shipment* shipment) {
     const std::string& key = shipment->key;
-    const std::string& place = meta::place_of(shipment->version);
+    std::vector<std::string>& above = shipment->above;
     meta::ListQuery query;
     query.prefix = key;
     query.limit = kNeighboursLookedAt;
-    TRY_ASSIGN(const auto newest, view.list_versions(bucket, query, std::nullopt));
-    for (const meta::VersionEntry& entry : newest.entries) {
-        if (entry.key != key || meta::place_of(entry.version) <= place) break;
-        if (meta::is_wanted(rules, link, key, entry.version)) {
+    std::string place;
+    for (std::size_t passed = 0; passed < kOwedRowsAtOnce; passed += kNeighboursLookedAt) {
+        TRY_ASSIGN(const auto newer,
+                   view.list_versions(bucket, query, base::VersionId::from_bytes(place)));
+        for (const meta::VersionEntry& entry : newer.entries) {
+            place = meta::place_of(entry.version);
+            if (entry.key != key || place <= meta::place_of(shipment->version)) return {};
+            if (!meta::is_wanted(rules, link, key, entry.version)) continue;
             shipment->newer = meta::name_of(entry.version).view();
+            if (entry.version.modified_ms() >= shipment->version.modified_ms()) continue;
+            // The highest one stays: it decides which version is current.
+            if (above.size() == kNeighboursLookedAt) above.erase(above.end() - 2);
+            above.insert(above.begin(), shipment->newer);
         }
+        if (above.empty()) break;
+        query.after = key;
     }
-    return name_older_ones(view, bucket, rules, link, shipment);
+    return {};
 }
 
 }  // namespace
@@ -124,7 +135,8 @@ Result<std::optional<Shipment>> shipment_for(const meta::View& view, const proto
     TRY_ASSIGN(const proto::Baton move, meta::baton_named(view, meta::kBatonOfMove));
     shipment.recovered_ms = std::max(shipment.recovered_ms, move.noted_ms());
     // Without them it is placed by its date.
-    const Result<void> named = name_neighbours(view, *bucket, rules, link.number(), &shipment);
+    Result<void> named = name_newer_ones(view, *bucket, rules, link.number(), &shipment);
+    if (named) named = name_older_ones(view, *bucket, rules, link.number(), &shipment);
     if (!named && named.error().code != Code::kCorrupt &&
         named.error().code != Code::kContradiction) {
         return std::unexpected(named.error());

@@ -28,7 +28,7 @@ struct Attempt {
     const transfer::Declaration* declaration;
     meta::View view;
     Caller caller;
-    bool is_forced;      // what lets stored data go is agreed to
+    bool is_forced;      // stored data may go, and revoked key pairs may come back
     std::uint32_t line;  // of what is being judged; afterwards that of a fault, or of the command
     std::set<std::string> warnings{};
     bool changes_secret = false;

@@ -268,6 +268,7 @@ Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const Replic
         version.foreign.clear_recovered_ms();
     }
     if (level.level() < meta::kScalesFrom) version.foreign.clear_below();
+    if (level.level() < meta::kNamesAboveFrom) version.foreign.clear_above();
     const bool counts = level.level() >= meta::kAccountsForReplicasFrom;
     version.foreign.set_link_mark(counts ? asked->receipts().mark() : 0);
     CO_TRY(complete_from_site(*access, *asked, &version));
