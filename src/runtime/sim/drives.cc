@@ -1,6 +1,7 @@
 // A Drive on a simulated volume. As on Linux, a guarded call that takes long goes on by itself,
 // with memory of its own, when its caller has been answered.
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -296,8 +297,13 @@ class SimDrives final : public Drives {
         if (volume == nullptr && create) volume = &mounts_->unmount(path);
         if (volume == nullptr)
             co_return fail(Code::kNotFound, path + ": No such file or directory");
-        if (volume->hangs()) co_await process_.scheduler->sleep(kSimOpenLimit);
-        if (volume->hangs()) co_return fail(Code::kTimeout, path + " does not answer");
+        if (volume->hangs() && stuck_[path] != volume)
+            co_await process_.scheduler->sleep(kSimOpenLimit);
+        if (volume->hangs()) {
+            stuck_[path] = volume;
+            co_return fail(Code::kTimeout, path + " does not answer");
+        }
+        stuck_.erase(path);
         if (create && !volume->is_dead() && !volume->state()->disk->find(inside)) {
             const auto whole = make_disk(volume->state()->disk);
             auto made = co_await make_durably(whole.get(), inside);
@@ -316,6 +322,8 @@ class SimDrives final : public Drives {
     Gate gate_;  // of calls that go on by themselves; they end with the incarnation
     const SimDrive::Process process_;
     Mounts* mounts_;
+    // As with real drives, a process waits only once for a path that hangs.
+    std::map<std::string, const Volume*> stuck_;
 };
 
 }  // namespace

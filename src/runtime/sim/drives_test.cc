@@ -60,6 +60,19 @@ TEST_F(SimulatedDrives, AStuckWriteArrivesLateAndKeepsTheLockUntilThen) {
     EXPECT_TRUE(second->disk().lock("lock"));
 }
 
+TEST_F(SimulatedDrives, APathThatHangsIsWaitedForOnce) {
+    for (int round = 0; round < 2; ++round) {
+        volume_.hang();
+        for (const bool waits : {true, false}) {
+            const Time began = sim_.now();
+            EXPECT_EQ(open("/a").error().code, Code::kTimeout);
+            EXPECT_EQ(sim_.now() - began > std::chrono::seconds(1), waits);
+        }
+        volume_.unhang();
+        EXPECT_TRUE(open("/a"));
+    }
+}
+
 TEST_F(SimulatedDrives, AnOpenOneStaysOnItsVolume) {
     EXPECT_EQ(open("/a/b/c").error().code, Code::kNotFound);
     const auto drive = open("/a/b/c", true).value();
