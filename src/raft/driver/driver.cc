@@ -152,7 +152,12 @@ Task<void> Driver::tick_loop() {
         } else if (fitness_.holds_back()) {
             fitness_.tick(core_.get());
         }
-        reads_.tick(read_patience(options_.core));
+        // A node that is about to stop does not wait long for an answer either.
+        const bool can_ask =
+            core_->role() != Role::kLeader && !core_->is_disk_late() && !is_ending_;
+        const NodeId far_leader = can_ask ? core_->leader() : NodeId{};
+        for (const std::uint64_t id : reads_.tick(read_patience(options_.core), far_leader))
+            core_->read(id);
         pump();
     }
 }

@@ -102,7 +102,7 @@ class Driver {
     // was proposed.
     runtime::Task<Result<Tail>> propose(std::string command);
     // Waits until all that was acknowledged anywhere before the call is applied here. kUnavailable
-    // when that cannot be confirmed within an election's time. The leader may be asked a moment
+    // when that cannot be confirmed in time (ReadBarriers::tick). The leader may be asked a moment
     // later: `before_asking` is called then, and what was acknowledged before that is applied, too.
     runtime::Task<Result<void>> read_barrier(std::function<void()> before_asking = {});
     // As Core's; waits until it is applied here.

@@ -113,6 +113,31 @@ TEST(Driver, AnAnswerToAnEarlierLifeConfirmsNoRead) {
     EXPECT_EQ(cluster.broken, "");
 }
 
+TEST(Driver, AnAnswerOverSlowLinksStillConfirmsItsRead) {
+    Cluster cluster(6, 3);
+    ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() >= 5; }));
+    Member& reader = cluster.members[(cluster.leader()->number + 1) % 3];
+    std::vector<proto::RaftMessage> answers;
+    cluster.holds_back = [&](const proto::RaftMessage& message) {
+        if (message.has_read_index_reply()) answers.push_back(message);
+        return message.has_read_index_reply();
+    };
+    runtime::spawn(reader.machine->world().executor, *reader.gate, "read", read(&reader));
+    cluster.sim.run_for(Micros(1'600'000));
+    ASSERT_GE(answers.size(), 2U) << "the question may have been lost";
+    reader.driver->receive(answers[0]);
+    cluster.sim.run_for(Micros(200'000));
+    EXPECT_EQ(cluster.reads, 1U);
+    std::optional<std::string> why;
+    runtime::spawn(reader.machine->world().executor, *reader.gate, "read", read_on(&reader, &why));
+    cluster.sim.run_for(Micros(5'500'000));
+    EXPECT_TRUE(why.value_or("").ends_with("did not answer"));
+    reader.driver->end_waiting();
+    EXPECT_TRUE(why_not_read(cluster, reader).ends_with("did not answer"));
+    EXPECT_EQ(cluster.broken, "");
+    cluster.holds_back = nullptr;
+}
+
 TEST(Driver, ReadsShareAQuestionThatIsAskedAfterTheyCame) {
     Cluster cluster(6, 3);
     ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() >= 5; }));

@@ -79,12 +79,24 @@ void ReadBarriers::answer(LogIndex applied) {
     dismiss_answered();
 }
 
-void ReadBarriers::tick(std::uint64_t most_ticks) {
+std::set<std::uint64_t> ReadBarriers::tick(std::uint64_t most_ticks, const NodeId& far_leader) {
+    constexpr int kMostRepeats = 4;
     under_way_.reset();
+    std::set<std::uint64_t> again;
     for (Waiter* const waiter : waiters_) {
-        if (++waiter->ticks > most_ticks) waiter->outcome = std::unexpected(not_confirmed());
+        if (++waiter->ticks <= most_ticks) continue;
+        const bool may_come =
+            !waiter->index && !far_leader.is_zero() && waiter->asked == far_leader;
+        if (may_come && waiter->question && waiter->repeats < kMostRepeats) {
+            again.insert(*waiter->question);
+            ++waiter->repeats;
+            waiter->ticks = 0;
+        } else {
+            waiter->outcome = std::unexpected(not_confirmed());
+        }
     }
     dismiss_answered();
+    return again;
 }
 
 void ReadBarriers::give_up(const Error& error) {

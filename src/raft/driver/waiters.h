@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "base/result.h"
@@ -47,7 +48,8 @@ class ReadBarriers {
         std::optional<std::uint64_t> question;  // its id, once it is asked
         NodeId asked;                           // who was to answer it; zero: nobody led
         std::optional<LogIndex> index;          // once confirmed
-        std::uint64_t ticks = 0;                // since it came
+        std::uint64_t ticks = 0;                // since it came, or its question was repeated
+        int repeats = 0;
         std::optional<Result<void>> outcome;
         runtime::Event done;
     };
@@ -70,8 +72,10 @@ class ReadBarriers {
     void note(const Read& read);
     // Answers those that are confirmed and applied.
     void answer(LogIndex applied);
-    // A tick has passed. Gives up those that have waited for more than `most_ticks`.
-    void tick(std::uint64_t most_ticks);
+    // A tick has passed. Gives up those that have waited for more than `most_ticks`. But who waits
+    // for `far_leader` stays a few times, since the links may be slow. Returns their questions:
+    // these are to be asked again, and the first answer counts.
+    std::set<std::uint64_t> tick(std::uint64_t most_ticks, const NodeId& far_leader);
     void give_up(const Error& error);
 
   private:
