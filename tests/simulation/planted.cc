@@ -33,10 +33,10 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
     }};
     constexpr std::array<std::pair<Bug, std::uint64_t>, 42> kClusters{{
         {Bug::kRaftVoteLost, 2},        {Bug::kRaftAckBeforeSync, 21},
-        {Bug::kRaftStaleReads, 7},      {Bug::kRaftKeepConflict, 82},
+        {Bug::kRaftStaleReads, 321},    {Bug::kRaftKeepConflict, 82},
         {Bug::kRaftVoteForShorter, 57}, {Bug::kPreconditionTooEarly, 22},
         {Bug::kShardAckBeforeSync, 7},  {Bug::kAckBelowFloor, 50},
-        {Bug::kLayoutFenceIgnored, 40}, {Bug::kSettleUnfetched, 27},
+        {Bug::kLayoutFenceIgnored, 40}, {Bug::kSettleUnfetched, 21},
         {Bug::kParityWrong, 4},         {Bug::kRepairUnverified, 25},
         {Bug::kReadWrongSlot, 105},     {Bug::kReplaceBeforeSync, 19},
         {Bug::kLevelTooEarly, 12},      {Bug::kNullMixUp, 56},
@@ -44,7 +44,7 @@ std::uint64_t simulation::likely_seed(base::Bug bug, bool cluster) {
         {Bug::kStragglerLost, 33},      {Bug::kBodyKeyReused, 97},
         {Bug::kSealLost, 205},          {Bug::kSecretForgotten, 90},
         {Bug::kOldCaTrusted, 76},       {Bug::kLockUnread, 89},
-        {Bug::kMarkerLost, 23},         {Bug::kRevokedKeyKept, 32},
+        {Bug::kMarkerLost, 31},         {Bug::kRevokedKeyKept, 32},
         {Bug::kBypassUnpermitted, 28},  {Bug::kQuotaTooEarly, 9},
         {Bug::kOldEpochAdmitted, 8},    {Bug::kShardsUnsought, 10},
         {Bug::kReaderJoinsLate, 22},    {Bug::kEventLostAtNewLeader, 25},
