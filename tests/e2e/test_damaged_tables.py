@@ -162,19 +162,31 @@ def test_each_table(saved, size, store, kind, when):
         scene.check_nothing_is_lost()
 
 
-@pytest.mark.full
-@pytest.mark.parametrize("store", STORES)
-def test_damage_that_nobody_reads_is_found(scenes: Callable[[int], Scene], store: str) -> None:
-    scene = scenes(1)
+def finds_unread_damage(scene: Scene, store: str) -> bool:
+    """False if a compaction has replaced the table first. Fails if the damage stays unseen."""
     node = scene.victim
-    for turn in range(20):  # until the tables are so few that no compaction replaces them
+    for turn in range(20):  # until the tables are so few that a compaction is rare
         assert node.stop() == 0
         if len(tables := tables_in(node, store)) <= 2:
             break
         node.start()
         scene.put(node.client(), f"more-{turn}", 5000)
     scene.save().start_with(tables[0], "metaindex", "running")  # read only to open the table
-    wait_for(node.log, lambda: "a table is damaged" in node.log(), limit_s=120)
+    found = "a table is damaged"
+    wait_for(node.log, lambda: found in node.log() or not tables[0].path.exists(), limit_s=120)
+    return found in node.log()
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("store", STORES)
+def test_damage_that_nobody_reads_is_found(scenes: Callable[[int], Scene], store: str) -> None:
+    for _ in range(5):
+        if finds_unread_damage(scene := scenes(1), store):
+            break
+        scene.check_nothing_is_lost()
+    else:
+        pytest.fail("each damaged table was replaced before the scrub came")
+    node = scene.victim
     if store == "metadata":
         wait_for("an alarm", lambda: "metadata_damaged" in node.verb("status", "-json").stdout)
     else:

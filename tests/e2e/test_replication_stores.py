@@ -10,6 +10,8 @@ from test_replication import LATER, Site, write_all_kinds
 from test_replication_equal import KEY, PUBLIC, TEAM, check_that_recovered_tags_stay_here, tags
 from test_replication_minio import history
 
+from cluster import wait_for
+
 pytestmark = pytest.mark.full
 
 
@@ -110,10 +112,22 @@ def test_no_version_overtakes_one_whose_key_is_disabled(tmp_path):
         site.run("replication add data far")
         assert "waits for an older version" in site.fails(4)
         assert "Skipped 1 version" in site.run("replication skip data -key skipped")
+        # A change is tried at once. Else the link's next attempt would race with -mend.
+        tagging = {"TagSet": [{"Key": "a", "Value": "b"}]}
+        site.s3.put_object_tagging(Bucket="data", Key="skipped", Tagging=tagging)
+        site.put("lost")
+        site.fails(2)
+        lost = there.head_object(Bucket="data", Key="lost")["VersionId"]
+        there.delete_object(Bucket="data", Key="lost", VersionId=lost)  # only -mend brings it back
         site.run("kms key enable key")
-        site.mend()
-        assert len(history(there, "data")["k"]["etags"]) == 2
-        assert there.get_object(**KEY)["Body"].read() == b"new"
+        site.verify("-mend", code=1)  # offers the skipped version again, which is too late now
+        wait_for(site.link, lambda: "has a newer version" in site.fails(1))
+        site.run("replication skip data")
+        site.catch_up()
+        site.verify()
+        for key, versions in ("k", 2), ("skipped", 1):
+            assert len(history(there, "data")[key]["etags"]) == versions
+            assert there.get_object(Bucket="data", Key=key)["Body"].read() == b"new"
 
 
 def test_a_recovery_overwrites_no_tags_at_minio(tmp_path):
