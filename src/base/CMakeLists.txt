@@ -9,7 +9,9 @@ hamster_room(base PLAIN
             letters.cc log.cc metrics.cc moments.cc node_names.cc recent_log.cc result.cc shown_text.cc slice_memory.cc text.cc units.cc fmt_impl.cc
     DEPS hamster_base_defaults)
 # What another binary may bring its own of comes alone: see partitions.h and planted.h.
-add_library(hamster_base_defaults STATIC partitions.cc planted.cc)
+add_library(hamster_base_defaults STATIC frame_tables.cc partitions.cc planted.cc)
+target_link_options(hamster_base_defaults INTERFACE
+    LINKER:--eh-frame-hdr,--wrap=__register_frame_info,--wrap=__deregister_frame_info)
 hamster_compile_as(hamster_base_defaults plain)
 set_target_properties(hamster_base_defaults PROPERTIES UNITY_BUILD OFF)
 set_source_files_properties(fmt_impl.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
