@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <string_view>
 
+#include "base/encoding.h"
 #include "base/log.h"
 #include "bench/options.h"
+#include "runtime/real/space.h"
 
 namespace hamster::cli {
 
@@ -15,6 +17,7 @@ namespace {
 constexpr const char* kTestSettings = "HAMSTER_TEST_SETTINGS";
 constexpr std::uint64_t kShortestTimerMs = 100;
 constexpr std::uint64_t kSmallestFile = 4ULL << 20;  // a command must fit into one file of the log
+constexpr std::uint64_t kSmallestDisk = 1ULL << 30;
 
 Result<void> shorten_timer(std::string_view text, std::uint64_t* ms) {
     TRY_ASSIGN(const auto time, bench::parse_duration(text));
@@ -44,6 +47,22 @@ Result<void> shrink_files(std::string_view text, std::uint64_t* bytes) {
     return {};
 }
 
+Result<void> shrink_disks(std::string_view text) {
+    TRY_ASSIGN(const std::uint64_t bytes, bench::parse_size(text));
+    if (bytes < kSmallestDisk) return fail(Code::kInvalid, "it is at least 1GiB");
+    runtime::real::limit_disk_sizes(bytes);
+    return {};
+}
+
+Result<void> lower_rounds(std::string_view text, std::uint32_t* rounds) {
+    const std::uint64_t wanted = base::parse_u64(text).value_or(0);
+    if (wanted < 1 || wanted > *rounds) {
+        return fail(Code::kInvalid, fmt::format("it is at least 1, and at most {}", *rounds));
+    }
+    *rounds = static_cast<std::uint32_t>(wanted);
+    return {};
+}
+
 Result<void> apply_test_setting(std::string_view setting, node::Options* options) {
     const std::size_t sign = std::min(setting.find('='), setting.size());
     const std::string_view name = setting.substr(0, sign);
@@ -53,13 +72,16 @@ Result<void> apply_test_setting(std::string_view setting, node::Options* options
     if (name == "hang") return shorten_time(value, &options->disks.hangs_after);
     if (name == "retry") return shorten_time(value, &options->disks.retry_after);
     if (name == "files") return shrink_files(value, &options->largest_zeroed_bytes);
+    if (name == "disk") return shrink_disks(value);
+    if (name == "pbkdf2") return lower_rounds(value, &options->seeker_rounds);
     if (name == "export") {
         TRY(shorten_timer(value, &options->feed.export_every_ms));
         return shorten_timer(value, &options->feed.node_stream_every_ms);
     }
     if (name != "garbage") {
-        return fail(Code::kInvalid,
-                    "the settings are garbage, round, probe, hang, retry, export and files");
+        return fail(
+            Code::kInvalid,
+            "the settings are garbage, round, probe, hang, retry, export, files, disk and pbkdf2");
     }
     TRY(shorten_timer(value, &options->reconcile.gc_grace_ms));
     options->objects.reader_lease_ms = options->reconcile.gc_grace_ms;

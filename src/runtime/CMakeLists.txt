@@ -5,7 +5,7 @@ hamster_room(runtime
         real/drives/calls.cc real/drives/devices.cc real/drives/drives.cc real/drives/threads.cc
         real/drives/deputy.cc real/network.cc real/node_tls.cc real/strays.cc
         real/os.cc real/pem_files.cc real/pool.cc real/priority.cc real/program.cc real/resolver.cc
-        real/socket.cc real/supervisor.cc real/text_file.cc real/tls.cc real/tls_context.cc
+        real/socket.cc real/space.cc real/supervisor.cc real/text_file.cc real/tls.cc real/tls_context.cc
         real/tls_outbox.cc real/unix_socket.cc
     DEPS hamster_base ext_cares ext_openssl)
 if(BUILD_TESTING)

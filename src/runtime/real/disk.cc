@@ -5,7 +5,6 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
-#include <sys/statvfs.h>
 #include <sys/xattr.h>
 
 #include <algorithm>
@@ -19,6 +18,7 @@
 #include "base/assert.h"
 #include "runtime/real/file.h"
 #include "runtime/real/os.h"
+#include "runtime/real/space.h"
 #include "runtime/real/strays.h"
 
 namespace hamster::runtime::real {
@@ -297,9 +297,7 @@ Result<void> RealDisk::lock(std::string path) {
 
 Result<DiskSpace> RealDisk::space() {
     if (runner_.is_guarded()) return runner_.calls->space();
-    struct statvfs status{};
-    if (::fstatvfs(root_->fd.get(), &status) != 0) return os_error(errno, "statvfs");
-    return DiskSpace{status.f_bavail * status.f_frsize, status.f_blocks * status.f_frsize};
+    return space_of(root_->fd.get());
 }
 
 Result<void> make_root(const std::string& root) {

@@ -2,13 +2,13 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
-#include <sys/statvfs.h>
 
 #include <algorithm>
 #include <future>
 
 #include "runtime/cut_off.h"
 #include "runtime/real/socket.h"
+#include "runtime/real/space.h"
 
 namespace hamster::runtime::real {
 
@@ -182,13 +182,7 @@ void DriveCalls::close() {
 
 void DriveCalls::measure_space() {
     const Time asked = steady_now();
-    struct statvfs status{};
-    Result<DiskSpace> space;
-    if (::fstatvfs(directory_->get(), &status) == 0) {
-        space = DiskSpace{status.f_bavail * status.f_frsize, status.f_blocks * status.f_frsize};
-    } else {
-        space = os_error(errno, "statvfs");
-    }
+    Result<DiskSpace> space = space_of(directory_->get());
     const std::lock_guard lock(mutex_);
     if (asked < measured_) return;
     measured_ = asked;
