@@ -14,19 +14,27 @@ from s3_client import ACCESS_KEY, SECRET_KEY, Client
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 BINARY = os.environ.get("HAMSTER", os.path.join(ROOT, "build", "release", "hamster"))
+SERVERS = os.path.join(ROOT, "build", "servers")  # nginx, haproxy, prometheus and promtool
 START_LIMIT_S = 120  # a hang, not a promise: only then the test gives up
 LIMIT_S = 60  # the same, for whatever else a test waits for
 CLI_LIMIT_S = 60
 COMPRESS = os.environ.get("COMPRESS")  # a choice of `hamster compress`, for each Hamster()
+CRASHES = (signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGILL, signal.SIGSEGV)
+NEWER_THAN_RELEASES = ("disk=", "pbkdf2=")  # test settings that older releases would refuse
 MORE_ENVIRONMENT = {}  # of every hamster that is started: see conftest.py
 
 
-def environment():
+def environment(binary=BINARY):
     env = {k: v for k, v in os.environ.items() if not k.startswith(("AWS_", "HAMSTER_", "MINIO_"))}
     env["HAMSTER_CONFIG"] = "none"  # not this machine's /etc/hamster/hamster.conf
     env["HAMSTER_ACCESS_KEY_ID"] = ACCESS_KEY
     env["HAMSTER_SECRET_ACCESS_KEY"] = SECRET_KEY
-    return env | MORE_ENVIRONMENT
+    env |= MORE_ENVIRONMENT
+    if "released" in str(binary) and "HAMSTER_TEST_SETTINGS" in env:
+        settings = env["HAMSTER_TEST_SETTINGS"].split(",")
+        known = [s for s in settings if not s.startswith(NEWER_THAN_RELEASES)]
+        env["HAMSTER_TEST_SETTINGS"] = ",".join(known)
+    return env
 
 
 def wait_for(what, condition, limit_s=LIMIT_S, every_s=None):
@@ -47,8 +55,10 @@ def wait_for(what, condition, limit_s=LIMIT_S, every_s=None):
 
 def hamster(*args, limit_s=CLI_LIMIT_S, binary=BINARY, **kwargs):
     """Runs a verb to its end."""
-    return subprocess.run([binary, *[str(a) for a in args]], env=environment(),
-                          capture_output=True, text=True, timeout=limit_s, **kwargs)
+    run = subprocess.run([binary, *[str(a) for a in args]], env=environment(binary),
+                         capture_output=True, text=True, timeout=limit_s, **kwargs)
+    assert -run.returncode not in CRASHES, run
+    return run
 
 
 class Node:
@@ -102,8 +112,9 @@ class Node:
         """For a test that words the whole command itself."""
         with open(self.log_path, "ab") as log:
             self.log_start = log.tell()
-            self.process = subprocess.Popen(command, env=env or environment(), cwd=cwd, stdout=log,
-                                            stderr=log, start_new_session=self.has_own_session,
+            self.process = subprocess.Popen(command, env=env or environment(self.binary), cwd=cwd,
+                                            stdout=log, stderr=log,
+                                            start_new_session=self.has_own_session,
                                             process_group=None if self.has_own_session else 0)
 
     def is_running(self):
@@ -127,9 +138,11 @@ class Node:
     def wait_end(self, limit_s=LIMIT_S):
         """The exit code of a process that is expected to end by itself."""
         try:
-            return self.process.wait(timeout=limit_s)
+            code = self.process.wait(timeout=limit_s)
         except subprocess.TimeoutExpired:
             raise AssertionError(f"{self.name} still runs:\n{self.log()}") from None
+        assert -code not in CRASHES, f"{self.name} has crashed:\n{self.log()}"
+        return code
 
     def signal(self, number):
         os.killpg(self.process.pid, number)  # a process group of its own, see start

@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 from hamster_process import ACCESS_KEY, ROOT, SECRET_KEY
 from network_namespace import NetworkNamespace
+from proxies import HAPROXY
 
 from cluster import LIMIT_S, wait_for
 
@@ -89,7 +90,7 @@ class Container:
         """Debian's, in place of its image."""
         (volume,) = self.service["volumes"]
         binds = [f"mount --bind {outside} {inside}" for inside, outside in self.mounts.items()]
-        script = "\n".join([*binds, f"exec /usr/sbin/haproxy -db -f {volume['source']}"])
+        script = "\n".join([*binds, f"exec {HAPROXY} -db -f {volume['source']}"])
         return [*self.network.enter, "unshare", "--mount", "sh", "-ec", script]
 
     def execute(self, program, *args):

@@ -9,7 +9,7 @@ import urllib.request
 from pathlib import Path
 
 import yaml
-from hamster_process import ROOT
+from hamster_process import ROOT, SERVERS
 from ports import free_port
 
 from cluster import LIMIT_S, wait_for
@@ -34,7 +34,7 @@ def fetch(url):
 
 def promtool(*arguments, given=None):
     """What it complains of; empty if it is content."""
-    command = ["promtool", *arguments]
+    command = [Path(SERVERS, "promtool"), *arguments]
     run = subprocess.run(command, input=given, capture_output=True, text=True, check=False)
     return f"exit {run.returncode}\n{run.stdout}{run.stderr}" if run.returncode else ""
 
@@ -81,7 +81,7 @@ class Prometheus:
 
     def __enter__(self):
         command = [
-            "prometheus",
+            Path(SERVERS, "prometheus"),
             f"--config.file={self.home / CONFIG.name}",
             f"--storage.tsdb.path={self.home / 'data'}",
             f"--web.listen-address={self.address}",

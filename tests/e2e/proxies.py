@@ -11,7 +11,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from hamster_process import ROOT
+from hamster_process import ROOT, SERVERS
 from marks import only_full
 from ports import free_port
 from stand_ins import certificate
@@ -21,6 +21,8 @@ from cluster import LIMIT_S, Cluster, wait_for
 KINDS = ["nginx", "haproxy", *only_full("caddy")]
 S3_HOST = "s3.test"
 CONSOLE_HOST = "console.test"
+NGINX = Path(SERVERS, "nginx")
+HAPROXY = Path(SERVERS, "haproxy")
 CADDY = Path(ROOT, "build", "caddy", "bin", "caddy")
 QUIET_CADDY = "admin off\nauto_https off\nocsp_stapling off\nskip_install_trust\n"
 
@@ -32,7 +34,7 @@ def nginx_command(home, inside_http):
         f"daemon off; master_process off; pid {home}/pid; events {{}}\n"
         f"http {{ access_log off; {folders}\n{inside_http}\n}}"
     )
-    return ["/usr/sbin/nginx", "-p", home, "-c", "nginx.conf", "-e", home / "error.log"]
+    return [NGINX, "-p", home, "-c", "nginx.conf", "-e", home / "error.log"]
 
 
 def replaced(text, changes):
@@ -76,7 +78,7 @@ class Proxy:
         changes |= {"maxconn 8000": "maxconn 200", "timeout check 3s": "timeout check 20s"}
         file = self.home / "haproxy.cfg"
         file.write_text(self._text_of(file.name, self._addresses() | changes))
-        return ["/usr/sbin/haproxy", "-db", "-f", file]
+        return [HAPROXY, "-db", "-f", file]
 
     def _caddy(self):
         if not CADDY.exists():

@@ -14,7 +14,7 @@ from botocore.config import Config
 from botocore.exceptions import ClientError
 from hamster_process import ACCESS_KEY, SECRET_KEY
 from ports import free_port, port_is_free
-from proxies import nginx_command
+from proxies import HAPROXY, nginx_command
 from s3_client import Client
 
 from cluster import Cluster, wait_for
@@ -29,7 +29,7 @@ def haproxy(home, port, target):
         f"listen s3\n bind 127.0.0.1:{port[0]}\n server n1 127.0.0.1:{target.port}\n"
         f"listen admin\n bind 127.0.0.1:{port[1]}\n server n1 127.0.0.1:{target.admin_port}\n"
     )
-    return ["/usr/sbin/haproxy", "-db", "-f", home / "haproxy.cfg"]
+    return [HAPROXY, "-db", "-f", home / "haproxy.cfg"]
 
 
 def nginx(home, port, target, buffering="on"):

@@ -11,6 +11,7 @@ import boto3
 import pytest
 from hamster_process import ACCESS_KEY, BINARY, ROOT, SECRET_KEY, Hamster, environment
 from ports import free_port, port_is_free
+from proxies import NGINX
 from stand_ins import Proxy, Web, certificate
 
 from cluster import CLI_LIMIT_S, Cluster, counts_of, wait_for
@@ -344,7 +345,7 @@ def nginx(hamster, tmp_path):
             location / {{ return 404; }}
         }} }}"""
     )
-    command = ["/usr/sbin/nginx", "-p", tmp_path, "-c", "nginx.conf", "-e", tmp_path / "error.log"]
+    command = [NGINX, "-p", tmp_path, "-c", "nginx.conf", "-e", tmp_path / "error.log"]
     with subprocess.Popen(command) as process:
         try:
             wait_for("nginx listens", lambda: not any(map(port_is_free, ports)))
