@@ -1,4 +1,5 @@
-"""Limits on folders and classes of the product. One that is larger has become two things."""
+"""Finds large folders and classes of the product. They are only reported: a limit breeds helpers
+that exist to stay below it."""
 
 import collections
 import os
@@ -30,7 +31,7 @@ def of_product(files: list[str]) -> list[str]:
 def of_folders(files: list[str]) -> list[str]:
     counts = collections.Counter(map(os.path.dirname, of_product(files)))
     return [
-        f"{folder}: {count} source files; split it by job"
+        f"{folder}: {count} source files. Does it still have one job?"
         for folder, count in counts.items()
         if count > MOST_SOURCES
     ]
@@ -71,7 +72,7 @@ def methods_by_class(path: str) -> Iterator[tuple[str, int]]:
 
 def of_classes(files: list[str]) -> list[str]:
     return [
-        f"{path}: {name} has {count} methods; split it by job"
+        f"{path}: {name} has {count} methods. Does it still have one job?"
         for path in of_product(files)
         for name, count in methods_by_class(path)
         if count > MOST_METHODS and LARGE_BY_NATURE.get(path) != name

@@ -23,6 +23,23 @@ DATABASE = Path(BUILD, "tidy", "compile_commands.json")
 # Without the precompiled headers there is less to look at, and they hide no missing include.
 PRECOMPILED = re.compile(r" -Xclang -include(-pch)? -Xclang \S+")
 
+# These take half of the time of all checks, and seldom find a bug. `make test-full` runs them.
+COSTLY_CHECKS = (
+    "bugprone-assert-side-effect",
+    "bugprone-infinite-loop",
+    "bugprone-suspicious-semicolon",
+    "bugprone-suspicious-string-compare",
+    "modernize-use-nullptr",
+    "performance-move-const-arg",
+    "readability-function-size",
+)
+# Most templates of the libraries are never instantiated, so they need not be parsed.
+QUICK = (
+    "--checks=" + ",".join(f"-{name}" for name in COSTLY_CHECKS),
+    "--extra-arg=-fdelayed-template-parsing",
+    "--extra-arg=-Wno-delayed-template-parsing-in-cxx20",
+)
+
 
 def output_of(*command: str) -> str:
     return subprocess.run(command, capture_output=True, text=True, check=True).stdout
@@ -61,11 +78,12 @@ def fingerprint(unit: str, command: str, tool: str) -> str:
     return digest.hexdigest()
 
 
-def findings(unit: str, mark_of: Callable[[str], Path]) -> list[str]:
+def findings(unit: str, options: tuple[str, ...], mark_of: Callable[[str], Path]) -> list[str]:
     mark = mark_of(unit)
     mark.unlink(missing_ok=True)
-    command = [TIDY, "-p", str(DATABASE.parent), "--quiet", unit]
-    run = subprocess.run(command, capture_output=True, text=True, check=False)
+    command = [TIDY, "-p", str(DATABASE.parent), "--quiet", *options, unit]
+    env = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1"} | os.environ  # as in scripts/build
+    run = subprocess.run(command, env=env, capture_output=True, text=True, check=False)
     if run.returncode != 0:
         return [run.stdout.strip() or f"{unit}: {run.stderr.strip()[-500:]}"]
     if mark_of(unit) == mark:  # nobody has edited it meanwhile
@@ -73,8 +91,8 @@ def findings(unit: str, mark_of: Callable[[str], Path]) -> list[str]:
     return []
 
 
-def check(files: list[str], again: bool) -> list[str]:
-    """Findings in the units that hold these files. `again`: also in those that have passed."""
+def check(files: list[str], has_all_checks: bool) -> list[str]:
+    """Findings in the units that hold these files."""
     build = ["scripts/build", "release", "schemas"]
     built = subprocess.run(build, capture_output=True, text=True, check=False)
     if built.returncode != 0:
@@ -90,16 +108,17 @@ def check(files: list[str], again: bool) -> list[str]:
     unchecked = sources.difference(*map(files_of, units))
 
     marks = Path(output_of("scripts/cache", "tidy").strip())
-    tool = output_of(TIDY, "--version")  # the commands name the libraries
+    options = () if has_all_checks else QUICK
+    tool = output_of(TIDY, "--version") + " ".join(options)  # the commands name the libraries
 
     def mark_of(unit: str) -> Path:
         return marks / fingerprint(unit, commands[unit], tool)
 
-    due = [unit for unit in units if again or not mark_of(unit).exists()]
+    due = [unit for unit in units if not mark_of(unit).exists()]
     due.sort(key=lambda unit: -len(files_of(unit)))  # so that no long one is left for the end
     print(f"lint: clang-tidy: {len(due)} of {len(units)} units to check", flush=True)
     jobs = int(os.environ.get("JOBS", os.cpu_count() or 2))
     with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
-        found = list(pool.map(lambda unit: findings(unit, mark_of), due))
+        found = list(pool.map(lambda unit: findings(unit, options, mark_of), due))
     problems = [line for lines in found for line in lines]
     return problems + [f"{path}: compiled by nothing, so not checked" for path in sorted(unchecked)]
