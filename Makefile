@@ -3,10 +3,11 @@ SHELL := /bin/bash
 JOBS ?= $(shell nproc)
 DATA ?= ./data
 SEED ?= 1
+TEST = scripts/test $(if $(filter-out 0,$(ANEW)),--anew)
 export JOBS PREFIX DESTDIR
 
 .PHONY: help tools setup build run check test test-full test-unit test-sim test-e2e test-console test-compat test-asan test-tsan test-arm64
-.PHONY: bench bench-all bench-size lint lint-quick format reference pictures fuzz sim dist release install uninstall clean
+.PHONY: bench bench-all bench-size lint lint-quick format reference pictures fuzz sim cost dist release install uninstall clean
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -28,28 +29,28 @@ run: build ## install, build, make a store in ./data and serve it on 127.0.0.1:9
 check: tools ## format, rules, and the tests of the modules that changed: a few minutes
 	@scripts/check
 
-test: tools ## install, build and run the tests that every change must pass
-	@scripts/test gate
+test: tools ## install, build and run the tests that every change must pass. Repeats only what has changed, unless ANEW=1
+	@$(TEST) gate
 
-test-full: tools ## also the slow ones: sanitizers, more seeds, fuzzing, older releases. Goes on where it was stopped, unless ANEW=1
-	@scripts/test --resume $(if $(filter-out 0,$(ANEW)),--anew) gate slow
+test-full: tools ## also the slow ones: sanitizers, more seeds, fuzzing, older releases
+	@$(TEST) gate slow
 
 test-unit: tools ## unit tests of every module
-	@scripts/test unit
+	@$(TEST) unit
 test-sim: tools ## the simulator: thousands of seeds
-	@scripts/test sim
+	@$(TEST) sim
 test-e2e: tools ## real processes: kill -9, full disk, upgrades
-	@scripts/test e2e
+	@$(TEST) e2e
 test-console: tools ## the web console in a real browser
-	@scripts/test console
+	@$(TEST) console
 test-compat: tools ## the real S3 clients at their defaults
-	@scripts/test compat
+	@$(TEST) compat
 test-asan: tools ## unit tests and seeds under ASan and UBSan, and a short run of every fuzzer
-	@scripts/test asan
+	@$(TEST) asan
 test-tsan: tools ## threaded code and a real cluster under TSan
-	@scripts/test tsan
+	@$(TEST) tsan
 test-arm64: tools ## the cross build for arm64, under qemu
-	@scripts/test arm64
+	@$(TEST) arm64
 
 bench: setup build ## measure all of docs/internals/performance.md, beside other stores; options: BENCH=--help
 	@scripts/setup bench
@@ -91,6 +92,10 @@ fuzz: tools ## run every fuzzer for FUZZ_SECONDS (default 60) each
 sim: tools ## one seed of the simulator, with its trace: make sim SEED=n
 	@scripts/build release hamster-sim
 	@build/release/hamster-sim --seed $(SEED) --verbose
+
+cost: tools ## count what small requests cost; REASON="..." records the new figures
+	@scripts/build release hamster hamster-counted
+	@build/venv/bin/python tests/cost/run.py $(if $(REASON),--record "$$REASON")
 
 dist: ## tarballs, .deb, .rpm and images in dist/; only for one processor: ARCH=amd64 or ARCH=arm64
 	@scripts/dist $(ARCH)

@@ -1,7 +1,7 @@
-"""A plugin of pytest, with which `make test-full` goes on in the middle of a step.
+"""A plugin of pytest, with which `make test` goes on in the middle of a step.
 
-TEST_JOURNAL names a file with the lines `began ID` and `passed ID`. A test whose last line says
-`passed` is counted and not run. scripts/testing/progress.py decides for how long the file holds.
+TEST_JOURNAL names a file with the lines `began ID`, `failed ID` and `passed ID`. A test whose last
+line says `passed` is counted and not run. scripts/testing/progress.py decides which lines hold.
 """
 
 import os
@@ -42,6 +42,8 @@ class Journal:
             if not has_passed_earlier(report):
                 self.write("began", report.nodeid)
         self.phases.append(report.outcome)
+        if report.failed:
+            self.write("failed", report.nodeid)
         if self.phases == ["passed"] * 3:  # setup, call and teardown
             self.write("passed", report.nodeid)
 

@@ -1,13 +1,14 @@
-"""Runs steps in lanes, and prints where the minutes went.
+"""Runs steps in lanes, and prints how far it is and where the minutes went.
 
-The steps of one lane run one after the other, the lanes side by side. The first step that fails
+The steps of one lane begin in their order, the lanes run side by side. The first step that fails
 ends all others, unless the run is to keep going. What a step prints goes to a file, which is shown
 if the step fails.
 
-With a Progress, a step that has passed in an earlier run is counted and not run. Steps that others
-need always run: what they built or installed may have been replaced since.
+A step that has passed with the same inputs is counted and not run. Steps without declared inputs,
+such as builds, always run: they find out by themselves what is left to do.
 """
 
+import contextlib
 import os
 import re
 import shutil
@@ -17,18 +18,23 @@ import time
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from testing import children
+from testing.inputs import Inputs
 from testing.progress import Progress, Record
 
 LOGS = Path("build/logs")
 PROGRESS_SECONDS = 30
 ENDING_SECONDS = 15  # for a step that is told to end, so that it can stop its servers
 SHOWN_LINES = 400  # of a step that has failed
+# How pytest, and how ninja and the simulator say how far they are.
+HOW_FAR = re.compile(r"\[ *(\d+)%\]|\[(\d+)/(\d+)\]")
 
 
 @dataclass(frozen=True)
 class Lane:
     name: str
     nice: int  # a lane with a higher number gets the CPU that the others leave
+    cores: int = 1  # so many steps with one thread run at once
 
 
 @dataclass(frozen=True)
@@ -38,6 +44,17 @@ class Step:
     command: str  # for bash
     needs: tuple[str, ...] = ()  # names of steps that must have passed
     counts: str = ""  # what "N passed" in its output counts: "tests" or "simulated runs"
+    inputs: Inputs | None = None
+    minutes: float = 0.2  # of CPU time, roughly; only for the line that says how far the run is
+    has_one_thread: bool = False
+
+    @property
+    def file_name(self) -> str:
+        return re.sub(r"\W+", "-", self.name.lower())
+
+    @property
+    def cores(self) -> int:
+        return 1 if self.has_one_thread else self.lane.cores
 
 
 @dataclass
@@ -62,19 +79,14 @@ class Run:
         found = re.findall(rf"(\d+) {outcome}", "\n".join(self.lines()))
         return int(found[-1]) if found else 0
 
+    def part_done(self) -> float:
+        percent, done, of = ([("0", "", "")] + HOW_FAR.findall("\n".join(self.lines())))[-1]
+        return int(percent) / 100 if percent else int(done) / max(int(of), 1)
+
     def has_failed(self) -> bool:
         """A step of tests that has found none has failed, too."""
         is_empty = self.step.counts != "" and self.count() + self.count("skipped") == 0
         return self.exit_code != 0 or is_empty
-
-    def has_ended(self) -> bool:
-        if self.exit_code is None:
-            pid, status, usage = os.wait4(self.pid, os.WNOHANG)
-            if pid != 0:
-                self.exit_code = os.waitstatus_to_exitcode(status)
-                self.seconds = time.monotonic() - self.began
-                self.cpu_seconds = usage.ru_utime + usage.ru_stime
-        return self.exit_code is not None
 
 
 def with_needs(steps: list[Step], wanted: set[str]) -> list[Step]:
@@ -93,11 +105,9 @@ def clock(seconds: float) -> str:
 
 
 class Runner:
-    def __init__(
-        self, steps: list[Step], keep_going: bool = False, progress: Progress | None = None
-    ) -> None:
+    def __init__(self, steps: list[Step], keep_going: bool = False) -> None:
         self.steps = steps
-        self.progress = progress
+        self.progress = Progress()
         self.keep_going = keep_going
         self.waiting = list(steps)
         self.running: list[Run] = []
@@ -108,16 +118,17 @@ class Runner:
     def run(self) -> int:
         """The exit code."""
         LOGS.mkdir(parents=True, exist_ok=True)
-        signal.signal(signal.SIGTERM, signal.default_int_handler)
-        signal.signal(signal.SIGHUP, signal.default_int_handler)
+        children.adopt_orphans()
+        # A job in the background ignores SIGINT, and the steps would inherit that.
+        for number in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
+            signal.signal(number, signal.default_int_handler)
         try:
             self.run_steps()
         except KeyboardInterrupt:
-            self.say("interrupted" + ("; the next run goes on from here" if self.progress else ""))
+            self.say("interrupted; the next run goes on from here")
             return 130
         finally:
             self.end_all()
-            self.keep_tests(self.running)
         self.print_minutes()
         failed = [run for run in self.ended if run.has_failed()]
         for run in failed:
@@ -126,51 +137,24 @@ class Runner:
             print(f"  {run.step.command}\n")
         if failed:
             return 1
-        if self.progress and not self.progress.is_valid():
-            print(f"NO VERDICT: {self.progress.changed} has changed during the run. Run it again.")
+        if touched := self.progress.tree.touched():
+            print(f"NO VERDICT: {touched[0]} has changed during the run.")
+            print("Run it again. That repeats only what depends on the change.")
             return 1
-        self.print_counts()
-        if self.progress:
-            self.conclude()
+        self.print_verdict()
         return 0
-
-    def conclude(self) -> None:
-        """The next run begins anew."""
-        for run in self.ended:
-            if run.record and run.record.failed.exists():
-                log = run.record.failed.replace(run.log.with_suffix(".failed.log"))
-                print(f"UNSTEADY: {run.step.name} had failed with the same inputs. See {log}")
-            if run.record:
-                shutil.rmtree(run.record.folder)
-        earlier = sum(run.is_earlier for run in self.ended)
-        print(f"PASSED: all {len(self.ended)} steps, {earlier} of them in earlier runs")
-
-    def record_of(self, step: Step) -> Record | None:
-        if not self.progress or any(step.name in other.needs for other in self.steps):
-            return None
-        commands = [each.command for each in with_needs(self.steps, {step.name})]
-        return self.progress.record(step.name, commands)
-
-    def keep_tests(self, runs: list[Run]) -> None:
-        for run in runs:
-            if self.progress and run.record:
-                self.progress.keep(run.record.journal, run.record.tests)
-
-    def keep_result(self, run: Run) -> None:
-        if not self.progress or not run.record:
-            return
-        self.progress.keep(run.log, run.record.failed if run.has_failed() else run.record.passed)
-        self.keep_tests([run])
 
     def run_steps(self) -> None:
         shown = time.monotonic()
         while self.waiting or self.running:
             self.begin_what_is_ready()
-            time.sleep(0.1)
-            for run in [run for run in self.running if run.has_ended()]:
+            time.sleep(0.1 if self.running else 0)
+            self.note_ends()
+            for run in [run for run in self.running if run.exit_code is not None]:
                 self.running.remove(run)
                 self.ended.append(run)
-                self.keep_result(run)
+                if run.record:
+                    run.record.keep_result(run.log, run.has_failed())
                 self.report(run)
                 if run.has_failed() and not self.keep_going:
                     return
@@ -178,9 +162,28 @@ class Runner:
                     self.leave_out_what_needs(run.step)
             if time.monotonic() - shown >= PROGRESS_SECONDS:
                 shown = time.monotonic()
-                self.keep_tests(self.running)
-                for run in self.running:
-                    self.say(f"  {run.step.name}: {''.join(run.lines()[-1:])[-90:]}")
+                self.keep_tests()
+                self.say_how_far()
+
+    def note_ends(self) -> None:
+        for pid, exit_code, cpu_seconds in children.ended():
+            for run in self.running:
+                if run.pid == pid:
+                    run.exit_code, run.cpu_seconds = exit_code, cpu_seconds
+                    run.seconds = time.monotonic() - run.began
+
+    def keep_tests(self) -> None:
+        for run in self.running:
+            if run.record:
+                run.record.keep_tests()
+
+    def say_how_far(self) -> None:
+        done = sum(run.step.minutes for run in self.ended)
+        done += sum(run.step.minutes * run.part_done() for run in self.running)
+        parts = ((run.step.name, run.part_done()) for run in self.running)
+        now = ", ".join(f"{name} ({part:.0%})" if part else name for name, part in parts)
+        whole = done / sum(step.minutes for step in self.steps)
+        self.say(f"{whole:.0%} done, {len(self.ended)} of {len(self.steps)} steps. Now: {now}")
 
     def report(self, run: Run) -> None:
         for line in run.lines():
@@ -200,23 +203,29 @@ class Runner:
 
     def begin_what_is_ready(self) -> None:
         passed = {run.step.name for run in self.ended}
-        taken = {run.step.lane for run in self.running}
+        blocked: set[Lane] = set()  # by an earlier step that must wait
         for step in list(self.waiting):
-            if step.lane not in taken and passed.issuperset(step.needs):
+            taken = sum(run.step.cores for run in self.running if run.step.lane == step.lane)
+            fits = step.lane not in blocked and taken + step.cores <= step.lane.cores
+            if fits and passed.issuperset(step.needs):
                 self.waiting.remove(step)
                 self.begin(step)
-            taken.add(step.lane)
+            else:
+                blocked.add(step.lane)
 
     def begin(self, step: Step) -> None:
-        log = LOGS / (re.sub(r"\W+", "-", step.name.lower()) + ".log")
+        log = LOGS / f"{step.file_name}.log"
         log.unlink(missing_ok=True)  # the step of a run that was killed may still write to it
-        record = self.record_of(step)
+        record = None
+        if step.inputs:
+            record = Record(self.progress, step.file_name, step.command, step.inputs)
         if record and record.passed.exists():
             shutil.copy(record.passed, log)
             self.ended.append(Run(step, 0, log, record, is_earlier=True, exit_code=0))
             self.report(self.ended[-1])
             return
-        self.say(f"{step.name} ...")
+        if record:
+            record.begin()
         env = os.environ | {"TEST_JOURNAL": str(record.journal.resolve()) if record else ""}
         command = ["nice", "-n", str(step.lane.nice), "bash", "-eo", "pipefail", "-c", step.command]
         # A process group of its own. With a session of its own, nice would count for nothing.
@@ -229,15 +238,16 @@ class Runner:
 
     def end_all(self) -> None:
         for run in self.running:
-            os.killpg(run.pid, signal.SIGINT)
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(run.pid, signal.SIGINT)
         deadline = time.monotonic() + ENDING_SECONDS
-        for run in self.running:
-            while not run.has_ended() and time.monotonic() < deadline:
+        with contextlib.suppress(KeyboardInterrupt):  # a second Ctrl-C does not wait
+            while any(r.exit_code is None for r in self.running) and time.monotonic() < deadline:
                 time.sleep(0.1)
-            try:
-                os.killpg(run.pid, signal.SIGKILL)
-            except ProcessLookupError:
-                pass  # all of it has ended
+                self.note_ends()
+        for command in children.kill_all():
+            self.say(f"killed what a step had left running: {command[:200]}")
+        self.keep_tests()
 
     def say(self, text: str) -> None:
         print(f"[{clock(time.monotonic() - self.began):>5}] {text}", flush=True)
@@ -247,12 +257,12 @@ class Runner:
         print("\n" + row("step (minutes:seconds)", "began", "took", "CPU", "passed"))
         for run in sorted(self.ended, key=lambda run: run.began):
             times = map(clock, [run.began - self.began, run.seconds, run.cpu_seconds])
-            shown = ["", "earlier", ""] if run.is_earlier else list(times)
-            print(row(run.step.name, *shown, run.count() if run.step.counts else ""))
+            if not run.is_earlier:
+                print(row(run.step.name, *times, run.count() if run.step.counts else ""))
         cpu_seconds = sum(run.cpu_seconds for run in self.ended)
         print(row("all", "", clock(time.monotonic() - self.began), clock(cpu_seconds), "") + "\n")
 
-    def print_counts(self) -> None:
+    def print_verdict(self) -> None:
         for what in ["simulated runs", "tests"]:
             if runs := [run for run in self.ended if run.step.counts == what]:
                 passed = sum(run.count() for run in runs)
@@ -261,3 +271,8 @@ class Runner:
                     f"{passed} {what} passed, 0 failed"
                     + (f", {skipped} skipped" if skipped else "")
                 )
+        for run in self.ended:
+            if run.record and (unsteady := run.record.unsteady()):
+                print(f"UNSTEADY: {run.step.name}: {unsteady}")
+        earlier = sum(run.is_earlier for run in self.ended)
+        print(f"PASSED: all {len(self.ended)} steps, {earlier} of them in earlier runs")

@@ -1,18 +1,20 @@
 """Every step of the tests, and the layers that they make; see docs/internals/testing.md."""
 
 import os
-import zlib
+import re
 from pathlib import Path
 
+from testing.inputs import Inputs
 from testing.runner import Lane, Step
 
 JOBS = int(os.environ.get("JOBS", os.cpu_count() or 2))
+ROOT = Path(__file__).resolve().parents[2]
 
 # Tests with real processes mostly wait, but must not wait for the CPU. What calculates takes the
 # rest, and the sanitizers come last because they fail least often.
 PROCESSES = Lane("processes", nice=0)
-RELEASE = Lane("release build", nice=10)
-SANITIZERS = Lane("sanitizers", nice=19)
+RELEASE = Lane("release build", nice=10, cores=JOBS)
+SANITIZERS = Lane("sanitizers", nice=19, cores=JOBS)
 
 BINARY = "build hamster"
 CLIENTS = "install clients"
@@ -34,206 +36,213 @@ UNDER_ASAN = (
 )
 
 
+# What all tests with real processes depend on, beside the code of the server and their own code.
+OF_ALL_PROCESS_TESTS = (
+    "cmake",
+    "scripts/setup",
+    "scripts/sysroot",
+    "src/CMakeLists.txt",
+    "src/console/web",
+    "tests/pytest.ini",
+    "tests/passed_earlier.py",
+    "tests/released",
+    "tests/compat/*/*",
+    "tests/compat/*.txt",
+    "tests/console/*.json",
+    "tests/e2e/*.supp",
+    "tests/e2e/*.yaml",
+)
+OF_A_NODE = ("tests/hamster_process.py", "tests/s3_client.py")
+CORPUS = "tests/simulation/corpus"
+
+# The seeds are the same in every run, so that no unrelated edit changes the verdict.
+# So many run in `make test`, so many more in `make test-full`, and so many under ASan.
+FIRST_SEED = 938_992_049
+SEEDS = {
+    "node": (300, 1700, 100),
+    "cluster": (100, 200, 25),
+    "disks": (57, 150, 5),
+    "forming": (60, 150, 13),
+    "sites": (60, 150, 3),
+}
+
+
 def setting(name: str, default: int) -> int:
     return int(os.environ.get(name, default))
 
 
-def build(preset: str, targets: str = "all") -> str:
-    return f"scripts/build {preset} {targets}"
+def build(name: str, lane: Lane, preset: str, targets: str, *needs: str) -> Step:
+    return Step(name, lane, f"scripts/build {preset} {targets}", needs, minutes=2)
 
 
-def pytest(arguments: str) -> str:
+def processes(
+    name: str, options: str, folders: str, minutes: float, *needs: str, before: str = ""
+) -> Step:
     """Two tests for each core keep it busy. With more, clients starve and leaders change."""
-    return (
-        "build/venv/bin/pytest -q -rs -p no:cacheprovider -o tmp_path_retention_policy=failed "
-        f"--durations=15 -n {setting('E2E_JOBS', 2 * JOBS)} {arguments}"
+    command = (
+        f"{before} build/venv/bin/pytest -q -rs -p no:cacheprovider --durations=15 "
+        f"-o tmp_path_retention_policy=failed -n {setting('E2E_JOBS', 2 * JOBS)} "
+        f"{options} {folders}"
     )
+    others = {TSAN_BINARIES: "tsan", ARM64_BINARIES: "arm64"}
+    inputs = Inputs(
+        files=OF_ALL_PROCESS_TESTS,
+        built=("release/hamster-large-store", *(["arm64/**/*_test"] * (ARM64_BINARIES in needs))),
+        servers=("release", *(preset for need, preset in others.items() if need in needs)),
+        tests=tuple(folders.split()),
+    )
+    needs = (BINARY, CLIENTS, *needs)
+    return Step(name, PROCESSES, command.strip(), needs, "tests", inputs, minutes)
 
 
-def processes(name: str, arguments: str, *needs: str) -> Step:
-    return Step(name, PROCESSES, pytest(arguments), (BINARY, CLIENTS, *needs), "tests")
+def unit_test_modules() -> list[str]:
+    lists = [*ROOT.glob("src/**/CMakeLists.txt"), *ROOT.glob("tests/**/CMakeLists.txt")]
+    texts = (path.read_text() for path in lists)
+    return sorted(name for text in texts for name in re.findall(r"hamster_test\(\s*(\w+)", text))
 
 
-def simulation(name: str, arguments: str) -> Step:
-    command = f"build/release/hamster-sim {arguments} --jobs {JOBS}"
-    return Step(name, RELEASE, command, (SIMULATOR,), "simulated runs")
+def unit_tests(module: str, preset: str, lane: Lane, need: str, before: str = "") -> Step:
+    name = f"unit tests of {module}" + {"asan": " under ASan", "tsan": " under TSan"}.get(
+        preset, ""
+    )
+    command = f"{before} scripts/unit-tests {preset} {module}".strip()
+    data = "tests/s3_scripts" if module == "scripts" else f"src/{module}/*testdata"
+    inputs = Inputs(
+        files=("cmake/tests.cmake", "scripts/unit-tests", data),
+        built=(f"{preset}/**/{module}_test",),
+    )
+    minutes = 0.3 if preset == "release" else 1
+    return Step(name, lane, command, (need,), "tests", inputs, minutes, has_one_thread=True)
 
 
-def under_asan(name: str, arguments: str) -> Step:
-    command = f"build/asan/hamster-sim {arguments} --jobs {JOBS}"
-    return Step(name, SANITIZERS, command, (ASAN_BINARIES,), "simulated runs")
+def fuzzers(name: str, lane: Lane, seconds: int, preset: str, need: str) -> Step:
+    inputs = Inputs(files=("scripts/fuzz", "tests/fuzz"), built=(f"{preset}/**/*_fuzz",))
+    command = f"scripts/fuzz {seconds} {preset}"
+    return Step(name, lane, command, (need,), "tests", inputs, has_one_thread=True)
 
 
-def first_fresh_seed() -> int:
-    """Other seeds for each state of the code, and the same ones for the same code."""
-    root = Path(__file__).resolve().parents[2]
-    sources = sorted([*root.glob("src/**/*.cc"), *root.glob("tests/simulation/**/*.cc")])
-    return 1_000_000 + zlib.crc32(b"".join(path.read_bytes() for path in sources)) // 4
+def simulation(name: str, arguments: str, *files: str, preset: str = "release") -> Step:
+    lane, need = (RELEASE, SIMULATOR) if preset == "release" else (SANITIZERS, ASAN_BINARIES)
+    command = f"build/{preset}/hamster-sim {arguments.removeprefix('--node ')} --jobs {JOBS}"
+    inputs = Inputs(files=files, built=(f"{preset}/hamster-sim",))
+    return Step(name, lane, command, (need,), "simulated runs", inputs, minutes=1)
 
 
-FIRST = setting("FIRST_SEED", first_fresh_seed())
-SEEDS = setting("SEEDS", 300)
-CLUSTER_SEEDS = setting("CLUSTER_SEEDS", 100)
-DISKS_SEEDS = setting("DISKS_SEEDS", 57)
-FORMING_SEEDS = setting("FORMING_SEEDS", 60)
-SITES_SEEDS = setting("SITES_SEEDS", 60)
-ASAN_SEEDS = setting("ASAN_SEEDS", 25)
-ASAN_CLUSTER_SEEDS = setting("ASAN_CLUSTER_SEEDS", 5)
-ASAN_DISKS_SEEDS = setting("ASAN_DISKS_SEEDS", 5)
-ASAN_FORMING_SEEDS = setting("ASAN_FORMING_SEEDS", 3)
-ASAN_SITES_SEEDS = setting("ASAN_SITES_SEEDS", 3)
+def recorded_seeds(simulator: str) -> Step:
+    arguments = f"--{simulator} --corpus {CORPUS}"
+    return simulation(f"recorded seeds: {simulator}", arguments, CORPUS)
 
 
-def seeds(count: int, after: int = 0) -> str:
-    return f"--first {FIRST + after} --seeds {count}"
+MODULES = unit_test_modules()
+ALL_FOLDERS = "tests/e2e tests/compat tests/console"
 
-
-BUILD_BINARY = Step(BINARY, RELEASE, build("release", "hamster hamster-large-store"))
+BUILD_BINARY = build(BINARY, RELEASE, "release", "hamster hamster-counted hamster-large-store")
 INSTALL_CLIENTS = Step(CLIENTS, PROCESSES, "scripts/setup test")
 INSTALL_PROGRAMS = Step(PROGRAMS, PROCESSES, "scripts/setup full", (CLIENTS,))
 UNIT = [
-    Step(UNIT_BINARIES, RELEASE, build("release", "unit_tests fuzzers")),
-    Step("unit tests", RELEASE, "scripts/unit-tests release", (UNIT_BINARIES,), "tests"),
-    Step("corpus of the fuzzers", RELEASE, "scripts/fuzz 0 release", (UNIT_BINARIES,), "tests"),
+    build(UNIT_BINARIES, RELEASE, "release", "unit_tests fuzzers"),
+    *(unit_tests(module, "release", RELEASE, UNIT_BINARIES) for module in MODULES),
+    fuzzers("corpus of the fuzzers", RELEASE, 0, "release", UNIT_BINARIES),
 ]
+BUILD_SIMULATOR = build(SIMULATOR, RELEASE, "release", "hamster-sim")
+RECORDED_SEEDS = [recorded_seeds(simulator) for simulator in SEEDS]
 SIM = [
-    Step(SIMULATOR, RELEASE, build("release", "hamster-sim")),
-    simulation("seeds that once failed", "--corpus tests/simulation/corpus"),
-    simulation("cluster seeds that once failed", "--cluster --corpus tests/simulation/corpus"),
-    simulation("seeds of disks that once failed", "--disks --corpus tests/simulation/corpus"),
-    simulation("forming seeds that once failed", "--forming --corpus tests/simulation/corpus"),
-    simulation("seeds of two sites that once failed", "--sites --corpus tests/simulation/corpus"),
-    simulation("planted bugs", "--planted all"),
-    simulation("planted bugs of clusters", "--cluster --planted all --limit 10000"),
-    simulation("planted bugs of disks", "--disks --planted all --limit 200"),
-    simulation("planted bugs of forming", "--forming --planted all --limit 200"),
-    simulation("planted bugs of two sites", "--sites --planted all --limit 200"),
-    simulation("fresh seeds", seeds(SEEDS)),
-    simulation("fresh cluster seeds", f"--cluster {seeds(CLUSTER_SEEDS)}"),
-    simulation("fresh seeds of disks", f"--disks {seeds(DISKS_SEEDS)}"),
-    simulation("fresh forming seeds", f"--forming {seeds(FORMING_SEEDS)}"),
-    simulation("fresh seeds of two sites", f"--sites {seeds(SITES_SEEDS)}"),
+    BUILD_SIMULATOR,
+    *RECORDED_SEEDS,
+    *(simulation(f"planted bugs: {name}", f"--{name} --planted all") for name in SEEDS),
+    *(
+        simulation(f"seeds: {name}", f"--{name} --first {FIRST_SEED} --seeds {count}")
+        for name, (count, _, _) in SEEDS.items()
+    ),
+]
+COST = [
+    Step(
+        "the cost of requests",
+        PROCESSES,
+        "build/venv/bin/python tests/cost/run.py",
+        (BINARY,),
+        "tests",
+        Inputs(files=("cmake", "tests/cost", *OF_A_NODE), servers=("release",)),
+        minutes=1,
+    )
 ]
 REAL = [
     processes(
-        "real processes, clients and the console",
-        "-m 'not full and not tsan' tests/e2e tests/compat tests/console",
+        "real processes, clients and the console", "-m 'not full and not tsan'", ALL_FOLDERS, 25
     )
 ]
-E2E = [processes("end to end", "-m 'not tsan and not arm64' tests/e2e", PROGRAMS)]
-COMPAT = [processes("clients", "tests/compat", PROGRAMS)]
-CONSOLE = [processes("console", "tests/console", PROGRAMS)]
-ASAN = [
-    Step(ASAN_BINARIES, SANITIZERS, build("asan", "hamster-sim fuzzers")),
-    Step("corpus under ASan", SANITIZERS, "scripts/fuzz 0", (ASAN_BINARIES,), "tests"),
-    under_asan("seeds under ASan", seeds(ASAN_SEEDS)),
-    under_asan("cluster seeds under ASan", f"--cluster {seeds(ASAN_CLUSTER_SEEDS)}"),
-    under_asan("seeds of disks under ASan", f"--disks {seeds(ASAN_DISKS_SEEDS)}"),
-    under_asan("forming seeds under ASan", f"--forming {seeds(ASAN_FORMING_SEEDS)}"),
-    under_asan("seeds of two sites under ASan", f"--sites {seeds(ASAN_SITES_SEEDS)}"),
-]
+E2E = [processes("end to end", "-m 'not tsan and not arm64'", "tests/e2e", 90, PROGRAMS)]
+COMPAT = [processes("clients", "", "tests/compat", 10, PROGRAMS)]
+CONSOLE = [processes("console", "", "tests/console", 20, PROGRAMS)]
 
 SLOW_REAL = [
     processes(
-        "long tests and older releases",
-        "-m 'full and not arm64' tests/e2e tests/compat tests/console",
-        PROGRAMS,
+        "long tests and older releases", "-m 'full and not arm64'", ALL_FOLDERS, 90, PROGRAMS
     ),
-    Step(
+    processes(
         "clients with compression",
-        PROCESSES,
-        "env COMPRESS=also-encrypted " + pytest("-m 'not arm64' tests/compat"),
-        (BINARY, CLIENTS, PROGRAMS),
-        "tests",
+        "-m 'not arm64'",
+        "tests/compat",
+        10,
+        PROGRAMS,
+        before="COMPRESS=also-encrypted",
     ),
 ]
 SLOW_SIM = [
-    simulation("more seeds", seeds(setting("MORE_SEEDS", 1700), after=SEEDS)),
-    simulation(
-        "more cluster seeds",
-        f"--cluster {seeds(setting('MORE_CLUSTER_SEEDS', 5000), after=CLUSTER_SEEDS)} "
-        f"--within {setting('CLUSTER_SECONDS', 240)}",
-    ),
-    simulation(
-        "more seeds of disks",
-        f"--disks {seeds(setting('MORE_DISKS_SEEDS', 1000), after=DISKS_SEEDS)} "
-        f"--within {setting('DISKS_SECONDS', 240)}",
-    ),
-    simulation(
-        "more forming seeds",
-        f"--forming {seeds(setting('MORE_FORMING_SEEDS', 2000), after=FORMING_SEEDS)} "
-        f"--within {setting('FORMING_SECONDS', 90)}",
-    ),
-    simulation(
-        "more seeds of two sites",
-        f"--sites {seeds(setting('MORE_SITES_SEEDS', 2000), after=SITES_SEEDS)} "
-        f"--within {setting('SITES_SECONDS', 90)}",
-    ),
+    simulation(f"more seeds: {name}", f"--{name} --first {FIRST_SEED + gate} --seeds {more}")
+    for name, (gate, more, _) in SEEDS.items()
 ]
+# Tests that fork do not go with TSan; they run in the other builds.
+WITHOUT_FORKS = "GTEST_FILTER='-*Death*:*Dies*:*Aborts*:*Asserts*'"
 TSAN = [
-    Step(TSAN_BINARIES, RELEASE, build("tsan", "hamster runtime_test")),
-    Step(
-        "threads under TSan",
-        RELEASE,
-        # Tests that fork do not go with TSan; they run in the other builds.
-        "GTEST_FILTER='-*Death*:*Dies*:*Aborts*:*Asserts*' scripts/unit-tests tsan runtime",
-        (TSAN_BINARIES,),
-        "tests",
-    ),
-    Step(
+    build(TSAN_BINARIES, RELEASE, "tsan", "hamster runtime_test"),
+    unit_tests("runtime", "tsan", RELEASE, TSAN_BINARIES, WITHOUT_FORKS),
+    processes(
         "a cluster under TSan",
-        PROCESSES,
-        "HAMSTER=$PWD/build/tsan/hamster " + pytest("-n 0 -m tsan tests/e2e"),
-        (TSAN_BINARIES,),
-        "tests",
+        "-n 0 -m tsan",
+        "tests/e2e",
+        5,
+        TSAN_BINARIES,
+        before="HAMSTER=$PWD/build/tsan/hamster",
     ),
 ]
+ARM64_TARGETS = "hamster base_test erasure_test erasure_oracle_test crypto_test"
 ARM64 = [
     Step(ARM64_LIBRARIES, PROCESSES, "scripts/setup arm64"),
-    Step(
-        ARM64_BINARIES,
-        RELEASE,
-        build("arm64", "hamster base_test erasure_test erasure_oracle_test crypto_test"),
-        (ARM64_LIBRARIES,),
-    ),
-    processes("arm64 under qemu", f"-n {JOBS} -m arm64 tests/e2e", ARM64_BINARIES),
+    build(ARM64_BINARIES, RELEASE, "arm64", ARM64_TARGETS, ARM64_LIBRARIES),
+    processes("arm64 under qemu", f"-n {JOBS} -m arm64", "tests/e2e", 5, ARM64_BINARIES),
 ]
-SLOW_ASAN = [
-    Step(ASAN_UNIT_BINARIES, SANITIZERS, build("asan", "unit_tests")),
-    Step(
-        "unit tests under ASan",
-        SANITIZERS,
-        f"{UNDER_ASAN} scripts/unit-tests asan",
-        (ASAN_UNIT_BINARIES,),
-        "tests",
+ASAN = [
+    build(ASAN_BINARIES, SANITIZERS, "asan", "hamster-sim fuzzers"),
+    fuzzers("corpus under ASan", SANITIZERS, 0, "asan", ASAN_BINARIES),
+    fuzzers("fuzzing", SANITIZERS, setting("FUZZ_SECONDS", 4), "asan", ASAN_BINARIES),
+    *(
+        simulation(
+            f"seeds under ASan: {name}",
+            f"--{name} --first {FIRST_SEED} --seeds {count}",
+            preset="asan",
+        )
+        for name, (_, _, count) in SEEDS.items()
     ),
-    under_asan("more seeds under ASan", seeds(75, after=ASAN_SEEDS)),
-    under_asan("more cluster seeds under ASan", f"--cluster {seeds(20, after=ASAN_CLUSTER_SEEDS)}"),
-    under_asan("more forming seeds under ASan", f"--forming {seeds(10, after=ASAN_FORMING_SEEDS)}"),
-    Step(
-        "fuzzing",
-        SANITIZERS,
-        f"scripts/fuzz {setting('FUZZ_SECONDS', 4)}",
-        (ASAN_BINARIES,),
-        "tests",
-    ),
+    build(ASAN_UNIT_BINARIES, SANITIZERS, "asan", "unit_tests"),
+    *(unit_tests(module, "asan", SANITIZERS, ASAN_UNIT_BINARIES, UNDER_ASAN) for module in MODULES),
 ]
-TIDY = [Step("clang-tidy on every unit", RELEASE, "scripts/lint --all")]
+TIDY = [Step("clang-tidy with all checks", RELEASE, "scripts/lint --all", minutes=10)]
 
-# In the order in which they run, lane by lane.
-STEPS = [BUILD_BINARY, INSTALL_CLIENTS] + UNIT + SIM + REAL
-STEPS += [INSTALL_PROGRAMS] + E2E + COMPAT + CONSOLE + ASAN
-STEPS += SLOW_REAL + TSAN + SLOW_SIM + ARM64 + SLOW_ASAN + TIDY
+# In the order in which they begin, lane by lane.
+STEPS = [BUILD_BINARY, INSTALL_CLIENTS, *UNIT, *SIM, *COST, *REAL]
+STEPS += [INSTALL_PROGRAMS, *E2E, *COMPAT, *CONSOLE]
+STEPS += SLOW_REAL + TSAN + SLOW_SIM + ARM64 + ASAN + TIDY
 
 LAYERS = {
-    "gate": UNIT + SIM + REAL,
-    "slow": ASAN + SLOW_REAL + TSAN + SLOW_SIM + ARM64 + SLOW_ASAN + TIDY,
+    "gate": UNIT + SIM + COST + REAL,
+    "slow": SLOW_REAL + TSAN + SLOW_SIM + ARM64 + ASAN + TIDY,
     "unit": UNIT,
     "sim": SIM + SLOW_SIM,
     "e2e": E2E,
     "compat": COMPAT,
     "console": CONSOLE,
-    "asan": ASAN + SLOW_ASAN,
+    "asan": ASAN,
     "tsan": TSAN,
     "arm64": ARM64,
 }

@@ -1,4 +1,4 @@
-"""`make test-full` goes on where it was stopped: the real runner, with made-up steps."""
+"""`make test` repeats only what was stopped or has changed: the real runner, with made-up steps."""
 
 import os
 import shutil
@@ -11,16 +11,22 @@ from hamster_process import ROOT
 
 STEPS = """
 from pathlib import Path
+from testing.inputs import Inputs
 from testing.runner import Lane, Step
 
 ONE = Lane("one", 0)
-def step(name):
+def step(name, inputs):
     command = f"echo {name} >> build/ran; " + Path("build", name).read_text()
-    return Step(name, ONE, command, ("build",), "tests")
-STEPS = [Step("build", ONE, "echo build >> build/ran"), *map(step, ["first", "arm64", "last"])]
+    return Step(name, ONE, command, ("build",), "tests", inputs)
+STEPS = [
+    Step("build", ONE, "echo build >> build/ran"),
+    step("first", Inputs(files=("source*",))),
+    step("middle", Inputs(built=("prog*",))),
+    step("last", Inputs(tests=("tests/e2e",))),
+]
 LAYERS = {"gate": STEPS, "slow": []}
 """
-ALL = ["build", "first", "arm64", "last"]
+ALL = ["build", "first", "middle", "last"]
 PASS = "echo 2 passed"
 TESTS = """
 import os, signal, time, pytest
@@ -57,6 +63,8 @@ class Clone:
             shutil.copy(Path(ROOT, name), home / name)
         self.write("scripts/testing/steps.py", STEPS)
         self.write("source", 'getenv("ROUNDS")')
+        self.write("notes/page.md", "")
+        self.write("build/program", "1")
         for name in ALL[1:]:
             self.write(f"build/{name}", PASS)
         for arch in ("amd64", "arm64"):
@@ -83,13 +91,21 @@ class Clone:
         assert passes or "PASSED" not in run.stdout
         return (self.home / "build/ran").read_text().split()
 
-    def full(self, before="", passes=True):
-        return self.run(f"{before} make -o tools test-full", passes)
+    def test(self, before="", passes=True):
+        return self.run(f"{before} make -o tools test", passes)
+
+    def add_pytest(self, workers=0, **files):
+        for name, text in files.items():
+            self.write(f"tests/e2e/{name}.py", text)
+        for name in ("tests/pytest.ini", "tests/passed_earlier.py"):
+            shutil.copy(Path(ROOT, name), self.home / name)
+        options = f"-q -rs -p no:cacheprovider --basetemp=build/tmp -n {workers}"
+        self.write("build/last", f"RUNNER=$PPID python3 -m pytest {options} tests")
 
     def run_into(self, trouble, step="last", before=""):
         self.write(f"build/{step}", f". build/trouble; {PASS}")
         self.write("build/trouble", trouble)
-        assert self.full(before, passes=False) == ALL
+        assert self.test(before, passes=False) == ALL
         self.write("build/trouble", "")
 
 
@@ -99,66 +115,85 @@ def clone(tmp_path):
 
 
 @pytest.mark.parametrize("stop", ["kill -TERM $PPID; exec sleep 600", "kill -KILL $PPID", "false"])
-def test_it_goes_on_to_one_verdict_and_then_begins_anew(clone, stop):
+def test_it_goes_on_to_one_verdict(clone, stop):
     clone.run_into(stop)
-    assert clone.full("touch source; TERM=other SSH_TTY=other") == ["build", "last"]
+    assert clone.test("touch source; TERM=other SSH_TTY=other") == ["build", "last"]
     assert "6 tests passed, 0 failed\n" in clone.said
     assert clone.said.endswith("PASSED: all 4 steps, 2 of them in earlier runs\n")
     assert ("UNSTEADY: last" in clone.said) == (stop == "false")
-    assert clone.full() == ALL
+    assert clone.run("make -o tools test-full") == ["build"]
+    assert ("UNSTEADY: last" in clone.said) == (stop == "false")
 
 
 @pytest.mark.parametrize(
-    "change",
+    ("change", "again"),
     [
-        "echo >> source;",
-        "chmod +x source;",
-        "rm source;",
-        "touch 'new ü';",
-        "git -c user.name=a -c user.email=a@example.com commit -qm a;",
-        "echo 2 | tee build/*-root/var/lib/dpkg/status;",
-        "ROUNDS=1",
-        "GTEST_FILTER=a",
-        "ANEW=1",
+        ("echo >> source;", ["first"]),
+        ("chmod +x source;", ["first"]),
+        ("rm source;", ["first"]),
+        ("touch 'source ü';", ["first"]),
+        ("echo 2 > build/program;", ["middle"]),
+        ("echo 'echo 3 passed' > build/last;", ["last"]),
+        ("echo >> notes/page.md;", []),
+        ("git -c user.name=a -c user.email=a@example.com commit -qm a;", []),
+        ("echo 2 | tee build/*-root/var/lib/dpkg/status;", ALL[1:]),
+        ("ROUNDS=1", ALL[1:]),
+        ("GTEST_FILTER=a", ALL[1:]),
+        ("ANEW=1", ALL[1:]),
     ],
 )
-def test_nothing_counts_after_a_change(clone, change):
-    clone.run_into("false")
-    assert clone.full(change) == ALL
+def test_a_change_repeats_the_steps_that_depend_on_it(clone, change, again):
+    clone.test()
+    assert clone.test(change) == ["build", *again]
 
 
 def test_nothing_counts_for_another_binary_of_the_same_name(clone):
-    clone.run_into("false", before="echo 1 > build/other; HAMSTER=build/other")
-    assert clone.full("echo 2 > build/other; HAMSTER=build/other") == ALL
+    clone.test("echo 1 > build/other; HAMSTER=build/other")
+    assert clone.test("echo 2 > build/other; HAMSTER=build/other") == ALL
 
 
-def test_a_step_runs_again_with_another_command_or_other_libraries(clone):
-    clone.run_into("false")
-    clone.write("build/first", "echo 3 passed")
-    clone.write("build/arm64-root/var/lib/dpkg/status", "2")
-    assert clone.full() == ALL
-
-
-def test_make_test_runs_everything(clone):
-    clone.run_into("false")
-    assert clone.run("make -o tools test") == ALL
-    assert clone.full() == ["build", "last"]
-
-
-def test_nothing_counts_from_an_edit_on_even_if_it_is_undone(clone):
-    clone.run_into("cp -p source build/; echo >> source; cp -p build/source .", step="arm64")
+def test_an_edit_during_a_step_spoils_its_result_even_if_it_is_undone(clone):
+    clone.run_into("cp -p source build/; echo >> source; cp -p build/source .", step="first")
     assert "NO VERDICT: source has changed" in clone.said
-    assert clone.full() == ["build", "arm64", "last"]
+    assert clone.test() == ["build", "first"]
+
+
+def test_a_program_that_is_replaced_during_its_step_has_no_result(clone):
+    clone.write("build/middle", f"cp build/program build/old; mv build/old build/program; {PASS}")
+    clone.test()
+    assert clone.test() == ["build", "middle"]
+
+
+@pytest.mark.parametrize("end", [PASS, "kill -TERM $PPID; exec sleep 600"])
+def test_no_process_outlives_the_run(clone, end):
+    daemon = "setsid -f sh -c 'sleep 600 & echo $! > build/pid; wait'"
+    clone.write("build/last", f"{daemon}; until [ -s build/pid ]; do sleep 0.1; done; {end}")
+    clone.test(passes=end == PASS)
+    assert "killed what a step had left running: sleep 600" in clone.said
+    assert not Path("/proc", (clone.home / "build/pid").read_text().strip()).exists()
 
 
 @pytest.mark.parametrize("workers", [0, 1])
 def test_pytest_goes_on_in_the_middle(clone, workers):
-    clone.write("tests/test_some.py", TESTS)
-    for name in ("tests/pytest.ini", "tests/passed_earlier.py"):
-        shutil.copy(Path(ROOT, name), clone.home / name)
-    options = f"-q -rs -p no:cacheprovider --basetemp=build/tmp -n {workers}"
-    clone.write("build/last", f"RUNNER=$PPID python3 -m pytest {options} tests")
+    clone.add_pytest(workers, test_some=TESTS)
     again = ["teardown", "skips", "writes", "reads"]
-    assert clone.full("touch build/trouble;", passes=False) == [*ALL, "alone", *again]
-    assert clone.full("rm build/trouble;") == ["build", "last", *again]
+    assert clone.test("touch build/trouble;", passes=False) == [*ALL, "alone", *again]
+    assert clone.test("rm build/trouble;") == ["build", "last", *again]
     assert "8 tests passed, 0 failed, 1 skipped\n" in clone.said
+    assert "UNSTEADY: last: e2e/test_some.py::test_teardown had failed" in clone.said
+
+
+def test_a_file_of_tests_runs_again_when_what_it_imports_or_names_changes(clone):
+    test = "{1}\ndef test_it():\n    open('build/ran', 'a').write('{0} ')\n".format
+    clone.add_pytest(
+        helper="from pathlib import Path\nPAGE = Path('.', 'notes', 'page.md')\n",
+        test_imports=test("imports", "import helper"),
+        test_plain=test("plain", ""),
+        test_tool=test("tool", "TOOL = 'scripts/any'"),
+    )
+    assert clone.test()[4:] == ["imports", "plain", "tool"]
+    assert clone.test("echo >> notes/page.md;")[2:] == ["imports", "tool"]
+    assert clone.test("touch notes/other.md; echo >> tests/e2e/test_plain.py;")[2:] == [
+        "plain",
+        "tool",
+    ]
