@@ -1,7 +1,12 @@
+import functools
+import gc
 import os
+import shutil
 import sys
+import tempfile
 import zlib
 
+import botocore.session
 import pytest
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
@@ -9,15 +14,26 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from hamster_process import BINARY, MORE_ENVIRONMENT, Hamster  # noqa: E402
 from passed_earlier import shares_a_fixture  # noqa: E402
 
-# Else garbage stays for a minute, the reconciler rests for 5 s, and each new node writes 128 MiB.
-TIMERS = "garbage=6s,round=2s"
-MORE_ENVIRONMENT["HAMSTER_TEST_SETTINGS"] = f"{TIMERS},files=4MiB"
+# Else garbage stays for a minute, the reconciler rests for 5 s, each start spends a third of its CPU
+# time on deriving a key, and each new node writes 128 MiB.
+TIMERS = "garbage=6s,round=2s,pbkdf2=1"
+# Nodes see only the free part of this machine's disk. Else they raise alarms if it is nearly full.
+FREE_GIB = shutil.disk_usage(tempfile.gettempdir()).free >> 30
+DISK = f"disk={min(max(FREE_GIB, 1), 4)}GiB"
+MORE_ENVIRONMENT["HAMSTER_TEST_SETTINGS"] = f"{TIMERS},{DISK},files=4MiB"
 BROWSERS = 3  # for the tests of the console, at most
 
 
 def pytest_configure():
     if not os.access(BINARY, os.X_OK):
         pytest.exit(f"{BINARY} is missing: run `make build` first", returncode=3)
+
+
+def pytest_collection_finish():
+    # Else each session of boto3 parses the models of its services again, and Python's collector
+    # walks through all collected tests again and again.
+    botocore.session.create_loader = functools.cache(botocore.session.create_loader)
+    gc.freeze()
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -43,16 +59,27 @@ def pytest_collection_modifyitems(config, items):
     items[:] = [item for name in sorted(units, key=place) for item in units[name]]
 
 
+@pytest.fixture(autouse=True, scope="module")
+def no_leftover_files(request, tmp_path_factory):
+    """pytest keeps the folders of module fixtures until the end of the run: gigabytes in all."""
+    base = tmp_path_factory.getbasetemp()
+    before, failed = set(base.iterdir()), request.session.testsfailed
+    yield
+    if request.session.testsfailed == failed:
+        for folder in set(base.iterdir()) - before:
+            shutil.rmtree(folder, ignore_errors=True)
+
+
 @pytest.fixture
 def defaults(monkeypatch):
     """Nodes that are started from here on have the timers and sizes of production."""
-    monkeypatch.delitem(MORE_ENVIRONMENT, "HAMSTER_TEST_SETTINGS")
+    monkeypatch.setitem(MORE_ENVIRONMENT, "HAMSTER_TEST_SETTINGS", DISK)
 
 
 @pytest.fixture
 def real_sizes(monkeypatch):
     """Only the timers are short: for tests of how a node shares out a small disk."""
-    monkeypatch.setitem(MORE_ENVIRONMENT, "HAMSTER_TEST_SETTINGS", TIMERS)
+    monkeypatch.setitem(MORE_ENVIRONMENT, "HAMSTER_TEST_SETTINGS", f"{TIMERS},{DISK}")
 
 
 @pytest.fixture(scope="module")

@@ -9,6 +9,7 @@ import names
 import pytest
 from aws_cli import AWS, run_aws
 from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Hamster, aws_environment
+from marks import only_full
 from shrinking import shrinking
 
 DOMAIN = "objects.test"
@@ -49,7 +50,7 @@ def resolver(monkeypatch):
     monkeypatch.setattr(socket, "getaddrinfo", names.resolve_here)
 
 
-@pytest.fixture(params=["localhost", DOMAIN])
+@pytest.fixture(params=[DOMAIN, *only_full("localhost")])
 def endpoint(request, hamster):
     """A name, not an address: clients that can put the bucket before it then do."""
     return f"http://{request.param}:{hamster.port}"

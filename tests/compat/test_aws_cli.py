@@ -4,6 +4,7 @@ import json
 import os
 import urllib.request
 
+import pytest
 from aws_cli import AWS
 from shrinking import shrinking
 from trees import same
@@ -92,6 +93,7 @@ def test_api(run, tree, tmp_path):
     assert api(run, "get-bucket-location", "--bucket", "aws-api")["LocationConstraint"] is None
 
 
+@pytest.mark.full
 def test_multipart_api(run, tmp_path):
     api(run, "create-bucket", "--bucket", "aws-parts")
     upload = api(run, "create-multipart-upload", "--bucket", "aws-parts", "--key", "m",
@@ -133,6 +135,7 @@ def try_encrypted(run, bucket, tmp_path, to_write, told, to_read=(), source=(), 
         assert {name: head[name] for name in head if name.startswith(("Server", "SSE"))} == told
 
 
+@pytest.mark.full
 def test_encrypted_with_keys_of_the_server(run, new_bucket, kms_key, tmp_path):
     run(AWS, "s3", "mb", f"s3://{new_bucket}")
     try_encrypted(run, new_bucket, tmp_path, ["--sse"], {"ServerSideEncryption": "AES256"})
@@ -141,6 +144,7 @@ def test_encrypted_with_keys_of_the_server(run, new_bucket, kms_key, tmp_path):
                    "SSEKMSKeyId": f"arn:aws:kms:us-east-1:000000000000:key/{kms_key}"})
 
 
+@pytest.mark.full
 def test_encrypted_with_an_own_key(run, new_bucket, tmp_path):
     own = os.urandom(32)
     (tmp_path / "own.key").write_bytes(own)

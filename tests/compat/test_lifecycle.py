@@ -62,6 +62,7 @@ REFUSED = {
 }
 
 
+@pytest.mark.full
 def test_aws_cli(run, new_bucket, tmp_path):
     def lifecycle(verb, *args, **options):
         return run(AWS, "s3api", verb, "--bucket", new_bucket, *args, **options)

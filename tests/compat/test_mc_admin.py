@@ -222,7 +222,8 @@ def test_quotas(node, mc):
     node.json("quota", "set", "bucket", "small", "-objects", "1")
     mc(node, "quota set h/small --size 1KiB")
     assert json.loads(admin.bucket_quota_get("small"))["quota"] == 1024
-    assert client.request("PUT", "/small/a", body=bytes(3000))[0] != 200
+    status, _, said = client.request("PUT", "/small/a", body=bytes(3000))
+    assert status == 403 and b"<Code>QuotaExceeded<" in said
     admin.bucket_quota_set("small", 2048)
     for body in '{"size":-1}', '{"rate":1}', '{"quotatype":"fifo"}', '{"bytes":1}', "[]":
         put = client.request("PUT", V3 + "set-bucket-quota", {"bucket": "small"}, {}, body.encode())
@@ -230,7 +231,8 @@ def test_quotas(node, mc):
     assert "hard quota of 2.0 KiB" in mc(node, "quota info h/small")
     mc(node, "quota clear h/small")
     assert client.request("PUT", "/small/a", body=bytes(3000))[0] == 200
-    assert client.request("PUT", "/small/b")[0] != 200
+    status, _, said = client.request("PUT", "/small/b")
+    assert status == 403 and b"<Code>QuotaExceeded<" in said
     with pytest.raises(MinioAdminException, match="NoSuchBucket"):
         admin.bucket_quota_get("absent")
 

@@ -62,6 +62,7 @@ def test_boto3(hamster, new_bucket):
     s3.delete_bucket(Bucket=new_bucket)
 
 
+@pytest.mark.full
 def test_aws_cli(run, new_bucket, tmp_path):
     def api(verb, *args):
         text = run(AWS, "s3api", verb, "--bucket", new_bucket, *args)

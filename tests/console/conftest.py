@@ -5,6 +5,7 @@ import os
 import re
 import shutil
 import subprocess
+import tempfile
 from pathlib import Path
 
 import boto3
@@ -28,7 +29,8 @@ UNWANTED = (
     "InitialWebUI,PreloadTopChromeWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,"
     "WebUIOmniboxFullPopup,WebUIReloadButton,AimEnabled,LensOverlay,MediaRouter,OptimizationHints,"
     "NetworkTimeServiceQuerying,PreconnectToSearch,HttpsUpgrades,HttpsFirstBalancedModeAutoEnable,"
-    "AvoidUnnecessaryBeforeUnloadCheckSync,DestroyProfileOnBrowserClose,PaintHolding"
+    "AvoidUnnecessaryBeforeUnloadCheckSync,DestroyProfileOnBrowserClose,PaintHolding,"
+    "SpareRendererForSitePerProcess"
 )
 FLAGS = [
     f"--disable-features={UNWANTED}",
@@ -46,12 +48,12 @@ FLAGS = [
 
 
 @pytest.fixture(scope="session")
-def browser(tmp_path_factory):
+def browser():
     """It knows no host but this one."""
     program = shutil.which("chromium")
     assert program, "chromium is missing: run `make setup`"
-    environment = {**os.environ, "HOME": str(tmp_path_factory.mktemp("browser"))}
-    with sync_playwright() as playwright:
+    with tempfile.TemporaryDirectory() as home, sync_playwright() as playwright:
+        environment = {**os.environ, "HOME": home}
         chromium = playwright.chromium.launch(executable_path=program, args=FLAGS, env=environment)
         yield chromium
         chromium.close()

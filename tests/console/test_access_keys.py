@@ -5,6 +5,7 @@ import os
 import subprocess
 import sys
 
+import pytest
 from access_steps import SIGN_IN, block, client, fill, new_pair, refusal, submit, user_with
 from hamster_process import START_LIMIT_S, Hamster
 from playwright.sync_api import expect
@@ -45,6 +46,7 @@ def shell(home, script):
     return done.stdout.decode()
 
 
+@pytest.mark.full
 def test_the_settings_work_in_the_real_tools(hamster, root, s3, open_console, tmp_path):
     s3.create_bucket(Bucket="tools")
     s3.put_object(Bucket="tools", Key=f"{FOLDER}there.txt", Body=b"there")

@@ -96,6 +96,7 @@ def draft_outlives_the_session(ada):
     submit(ada, "Cancel")
 
 
+@pytest.mark.full
 def test_from_nothing_to_a_team_that_signs_in(provider, node, behind_nginx, open_console):
     url = behind_nginx(node)
     console = open_console(url)

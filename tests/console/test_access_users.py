@@ -147,6 +147,7 @@ def test_a_user_with_a_group_and_a_policy(hamster, root, s3, console):
     expect(page.get_by_role("alert")).to_contain_text("“<b>ann” does not exist")
 
 
+@pytest.mark.full
 def test_many_users_and_the_settings(hamster, root, console):
     page = console.page
     key, _ = user_with(root, LONG)
@@ -184,6 +185,7 @@ def test_many_users_and_the_settings(hamster, root, console):
     assert settings["default-object-ownership"] == "ObjectWriter"
 
 
+@pytest.mark.full
 def test_with_only_the_rights_of_iam(hamster, root, s3, iam, console):
     page = console.page
     s3.create_bucket(Bucket="logs")

@@ -5,6 +5,7 @@ import io
 import json
 import re
 
+import pytest
 from access_steps import allowing, client, fill, submit, user_with
 from playwright.sync_api import expect
 
@@ -103,6 +104,7 @@ def test_who_did_what(hamster, root, s3, console):
     expect(page.get_by_text("There is no bucket of this name now.")).to_be_visible()
 
 
+@pytest.mark.full
 def test_csv_of_many_pages_has_one_head_and_an_older_node_gives_none(s3, console):
     s3.create_bucket(Bucket="paged")
     s3.put_object(Bucket="paged", Key="a")
@@ -122,6 +124,7 @@ def test_csv_of_many_pages_has_one_head_and_an_older_node_gives_none(s3, console
     expect(console.dialog.get_by_role("button", name="Download")).to_be_disabled()
 
 
+@pytest.mark.full
 def test_a_long_search_can_be_stopped(console):
     page, held = console.page, []
 
@@ -153,6 +156,7 @@ def test_a_long_search_can_be_stopped(console):
     console.look("audit-not-upgraded")
 
 
+@pytest.mark.full
 def test_retention_export_and_reads(hamster, root, s3, console):
     s3.create_bucket(Bucket="unlocked")
     s3.create_bucket(Bucket="trail", ObjectLockEnabledForBucket=True)

@@ -7,6 +7,7 @@ import urllib.parse
 import zipfile
 import zoneinfo
 
+import pytest
 from playwright.sync_api import expect
 
 from cluster import wait_for
@@ -111,6 +112,7 @@ def test_an_empty_store_greets_and_a_stopped_node_is_an_error(fresh, open_consol
     expect(text(console, "This folder is empty")).to_be_visible()
 
 
+@pytest.mark.full
 def test_limited_users_find_their_places(hamster, root, s3, open_console):
     fill(root, "homes", "home/ann/a.txt", "home/bob/b.txt", "shared/c.txt", versions=True)
     fill(root, "inbox", "secret.txt")
@@ -170,6 +172,7 @@ def test_limited_users_find_their_places(hamster, root, s3, open_console):
     expect(owner.page.get_by_role("region", name="b.txt")).to_contain_text("14 B")
 
 
+@pytest.mark.full
 def test_a_folder_of_thousands(hamster, root, console):
     fill(root, "large", "logs/zz/deep-0000001234.txt", "logs/zzz-largest.txt")
     where = ["-endpoint", hamster.endpoint, "-bucket", "large", "-prefix", "logs/", "-keep"]

@@ -76,6 +76,7 @@ def test_versions(s3, console):
     assert left[1]["VersionId"] == first
 
 
+@pytest.mark.full
 def test_facts_tags_and_metadata(s3, console):
     s3.create_bucket(Bucket="kept", ObjectLockEnabledForBucket=True)
     file = {"Bucket": "kept", "Key": "2024/report.txt"}

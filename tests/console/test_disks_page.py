@@ -114,6 +114,7 @@ def test_a_dead_disk_is_replaced(tmp_path: Path, mount: Mount, open_console: Ope
         check(node)
 
 
+@pytest.mark.full
 def test_a_lone_node_grows_and_shrinks(tmp_path: Path, mount: Mount, open_console: Open) -> None:
     node = DiskNode(tmp_path, "n1", [mount(1)])
     node.flags = []
@@ -140,6 +141,7 @@ def test_a_lone_node_grows_and_shrinks(tmp_path: Path, mount: Mount, open_consol
         check(node)
 
 
+@pytest.mark.full
 def test_a_viewer_sees_many_disks_and_changes_none(tmp_path: Path, open_console: Open) -> None:
     def with_more_machines(route: Route) -> None:
         status = route.fetch().json()

@@ -29,6 +29,7 @@ def report(console, form):
     return Path(saving.value.path()).read_text(encoding="utf-8")
 
 
+@pytest.mark.full
 def test_from_the_dry_run_to_the_report(hamster, s3, fresh, open_console):
     s3.create_bucket(Bucket="photos")
     s3.put_bucket_versioning(Bucket="photos", VersioningConfiguration=VERSIONED)

@@ -5,6 +5,7 @@ import pathlib
 import re
 import urllib.parse
 
+import pytest
 from playwright.sync_api import expect
 
 ROOT = pathlib.Path(__file__).parents[2]
@@ -33,6 +34,7 @@ def test_every_page_and_anchor_that_is_named_is_served_without_a_session(console
         assert not anchor or f' id="{anchor}"' in text, (url, anchor)
 
 
+@pytest.mark.full
 def test_each_place_has_its_own_help(console):
     page = console.sign_in().page
     places = page.get_by_role("navigation", name="Main").get_by_role("link")

@@ -116,6 +116,7 @@ def make_traffic(node, steps):
     wait_for("traffic in the history", has_history, limit_s=60 + 10 * steps, every_s=0.6)
 
 
+@pytest.mark.full
 def test_a_cluster_is_watched_while_its_nodes_die(cluster, open_console):
     # The picture for the manual has more to show.
     size, steps, losses = (
@@ -238,6 +239,7 @@ def add_by_the_command(console, node, tmp_path):
     answer(console, "Close")
 
 
+@pytest.mark.full
 @pytest.mark.long
 def test_a_node_is_added_and_drained_under_a_sub_path(
     cluster, alone, behind_nginx, open_console, tmp_path
@@ -456,6 +458,7 @@ def test_an_operator_acts_and_an_auditor_only_looks(alone, open_console):
     console.look("locks")
 
 
+@pytest.mark.full
 def test_sixty_nodes_of_two_releases(alone, open_console):
     """The answer of one real node, with its member made sixty."""
     status = alone.status()

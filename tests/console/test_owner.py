@@ -69,6 +69,7 @@ def test_new_buckets(s3, console):
     assert lock == {"ObjectLockEnabled": "Enabled"}
 
 
+@pytest.mark.full
 def test_usage_quota_uploads_and_tags(s3, console):
     s3.create_bucket(Bucket="stock")
     s3.put_bucket_versioning(Bucket="stock", VersioningConfiguration={"Status": "Enabled"})
@@ -275,6 +276,7 @@ def test_lifecycle_rules(s3, console):
         rules()
 
 
+@pytest.mark.full
 def test_cors_rules(s3, console):
     s3.create_bucket(Bucket="site")
     theirs = {"ID": ODD, "AllowedOrigins": ["*"], "AllowedMethods": ["GET"], "MaxAgeSeconds": 0}

@@ -45,6 +45,7 @@ def status_without_key(url):
         connection.close()
 
 
+@pytest.mark.full
 def test_root_gives_an_application_a_user(hamster, s3, root, console):
     s3.create_bucket(Bucket="media")
     new_user(root, "busy")
@@ -88,6 +89,7 @@ def test_root_gives_an_application_a_user(hamster, s3, root, console):
     assert app.s3("GET", "media", "a*/1").status == 401
 
 
+@pytest.mark.full
 def test_a_plain_owner_uses_what_is_theirs(hamster, s3, root, console):
     pair = new_user(root, "olive")
     olive = Console(hamster.admin).sign_in(*pair)

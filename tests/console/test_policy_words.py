@@ -121,6 +121,7 @@ def test_a_role_that_is_named_by_its_id(console):
     assert f"for the role with the id {role} to" in plain
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("kind", EDITORS)
 def test_what_and_where(kind, root, console):
     draw = random.Random(1)
@@ -193,6 +194,7 @@ FAMILIES = [
 ONE, SEVERAL = "aws:referer", "s3:x-amz-grant-read"
 
 
+@pytest.mark.full
 def test_conditions(root, console):
     forms = [("{}", ONE), ("{}IfExists", ONE), ("{}", SEVERAL)]
     forms += [(form, SEVERAL) for form in ("ForAnyValue:{}", "ForAllValues:{}")]

@@ -22,6 +22,7 @@ def with_versions(s3, bucket):
     s3.put_bucket_versioning(Bucket=bucket, VersioningConfiguration=VERSIONED)
 
 
+@pytest.mark.full
 def test_a_second_site_from_its_consent_to_its_removal(s3, fresh, console, open_console):
     there = client(fresh, "s3", ACCESS_KEY, SECRET_KEY)
     for site in (s3, there):

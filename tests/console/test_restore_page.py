@@ -1,5 +1,6 @@
 """After a wrong sync, a bucket is made exactly as it was, and that is undone again."""
 
+import pytest
 from access_steps import allowing, submit, user_with
 from playwright.sync_api import expect
 from transfer_steps import contents
@@ -21,6 +22,7 @@ def spoil(root, s3, bucket):
     return max(file["modified_ms"] for file in listed)
 
 
+@pytest.mark.full
 def test_a_bucket_is_restored_and_that_is_undone(root, s3, console):
     at = spoil(root, s3, "synced")
     spoiled = contents(s3, "synced")

@@ -35,6 +35,7 @@ def carry_token(source, target):
     expect(box(target)).to_contain_text("Second site")
 
 
+@pytest.mark.full
 def test_from_pairing_to_a_planned_switch(fresh, second, open_console):
     s3 = client_at(fresh)
     versioned_bucket(s3, "photos")

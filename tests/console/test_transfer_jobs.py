@@ -69,6 +69,7 @@ def send(console, name, verb, folder, bucket=None):
     console.button(verb).click()
 
 
+@pytest.mark.full
 def test_a_folder_is_copied_moved_renamed_and_deleted(s3, console):
     fill(s3, "here", FILES, "odd/")
     s3.put_object(Bucket="here", Key="odd/rich", Body=b"rich", Tagging="a%20b=c%2Bd", **DESCRIBED)
@@ -152,6 +153,7 @@ def test_a_move_never_loses_a_file(s3, console):
     assert contents(s3, "moves") == moved | {"busy": b"new", "to/busy": b"old", "to/mute": b"mute"}
 
 
+@pytest.mark.full
 def test_a_file_that_is_too_large_for_one_copy(s3, console):
     def shrink_limits(route):
         script = route.fetch().text()

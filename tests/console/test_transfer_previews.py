@@ -9,6 +9,7 @@ import wave
 import zlib
 
 import pdf_files
+import pytest
 from playwright.sync_api import expect
 from transfer_steps import open_file
 
@@ -131,6 +132,7 @@ def test_each_kind_is_shown(s3, console):
         expect(console.title).to_have_text("Buckets")
 
 
+@pytest.mark.full
 def test_pdfs_with_scans_and_without_their_fonts(hamster, s3, behind_nginx, open_console):
     console = open_console(behind_nginx(hamster)).sign_in()
     for key, body in pdf_files.red_scans().items():
@@ -144,6 +146,7 @@ def test_pdfs_with_scans_and_without_their_fonts(hamster, s3, behind_nginx, open
     console.look("transfer-pdf-fonts")
 
 
+@pytest.mark.full
 def test_a_long_pdf_is_drawn_where_the_user_looks(s3, console):
     console.sign_in()
     to_the_end = b"<</Subtype/Link/Rect[0 250 99 300]/Dest[304 0 R/Fit]>>"
@@ -246,6 +249,7 @@ def test_nothing_in_a_file_runs(hamster, s3, console):
         assert alerts == ["ran"] * scripts
 
 
+@pytest.mark.full
 def test_a_link_works_after_signing_out(s3, console):
     key = "plan +1 ü?.txt"
     s3.create_bucket(Bucket="shared")
@@ -266,6 +270,7 @@ def test_a_link_works_after_signing_out(s3, console):
         assert answer.read() == b"the plan"
 
 
+@pytest.mark.full
 def test_files_with_a_content_encoding(s3, console):
     s3.create_bucket(Bucket="packed")
     console.provokes("ERR_CONTENT_DECODING_FAILED")

@@ -54,6 +54,7 @@ class Network:
         self.tools.send("Network.setBlockedURLs", {"urls": patterns})
 
 
+@pytest.mark.full
 def test_a_folder_of_200_files_and_files_that_exist(s3, console, tmp_path):
     s3.create_bucket(Bucket="trip")
     files = {f"many/{n:03}.txt": b"%d" % n for n in range(196)}
@@ -240,6 +241,7 @@ def test_a_lost_answer_a_new_sign_in_and_failures(hamster, s3, root, console, tm
     assert contents(s3, "inbox", "taken") == {"": b"2"}
 
 
+@pytest.mark.full
 def test_behind_a_proxy_under_a_sub_path(hamster, s3, behind_nginx, open_console, tmp_path):
     s3.create_bucket(Bucket="proxied")
     drawing = b'<svg xmlns="http://www.w3.org/2000/svg" width="7" height="7"/>'

@@ -1,5 +1,6 @@
 """An administrator looks after a webhook, and the owner of a bucket chooses its events."""
 
+import pytest
 from access_steps import allowing, block, fill, submit, user_with
 from playwright.sync_api import expect
 from webhook_receiver import Receiver
@@ -77,6 +78,7 @@ def test_a_webhook_from_its_first_event_to_its_removal(s3, console):
     expect(page.get_by_text("This webhook does not exist any more")).to_be_visible()
 
 
+@pytest.mark.full
 def test_an_owner_keeps_the_rules_of_other_tools(root, s3, console):
     def rules():
         stored = s3.get_bucket_notification_configuration(Bucket="shared")

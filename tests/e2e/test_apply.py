@@ -174,7 +174,7 @@ def test_a_new_secret_keeps_the_limits_and_ends_temporary_keys(node, s3):
     temporary.list_objects_v2(Bucket="limited")
     assert list(applied(node, user_with_key("rota", "new-" + SECRET))) == ["key rota"]
     for old in as_key(node, "rota"), temporary:
-        with pytest.raises(ClientError):
+        with pytest.raises(ClientError, match="SignatureDoesNotMatch|InvalidAccessKeyId|Token"):
             old.list_objects_v2(Bucket="limited")
     new = as_key(node, "rota", "new-" + SECRET)
     assert anonymous(new.generate_presigned_url("list_objects_v2", {"Bucket": "limited"})) == 200

@@ -234,6 +234,7 @@ def test_a_flipped_bit_in_the_log_of_a_follower(three, part):
         all_there(node, stored | stored_later)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("part", [0.5, *only_full(0.2, 0.8)])
 def test_a_flipped_bit_in_the_log_of_one_of_two(tmp_path, part):
     """No majority without it; but what it acknowledged and is committed, the other one has."""
@@ -254,6 +255,7 @@ def test_a_flipped_bit_in_the_log_of_one_of_two(tmp_path, part):
             all_there(node, stored)
 
 
+@pytest.mark.full
 def test_a_torn_tail_of_the_log_of_a_follower(three):
     victim = three.followers()[-1]
     stored = put_many(three.leader(), "before", 200)
@@ -271,6 +273,7 @@ def test_a_torn_tail_of_the_log_of_a_follower(three):
         all_there(node, stored)
 
 
+@pytest.mark.full
 def test_a_damaged_vote_is_never_believed(three):
     """It begins anew by itself, with its shards."""
     victim = three.followers()[-1]
@@ -301,6 +304,7 @@ def test_a_node_with_a_damaged_vote_stops_while_it_waits_for_the_others(three):
     assert victim.stop() == 0, victim.log()
 
 
+@pytest.mark.full
 def test_a_bit_flips_in_the_log_of_each_node_in_turn(three):
     stored = {}
     for number, node in enumerate(three.nodes):
@@ -398,6 +402,7 @@ def is_of_today(node, path):
     return status == 200 and abs(then - time.time()) < 600
 
 
+@pytest.mark.full
 @pytest.mark.skipif(os.uname().machine != "x86_64", reason="wrong_clock.py is for x86-64")
 @pytest.mark.parametrize("offset_s", [TEN_YEARS_S, -TEN_YEARS_S])
 def test_a_node_whose_clock_is_ten_years_off(tmp_path, offset_s):

@@ -101,6 +101,7 @@ def test_a_token_is_of_use_again_to_the_node_it_admitted(one):
     admitted(one, node, token)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("after_ms", [0, 100, 200, 300, 500])
 def test_a_newcomer_is_taken_out_at_once(one, after_ms):
     """While it becomes a voter; neither the removal nor the promotion may be stuck for it."""
@@ -261,6 +262,7 @@ def test_a_directory_that_holds_something_else(one, tmp_path):
     admitted(one, node, token)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("after_ms", range(0, 240, 20))
 def test_killed_in_the_middle_of_joining(one, after_ms):
     """At any moment: the same command either goes on or says that a new token is needed."""

@@ -311,6 +311,7 @@ def stale_reader(node, answers):
         answers.append((None, {}, repr(e).encode()))
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("rounds", [1, *only_full(ROUNDS)])
 def test_freeze_of_the_leader_under_load(loaded, rounds):
     cluster, load, writers = loaded
@@ -334,7 +335,7 @@ def test_freeze_of_the_leader_under_load(loaded, rounds):
         for reader in readers:
             reader.join()
         for status, _, body in answers:
-            assert status in (200, 503, 500, None), (status, body)
+            assert status in (200, 503, None), (status, body)
             assert status != 200 or body == new, f"round {number}: a stale read of {body}"
         recovered(cluster, survivors)
         report.recovered.append(time.monotonic() - begun)

@@ -4,6 +4,7 @@ import re
 import shutil
 
 import pytest
+from marks import only_full
 
 from cluster import Cluster, Node, wait_for
 
@@ -63,7 +64,7 @@ def test_a_new_cluster_in_the_place_of_a_member(three):
     assert lost.client().request("HEAD", "/bucket")[0] == 200
 
 
-@pytest.mark.parametrize("leads, splits", [(False, False), (True, False), (True, True)])
+@pytest.mark.parametrize("leads, splits", [(True, True), *only_full((False, False), (True, False))])
 def test_a_member_that_runs_twice(three, leads, splits):
     """The second process uses a copy of the data directory, as on another machine. It `splits` the
     followers if one has lost a connection to the member before: it talks to the copy."""

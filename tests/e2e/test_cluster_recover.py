@@ -182,6 +182,7 @@ def test_the_last_voter_goes_on_alone(three):
     assert status == 200, body
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("rounds", [3, *only_full(int(os.environ.get("ROUNDS", 12)))])
 def test_it_is_killed_at_any_moment_and_run_again(three, tmp_path, rounds):
     last, *others = three.nodes
@@ -225,6 +226,7 @@ def test_it_is_killed_at_any_moment_and_run_again(three, tmp_path, rounds):
     assert outcomes["undone"] > 0  # at least the first one
 
 
+@pytest.mark.full
 def test_a_voter_that_was_down_is_awaited_too(three):
     """Two of three are lost, one of them long before, and the survivor was not up to date then."""
     last, first_lost, second_lost = three.nodes
@@ -237,6 +239,7 @@ def test_a_voter_that_was_down_is_awaited_too(three):
     serves_alone(last, stored)
 
 
+@pytest.mark.full
 def test_a_learner_that_knows_more_follows(tmp_path):
     """The survivor goes on without what it never heard of. A learner that has applied it holds
     another history: it must not serve it any more."""

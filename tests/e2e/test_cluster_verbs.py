@@ -206,6 +206,7 @@ def test_can_stop_waits_for_a_yes(three):
         assert waiting.communicate()[0].startswith("Yes") and waiting.returncode == 0
 
 
+@pytest.mark.full
 def test_a_node_that_can_be_stopped_can_be_stopped(three):
     """The maintenance of every node in turn, under can-stop, and no write is refused."""
     for node in three.nodes:
@@ -269,6 +270,7 @@ def cut_off(cluster, node, others):
         assert other.client().request("HEAD", "/bucket/from-removed")[0] == 404
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("size", [2, 3, 4])
 def test_an_empty_node_is_removed_online(tmp_path, size):
     with Cluster(tmp_path, size=size) as cluster:
@@ -377,6 +379,7 @@ def test_a_changed_address_propagates(three):
     serves(three)
 
 
+@pytest.mark.full
 def test_what_a_node_was_told_last_holds_after_a_crash(three):
     """-listen, -node, -zone and -capacity: when the node dies at once, and also when no other node
     was up to hear of them."""
@@ -410,6 +413,7 @@ def test_what_a_node_was_told_last_holds_after_a_crash(three):
     serves(three)
 
 
+@pytest.mark.full
 def test_all_addresses_change_at_once(three):
     """A move of the whole cluster: each node knows only the old addresses of the others."""
     for node in three.nodes:
@@ -422,6 +426,7 @@ def test_all_addresses_change_at_once(three):
     serves(three)
 
 
+@pytest.mark.full
 def test_who_stayed_is_behind_when_all_others_move(tmp_path):
     """Four of five nodes move, and the one that stayed lacks entries: it cannot lead, and the four
     know where the others are from it alone."""

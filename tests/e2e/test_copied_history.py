@@ -4,6 +4,7 @@ import re
 import shutil
 from pathlib import Path
 
+import pytest
 from test_replication import LATER, ROOT_PAIR, Site, connect, sites  # noqa: F401
 
 from cluster import wait_for
@@ -70,6 +71,7 @@ def recover(first, tmp_path):
     first.start()
 
 
+@pytest.mark.full
 def test_a_recovery_lifts_no_lock_at_the_second_site(sites, tmp_path):  # noqa: F811
     first, second = sites
     connect(first, second)
@@ -92,6 +94,7 @@ def test_a_recovery_lifts_no_lock_at_the_second_site(sites, tmp_path):  # noqa: 
     assert second.head("k")["ObjectLockRetainUntilDate"] == LATER
 
 
+@pytest.mark.full
 def test_a_recovery_repeats_no_shortening_that_was_overtaken(sites, tmp_path):  # noqa: F811
     first, second = sites
 

@@ -347,6 +347,7 @@ def test_a_restored_first_site_brings_no_revoked_key_back(tmp_path):
                 client_at(second, leaked).list_buckets()
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("side", [0, 1], ids=["sender", "receiver"])
 def test_a_recovery_makes_neither_a_copy_nor_a_second_sender(linked, tmp_path, side):
     first, second = linked
@@ -383,6 +384,7 @@ def test_a_restored_sender_is_not_up_to_date_until_it_has_compared(linked, tmp_p
         assert not restored.link()["may_differ"]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("is_site", "tool"),
     [
@@ -432,6 +434,7 @@ def stop_all(nodes):
         assert node.stop() == 0
 
 
+@pytest.mark.full
 def test_members_move_one_by_one_but_a_whole_cluster_needs_the_operator(tmp_path):
     with Cluster(tmp_path) as cluster:
         nodes = cluster.nodes
@@ -473,6 +476,7 @@ def test_isolated_members_form_a_cluster_and_one_command_ends_that(tmp_path):
         cluster.wait_voters(3)
 
 
+@pytest.mark.full
 def test_copies_beside_their_cluster_do_not_disturb_it(tmp_path):
     with Cluster(tmp_path) as cluster, contextlib.ExitStack() as stack:
         nodes = cluster.nodes

@@ -6,6 +6,7 @@ import os
 
 import pytest
 from bodies import fill, read_all
+from marks import only_full
 from tables import folder_of
 
 from cluster import Cluster, wait_for
@@ -65,7 +66,10 @@ def is_mended(cluster, victim):
 
 @pytest.mark.parametrize(
     "damage, is_founder",
-    [(delete_a_table, False), (flip_bytes, True), (garble_current, False), (lose_manifest, True)],
+    [
+        (flip_bytes, True),
+        *only_full((delete_a_table, False), (garble_current, False), (lose_manifest, True)),
+    ],
 )
 def test_a_member_gets_its_metadata_from_the_others(tmp_path, damage, is_founder):
     with Cluster(tmp_path, 3) as cluster:

@@ -37,8 +37,10 @@ def see_garbage_go(cluster):
     wait_for(lambda: f"no bytes: {stored()}", lambda: not any(stored()), LIMIT_S, every_s=2)
 
 
+@pytest.mark.full
 @pytest.mark.long
-def test_garbage_goes_with_the_defaults(defaults, tmp_path):
+def test_garbage_goes_with_the_defaults(monkeypatch, tmp_path):
+    monkeypatch.delitem(MORE_ENVIRONMENT, NAME)
     with Cluster(tmp_path) as cluster:
         see_garbage_go(cluster)
         for node in cluster.nodes:
@@ -58,7 +60,7 @@ def test_a_node_warns_of_the_settings(tmp_path):
 @pytest.mark.parametrize(
     "setting",
     ["garbage=61s", "garbage=soon", "garbage", "round=99ms", "round=", "locks=1s", "", "=1s"]
-    + ["files=1MiB", "files=65MiB", "files=5000KiB"],
+    + ["files=1MiB", "files=65MiB", "files=5000KiB", "disk=1MiB", "pbkdf2=0", "pbkdf2=100001"],
 )
 def test_a_bad_setting_is_refused_by_name(setting, monkeypatch, tmp_path):
     monkeypatch.setitem(MORE_ENVIRONMENT, NAME, f"{setting},round=1s")

@@ -18,6 +18,7 @@ def wait_until_it_can_stop(node: DiskNode, about: str) -> None:
     )
 
 
+@pytest.mark.full
 def test_three_hosts_lose_a_disk_and_then_a_host(tmp_path: Path) -> None:
     with contextlib.ExitStack() as stack:
         n1, n2, n3, n4 = (stack.enter_context(node_on(tmp_path, 4, f"n{n}")) for n in (1, 2, 3, 4))

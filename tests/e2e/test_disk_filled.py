@@ -236,6 +236,7 @@ def test_without_a_reserve_it_says_what_to_do(on_small_disk):
     assert node.client().request("DELETE", "/records/0")[0] == 204
 
 
+@pytest.mark.full
 def test_status_says_that_a_new_node_brings_space(on_small_disk, tmp_path, defaults):
     """With the real grace: a node says it only until the shards that have moved are gone."""
     cluster = Cluster(tmp_path)

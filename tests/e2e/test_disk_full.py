@@ -105,6 +105,7 @@ def write_for(cluster, seconds):
     return stored, answers
 
 
+@pytest.mark.full
 @pytest.mark.long
 @pytest.mark.parametrize("small_disk", ["400m"], indirect=True)
 def test_one_full_node_of_three(small_disk, tmp_path):
@@ -139,6 +140,7 @@ def test_one_full_node_of_three(small_disk, tmp_path):
         all_there(full, stored)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("small_disk", ["500m"], indirect=True)
 def test_new_nodes_relieve_a_full_one(small_disk, tmp_path):
     with contextlib.closing(Cluster(tmp_path / "nodes")) as cluster:

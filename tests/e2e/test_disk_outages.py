@@ -154,6 +154,7 @@ def fills_last_disk(through: DiskNode, node: DiskNode) -> bool:
     return bool(node.disks()["d5"]["stored_bytes"])
 
 
+@pytest.mark.full
 @pytest.mark.long
 @pytest.mark.skipif(not can_make_disks(), reason="needs root and a loop device")
 def test_a_disk_that_hangs_does_not_make_its_node_count_as_down(tmp_path: Path) -> None:

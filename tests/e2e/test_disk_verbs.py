@@ -163,6 +163,7 @@ def test_a_mounted_disk_is_free_if_only_the_node_may_write(
     assert disks_of(node)["n1/d2"]["device"]
 
 
+@pytest.mark.full
 @pytest.mark.long
 def test_a_node_for_each_disk_becomes_one_node(cluster: Cluster) -> None:
     cluster.size = 4

@@ -147,6 +147,7 @@ def test_a_disk_that_was_just_replaced_is_added_again(tmp_path: Path) -> None:
         assert member["capacity_bytes"] == sum(disk["capacity_bytes"] for disk in member["disks"])
 
 
+@pytest.mark.full
 def test_a_lone_node_grows_and_leaves_its_first_disk(tmp_path: Path) -> None:
     with node_on(tmp_path, 1) as node:
         fill(node.found())
@@ -261,6 +262,7 @@ def test_a_backup_brings_back_metadata_that_all_disks_have_lost(tmp_path: Path) 
         check(node)
 
 
+@pytest.mark.full
 @pytest.mark.long
 def test_a_member_with_one_of_two_disks_gets_the_metadata_of_the_others(tmp_path: Path) -> None:
     with (

@@ -28,6 +28,7 @@ def hosts(tmp_path: Path) -> Iterator[list[DiskNode]]:
         yield [n1, *others]
 
 
+@pytest.mark.full
 def test_the_only_host_that_is_left_takes_writes_after_a_recovery(hosts: list[DiskNode]) -> None:
     n1 = hosts[0]
     for node in reversed(hosts):
@@ -48,6 +49,7 @@ def test_the_only_host_that_is_left_takes_writes_after_a_recovery(hosts: list[Di
     check(n1)
 
 
+@pytest.mark.full
 def test_a_lost_host_is_drained_though_the_objects_are_too_wide(hosts: list[DiskNode]) -> None:
     n1, _, n3 = hosts
     assert PatientClient([n1], 0).request("PUT", "/box/wide", body=bytes(900_000))[0] == 200

@@ -4,6 +4,8 @@ import glob
 import os
 import urllib.request
 
+import pytest
+
 from cluster import Cluster, counts_of, wait_for
 
 SMALL, LARGE = 1_000, 200_000  # bytes: copied, and cut
@@ -79,6 +81,7 @@ def test_a_lone_node_survives_nothing_and_counts_again_after_a_restart(tmp_path)
             assert node.verb("can-stop", *flags).returncode == 2, flags
 
 
+@pytest.mark.full
 def test_a_zone_is_stopped_and_then_a_disk_comes_back_empty(tmp_path):
     with InThreeZones(tmp_path, 6) as cluster:
         cluster.wait_profile("4+2", limit_s=300)

@@ -9,6 +9,7 @@ import subprocess
 import threading
 from collections.abc import Iterator
 
+import pytest
 from bodies import Writer, fill, read_all
 from every_kind import Upload, ask
 
@@ -75,6 +76,7 @@ def copy_in_parts(node: Node, source: str, target: str) -> None:
     upload.complete(client)
 
 
+@pytest.mark.full
 def test_a_key_is_replaced_while_everything_runs(tmp_path):
     with TakesKeys(tmp_path, size=3) as cluster:
         first, _, last = cluster.nodes

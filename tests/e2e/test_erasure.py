@@ -70,6 +70,7 @@ def let_die(tmp_path, size, profile, sets, big_bytes):
         read_all(cluster.any(), stored)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("size,profile,m", [(3, "2+1", 1),
                                             pytest.param(6, "4+2", 2, marks=pytest.mark.full)])
 def test_one_more_than_m_gives_clear_errors(tmp_path, size, profile, m):

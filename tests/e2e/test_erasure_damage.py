@@ -70,6 +70,7 @@ def test_a_thousand_flipped_bits(tmp_path):
         read_with_its_shards(cluster, victim, stored)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("lane", [".small", ".large"])
 def test_a_segment_file_is_gone(tmp_path, lane):
     with Cluster(tmp_path, 3) as cluster:
@@ -86,6 +87,7 @@ def test_a_segment_file_is_gone(tmp_path, lane):
         read_with_its_shards(cluster, victim, stored)
 
 
+@pytest.mark.full
 def test_a_data_directory_is_emptied(tmp_path):
     """The machine comes back under a new identity, in the place of the lost one."""
     with Cluster(tmp_path, 3) as cluster:

@@ -86,6 +86,7 @@ def test_grow_optimize_drain_replace_and_remove_under_load(tmp_path):
         read_all(cluster.any(), stored)
 
 
+@pytest.mark.full
 def test_shrink_past_a_profile(tmp_path):
     with Cluster(tmp_path, 3) as cluster:
         cluster.wait_profile("2+1")

@@ -1,5 +1,6 @@
 """More nodes are lost for good than the profile bears: what can be rebuilt is, the rest is given up
 when somebody says so, called lost, and named by no other bytes."""
+import pytest
 from bodies import MIB, fill, read_all, read_or_refuse, sample
 from cluster import Cluster, wait_for
 
@@ -84,6 +85,7 @@ def forget_lost(cluster, stored, refused):
         read_all(node, stored, sample(stored, 15, node.name))
 
 
+@pytest.mark.full
 def test_two_disks_are_lost_of_a_profile_that_bears_one(tmp_path):
     with Cluster(tmp_path, 4) as cluster:
         stored = fill_much(cluster)

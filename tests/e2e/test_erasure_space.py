@@ -84,6 +84,7 @@ def delete_all_but(cluster, kept):
             return
 
 
+@pytest.mark.full
 @pytest.mark.long
 def test_space_comes_back(tmp_path, defaults):
     """With the real grace, so that the nodes crash before they remove anything. A shard that was

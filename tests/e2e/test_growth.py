@@ -2,9 +2,12 @@
 
 import random
 
+import pytest
+
 from cluster import Cluster, all_there, wait_for
 
 
+@pytest.mark.full
 def test_old_objects_survive_any_dead_disk_after_growing(tmp_path):
     with Cluster(tmp_path, 1) as cluster:
         founder = cluster.any()

@@ -92,6 +92,7 @@ def test_host_is_remembered_and_else_the_name_of_the_machine(tmp_path):
         assert run.returncode == 2 and "use -s3 and -listen" in run.stderr, run
 
 
+@pytest.mark.full
 def test_a_join_that_costs_a_host_says_so_first(four):
     first, fifth = four.any(), four.new_node()
     token = first.token()

@@ -154,6 +154,7 @@ def test_wrong_bytes_in_the_last_write_of_a_node_alone_are_told(tmp_path, has_re
         scene.heals()
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("kind", ["log", *only_full("store", "vote")])
 def test_cut_files_of_a_member(tmp_path, kind):
     with Cluster(tmp_path, 3) as cluster:

@@ -65,6 +65,7 @@ def compared_rows(node):
         return int(re.search(r"\nhamster_compared_rows_total (\d+)", page.read().decode())[1])
 
 
+@pytest.mark.full
 def test_a_start_reads_no_rows_and_still_finds_an_old_image(tmp_path):
     folder = tmp_path / "made"
     large_store.make(BINARY, folder, 200_000)

@@ -14,6 +14,7 @@ def lose_store(node: DiskNode) -> None:
             shutil.rmtree(store)
 
 
+@pytest.mark.full
 @pytest.mark.long
 def test_members_rebuild_from_checkpoints_older_than_a_join_and_rotations(tmp_path: Path) -> None:
     with (

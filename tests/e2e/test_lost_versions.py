@@ -184,6 +184,7 @@ def test_locked_versions_are_put_back(after_the_fire, tmp_path):
     wait_until_calm(cluster)
 
 
+@pytest.mark.full
 def test_the_loss_of_locked_versions_is_accepted(after_the_fire, tmp_path):
     cluster, versions, before = after_the_fire
     node = cluster.any()

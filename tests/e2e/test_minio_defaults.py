@@ -104,8 +104,9 @@ def run_application(s3):
     s3.delete_object(**at, Key="/copy")
     (deleted,) = s3.delete_objects(**at, Delete={"Objects": [{"Key": "/d/b"}]})["Deleted"]
     assert deleted["Key"] == "d/b"
-    with pytest.raises(ClientError):
+    with pytest.raises(ClientError) as refused:
         s3.put_object(**at, Key="/")
+    assert refused.value.response["ResponseMetadata"]["HTTPStatusCode"] == 400
     assert keys_in(s3, "app") == ["d/a +%ü", "d/c", "folder/", "form", "link", "parts"]
     assert keys_in(s3, "app", Prefix="/") == keys_in(s3, "app", Prefix="/d/") == []
 

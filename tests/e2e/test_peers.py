@@ -213,6 +213,7 @@ def test_a_mistake_is_named_before_anything_is_made(nodes, monkeypatch, flags, s
     assert not os.path.exists(nodes[0].data_dir)
 
 
+@pytest.mark.full
 def test_a_second_cluster_at_the_same_addresses_is_named_on_every_node(nodes):
     peers = nodes[:3]
 

@@ -62,6 +62,7 @@ def wait_metadata(node):
     )
 
 
+@pytest.mark.full
 def test_objects_survive_the_zone_that_had_most_voters(tmp_path):
     cluster = Cluster(tmp_path)
     try:
@@ -102,6 +103,7 @@ def test_objects_survive_the_zone_that_had_most_voters(tmp_path):
         cluster.close()
 
 
+@pytest.mark.full
 def test_a_backup_finds_shards_that_moved_and_nodes_that_joined(tmp_path):
     backup = tmp_path / "metadata"
     with Cluster(tmp_path / "nodes") as cluster:
@@ -184,6 +186,7 @@ def test_one_member_loses_its_metadata_and_keeps_its_shards(tmp_path):
         all_there(founder, stored)
 
 
+@pytest.mark.full
 def test_what_the_old_majority_wrote_meanwhile_is_not_given_up(tmp_path):
     with Cluster(tmp_path) as cluster:
         cluster.wait_profile("2+1")
@@ -209,6 +212,7 @@ def test_what_the_old_majority_wrote_meanwhile_is_not_given_up(tmp_path):
         all_there(hasty, stored)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("starts_between", [False, True])
 def test_a_newer_backup_can_follow_an_older_one(tmp_path, starts_between):
     with Cluster(tmp_path / "nodes", size=1) as cluster:
@@ -228,6 +232,7 @@ def test_a_newer_backup_can_follow_an_older_one(tmp_path, starts_between):
         all_there(node.start(), stored)
 
 
+@pytest.mark.full
 def test_what_can_be_read_from_moved_shards_is_not_listed_as_lost(tmp_path):
     backup = tmp_path / "metadata"
     with Cluster(tmp_path / "nodes") as cluster:

@@ -8,6 +8,7 @@ import tarfile
 import pytest
 from cluster import Cluster, Node, wait_for
 from hamster_process import DiskNode
+from marks import only_full
 from import_command import importing, job_of, s3_of
 from ports import fixed_ports
 from test_admin_requests import at_socket
@@ -25,6 +26,9 @@ import transfer_contents  # noqa: E402
 import website_contents  # noqa: E402
 
 ARCHIVES = sorted(name for name in os.listdir(RELEASED) if name.endswith(".tar.xz"))
+# `make test` opens what a node alone wrote in each format, but clusters and several disks only in the
+# oldest and the newest one.
+OLDEST, NEWEST = "4c1e2eb", "58a2e1e"
 PORTS = [11946, 11956, 11966]  # of the three: their metadata names them
 PIECE = 1 << 16
 
@@ -164,15 +168,20 @@ def test_what_was_imported_at_level_12_is_mirrored_if_its_source_is_known(tmp_pa
         node.close()
 
 
+def cases_of(archives):
+    quick = [name for name in archives if "-one" in name or name.startswith((OLDEST, NEWEST))]
+    return quick + only_full(*(name for name in archives if name not in quick))
+
+
 @pytest.mark.long
 @pytest.mark.xdist_group("released")
-@pytest.mark.parametrize("archive", ARCHIVES)
+@pytest.mark.parametrize("archive", cases_of(ARCHIVES))
 def test_it_opens_whole(archive, tmp_path, own_ports):
     open_whole(archive, tmp_path)
 
 
 @pytest.mark.parametrize("lost", [None, "d1"])
-@pytest.mark.parametrize("archive", sorted(os.listdir(os.path.join(RELEASED, "disks"))))
+@pytest.mark.parametrize("archive", cases_of(sorted(os.listdir(os.path.join(RELEASED, "disks")))))
 def test_the_disks_of_a_node_open_whole(archive, lost, tmp_path):
     with Sparse.open(os.path.join(RELEASED, "disks", archive)) as packed:
         packed.extractall(tmp_path)

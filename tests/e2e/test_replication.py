@@ -509,6 +509,7 @@ def assert_alike(sender, receiver, versions):
     assert f"{versions} equal" in said and "0 only there" in said
 
 
+@pytest.mark.full
 def test_lose_the_first_site_work_on_the_second_and_come_back():
     encryption = {"Rules": [{"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "AES256"}}]}
     with Site() as first, Site() as second, Site() as new:
@@ -555,6 +556,7 @@ def test_lose_the_first_site_work_on_the_second_and_come_back():
         assert_alike(new, second, 29)
 
 
+@pytest.mark.full
 def test_after_a_loss_a_third_site_gets_the_replicas_by_import_and_the_rest_by_rule(sites):
     first, second = sites
     connect(first, second, "-markers")

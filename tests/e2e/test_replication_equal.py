@@ -140,6 +140,7 @@ def test_a_receiver_that_does_not_tell_of_its_health_is_not_known_to_be_equal():
         assert first.link()["differences"] == 0
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("lost", "is_idle"),
     [("version", False), ("tags", False), pytest.param("version", True, marks=pytest.mark.full)],

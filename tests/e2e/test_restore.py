@@ -259,6 +259,7 @@ def restore_with_a_kill(cluster, bucket, then, was):
     return keys_done_by(others) > before
 
 
+@pytest.mark.full
 def test_it_goes_on_when_the_leader_is_killed(tmp_path):
     with Cluster(tmp_path, 3) as cluster:
         bucket = Bucket(cluster.any(), "many")

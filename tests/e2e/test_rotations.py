@@ -6,6 +6,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
+import pytest
 from every_kind import EveryKind, Headers, ask
 from hamster_process import Hamster, environment
 from s3_client import Client
@@ -116,6 +117,7 @@ def rotate_key_with_a_crash(cluster: Cluster) -> None:
     assert own_key(asked)["version"] == 2
 
 
+@pytest.mark.full
 def test_nothing_is_lost_and_the_old_ones_are_worthless(tmp_path):
     with Cluster(tmp_path, size=3) as cluster:
         cluster.wait_profile("2+1")
@@ -155,7 +157,7 @@ def test_nothing_is_lost_and_the_old_ones_are_worthless(tmp_path):
             root = node.client(60)
             for key in ("size-4096", "parts", "copy-small"):
                 assert root.request("GET", f"/anns/{key}")[0] == 500, key
-            assert Client(node.port, *keys, timeout=60).request("GET", "/anns")[0] != 200
+            assert Client(node.port, *keys, timeout=60).request("GET", "/anns")[0] == 500
             assert node.verb("token").returncode != 0, "the key of the CA"
         # One node with the new one is enough: the others get it from there.
         for node in cluster.nodes:

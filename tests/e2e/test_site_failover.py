@@ -100,6 +100,7 @@ def switch_under_a_writer(old, new, keys):
     obey(old, printed)
 
 
+@pytest.mark.full
 @pytest.mark.long
 def test_restic_goes_on_at_the_second_site_and_comes_back(tmp_path):
     with Cluster(tmp_path / "home") as home, Cluster(tmp_path / "far") as far:

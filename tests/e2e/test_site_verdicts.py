@@ -64,6 +64,7 @@ def test_a_loss_that_the_second_site_accepts_makes_it_no_more_ready(sites):
     assert client_at(second).get_object(**K)["Body"].read() == b"good"
 
 
+@pytest.mark.full
 def test_a_second_site_that_went_back_to_a_snapshot(sites, tmp_path):
     first, second = sites
     assert second.stop() == 0
@@ -92,6 +93,7 @@ def test_the_old_first_site_exports_no_audit_files_into_a_bucket_that_follows(si
     said(second, "site verify")
 
 
+@pytest.mark.full
 def test_a_hand_over_brings_no_deleted_version_back(sites):
     first, second = sites
     bad = client_at(first).put_object(**K, Body=b"bad")["VersionId"]
@@ -106,6 +108,7 @@ def test_a_hand_over_brings_no_deleted_version_back(sites):
     assert client_at(second).get_object(**K)["Body"].read() == b"good"
 
 
+@pytest.mark.full
 def test_a_hand_over_finds_what_the_second_site_has_deleted(sites):
     first, second = sites
     said(second, "site allow data -deletes")

@@ -114,7 +114,7 @@ def test_every_version_arrives_and_a_promoted_site_passes_it_on():
         last = client_at(third)
         for key, body in {**sealed, "parts": large + b"end"}.items():
             assert last.get_object(**DATA, Key=key, **CLIENTS_KEY)["Body"].read() == body
-        with pytest.raises(ClientError):
+        with pytest.raises(ClientError, match="AccessDenied"):
             last.get_object(**DATA, Key="small", **{**CLIENTS_KEY, "SSECustomerKey": "x" * 32})
 
 

@@ -67,6 +67,7 @@ def handed_out(node, pair):
         answers = {name: send("GET", url) for name, url in urls.items()}
         answers["form"] = send("POST", form["url"], fields=form["fields"] | {"file": ("b", b"2")})
         answers["console"] = page.call("session")
+        assert all(answer.status < 500 for answer in answers.values()), answers
         return {name for name, answer in answers.items() if answer.status < 300}
 
     return working

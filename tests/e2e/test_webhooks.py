@@ -103,6 +103,7 @@ def write_surely(client, path, body):
     wait_for(path, is_written)
 
 
+@pytest.mark.full
 @pytest.mark.long
 def test_a_receiver_that_was_down_gets_all_although_leaders_are_killed(tmp_path):
     objects, writers, hot_every = 10_000, 8, 25
