@@ -267,6 +267,8 @@ TEST(RaftLog, FollowsASnapshotWithNothingBehindIt) {
     Result<void> out;
     ASSERT_TRUE(s.sim.run_on(s.machine, check_follows(&s, {10}, 7, &out)));
     EXPECT_TRUE(out.has_value());
+    ASSERT_TRUE(s.sim.run_on(s.machine, check_follows(&s, {10}, 8, &out)));
+    EXPECT_FALSE(out.has_value()) << "the snapshot was of another history";
     ASSERT_TRUE(s.sim.run_on(s.machine, check_follows(&s, {11}, 7, &out)));
     EXPECT_FALSE(out.has_value());
 }
