@@ -1,11 +1,25 @@
 #include "iam/fault.h"
 
+#include <algorithm>
+#include <array>
 #include <utility>
+
+#include "base/log.h"
 
 namespace hamster::iam {
 
 namespace {
+
 constexpr std::string_view kNotAllowed = "not allowed: ";
+
+// The admin API passes these on through as_error(), with their own text. Only a reply in the words
+// of IAM or mc has no code for them.
+bool is_refusal(const Error& error) {
+    using enum Code;
+    return std::ranges::contains(std::array{kNotFound, kInvalid, kAlreadyExists, kDenied},
+                                 error.code);
+}
+
 }  // namespace
 
 Fault::Fault(const s3::S3Error& error)
@@ -24,7 +38,16 @@ Fault::Fault(const s3::S3Error& error)
     }
 }
 
-Fault::Fault(const Error& error) : Fault(s3::from_error(error)) { cause = error; }
+Fault::Fault(const Error& error)
+    : Fault(is_refusal(error) ? s3::S3Error{s3::ErrorCode::kInternalError, {}, {}, {}}
+                              : s3::from_error(error)) {
+    cause = error;
+}
+
+void Fault::log_if_internal() const {
+    if (code.status != 500 || !cause || !is_refusal(*cause)) return;
+    LOG_ERROR("iam", "internal error: {}: {}", base::to_string(cause->code), cause->context);
+}
 
 Error Fault::as_error() const {
     if (cause) return *cause;

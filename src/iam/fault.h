@@ -41,6 +41,8 @@ struct Fault {
     Fault(const Error& error);
     // For the command line.
     [[nodiscard]] Error as_error() const;
+    // For who sends `code` to a client: a 500 does not say its cause, so the log must.
+    void log_if_internal() const;
 
     FaultCode code;
     std::string message;

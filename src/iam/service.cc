@@ -30,6 +30,7 @@ s3::Reply reply_with(int status, std::string body, std::string_view request_id) 
 }
 
 s3::Reply reply_to(const Fault& fault, bool is_of_sts, std::string_view request_id) {
+    fault.log_if_internal();
     std::string message = base::as_valid_utf8(fault.message);
     std::ranges::replace_if(message, [](unsigned char c) { return c < ' '; }, ' ');
     s3::XmlWriter xml;

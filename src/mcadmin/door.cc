@@ -108,6 +108,7 @@ Answered run_route(Call call, const Route* route, s3::RequestHead* head) {
 }
 
 s3::Reply reply_to_fault(const Call& call, const iam::Fault& fault) {
+    fault.log_if_internal();
     if (s3::TraceEntry* const entry = call.visit->traced()) {
         // Other messages can quote a body.
         const bool is_denied = fault.code.status == iam::kAccessDenied.status;
