@@ -11,6 +11,7 @@ import pytest
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
+import node_faults  # noqa: E402
 from hamster_process import BINARY, MORE_ENVIRONMENT, Hamster  # noqa: E402
 from passed_earlier import shares_a_fixture  # noqa: E402
 
@@ -68,6 +69,16 @@ def no_leftover_files(request, tmp_path_factory):
     if request.session.testsfailed == failed:
         for folder in set(base.iterdir()) - before:
             shutil.rmtree(folder, ignore_errors=True)
+
+
+@pytest.fixture(autouse=True)
+def no_internal_errors(request):
+    """See node_faults.py."""
+    yield
+    faults = node_faults.take()
+    if request.node.get_closest_marker("internal_errors"):
+        faults = [line for line in faults if node_faults.INTERNAL_ERROR not in line]
+    assert not faults, "\n".join(["a node has logged:", *faults[:10]])
 
 
 @pytest.fixture

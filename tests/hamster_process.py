@@ -9,6 +9,7 @@ import time
 import urllib.request
 from typing import Any, Self
 
+import node_faults
 from ports import free_port
 from s3_client import ACCESS_KEY, SECRET_KEY, Client
 
@@ -112,6 +113,7 @@ class Node:
         """For a test that words the whole command itself."""
         with open(self.log_path, "ab") as log:
             self.log_start = log.tell()
+            node_faults.watch(self.log_path, self.log_start)
             self.process = subprocess.Popen(command, env=env or environment(self.binary), cwd=cwd,
                                             stdout=log, stderr=log,
                                             start_new_session=self.has_own_session,
@@ -160,6 +162,7 @@ class Node:
     def close(self):
         if self.is_running():
             self.kill()
+        node_faults.release(self.log_path)
 
     def log(self):
         """What this start has logged."""

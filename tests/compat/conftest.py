@@ -6,6 +6,7 @@ import uuid
 
 import accounts
 import names
+import node_faults
 import pytest
 from aws_cli import AWS, run_aws
 from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Hamster, aws_environment
@@ -24,7 +25,8 @@ def server():
 def pytest_configure_node(node):
     if not shared:
         shared.append(server().start())
-    node.workerinput.update(port=shared[0].port, data_dir=shared[0].data_dir)
+    node.workerinput.update(port=shared[0].port, data_dir=shared[0].data_dir,
+                            log_path=shared[0].log_path)
 
 
 def pytest_unconfigure():
@@ -37,6 +39,7 @@ def hamster(request):
     """One server for all clients, side by side (pytest -n) or not."""
     given = getattr(request.config, "workerinput", {})
     if port := given.get("port"):
+        node_faults.watch(given["log_path"])
         yield types.SimpleNamespace(port=port, endpoint=f"http://127.0.0.1:{port}",
                                     data_dir=given["data_dir"], cli=Hamster.cli)
     else:
