@@ -3,11 +3,13 @@ SHELL := /bin/bash
 JOBS ?= $(shell nproc)
 DATA ?= ./data
 SEED ?= 1
+MINUTES ?= 30
 TEST = scripts/test $(if $(filter-out 0,$(ANEW)),--anew)
+CORPUS = build/release/hamster-sim --corpus tests/simulation/corpus --jobs $(JOBS)
 export JOBS PREFIX DESTDIR
 
 .PHONY: help tools setup build run check test test-full test-unit test-sim test-e2e test-console test-compat test-asan test-tsan test-arm64
-.PHONY: bench bench-all bench-size lint lint-quick format reference pictures fuzz sim cost dist release install uninstall clean
+.PHONY: bench bench-all bench-size lint lint-quick format reference pictures fuzz sim hunt seeds cost dist release install uninstall clean
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -92,6 +94,14 @@ fuzz: tools ## run every fuzzer for FUZZ_SECONDS (default 60) each
 sim: tools ## one seed of the simulator, with its trace: make sim SEED=n
 	@scripts/build release hamster-sim
 	@build/release/hamster-sim --seed $(SEED) --verbose
+
+hunt: tools ## fresh seeds of all simulators for MINUTES (30); records those that fail
+	@scripts/build release hamster-sim
+	@$(CORPUS) --hunt $(MINUTES)
+
+seeds: tools ## renew the recorded seeds that no longer reach their point or find their planted bug
+	@scripts/build release hamster-sim
+	@$(CORPUS) --renew $(if $(LIMIT),--limit $(LIMIT))
 
 cost: tools ## count what small requests cost; REASON="..." records the new figures
 	@scripts/build release hamster hamster-counted

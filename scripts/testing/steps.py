@@ -27,6 +27,17 @@ TSAN_BINARIES = "build with TSan"
 ARM64_LIBRARIES = "install the libraries for arm64"
 ARM64_BINARIES = "build for arm64"
 
+# `make test` gives these modules fewer random cases and power cuts, and leaves out the tests that
+# try each sector or boundary once more, or that test the tests. `make test-full` runs them whole.
+FEWER_CASES = {
+    "cluster": "LAYOUT_SEEDS=6 GTEST_FILTER='-*/DiskLayoutProperty.*'",
+    "disks": "CRASH_STEP=5",
+    "kv": "GTEST_FILTER='-RocksDbDamage.BeforeItOpens:RocksDbDamage.ACompactionKeeps*'",
+    "meta": "APPLY_THOUSANDS=30 CRASH_STEP=5",
+    "node": "GTEST_FILTER='-NodeInit.CrashesAtEveryBoundary'",
+    "raft": "RAFT_HUNDREDS=5 GTEST_FILTER='-*/CorePlantedDeathTest.*'",
+    "rpc": "STORM_SEEDS=50",
+}
 # Fewer random cases than in the release build, where they cost a twentieth. The search for planted
 # bugs runs the same code as the other random cases, so it is left to that build.
 UNDER_ASAN = (
@@ -55,15 +66,14 @@ OF_ALL_PROCESS_TESTS = (
 OF_A_NODE = ("tests/hamster_process.py", "tests/s3_client.py")
 CORPUS = "tests/simulation/corpus"
 
-# The seeds are the same in every run, so that no unrelated edit changes the verdict.
+# Each simulator has its own seeds from 1 up, the same in every run: `make hunt` draws fresh ones.
 # So many run in `make test`, so many more in `make test-full`, and so many under ASan.
-FIRST_SEED = 938_992_049
 SEEDS = {
-    "node": (300, 1700, 100),
-    "cluster": (100, 200, 25),
-    "disks": (57, 150, 5),
-    "forming": (60, 150, 13),
-    "sites": (60, 150, 3),
+    "node": (100, 1900, 100),
+    "cluster": (20, 280, 25),
+    "disks": (15, 192, 5),
+    "forming": (20, 190, 13),
+    "sites": (20, 190, 3),
 }
 
 
@@ -102,9 +112,9 @@ def unit_test_modules() -> list[str]:
 
 
 def unit_tests(module: str, preset: str, lane: Lane, need: str, before: str = "") -> Step:
-    name = f"unit tests of {module}" + {"asan": " under ASan", "tsan": " under TSan"}.get(
-        preset, ""
-    )
+    is_whole = preset == "release" and module in FEWER_CASES and not before
+    sanitizer = {"asan": " under ASan", "tsan": " under TSan"}.get(preset, "")
+    name = f"{'all ' * is_whole}unit tests of {module}{sanitizer}"
     command = f"{before} scripts/unit-tests {preset} {module}".strip()
     data = "tests/s3_scripts" if module == "scripts" else f"src/{module}/*testdata"
     inputs = Inputs(
@@ -115,6 +125,10 @@ def unit_tests(module: str, preset: str, lane: Lane, need: str, before: str = ""
     return Step(name, lane, command, (need,), "tests", inputs, minutes, has_one_thread=True)
 
 
+def quick_unit_tests(module: str) -> Step:
+    return unit_tests(module, "release", RELEASE, UNIT_BINARIES, FEWER_CASES.get(module, ""))
+
+
 def fuzzers(name: str, lane: Lane, seconds: int, preset: str, need: str) -> Step:
     inputs = Inputs(files=("scripts/fuzz", "tests/fuzz"), built=(f"{preset}/**/*_fuzz",))
     command = f"scripts/fuzz {seconds} {preset}"
@@ -123,14 +137,14 @@ def fuzzers(name: str, lane: Lane, seconds: int, preset: str, need: str) -> Step
 
 def simulation(name: str, arguments: str, *files: str, preset: str = "release") -> Step:
     lane, need = (RELEASE, SIMULATOR) if preset == "release" else (SANITIZERS, ASAN_BINARIES)
-    command = f"build/{preset}/hamster-sim {arguments.removeprefix('--node ')} --jobs {JOBS}"
+    command = f"build/{preset}/hamster-sim {arguments} --jobs {JOBS}"
     inputs = Inputs(files=files, built=(f"{preset}/hamster-sim",))
     return Step(name, lane, command, (need,), "simulated runs", inputs, minutes=1)
 
 
 def recorded_seeds(simulator: str) -> Step:
     arguments = f"--{simulator} --corpus {CORPUS}"
-    return simulation(f"recorded seeds: {simulator}", arguments, CORPUS)
+    return simulation(f"recorded seeds: {simulator}", arguments, f"{CORPUS}/{simulator}.txt")
 
 
 MODULES = unit_test_modules()
@@ -141,19 +155,16 @@ INSTALL_CLIENTS = Step(CLIENTS, PROCESSES, "scripts/setup test")
 INSTALL_PROGRAMS = Step(PROGRAMS, PROCESSES, "scripts/setup full", (CLIENTS,))
 UNIT = [
     build(UNIT_BINARIES, RELEASE, "release", "unit_tests fuzzers"),
-    *(unit_tests(module, "release", RELEASE, UNIT_BINARIES) for module in MODULES),
+    *map(quick_unit_tests, MODULES),
     fuzzers("corpus of the fuzzers", RELEASE, 0, "release", UNIT_BINARIES),
 ]
+SLOW_UNIT = [unit_tests(module, "release", RELEASE, UNIT_BINARIES) for module in FEWER_CASES]
 BUILD_SIMULATOR = build(SIMULATOR, RELEASE, "release", "hamster-sim")
 RECORDED_SEEDS = [recorded_seeds(simulator) for simulator in SEEDS]
 SIM = [
     BUILD_SIMULATOR,
     *RECORDED_SEEDS,
-    *(simulation(f"planted bugs: {name}", f"--{name} --planted all") for name in SEEDS),
-    *(
-        simulation(f"seeds: {name}", f"--{name} --first {FIRST_SEED} --seeds {count}")
-        for name, (count, _, _) in SEEDS.items()
-    ),
+    *(simulation(f"seeds: {name}", f"--{name} --seeds {n}") for name, (n, _, _) in SEEDS.items()),
 ]
 COST = [
     Step(
@@ -189,7 +200,7 @@ SLOW_REAL = [
     ),
 ]
 SLOW_SIM = [
-    simulation(f"more seeds: {name}", f"--{name} --first {FIRST_SEED + gate} --seeds {more}")
+    simulation(f"more seeds: {name}", f"--{name} --first {gate + 1} --seeds {more}")
     for name, (gate, more, _) in SEEDS.items()
 ]
 # Tests that fork do not go with TSan; they run in the other builds.
@@ -217,11 +228,7 @@ ASAN = [
     fuzzers("corpus under ASan", SANITIZERS, 0, "asan", ASAN_BINARIES),
     fuzzers("fuzzing", SANITIZERS, setting("FUZZ_SECONDS", 4), "asan", ASAN_BINARIES),
     *(
-        simulation(
-            f"seeds under ASan: {name}",
-            f"--{name} --first {FIRST_SEED} --seeds {count}",
-            preset="asan",
-        )
+        simulation(f"seeds under ASan: {name}", f"--{name} --seeds {count}", preset="asan")
         for name, (_, _, count) in SEEDS.items()
     ),
     build(ASAN_UNIT_BINARIES, SANITIZERS, "asan", "unit_tests"),
@@ -232,12 +239,12 @@ TIDY = [Step("clang-tidy with all checks", RELEASE, "scripts/lint --all", minute
 # In the order in which they begin, lane by lane.
 STEPS = [BUILD_BINARY, INSTALL_CLIENTS, *UNIT, *SIM, *COST, *REAL]
 STEPS += [INSTALL_PROGRAMS, *E2E, *COMPAT, *CONSOLE]
-STEPS += SLOW_REAL + TSAN + SLOW_SIM + ARM64 + ASAN + TIDY
+STEPS += SLOW_UNIT + SLOW_REAL + TSAN + SLOW_SIM + ARM64 + ASAN + TIDY
 
 LAYERS = {
     "gate": UNIT + SIM + COST + REAL,
-    "slow": SLOW_REAL + TSAN + SLOW_SIM + ARM64 + ASAN + TIDY,
-    "unit": UNIT,
+    "slow": SLOW_UNIT + SLOW_REAL + TSAN + SLOW_SIM + ARM64 + ASAN + TIDY,
+    "unit": UNIT + SLOW_UNIT,
     "sim": SIM + SLOW_SIM,
     "e2e": E2E,
     "compat": COMPAT,

@@ -8,8 +8,8 @@ hamster_room(base PLAIN
     SOURCES address.cc assert.cc assignments.cc bytes.cc csv_text.cc dates.cc encoding.cc hash.cc hash_baseline.cc ${hash_wide} ids.cc
             letters.cc log.cc metrics.cc moments.cc node_names.cc recent_log.cc result.cc shown_text.cc slice_memory.cc text.cc units.cc fmt_impl.cc
     DEPS hamster_base_defaults)
-# What another binary may bring its own of comes alone: see partitions.h and planted.h.
-add_library(hamster_base_defaults STATIC frame_tables.cc partitions.cc planted.cc)
+# What another binary may bring its own of comes alone: see partitions.h, planted.h and reached.h.
+add_library(hamster_base_defaults STATIC frame_tables.cc partitions.cc planted.cc reached.cc)
 target_link_options(hamster_base_defaults INTERFACE
     LINKER:--eh-frame-hdr,--wrap=__register_frame_info,--wrap=__deregister_frame_info)
 hamster_compile_as(hamster_base_defaults plain)

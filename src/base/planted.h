@@ -118,7 +118,7 @@ inline constexpr std::array kPlantedBugs = {
     PlantedBug{Bug::kScanTrusted, "scan-trusted"},
 };
 
-// Any thread. The simulator's own definition stands in tests/simulation/planted.cc.
+// Any thread. The simulator's own definition stands in tests/simulation/hooks.cc.
 bool planted(Bug bug);
 
 }  // namespace hamster::base

@@ -4,6 +4,7 @@
 
 #include "base/log.h"
 #include "base/planted.h"
+#include "base/reached.h"
 
 namespace hamster::kv {
 namespace {
@@ -92,6 +93,7 @@ class CheckedIterator final : public Iterator {
         again();
         note_place();
         if (!status_ || (is_valid_ == was_valid && key_ == found_)) return;
+        base::reached("kv.scan-missed-rows");
         is_valid_ = false;
         status_ = fail(Code::kCorrupt, "metadata store: a scan has missed rows");
         if (!store_->is_damaged()) LOG_ERROR("kv", "{}. Check the disk", status_.error().context);

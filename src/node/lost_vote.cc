@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/log.h"
+#include "base/reached.h"
 #include "cluster/membership/survey.h"
 #include "meta/replica/log_anchor.h"
 #include "meta/replica/store_dirs.h"
@@ -80,6 +81,7 @@ Task<Result<void>> rejoin_if_vote_is_lost(runtime::World* control, const Options
         "{} is damaged. Once the other nodes have a leader, this one gets their metadata, and "
         "keeps its shards. Check the disk",
         lost);
+    base::reached("node.lost-vote-waits-for-leader");
     auto is_led = co_await wait_for_other_leader(control, options, identity->node, *known);
     CO_TRY(is_led);
     if (!*is_led) co_return Result<void>{};

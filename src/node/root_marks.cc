@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/reached.h"
 #include "cluster/trust/root_keys.h"
 
 namespace hamster::node {
@@ -29,7 +30,10 @@ std::vector<std::string> RootMarks::for_members(cluster::Secrets* secrets) const
     std::vector<std::string> marks;
     // The first mark is the one that is shown. While the secret is being replaced it is empty: this
     // node may still have a secret that a newer member never knew, and would seem to differ.
-    if (!secrets->is_settled()) marks.emplace_back();
+    if (!secrets->is_settled()) {
+        base::reached("node.root-mark-withheld");
+        marks.emplace_back();
+    }
     for (const crypto::Key256& secret : secrets->ring()->all()) {
         marks.push_back(cluster::root_mark(secret, pairs));
     }

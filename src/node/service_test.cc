@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "admin/backend.h"
+#include "cluster/cluster.h"
 #include "runtime/sim/volume.h"
 
 namespace hamster::node {
@@ -25,7 +26,7 @@ class ServiceTest : public ::testing::Test {
     }
     void TearDown() override { crash(); }
 
-    void start(std::uint32_t count) {
+    void start(std::uint32_t count, runtime::Micros running_for = 5s) {
         options_.disks.paths.clear();
         for (std::uint32_t number = 1; number <= count; ++number) {
             (void)volume(number);
@@ -41,7 +42,7 @@ class ServiceTest : public ::testing::Test {
                 parities_.push_back(service_->node()->metadata().here().layout().value().m());
             });
         runtime::spawn(world->executor, *gate_, "service", serve());
-        sim_.run_for(5s);
+        sim_.run_for(running_for);
     }
     runtime::Task<void> serve() {
         const auto served = co_await service_->run();
@@ -81,6 +82,34 @@ TEST_F(ServiceTest, ANewStoreHasParityBeforeItServes) {
     start(6);
     EXPECT_EQ(parities_, std::vector<std::uint32_t>{2});
     EXPECT_EQ(backend().metadata->here().layout().value().version(), 1U);
+}
+
+runtime::Task<void> rotate_secret(admin::Backend* node) {
+    const auto begun = co_await node->cluster->rotation().begin(proto::Rotation::SECRET);
+    EXPECT_TRUE(begun) << begun.error().context;
+}
+
+TEST_F(ServiceTest, ARotationIsOverOnlyWhenItsFilesAreDurable) {
+    start(1);
+    const auto durable_files = [this] {
+        std::map<std::string, std::string> files;
+        for (const std::string& name : volume(1).durable_names("")) {
+            if (name.contains("secret")) files[name] = volume(1).durable_content(name).value();
+        }
+        return files;
+    };
+    const auto is_over = [this] {
+        const meta::View view = service_->node()->metadata().here();
+        return view.cluster_secret()->number() > 0 && !view.rotation().value() &&
+               backend().cluster->rotation().is_settled();
+    };
+    const auto before = durable_files();
+    runtime::spawn(machine_.world().executor, *gate_, "rotation", rotate_secret(&backend()));
+    ASSERT_TRUE(sim_.run_until(is_over, 1min));
+    const auto when_over = durable_files();
+    sim_.run_for(1min);
+    EXPECT_NE(when_over, before);
+    EXPECT_EQ(when_over, durable_files());
 }
 
 TEST_F(ServiceTest, TheDiskOfTheStoreDiesIsGivenUpAndReturns) {
@@ -190,6 +219,30 @@ TEST_F(ServiceTest, ClientsAreNotKeptWaitingWhileIndexesAreRebuiltForLong) {
     fast.die();
     for (int i = 0; i < 200 && !has_kept; ++i) sim_.run_for(10s);
     EXPECT_EQ(has_kept, false);
+}
+
+TEST_F(ServiceTest, ErrorsOfTheFastDirectoryDuringAStartDoNotEndTheProcess) {
+    runtime::sim::Volume& fast = machine_.volume("/fast");
+    options_.disks.fast_dir = "/fast";
+    start(3);
+    crash();
+    const runtime::Time began = sim_.now();
+    start(3, 0s);
+    ASSERT_TRUE(sim_.run_until([this] { return parities_.size() == 2; }, 5s));
+    const auto whole_start = sim_.now() - began;
+
+    constexpr int kMoments = 32;
+    for (int moment = 0; moment < kMoments; ++moment) {
+        crash();
+        parities_.clear();
+        start(3, whole_start * moment / kMoments);
+        fast.set_faults({.sync_eio_ppm = 1'000'000});
+        sim_.run_for(whole_start / kMoments);
+        fast.set_faults({});
+        ASSERT_TRUE(sim_.run_until([this] { return !parities_.empty(); }, 10s)) << moment;
+        crash();
+        start(3, 1s);
+    }
 }
 
 TEST_F(ServiceTest, AFastDirectoryThatDiesIdleCostsNoDisk) {

@@ -1,5 +1,7 @@
 #include "objects/data_path.h"
 
+#include "base/reached.h"
+
 namespace hamster::objects {
 
 using runtime::Task;
@@ -64,6 +66,10 @@ void DataPath::start(Repair* repair) {
 Task<Result<void>> DataPath::renew_layout() {
     auto read = co_await layout_.read();
     CO_TRY(read);
+    const auto cached = layout_.cached();
+    if (cached && cached->version() < (*read)->version()) {
+        base::reached("objects.stale-layout-after-forming");
+    }
     layout_.age();
     auto used = co_await layout_.current();  // the old one, while somebody else renews it
     CO_TRY(used);

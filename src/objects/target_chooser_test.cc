@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "objects/testing/sim_cluster.h"
-#include "runtime/prng.h"
+#include "runtime/sim/timed_random.h"
 
 namespace hamster::objects::chooser_test {
 namespace {
@@ -11,8 +11,8 @@ namespace {
 // Two choosers with the same memory stand for a machine before and after it is set back.
 runtime::Task<void> choose_twice(testing::SimCluster* cluster) {
     DataPath& path = *cluster->node(1)->objects;
-    auto& random = dynamic_cast<runtime::Prng&>(path.node().control->random);
-    const runtime::Prng before = random;
+    auto& random = dynamic_cast<runtime::sim::TimedRandom&>(path.node().control->random);
+    const runtime::sim::TimedRandom before = random;
     LayoutSource layout(&path.node());
     TargetChooser first(&path.node(), &layout, &path.health());
     random = before;

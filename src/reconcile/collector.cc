@@ -22,6 +22,7 @@
 #include "base/log.h"
 #include "base/partitions.h"
 #include "base/planted.h"
+#include "base/reached.h"
 #include "kv/cold_reads.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
@@ -90,6 +91,8 @@ class Homes {
             const bool is_here = options.self.is_zero() || disk.node == options.self;
             const bool is_there =
                 disk.is_member && (!disk.is_node_leaving || context_->is_up(disk.node));
+            if (disk.is_member && !is_there && !is_here)
+                base::reached("reconcile.garbage-on-down-leaving-node");
             const bool is_new =
                 std::ranges::count(homes, disk.node) + std::ranges::count(leaving, disk.node) == 0;
             if (!is_new || !(is_here || is_there)) continue;

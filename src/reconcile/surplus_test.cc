@@ -118,6 +118,26 @@ Task<void> many_searches(SimCluster* cluster) {
 }
 TEST(Surplus, SearchesShareTheirRequests) { run_reconciling({.nodes = 4}, many_searches); }
 
+// As after a recovery with older metadata: the only node has the copy of the other slot.
+Task<void> the_other_node_is_lost(SimCluster* cluster) {
+    co_await cluster->lay(1, 1, {1, 2});
+    (void)co_await put_on(cluster->node(1), "k", 1, 4000);
+    const ShardId own = shards_on(cluster->node(1)).front();
+    const ShardId other = shards_on(cluster->node(2)).front();
+    auto saved = co_await read_on(cluster->node(2), other, 0);
+    for (const std::uint64_t number : {1U, 2U}) co_await empty_disk(cluster->node(number));
+    (void)co_await cluster->node(1)->shards->put(other, std::move(*saved));
+    const auto removed = co_await cluster->propose(meta::testing::remove_node(2, true));
+    EXPECT_EQ(removed, proto::Answer::OK);
+    cluster->network.is_lone = true;
+    co_await reconcile_on(cluster->node(1));
+    EXPECT_EQ(cluster->metric("hamster_shards_beyond_repair"), 0U);
+    EXPECT_TRUE(std::ranges::contains(shards_on(cluster->node(1)), own));
+}
+TEST(Surplus, TheLastNodeFindsTheCopyOfAnotherSlotOnItsOwnDisk) {
+    run_reconciling({.nodes = 2}, the_other_node_is_lost);
+}
+
 Task<void> a_shard_turns_up(SimCluster* cluster) {
     co_await cluster->lay(1, 1, {2, 3});
     (void)co_await put_on(cluster->node(1), "k", 1, 4000);

@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "base/reached.h"
 #include "jobs/backoff.h"
 
 namespace hamster::rpc {
@@ -56,7 +57,10 @@ Result<Peers::ConnectionPtr> Peers::reach(base::NodeId to, Lane lane) {
     Link& link = links_[{to, lane}];
     if (link.connection && !link.connection->has_ended()) return link.connection;
     if (link.trouble) {
-        if (auto theirs = accepted_from(to, lane)) return theirs;
+        if (auto theirs = accepted_from(to, lane)) {
+            base::reached("rpc.uses-accepted-connection");
+            return theirs;
+        }
     }
     if (now() < link.retry_at && !has_appeared(to, link.ended_at)) {
         HAMSTER_ASSERT(link.trouble.has_value());

@@ -3,6 +3,7 @@
 #include "base/assert.h"
 #include "base/encoding.h"
 #include "base/partitions.h"
+#include "base/reached.h"
 
 namespace hamster::shards {
 
@@ -163,6 +164,7 @@ Result<std::optional<Row>> row_in(const kv::Snapshot& snapshot, ShardId id) {
 void Index::note_write(const Result<void>& written) const {
     if (written || written.error().code != Code::kIo || !is_guarded()) return;
     if (!drive_->why_cut_off().empty()) return;
+    base::reached("shards.index-write-fails");
     drive_->cut_off("an index of shards cannot be written: " + written.error().context);
 }
 

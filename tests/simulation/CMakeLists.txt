@@ -1,12 +1,16 @@
 # What judges a history. Apart from the simulator, so that it has tests of its own.
 hamster_room(simulation SOURCES history.cc linearizability.cc DEPS hamster_runtime_sim)
 target_include_directories(hamster_simulation PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
-hamster_test(simulation SOURCES campaign.cc campaign_test.cc linearizability_test.cc planted.cc)
+set(runner campaign.cc corpus.cc corpus_file.cc hooks.cc hunt.cc)
+hamster_test(simulation
+    SOURCES ${runner} content.cc model.cc campaign_test.cc corpus_test.cc linearizability_test.cc model_test.cc
+    DEPS hamster_crypto)
 
 add_executable(hamster-sim
-    campaign.cc clusters/attack.cc clusters/bodies.cc clusters/checks.cc clusters/clients.cc clusters/disks.cc clusters/encryption.cc clusters/errands.cc clusters/faults.cc
+    ${runner}
+    clusters/attack.cc clusters/bodies.cc clusters/checks.cc clusters/clients.cc clusters/disks.cc clusters/encryption.cc clusters/errands.cc clusters/faults.cc
     clusters/member.cc clusters/cluster_plan.cc clusters/promises.cc clusters/quotas.cc clusters/recovery.cc clusters/releases.cc clusters/rotations.cc clusters/cluster_scenario.cc clusters/storage.cc clusters/uploads.cc clusters/verbs.cc clusters/versions.cc clusters/world.cc content.cc main.cc model.cc odd_headers.cc
-    plan.cc partitions.cc planted.cc s3_client.cc scenario.cc workload.cc workload_list.cc workload_upload.cc clusters/access.cc
+    plan.cc partitions.cc s3_client.cc scenario.cc workload.cc workload_list.cc workload_upload.cc clusters/access.cc
     events/calls.cc events/events.cc events/events_client.cc events/export_client.cc events/feed_reader.cc events/feed_watch.cc events/ledger.cc events/receiver.cc events/restore_client.cc events/rules.cc
     clusters/past.cc
     bad_media.cc
@@ -19,7 +23,7 @@ add_executable(hamster-sim
     disks/caretaker.cc disks/demands.cc disks/disks_scenario.cc disks/host.cc disks/ordeal.cc disks/rack.cc disks/rack_plan.cc disks/tenants.cc disks/truth.cc
     sites/author.cc sites/inspector.cc sites/outages.cc sites/sites_plan.cc sites/sites_scenario.cc sites/stage.cc sites/steward.cc
     sites/drill/audit.cc sites/drill/disasters.cc sites/drill/drill.cc sites/drill/errands.cc sites/drill/model.cc sites/drill/picture.cc sites/drill/remedies.cc sites/drill/reports.cc sites/drill/rounds.cc)
-hamster_units(hamster-sim "sites/|planted" "disks/")
+hamster_units(hamster-sim "sites/" "disks/" "campaign|corpus|hooks|hunt|main")
 hamster_compile_as(hamster-sim hot)
 hamster_unfuzzed(hamster-sim)
 target_link_libraries(hamster-sim PRIVATE hamster_node hamster_simulation ext_boost_json ext_malloc)

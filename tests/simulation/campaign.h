@@ -1,11 +1,10 @@
-// Many seeds over several processes. A seed that aborts takes only its own process with it.
+// Runs many seeds side by side, each in a process of its own. So a seed that aborts or hangs ends
+// only itself, and no run depends on the runs before it.
 #pragma once
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "base/planted.h"
@@ -13,33 +12,31 @@
 
 namespace hamster::simulation {
 
-struct Failure {
-    std::uint64_t seed = 0;
-    std::string invariant;
-    std::string account;
+using ScenarioFunction = RunResult (*)(Seed seed, bool verbose);
+
+struct Trial {
+    ScenarioFunction scenario = nullptr;
+    Seed seed{};
+    base::Bug bug = base::Bug::kNone;
+    bool is_repeated = false;  // it runs twice, and breaks I14 unless the trace hashes are equal
 };
+
+struct TrialResult {
+    Trial trial;
+    RunResult result;
+    double cpu_s = 0;
+};
+
+// In this process. The points of the result include those of base::reached().
+RunResult run_trial(const Trial& trial, bool verbose);
 
 struct Campaign {
-    std::vector<std::uint64_t> seeds;
     int jobs = 1;
-    bool progress = true;
-    bool quiet = false;  // the seeds' own stderr is thrown away
-    // No seed begins later than this after the campaign did; 0: no limit.
-    std::uint64_t within_s = 0;
-    int most_cpu_s = 300;   // a seed that needs more CPU time hangs
-    int repeat_every = 20;  // every so many-th seed runs twice: same hash or I14; 0: none
-    base::Bug bug = base::Bug::kNone;
-    RunResult (*run)(std::uint64_t seed, bool verbose) = run_seed;
-};
+    int most_cpu_s = 300;  // a trial that needs more CPU time hangs
 
-struct Tally {
-    std::uint64_t passed = 0;
-    std::uint64_t requests = 0;
-    double simulated_s = 0;
-    std::optional<Failure> failure;                            // the first; the campaign ends there
-    std::map<std::string, std::uint64_t, std::less<>> points;  // how many seeds reached each
+    // Runs what `next` gives, until it gives nothing. `take` gets the outcomes as they come.
+    void run(const std::function<std::optional<Trial>()>& next,
+             const std::function<void(TrialResult)>& take) const;
 };
-
-Tally run_campaign(const Campaign& campaign);
 
 }  // namespace hamster::simulation

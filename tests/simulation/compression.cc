@@ -9,10 +9,8 @@
 namespace hamster::simulation {
 
 Compresses draw_compression(std::uint64_t seed) {
-    // The corpus and the planted bugs rely on what these seeds do.
-    constexpr std::uint64_t kKeptSeeds = 1000;
     const std::uint64_t dice = runtime::Prng::split(seed, "compression").below(100);
-    if (seed <= kKeptSeeds || dice >= 30) return Compresses::kNothing;
+    if (dice >= 30) return Compresses::kNothing;
     return dice < 12 ? Compresses::kPlain : Compresses::kAlsoEncrypted;
 }
 

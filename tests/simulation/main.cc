@@ -1,308 +1,258 @@
 // hamster-sim: runs whole nodes in simulated worlds; see docs/internals/simulation.md.
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdlib>
-#include <filesystem>
-#include <fstream>
+#include <random>
 #include <span>
-#include <sstream>
 #include <string>
-#include <vector>
 
 #include "base/encoding.h"
 #include "base/log.h"
-#include "campaign.h"
 #include "clusters/cluster_scenario.h"
+#include "corpus.h"
 #include "disks/disks_scenario.h"
 #include "forming/forming_scenario.h"
+#include "hunt.h"
 #include "planted.h"
 #include "sites/sites_scenario.h"
+#include "tally.h"
 
 namespace hamster::simulation {
 
 namespace {
 
 constexpr std::string_view kUsage =
-    "usage: hamster-sim --seed N [--verbose]\n"
-    "       hamster-sim --seeds COUNT [--first N] [--jobs J] [--repeat-every K]\n"
-    "                   [--within SECONDS: none begins later]\n"
-    "       hamster-sim --corpus DIR [--jobs J]\n"
-    "       hamster-sim --planted all|NAME [--limit SEEDS] [--jobs J]\n"
-    "       a seed with a planted bug: --seed N --planted NAME\n"
-    "Each of them with --cluster: clusters of one to seven nodes.\n"
-    "With --disks: machines with several disks, alone and in clusters.\n"
-    "With --forming: identical nodes that form a cluster by themselves.\n"
-    "With --sites: two clusters, paired, or with replication or an import between them.\n";
+    R"(usage: hamster-sim [SIMULATOR] COMMAND [--jobs N]
 
-// What is simulated.
-struct Subject {
-    std::string_view flag;
-    std::string_view corpus_file;  // empty: all files that no other subject has
-    RunResult (*run)(std::uint64_t seed, bool verbose);
-    const std::set<std::string, std::less<>>& (*points)();
-    std::span<const base::PlantedBug> bugs;
-};
-constexpr Subject kOneNode{"", "", run_seed, expected_points, base::kPlantedBugs};
-constexpr std::array kOtherSubjects = {
-    Subject{"--cluster", "cluster.txt", run_cluster_seed, expected_cluster_points, kClusterBugs},
-    Subject{"--disks", "disks.txt", run_disks_seed, expected_disks_points, kDisksBugs},
-    Subject{"--forming", "forming.txt", run_forming_seed, expected_forming_points, kFormingBugs},
-    Subject{"--sites", "sites.txt", run_sites_seed, expected_sites_points, kSitesBugs},
-};
+simulators:
+  --node     one node with one disk; the default
+  --cluster  clusters of one to seven nodes
+  --disks    machines with several disks, alone and in clusters
+  --forming  identical nodes that form a cluster by themselves
+  --sites    two clusters: paired, or with replication or an import between them
 
-const Subject* subject_with(std::string_view Subject::* field, std::string_view text) {
-    for (const Subject& subject : kOtherSubjects) {
-        if (subject.*field == text) return &subject;
-    }
-    return &kOneNode;
-}
+commands:
+  --seed N[/SCHEDULE] [--verbose] [--points] [--planted BUG] [--repeat-check]
+      Runs one seed. --points lists what it has reached.
+  --seeds COUNT [--first N] [--within SECONDS] [--points] [--planted BUG] [--repeat-every K]
+      Runs a range of seeds, up to the first failure. Every 20th runs twice.
+  --corpus DIR
+      Replays the recorded seeds: those that once failed, and those that find planted bugs.
+  --corpus DIR --renew [--limit SEEDS]
+      Finds new seeds for the entries that no longer meet their goal. Without SIMULATOR, for all.
+  --corpus DIR --hunt MINUTES [--first N]
+      Runs fresh seeds, and records those that fail. Without SIMULATOR, of all.
+)";
+
+constexpr std::array kSubjects = {
+    Subject{"node", run_seed, expected_points, base::kPlantedBugs},
+    Subject{"cluster", run_cluster_seed, expected_cluster_points, kClusterBugs},
+    Subject{"disks", run_disks_seed, expected_disks_points, kDisksBugs},
+    Subject{"forming", run_forming_seed, expected_forming_points, kFormingBugs},
+    Subject{"sites", run_sites_seed, expected_sites_points, kSitesBugs},
+};
+// A hunt begins above all seeds that the tests run.
+constexpr std::uint64_t kFirstFreshSeed = 1'000'000;
 
 struct Arguments {
-    std::optional<std::uint64_t> seed;
+    std::span<const Subject> subjects = kSubjects;  // all, unless one is named
+    std::optional<Seed> seed;
     std::optional<std::uint64_t> count;
-    std::uint64_t first = 1;
-    std::uint64_t limit = 5000;
-    std::uint64_t within_s = 0;
-    int jobs = 1;
-    int repeat_every = 20;
+    std::optional<std::uint64_t> first;
+    std::optional<std::uint64_t> hunt_minutes;
+    std::optional<std::uint64_t> within_s;
+    std::optional<std::uint64_t> repeat_every;
+    std::uint64_t limit = 3000;
+    Campaign campaign;
     bool verbose = false;
     bool points = false;
-    const Subject* subject = &kOneNode;
+    bool renews = false;
     std::string corpus;
     std::string planted;
+
+    [[nodiscard]] const Subject& subject() const { return subjects.front(); }
 };
 
-[[noreturn]] void usage() {
-    fmt::print(stderr, "{}", kUsage);
+[[noreturn]] void refuse(std::string_view why) {
+    fmt::print(stderr, "hamster-sim: {}; see --help\n", why);
     std::exit(2);
 }
 
-Arguments parse(int argc, char** argv) {
+Arguments parse(std::span<char*> words) {
     Arguments out;
-    const auto number = [&](int& i) {
-        const auto value = i + 1 < argc ? base::parse_u64(argv[++i]) : std::nullopt;
-        if (!value) usage();
-        return *value;
-    };
-    for (int i = 1; i < argc; ++i) {
-        const std::string_view word = argv[i];
-        if (word == "--seed")
-            out.seed = number(i);
-        else if (word == "--seeds")
-            out.count = number(i);
-        else if (word == "--first" || word == "--from")
-            out.first = number(i);
-        else if (word == "--limit")
-            out.limit = number(i);
-        else if (word == "--within")
-            out.within_s = number(i);
-        else if (word == "--jobs")
-            out.jobs = std::max(1, static_cast<int>(number(i)));
-        else if (word == "--repeat-every")
-            out.repeat_every = static_cast<int>(number(i));
-        else if (word == "--repeat-check")
+    for (std::size_t i = 1; i < words.size(); ++i) {
+        const std::string_view word = words[i];
+        const auto value = [&]() -> std::string_view {
+            if (++i == words.size()) refuse(fmt::format("{} needs a value", word));
+            return words[i];
+        };
+        const auto number = [&] {
+            const auto parsed = base::parse_u64(value());
+            if (!parsed) refuse(fmt::format("{} takes a whole number, not '{}'", word, words[i]));
+            return *parsed;
+        };
+        const auto* const subject = std::ranges::find_if(kSubjects, [&](const Subject& each) {
+            return word.starts_with("--") && word.substr(2) == each.name;
+        });
+        if (subject != kSubjects.end()) {
+            out.subjects = {subject, 1};
+        } else if (word == "--seed") {
+            out.seed = Seed::parse(value());
+            if (!out.seed) refuse(fmt::format("'{}' is no seed, such as 17 or 17/3", words[i]));
+        } else if (word == "--seeds") {
+            out.count = number();
+        } else if (word == "--first") {
+            out.first = number();
+        } else if (word == "--limit") {
+            out.limit = number();
+        } else if (word == "--within") {
+            out.within_s = number();
+        } else if (word == "--hunt") {
+            out.hunt_minutes = number();
+        } else if (word == "--jobs") {
+            out.campaign.jobs = static_cast<int>(std::clamp<std::uint64_t>(number(), 1, 1000));
+        } else if (word == "--repeat-every") {
+            out.repeat_every = number();
+        } else if (word == "--repeat-check") {
             out.repeat_every = 1;
-        else if (word == "--verbose")
+        } else if (word == "--verbose") {
             out.verbose = true;
-        else if (subject_with(&Subject::flag, word) != &kOneNode)
-            out.subject = subject_with(&Subject::flag, word);
-        else if (word == "--points")
+        } else if (word == "--points") {
             out.points = true;
-        else if (word == "--corpus" && i + 1 < argc)
-            out.corpus = argv[++i];
-        else if (word == "--planted" && i + 1 < argc)
-            out.planted = argv[++i];
-        else
-            usage();
+        } else if (word == "--renew") {
+            out.renews = true;
+        } else if (word == "--corpus") {
+            out.corpus = value();
+        } else if (word == "--planted") {
+            out.planted = value();
+        } else if (word == "--help" || word == "-h") {
+            fmt::print("{}", kUsage);
+            std::exit(0);
+        } else {
+            refuse(fmt::format("there is no flag {}", word));
+        }
     }
     return out;
 }
 
-base::Bug bug_named(std::string_view name, const Subject* subject) {
-    for (const base::PlantedBug& bug : subject->bugs) {
-        if (bug.name == name) return bug.bug;
+base::Bug bug_of(const Arguments& arguments) {
+    if (arguments.planted.empty()) return base::Bug::kNone;
+    if (const auto* const bug = arguments.subject().bug_named(arguments.planted)) return bug->bug;
+    std::string names;
+    for (const base::PlantedBug& bug : arguments.subject().bugs) {
+        names += fmt::format(" {}", bug.name);
     }
-    fmt::print(stderr, "hamster-sim: no planted bug '{}'; there are:\n", name);
-    for (const base::PlantedBug& bug : subject->bugs) {
-        fmt::print(stderr, "  {}\n", bug.name);
-    }
-    std::exit(2);
+    refuse(fmt::format("there is no planted bug '{}', only{}", arguments.planted, names));
 }
 
-void print_failure(const Failure& failure, const Arguments& arguments) {
-    fmt::print("\nseed {} breaks {}\n{}\nreproduce: hamster-sim{}{} --seed {}{}{} --verbose\n",
-               failure.seed, failure.invariant, failure.account,
-               arguments.subject->flag.empty() ? "" : " ", arguments.subject->flag, failure.seed,
-               arguments.planted.empty() ? "" : " --planted ", arguments.planted);
+double seconds_since(std::chrono::steady_clock::time_point began) {
+    return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
 }
 
-int run_one(const Arguments& arguments) {
-    if (!arguments.planted.empty()) {
-        [[maybe_unused]] const base::Bug bug = bug_named(arguments.planted, arguments.subject);
-        plant(bug);
-    }
+Score run_one(const Arguments& arguments) {
     if (arguments.verbose) base::configure_log(base::LogLevel::kInfo, base::LogFormat::kHuman);
-    const RunResult outcome = arguments.subject->run(*arguments.seed, arguments.verbose);
-    fmt::print("seed {}: trace hash {:016x}, {} requests, {:.1f} s simulated\n", *arguments.seed,
-               outcome.trace_hash, outcome.requests,
-               static_cast<double>(outcome.simulated_us) / 1e6);
-    if (!outcome.violation) {
-        fmt::print("1 passed, 0 failed\n");
-        return 0;
+    const Trial trial{arguments.subject().scenario, *arguments.seed, bug_of(arguments),
+                      arguments.repeat_every.value_or(0) != 0};
+    const RunResult result = run_trial(trial, arguments.verbose);
+    for (const std::string& point : result.points) {
+        if (arguments.points) fmt::print("  {}\n", point);
     }
-    print_failure({*arguments.seed, outcome.violation->invariant, outcome.violation->account},
-                  arguments);
-    fmt::print("0 passed, 1 failed\n");
-    return 1;
+    fmt::print("seed {}: trace hash {:016x}, {} requests, {:.1f} s simulated\n", trial.seed.text(),
+               result.trace_hash, result.requests, static_cast<double>(result.simulated_us) / 1e6);
+    if (!result.violation) return {.passed = 1};
+    fmt::print("{}", arguments.subject().failure_text({trial, result}));
+    return {.failed = 1};
 }
 
-void report_points(const Tally& tally, const Subject* subject) {
-    std::string missing;
-    for (const std::string& point : subject->points()) {
-        if (!tally.points.contains(point)) missing += " " + point;
-    }
-    if (missing.empty()) {
-        fmt::print("every expected point was reached\n");
-    } else {
-        fmt::print("never reached:{}\n", missing);
-    }
-}
-
-int run_many(std::vector<std::uint64_t> seeds, const Arguments& arguments, bool points) {
+Score run_range(const Arguments& arguments) {
     const auto began = std::chrono::steady_clock::now();
-    Campaign campaign;
-    campaign.seeds = std::move(seeds);
-    campaign.jobs = arguments.jobs;
-    campaign.run = arguments.subject->run;
-    campaign.repeat_every = arguments.repeat_every;
-    campaign.within_s = arguments.within_s;
-    campaign.progress = ::isatty(STDERR_FILENO) != 0;
-    const Tally tally = run_campaign(campaign);
-    const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-    if (tally.failure) print_failure(*tally.failure, arguments);
-    if (points) report_points(tally, arguments.subject);
-    if (!tally.failure && tally.passed < campaign.seeds.size()) {
-        fmt::print("stopped after {} s: {} of {} seeds\n", arguments.within_s, tally.passed,
-                   campaign.seeds.size());
-    }
-    for (const auto& [point, count] : tally.points) {
-        if (arguments.points || point.starts_with("verdict.") || point.starts_with("compression."))
-            fmt::print("  {}: {}\n", point, count);
-    }
-    fmt::print("{:.1f} seeds/s, {} requests, {:.0f} s simulated in {:.1f} s\n",
-               static_cast<double>(tally.passed) / took.count(), tally.requests, tally.simulated_s,
-               took.count());
-    fmt::print("{} passed, {} failed\n", tally.passed, tally.failure ? 1 : 0);
-    return tally.failure ? 1 : 0;
-}
-
-std::vector<std::uint64_t> range_of(std::uint64_t first, std::uint64_t count) {
-    std::vector<std::uint64_t> seeds;
-    seeds.reserve(count);
-    for (std::uint64_t i = 0; i < count; ++i) seeds.push_back(first + i);
-    return seeds;
-}
-
-// Files of lines "SEED why"; '#' begins a comment.
-std::vector<std::uint64_t> corpus_of(const std::string& dir, const Subject* subject) {
-    std::vector<std::filesystem::path> files;
-    for (const auto& entry : std::filesystem::directory_iterator(dir)) {
-        const std::string name = entry.path().filename().string();
-        if (subject_with(&Subject::corpus_file, name) == subject) files.push_back(entry.path());
-    }
-    std::ranges::sort(files);
-    std::vector<std::uint64_t> seeds;
-    for (const auto& path : files) {
-        std::ifstream file(path);
-        std::string line;
-        while (std::getline(file, line)) {
-            std::istringstream words(line);
-            std::string word;
-            if (!(words >> word) || word.starts_with('#')) continue;
-            const auto seed = base::parse_u64(word);
-            if (!seed) {
-                fmt::print(stderr, "hamster-sim: {}: not a seed: {}\n", path.string(), word);
-                std::exit(2);
+    const Subject& subject = arguments.subject();
+    const base::Bug bug = bug_of(arguments);
+    const std::uint64_t count = *arguments.count;
+    const std::uint64_t repeat_every = arguments.repeat_every.value_or(20);
+    Tally tally;
+    std::uint64_t begun = 0;
+    arguments.campaign.run(
+        [&]() -> std::optional<Trial> {
+            const bool is_late = arguments.within_s &&
+                                 seconds_since(began) >= static_cast<double>(*arguments.within_s);
+            if (begun == count || tally.failed > 0 || is_late) return std::nullopt;
+            const std::uint64_t n = begun++;
+            return Trial{subject.scenario, Seed{arguments.first.value_or(1) + n, 0}, bug,
+                         repeat_every != 0 && n % repeat_every == 0};
+        },
+        [&](const TrialResult& outcome) {
+            tally.add(outcome);
+            if (outcome.result.violation) {
+                fmt::print("{}", subject.failure_text(outcome));
+            } else if (tally.passed % std::max<std::uint64_t>(count / 20, 1) == 0) {
+                fmt::print("[{}/{}] seeds\n", tally.passed, count);
             }
-            seeds.push_back(*seed);
-        }
+        });
+    fmt::print("{}\n", tally.coverage_text(subject));
+    for (const auto& [point, seeds] : tally.points) {
+        if (arguments.points || point.starts_with("verdict.") || point.starts_with("compression."))
+            fmt::print("  {}: {}\n", point, seeds);
     }
-    return seeds;
+    fmt::print("{} of {} seeds, {} requests, {:.0f} s simulated in {:.1f} s of CPU time\n", begun,
+               count, tally.requests, tally.simulated_s, tally.cpu_s);
+    return {tally.passed, tally.failed};
 }
 
-// Then it was not the planted bug that the seed found.
-bool fails_without(Campaign campaign, std::uint64_t seed) {
-    campaign.seeds = {seed};
-    campaign.bug = base::Bug::kNone;
-    return run_campaign(campaign).failure.has_value();
-}
-
-// Each bug must be found by some seed.
-int run_planted(const Arguments& arguments) {
-    int found = 0;
-    int missed = 0;
-    for (const base::PlantedBug& bug : arguments.subject->bugs) {
-        if (arguments.planted != "all" &&
-            bug.bug != bug_named(arguments.planted, arguments.subject))
-            continue;
-        Campaign campaign;
-        campaign.seeds = range_of(arguments.first, arguments.limit);
-        // The one that found it last time comes first: that saves a search, as long as it does.
-        campaign.seeds.insert(campaign.seeds.begin(),
-                              likely_seed(bug.bug, arguments.subject != &kOneNode));
-        campaign.jobs = arguments.jobs;
-        campaign.run = arguments.subject->run;
-        campaign.progress = false;
-        campaign.quiet = true;
-        campaign.repeat_every = 0;
-        campaign.bug = bug.bug;
-        const Tally tally = run_campaign(campaign);
-        if (tally.failure && fails_without(campaign, tally.failure->seed)) {
-            ++missed;
-            fmt::print("{:<24} NOT FOUND: seed {} fails without it, too\n", bug.name,
-                       tally.failure->seed);
-        } else if (tally.failure) {
-            ++found;
-            const std::string& account = tally.failure->account;
-            fmt::print("{:<24} found by seed {:>5} ({}) {}\n", bug.name, tally.failure->seed,
-                       tally.failure->invariant,
-                       account.substr(0, std::min<std::size_t>(account.find('\n'), 100)));
-        } else {
-            ++missed;
-            fmt::print("{:<24} NOT FOUND in {} seeds\n", bug.name, tally.passed);
-        }
-        std::fflush(stdout);
+Result<Score> renew(const Arguments& arguments) {
+    Score sum;
+    for (const Subject& subject : arguments.subjects) {
+        const Corpus corpus{&subject, arguments.corpus, arguments.campaign};
+        TRY_ASSIGN(const Score score, renew_corpus(corpus, arguments.limit));
+        sum.passed += score.passed;
+        sum.failed += score.failed;
     }
-    fmt::print("{} passed, {} failed\n", found, missed);
-    return missed == 0 ? 0 : 1;
+    return sum;
 }
 
-int run(int argc, char** argv) {
-    const Arguments arguments = parse(argc, argv);
-    base::configure_log(base::LogLevel::kOff, base::LogFormat::kHuman);
+Result<Score> hunt(const Arguments& arguments) {
+    if (arguments.hunt_minutes == 0U) refuse("a hunt takes at least one minute");
+    const auto began = std::chrono::steady_clock::now();
+    const double seconds = 60 * static_cast<double>(*arguments.hunt_minutes);
+    const std::uint64_t first = arguments.first.value_or(kFirstFreshSeed + std::random_device()());
+    fmt::print("hunting for {} min, from seed {}\n", *arguments.hunt_minutes, first);
+    return run_hunt({.subjects = arguments.subjects,
+                     .corpus = arguments.corpus,
+                     .first_seed = first,
+                     .progress = [=] { return seconds_since(began) / seconds; },
+                     .campaign = arguments.campaign});
+}
+
+Result<Score> run_command(const Arguments& arguments) {
     if (arguments.seed) return run_one(arguments);
-    if (!arguments.planted.empty()) return run_planted(arguments);
-    if (!arguments.corpus.empty()) {
-        const auto seeds = corpus_of(arguments.corpus, arguments.subject);
-        if (seeds.empty()) {
-            fmt::print("no seeds in {}\n0 passed, 0 failed\n", arguments.corpus);
-            return 0;
-        }
-        Arguments each_twice = arguments;  // the hash of some was what failed
-        each_twice.repeat_every = 1;
-        return run_many(seeds, each_twice, false);
+    if (arguments.count) return run_range(arguments);
+    if (arguments.corpus.empty()) refuse("name --seed, --seeds or --corpus");
+    if (!arguments.planted.empty()) refuse("--planted goes with --seed or --seeds");
+    if (arguments.hunt_minutes) return hunt(arguments);
+    if (arguments.renews) return renew(arguments);
+    return replay_corpus({&arguments.subject(), arguments.corpus, arguments.campaign});
+}
+
+int run(std::span<char*> words) {
+    std::setvbuf(stdout, nullptr, _IOLBF, 0);  // so that a log shows the progress
+    const Arguments arguments = parse(words);
+    base::configure_log(base::LogLevel::kOff, base::LogFormat::kHuman);
+    const Result<Score> score = run_command(arguments);
+    if (!score) {
+        fmt::print(stderr, "hamster-sim: {}\n", score.error().context);
+        return 2;
     }
-    if (arguments.count)
-        return run_many(range_of(arguments.first, *arguments.count), arguments, true);
-    usage();
+    fmt::print("{} passed, {} failed\n", score->passed, score->failed);
+    return score->failed == 0 ? 0 : 1;
 }
 
 }  // namespace
 
 }  // namespace hamster::simulation
 
-int main(int argc, char** argv) { return hamster::simulation::run(argc, argv); }
+int main(int argc, char** argv) {
+    return hamster::simulation::run({argv, static_cast<std::size_t>(argc)});
+}

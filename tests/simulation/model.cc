@@ -61,7 +61,9 @@ const VersionFacts* Model::find_etag(const std::string& key, const std::string& 
         if (version.content && version.etag == etag) return &version;
         if (version.content || depth == 0) continue;
         const VersionFacts* found = find_etag(version.copied_from, etag, depth - 1);
-        if (found != nullptr) return found;
+        if (found == nullptr) continue;
+        report_->reached("model.copy-of-unanswered-copy");
+        return found;
     }
     return nullptr;
 }

@@ -1,15 +1,11 @@
-// Which planted bug the product code shows. One thread: set before a simulated world starts.
+// The planted bugs that each simulator must find. Those of one node are in base/planted.h.
 #pragma once
 
 #include <array>
-#include <cstdint>
 
 #include "base/planted.h"
 
 namespace hamster::simulation {
-
-void plant(base::Bug bug);
-base::Bug what_is_planted();
 
 // Those that clusters are to find. The rest of one node's are found by one node. Five of consensus
 // are left to raft_test: no seed of the first thousand has the power cuts that show entries counted
@@ -81,8 +77,5 @@ inline constexpr std::array kSitesBugs = {
     base::PlantedBug{base::Bug::kCoverUnseen, "cover-unseen"},
     base::PlantedBug{base::Bug::kUnlockFollows, "unlock-follows"},
 };
-
-// The seed of a cluster that found the bug when this was written: tried before all others.
-std::uint64_t likely_seed(base::Bug bug, bool cluster);
 
 }  // namespace hamster::simulation

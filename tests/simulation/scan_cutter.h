@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "hooks.h"
 #include "kv/scan_faults.h"
-#include "planted.h"
 #include "runtime/prng.h"
 #include "runtime/waiter.h"
 

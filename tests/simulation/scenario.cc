@@ -4,7 +4,7 @@
 
 namespace hamster::simulation {
 
-RunResult run_seed(std::uint64_t seed, bool verbose) {
+RunResult run_seed(Seed seed, bool verbose) {
     lone::Scenario scenario(seed, verbose);
     return scenario.run();
 }

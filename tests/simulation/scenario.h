@@ -6,6 +6,7 @@
 #include <string>
 
 #include "report.h"
+#include "seed.h"
 
 namespace hamster::simulation {
 
@@ -17,7 +18,7 @@ struct RunResult {
     std::set<std::string, std::less<>> points;
 };
 
-RunResult run_seed(std::uint64_t seed, bool verbose);
+RunResult run_seed(Seed seed, bool verbose);
 
 // Every point that a campaign should pass.
 const std::set<std::string, std::less<>>& expected_points();

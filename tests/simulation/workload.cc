@@ -13,6 +13,7 @@ namespace hamster::simulation {
 namespace {
 
 constexpr runtime::Micros kLivenessLimit = std::chrono::seconds(5);
+constexpr std::string_view kUnknownEtag = "eeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee";  // no object has it
 
 std::string text_of(const S3Request& request) {
     std::string text = request.method + " " + request.key;
@@ -173,7 +174,7 @@ std::string Worker::some_etag(const std::string& key) {
         const std::string etag = state.absent() ? "" : stage_->model->facts(state.version).etag;
         if (!etag.empty() && (found.empty() || chance(50))) found = etag;
     }
-    return found.empty() || chance(15) ? std::string(32, 'e') : found;
+    return found.empty() || chance(15) ? std::string(kUnknownEtag) : found;
 }
 
 Task<void> Worker::put() {
@@ -312,6 +313,10 @@ Task<void> Worker::read_key(std::string key, S3Request request) {
     }
     if (!reply.ok()) {
         const bool lost = stage_->bodies_may_be_lost && request.method == "GET";
+        const bool is_cut_short = reply.status == 0 && !reply.headers.empty();
+        if (lost && is_cut_short && !request.hang_up_reading) {
+            stage_->report->reached("get.cut-short-after-damage");
+        }
         if (!lost && !request.hang_up_reading && !excused(reply, text_of(request))) {
             stage_->report->violation(
                 "I5", fmt::format("an unexpected answer to {}: {} {}", text_of(request),

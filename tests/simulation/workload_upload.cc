@@ -149,6 +149,7 @@ Task<void> Worker::complete(Upload upload) {
     const OpId op = model.begin(upload.key, std::move(intent));
     S3Reply reply;
     bool repeated = false;
+    if (upload.maybe_aborted) stage_->report->reached("complete.after-unanswered-abort");
     for (int attempt = 0; attempt < kCompleteAttempts; ++attempt) {
         S3Request copy = request;
         if (attempt > 0) model.repeat(op);

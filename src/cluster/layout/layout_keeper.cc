@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/reached.h"
 #include "placement/encoding.h"
 #include "placement/movement.h"
 #include "placement/profile.h"
@@ -156,6 +157,9 @@ jobs::Step LayoutKeeper::keep(jobs::Job* job) {
     auto next = co_await keep_once(job);
     const std::string before = std::exchange(trouble_, next ? "" : next.error().context);
     if (next) co_return next;
+    if (is_passing(next.error().code) && control_->clock.now() - begun >= kLookEvery) {
+        base::reached("cluster.layout-step-fails-slowly");
+    }
     // A first refusal may only mean that a node was drained or removed at that moment.
     if (trouble_ != before) {
         LOG_INFO("cluster", "layout: {}", trouble_);

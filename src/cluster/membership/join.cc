@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "base/reached.h"
 #include "rpc/hello.h"
 
 namespace hamster::cluster {
@@ -145,6 +146,7 @@ Task<Outcome> ask(runtime::World* control, std::string address, crypto::JoinToke
         const Code code = outcome.error.code;
         outcome.is_final =
             code == Code::kDenied || code == Code::kInvalid || code == Code::kPrecondition;
+        if (!outcome.is_final) base::reached("cluster.member-fails-to-admit");
     }
     co_return outcome;
 }

@@ -7,6 +7,7 @@
 #include "base/address.h"
 #include "base/assert.h"
 #include "base/log.h"
+#include "base/reached.h"
 #include "cluster/layout/disk_facts.h"
 #include "cluster/layout/kept_shards.h"
 #include "cluster/membership/topology.h"
@@ -227,6 +228,9 @@ void Keeper::ask_all() {
         if (!leads() && !voters.empty() && !voters.contains(id)) continue;
         Seen& seen = seen_[id];
         if (id == self_id_ || seen.is_asked) continue;
+        if (!leads() && !voters.empty() && !voters.contains(self_id_)) {
+            base::reached("cluster.leaderless-learner-asks-voters");
+        }
         seen.is_asked = true;
         runtime::spawn(control_->executor, gate_, "cluster health", ask_one(id));
     }
@@ -423,7 +427,14 @@ jobs::Step Keeper::keep_voters(jobs::Job* job) {
         return change != nullptr &&
                change->next.voters != replica_->driver().core().members().voters;
     };
+    const auto adds_voter_while_one_is_down = [this](const Step& next) {
+        const auto& voters = replica_->driver().core().members().voters;
+        return std::get<Change>(next).next.voters.size() > voters.size() &&
+               std::ranges::any_of(voters, [this](const NodeId& id) { return !is_reachable(id); });
+    };
     if (changes_votes(step)) {  // who answered a second ago may be dead by now
+        if (adds_voter_while_one_is_down(step))
+            base::reached("cluster.promotion-while-voter-is-down");
         co_await ask_now(Whom::kAll);
         if (!leads() || !job->goes_on()) co_return jobs::Next::idle();
         step = next_step(facts());

@@ -9,6 +9,7 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
+#include "base/reached.h"
 #include "cluster/membership/copy_guard.h"
 #include "objects/peers/shard_server.h"
 #include "rpc/frame.h"
@@ -169,6 +170,7 @@ void Links::set_mark(WrongCluster::Mark mark) {
 }
 
 void Links::on_greeting(const rpc::Hello& hello) {
+    if (!is_up(hello.node)) base::reached("cluster.down-peer-connects");
     if (copy_guard_ != nullptr) copy_guard_->meet(hello.provenance);
     if (base::planted(base::Bug::kOldEpochAdmitted)) return;
     if (on_meeting_) on_meeting_(hello.node, hello.epoch);
@@ -213,6 +215,7 @@ Task<Result<rpc::StreamPtr>> Links::dial(NodeId to) {
     const std::string address =
         sightings_.choose(to, node == nullptr ? std::string() : node->address());
     if (address.empty()) {
+        base::reached("cluster.peer-address-unknown");
         co_return fail(Code::kUnavailable, "nobody knows the address of node " + to.hex());
     }
     if (const proto::Node* heir = heir_at(*roster_, *peers_, self_, to, address)) {
@@ -304,6 +307,7 @@ void Links::note_up(NodeId node, bool is_up) {
 void Links::on_cut(NodeId node) {
     const bool is_there = peers_->is_connected(node, rpc::Lane::kControl) ||
                           peers_->is_connected(node, rpc::Lane::kBulk);
+    if (!is_there && is_up(node)) base::reached("cluster.peer-down-on-disconnect");
     if (!is_there) note_up(node, false);
 }
 

@@ -300,6 +300,7 @@ TEST(StorePlace, ItLeavesAFullDisk) {
 TEST(StorePlace, ItMovesToTheFastDirectoryAndOutlivesIt) {
     UsedScene scene(1, 1);
     ASSERT_EQ(scene.run(scene.put("meta/store", "rows", "a")), "");
+    ASSERT_EQ(scene.run(scene.disk()->sync_dir("meta")), "");
     runtime::sim::Volume& fast = scene.machine.volume("/fast");
     scene.options.fast_dir = "/fast";
     ASSERT_EQ(scene.start(), "");
@@ -346,6 +347,40 @@ TEST(StorePlace, OneThatIsNewerThanAllDisksIsGivenUp) {
     ASSERT_EQ(scene.run(scene.tend()), "");
     scene.crash();
     scene.volume(1).set_back(*image);
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_FALSE(fast.durable_content(kRows));
+}
+
+TEST(StorePlace, OneFromBeforeARecoveryIsGivenUp) {
+    UsedScene scene(1, 2);
+    runtime::sim::Volume& fast = scene.machine.volume("/fast");
+    scene.options.fast_dir = "/fast";
+    ASSERT_EQ(scene.start(), "");
+    ASSERT_EQ(scene.run(scene.put("meta/store", "rows", "a")), "");
+    ASSERT_EQ(scene.start(), "");
+    const auto logged = scene.logged;
+    const auto files = scene.files;
+    scene.volume(2).die();
+    ASSERT_EQ(scene.run(scene.work(5)), "");
+    scene.crash();
+    const auto image = fast.take_image();
+
+    // The node is recovered on the disk that fell behind.
+    scene.volume(1).die();
+    scene.volume(2).revive();
+    scene.logged = logged;
+    scene.files = files;
+    scene.options.accepts_too_few = true;
+    ASSERT_EQ(scene.start(), "");
+    scene.options.accepts_too_few = false;
+    ASSERT_EQ(scene.start(), "");
+    ASSERT_EQ(scene.run(scene.set->forget_staleness()), "");
+    scene.crash();
+
+    // As if it had then run once more on the disk that was given up.
+    fast.set_back(*image);
+    ASSERT_TRUE(fast.durable_content(kRows));
+    scene.volume(1).revive();
     ASSERT_EQ(scene.start(), "");
     EXPECT_FALSE(fast.durable_content(kRows));
 }

@@ -5,6 +5,7 @@
 
 #include "base/log.h"
 #include "base/planted.h"
+#include "base/reached.h"
 #include "disks/set/intake.h"
 
 namespace hamster::disks {
@@ -282,6 +283,7 @@ Task<Result<void>> write_to_enough(SetParts* set, std::vector<Present> present, 
     if (done || ledger.seats(Role::kMirror).empty() ||
         suffices_to_write(ledger.record(), numbers_of(ledger.seats())))
         co_return done;
+    base::reached("disks.too-few-writable-at-start");
     for (const Present& disk : present) {
         if (!disk.seat->works())
             set->absences[disk.seat->key] = {disk.seat->drive->why_cut_off(), false};

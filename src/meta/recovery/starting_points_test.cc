@@ -169,5 +169,41 @@ TEST(Mend, ACheckpointHasWhatTheLogBehindASoundStoreLacks) {
     ASSERT_NO_FATAL_FAILURE(expect_everything(scene));
 }
 
+// The second change cannot be committed, because the new voter does not exist.
+Task<void> add_a_voter(Scene* scene) {
+    const auto other = as_id<base::NodeId>(node_id(2));
+    raft::Members members = scene->group->driver().core().members();
+    members.learners.insert(other);
+    const auto added = co_await scene->group->change_members(members);
+    EXPECT_TRUE(added) << added.error().context;
+    members.learners.clear();
+    members.voters.insert(other);
+    (void)co_await scene->group->change_members(members);
+}
+
+Task<void> put_store_back(Scene* scene, std::string content) {
+    const auto written =
+        co_await runtime::write_file(&scene->world->disk, "meta/store/content", std::move(content));
+    EXPECT_TRUE(written) << written.error().context;
+}
+
+TEST(Open, AFounderWhoseStoreIsOlderThanItsFellowVotersDoesNotWaitToLeadAlone) {
+    Scene scene(1);
+    ASSERT_TRUE(scene.run(live(&scene, 1)));
+    const std::string store_when_alone =
+        scene.machine.durable_content("meta/store/content").value();
+    ASSERT_TRUE(scene.run(open(&scene)));
+    runtime::Gate gate;
+    runtime::spawn(scene.world->executor, gate, "change", add_a_voter(&scene));
+    scene.sim.run_for(std::chrono::seconds(1));
+    scene.reboot();
+    ASSERT_TRUE(scene.run(put_store_back(&scene, store_when_alone)));
+
+    ASSERT_TRUE(scene.sim.run_on(scene.machine, open(&scene), std::chrono::minutes(1)));
+    ASSERT_FALSE(scene.error) << scene.error->context;
+    EXPECT_EQ(scene.group->driver().core().members().voters.size(), 2U);
+    scene.crash();
+}
+
 }  // namespace
 }  // namespace hamster::meta::mend_test

@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "base/reached.h"
 #include "meta/apply/apply.h"
 #include "meta/recovery/rebuild_store.h"
 #include "meta/recovery/restore_older.h"
@@ -240,6 +241,7 @@ Task<Result<void>> start(ReplicaImpl* group, std::unique_ptr<raft::Log> log, raf
                          base::Metrics* metrics) {
     const bool is_empty = log->last_index().value == 0;
     const bool is_catching_up = log->last_index() < options.floor;
+    if (found != nullptr && !is_empty) base::reached("meta.founding-resumed");
     auto started = co_await group->start(std::move(log), std::move(applied), metrics);
     CO_TRY(started);
     // By the log: the store may be from before others joined, and nobody hears us yet.

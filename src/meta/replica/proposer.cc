@@ -6,6 +6,7 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
+#include "base/reached.h"
 #include "jobs/backoff.h"
 #include "meta/apply/apply.h"
 #include "meta/schema/keyspace.h"
@@ -199,9 +200,13 @@ void Proposer::note_leader() {
     LOG_INFO("meta", "{} leads in term {}",
              leader == context_->options.self ? "this node" : "node " + leader.hex(),
              context_->driver->core().term().value);
+    std::size_t woken = 0;
     for (const auto& [serial, forwarded] : forwarded_) {
-        if (forwarded->leader != leader) forwarded->done.set();
+        if (forwarded->leader == leader) continue;
+        forwarded->done.set();
+        ++woken;
     }
+    if (woken > 1) base::reached("meta.several-forwarded-proposals-retried");
 }
 
 Task<Result<std::string>> Proposer::serve(std::string payload) {

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/reached.h"
 #include "meta/apply/bypasses.h"
 #include "meta/feed/values.h"
 #include "meta/schema/held_buckets.h"
@@ -122,6 +123,7 @@ Result<PlaceWish> below_later_replicas(const Txn& txn, const ForeignKey& at,
         if (place->is_zero() || (neighbour && place->view() <= neighbour->view())) break;
         if (is_replica(below) ? is_later_than(below, foreign)
                               : level >= kHasSitesFrom && was_made_just_after(below, foreign)) {
+            if (is_replica(below)) base::reached("meta.replica-placed-below-later-one");
             wish.by_date = well_below(txn, *place);
             wish.newer = place;
             wish.older = neighbour;
@@ -211,6 +213,7 @@ Result<std::optional<VersionId>> free_place(const Txn& txn, const ForeignKey& at
         TRY_ASSIGN(wish, below_later_replicas(txn, at, foreign, wish));
     } else if (level >= kHasSitesFrom && wish.newer && !wish.older) {
         TRY_ASSIGN(wish.older, floor_below(txn, at, foreign, *wish.newer));
+        if (wish.older) base::reached("meta.import-fills-gap");
     }
     TRY_ASSIGN(const auto null, txn.load<proto::Version>(version_row(at.bucket, at.key, {})));
     VersionId place = place_for(wish);

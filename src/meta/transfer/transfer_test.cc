@@ -187,6 +187,22 @@ TEST_F(Transfer, ANameAboveThatLiesTooLowHereIsPassedOver) {
     EXPECT_THAT(shown_ids(), ElementsAre("top", "late", "older", "low"));
 }
 
+TEST_F(Transfer, ADeletedVersionComesBackBelowALaterOneOfItsMillisecond) {
+    ok(raise_level(kHasSitesFrom));
+    ok(take_replicas(kBucket, false));
+    const std::string earlier = put("k").version_id();
+    put("k");
+    const std::vector<std::string> newest_first = shown_ids();
+    ASSERT_EQ(newest_first.size(), 2U);
+    Command remove = delete_object(kBucket, "k");
+    remove.mutable_delete_object()->set_version_id(earlier);
+    ok(remove);
+    const std::uint64_t written_ms = replica.now;
+    replica.now += 1000;
+    ok(as_replica(put_foreign(kBucket, "k", newest_first.back(), written_ms)));
+    EXPECT_EQ(shown_ids(), newest_first);
+}
+
 TEST_F(Transfer, AnOlderVersionDoesNotHideWhatAClientHasWritten) {
     const Answer written = put("k");
     ok(put_foreign(kBucket, "k", "old", 1000));

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/reached.h"
 #include "cluster/membership/epoch.h"
 #include "cluster/membership/survey.h"
 #include "cluster/membership/witness_file.h"
@@ -115,7 +116,10 @@ Task<Result<void>> draw_consequences(runtime::World* control, const Options* opt
     const bool others_vote = found && std::ranges::any_of(found->members.voters, is_other);
     auto is_led = co_await hear_others(control, options, identity->node, *known, !others_vote);
     CO_TRY(is_led);
-    if (!*is_led && others_vote) co_return co_await weaken_vote(control);
+    if (!*is_led && others_vote) {
+        base::reached("node.lost-disks-without-leader");
+        co_return co_await weaken_vote(control);
+    }
     if (!*is_led) co_return Result<void>{};
     auto rejoined = co_await rejoin(control);
     CO_TRY(rejoined);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/reached.h"
 #include "objects/placing.h"
 
 namespace hamster::objects {
@@ -163,7 +164,12 @@ Task<bool> PeerHealth::probe_all() {
     const auto table = read ? *read : layout_->cached();
     // Before there is a layout nobody chooses nodes; a probe that failed would only put off the
     // next dial, which a read may need.
-    if (!table || table->version() == 0) co_return false;
+    if (!table || table->version() == 0) {
+        for (const base::NodeId& node : node_->options.remote->others()) {
+            if (!node_->is_up(node)) base::reached("objects.down-node-unprobed-before-layout");
+        }
+        co_return false;
+    }
     const std::vector<base::NodeId> others = node_->options.remote->others();
     forget_unused(others);
     for (const base::NodeId& node : others) {

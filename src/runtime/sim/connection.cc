@@ -173,7 +173,7 @@ Task<Result<std::size_t>> read_from(NetworkState* net, ConnectionPtr on, std::si
         if (limit > 0) {
             // A third of the reads get everything, the others any part.
             std::size_t n = limit;
-            if (net->random().below(3) != 0) n = 1 + net->random().below(limit);
+            if (net->sizes().below(3) != 0) n = 1 + net->sizes().below(limit);
             take(in, out.first(n));
             on->ends[1 - side].waiters.wake_all();
             net->trace("received", n);
@@ -212,7 +212,7 @@ Task<Result<void>> write_to(NetworkState* net, ConnectionPtr on, std::size_t sid
                 continue;
             }
             const std::size_t n = std::min({rest.size(), kInFlightLimit - out.in_flight,
-                                            kSegment - net->random().below(kSegment / 2)});
+                                            kSegment - net->sizes().below(kSegment / 2)});
             out.segments.push_back(
                 {next_arrival(*net, *on, side), std::string(base::as_text(rest.first(n)))});
             out.in_flight += n;

@@ -96,7 +96,7 @@ class DiskState {
     // How long a durable write waits for those before it, and for its own bytes.
     Micros queue_write(std::uint64_t bytes);
     [[nodiscard]] DiskTraffic* traffic() { return &traffic_; }
-    Random& random() { return scheduler_->random(); }
+    Random& random() { return random_; }
     Task<void> sleep(Micros duration) { return scheduler_->sleep(duration); }
     void trace(std::string_view operation, std::uint64_t a, std::uint64_t b);
 
@@ -133,6 +133,7 @@ class DiskState {
     std::string name_;
     std::shared_ptr<DiskState> first_;  // null: it is the first itself
     std::uint64_t number_ = 0;
+    TimedRandom random_ = scheduler_->stream("disk " + name_, number_);
     NodePtr root_;
     std::list<TreeChange> changes_;
     std::uint64_t next_change_ = 1;

@@ -241,7 +241,7 @@ SimListener* NetworkState::find_listener(const std::string& address) {
             found.push_back(place.listener);
         }
     }
-    return found.empty() ? nullptr : found[random().below(found.size())];
+    return found.empty() ? nullptr : found[listener_choice_.below(found.size())];
 }
 
 void NetworkState::add_connection(const ConnectionPtr& connection) {
@@ -326,25 +326,27 @@ Time NetworkState::horizon(const std::string& from, const std::string& to) const
 }
 
 Micros NetworkState::latency(const std::string& from, const std::string& to) {
+    const std::uint64_t ends = mix_text(mix_text(0, from), to);
+    auto stream = latencies_.find(ends);
+    if (stream == latencies_.end()) {
+        stream = latencies_.emplace(ends, scheduler_->stream("latency", ends)).first;
+    }
+    const auto most = static_cast<std::uint64_t>(std::max<std::int64_t>(faults_.max_latency_us, 1));
+    const Micros drawn(1 + static_cast<std::int64_t>(stream->second.below(most)));
     const Link* const link = find_link(from, to);
-    return latency() + (link == nullptr ? Micros(0) : link->faults.extra_latency);
+    return drawn + (link == nullptr ? Micros(0) : link->faults.extra_latency);
 }
 
 bool NetworkState::draw_reset(const std::string& from, const std::string& to) {
     const Link* const link = find_link(from, to);
     if (link == nullptr || link->faults.reset_ppm == 0) return false;
-    const bool drawn = random().below(1'000'000) < link->faults.reset_ppm;
+    const bool drawn = resets_.below(1'000'000) < link->faults.reset_ppm;
     if (drawn) trace("link reset " + from, mix_text(0, to));
     return drawn;
 }
 
-Micros NetworkState::latency() {
-    const auto most = static_cast<std::uint64_t>(std::max<std::int64_t>(faults_.max_latency_us, 1));
-    return Micros(1 + static_cast<std::int64_t>(random().below(most)));
-}
-
 bool NetworkState::draw_reset() {
-    return faults_.reset_ppm != 0 && random().below(1'000'000) < faults_.reset_ppm;
+    return faults_.reset_ppm != 0 && resets_.below(1'000'000) < faults_.reset_ppm;
 }
 
 }  // namespace hamster::runtime::sim

@@ -69,7 +69,8 @@ class NetworkState {
     Micros latency(const std::string& from, const std::string& to);
     bool draw_reset();
     bool draw_reset(const std::string& from, const std::string& to);
-    Random& random() { return scheduler_->random(); }
+    // For the sizes of segments and reads.
+    Random& sizes() { return sizes_; }
     void at(Time time, Action action) { scheduler_->at(time, background_, std::move(action)); }
     Task<void> sleep(Micros duration) { return scheduler_->sleep(duration); }
     void trace(std::string_view what, std::uint64_t n) { scheduler_->trace(mix_text(n, what)); }
@@ -84,12 +85,16 @@ class NetworkState {
         LinkFaults faults;
         Time since;  // cut since
     };
-    Micros latency();
     [[nodiscard]] const Link* find_link(const std::string& from, const std::string& to) const;
     [[nodiscard]] std::vector<ConnectionPtr> live_connections() const;
 
     Scheduler* scheduler_;
     Incarnation* background_;
+    // Apart from each other, so that a longer message changes no latency.
+    TimedRandom sizes_ = scheduler_->stream("network sizes");
+    TimedRandom resets_ = scheduler_->stream("network resets");
+    TimedRandom listener_choice_ = scheduler_->stream("listeners");
+    std::map<std::uint64_t, TimedRandom> latencies_;  // by a hash of the link's two ends
     NetworkFaults faults_;
     std::map<std::pair<std::string, std::string>, Link> links_;  // from, to
     WaiterList links_changed_;

@@ -88,6 +88,53 @@ TEST(SimNetwork, BytesArriveInOrderInAnyChunks) {
     machine.crash([&] { server.reset(); });
 }
 
+// Notes when each round has ended, and what it has drawn.
+Task<void> write_and_echo(World* world, std::size_t bytes, std::vector<std::uint64_t>* course) {
+    auto file = co_await world->disk.open("file", Disk::Mode::kCreate);
+    auto stream = co_await world->network.connect("a:7000", Time::never());
+    std::string message(bytes, 'x');
+    for (int round = 0; round < 20; ++round) {
+        auto synced = co_await (*file)->sync();
+        EXPECT_TRUE(synced.has_value());
+        (void)co_await run_blocking(&world->pool, [] { return true; });
+        std::vector<Bytes> pieces{base::as_bytes(message)};
+        auto written = co_await (*stream)->write(std::move(pieces));
+        EXPECT_TRUE(written.has_value());
+        co_await world->clock.sleep(milliseconds(10));
+        course->push_back(static_cast<std::uint64_t>(world->clock.now().us));
+        course->push_back(world->random.next());
+    }
+}
+
+Task<void> do_unrelated_work(World* world) {
+    for (int round = 0; round < 20; ++round) {
+        co_await world->clock.sleep(Micros(1 + world->random.below(10'000)));
+        (void)co_await world->disk.open("other", Disk::Mode::kCreate);
+        (void)co_await world->network.connect("a:7000", Time::never());
+        (void)co_await run_blocking(&world->pool, [] { return true; });
+    }
+}
+
+TEST(SimNetwork, UnrelatedWorkAndLongerMessagesChangeNoOtherEvent) {
+    const auto course_of = [](std::uint64_t seed, std::size_t bytes, bool has_other_work) {
+        Simulator sim(seed);
+        Machine& machine = sim.machine("a");
+        auto server = std::make_unique<Server>(&machine.boot());
+        Gate gate;
+        World& client = sim.harness();
+        if (has_other_work) spawn(client.executor, gate, "other", do_unrelated_work(&client));
+        std::vector<std::uint64_t> course;
+        sim.run(write_and_echo(&client, bytes, &course));
+        sim.run(gate.close());
+        machine.crash([&] { server.reset(); });
+        return course;
+    };
+    for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+        EXPECT_EQ(course_of(seed, 100, false), course_of(seed, 300, true)) << seed;
+        EXPECT_NE(course_of(seed, 100, false), course_of(seed + 1, 100, false)) << seed;
+    }
+}
+
 Task<void> connect_to_nobody(World* world) {
     auto stream = co_await world->network.connect("nobody:1", Time::never());
     EXPECT_EQ(stream.error().code, Code::kUnavailable);

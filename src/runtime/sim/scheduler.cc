@@ -15,10 +15,9 @@ void SimExecutor::enqueue(Action&& action) const {
     incarnation_->scheduler->enqueue(incarnation_, std::move(action));
 }
 
-Scheduler::Scheduler(std::uint64_t seed)
-    : trace_(mix64(seed)), random_(Prng::split(seed, "scheduler")) {
+Scheduler::Scheduler(std::uint64_t seed) : seed_(seed), trace_(mix64(seed)) {
     // A quarter of the seeds keep the order of a real event loop.
-    permute_ = random_.below(4) != 0;
+    permute_ = Prng::split(seed, "scheduler").below(4) != 0;
 }
 
 Scheduler::~Scheduler() { HAMSTER_ASSERT(ready_.empty() && timers_.empty()); }
@@ -128,7 +127,9 @@ bool Scheduler::step() {
     HAMSTER_ASSERT(running_ == nullptr);  // handlers do not step
     if (!ready_.empty()) {
         std::size_t chosen = 0;
-        if (permute_) chosen = random_.below(std::min(ready_.size(), kPermuteWindow));
+        if (permute_ && ready_.size() > 1) {
+            chosen = order_.below(std::min(ready_.size(), kPermuteWindow));
+        }
         for (; chosen > 0; --chosen) std::swap(ready_[chosen], ready_[chosen - 1]);
         HandlerPtr handler = std::move(ready_.front());
         ready_.pop_front();

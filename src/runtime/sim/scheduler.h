@@ -1,4 +1,4 @@
-// The heart of the simulator: ready handlers, timers, virtual time, one random stream, the trace.
+// The heart of the simulator: ready handlers, timers, virtual time, random streams, the trace.
 // One thread. Handlers belong to an incarnation (a life of a machine, or the harness); discarding
 // an incarnation destroys everything queued for it without running any of it.
 #pragma once
@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "runtime/prng.h"
+#include "runtime/sim/timed_random.h"
 #include "runtime/waiter.h"
 #include "runtime/world.h"
 
@@ -129,7 +130,10 @@ class Scheduler {
     [[nodiscard]] Time now() const { return now_; }
     // Time of the next thing to do; never() when idle.
     [[nodiscard]] Time next_time() const;
-    Prng& random() { return random_; }
+    // Streams with different names are independent. Two with the same name give the same values.
+    [[nodiscard]] TimedRandom stream(std::string_view name, std::uint64_t number = 0) const {
+        return {mix_text(mix64(seed_) + number, name), &now_};
+    }
     // Of the handler that runs now; null outside handlers.
     [[nodiscard]] Incarnation* running() const { return running_; }
     void trace(std::uint64_t event) { trace_ = mix64(trace_ ^ event); }
@@ -161,13 +165,14 @@ class Scheduler {
     void take_timers(const Incarnation* owner, std::deque<Action>& out);
     void run(HandlerPtr handler);
 
+    std::uint64_t seed_;
     Time now_{1'000'000};
     std::uint64_t sequence_ = 0;
     std::uint32_t next_incarnation_ = 0;
     std::uint64_t trace_ = 0;
     bool permute_ = false;
     bool crash_due_ = false;
-    Prng random_;
+    TimedRandom order_ = stream("order of handlers");
     std::deque<HandlerPtr> ready_;
     std::vector<Timer> timers_;  // a heap, the earliest on top
     Incarnation* running_ = nullptr;

@@ -63,10 +63,11 @@ class SimClock final : public Clock {
 // Blocking work takes some virtual time and then runs inline, as the incarnation that posted it.
 class SimPool final : public BlockingPool {
   public:
-    SimPool(Scheduler* scheduler, Incarnation* owner) : scheduler_(scheduler), owner_(owner) {}
+    SimPool(Scheduler* scheduler, Incarnation* owner)
+        : scheduler_(scheduler), owner_(owner), delays_(scheduler->stream("pool", owner->id)) {}
     void post(std::move_only_function<void()> work, WorkKind /*kind*/) override {
         Incarnation* const running = scheduler_->running();
-        const Micros delay(static_cast<std::int64_t>(5 + scheduler_->random().below(300)));
+        const Micros delay(static_cast<std::int64_t>(5 + delays_.below(300)));
         scheduler_->at(scheduler_->now() + delay, running != nullptr ? running : owner_,
                        std::move(work));
     }
@@ -74,17 +75,18 @@ class SimPool final : public BlockingPool {
   private:
     Scheduler* scheduler_;
     Incarnation* owner_;
+    TimedRandom delays_;
 };
 
 // Everything one incarnation sees.
 struct Life {
-    Life(Scheduler* scheduler, std::uint64_t seed, const std::string& name,
+    Life(Scheduler* scheduler, const std::string& name,
          const std::shared_ptr<DiskState>& disk_state,
          const std::shared_ptr<NetworkState>& network_state, const std::int64_t* offset_ms,
          Incarnation* of)
         : incarnation(of),
           clock(scheduler, offset_ms),
-          random(Prng::split(mix64(seed) + of->id, name)),
+          random(scheduler->stream("process " + name, of->id)),
           disk(make_disk(disk_state)),
           network(make_network(network_state, name, of->id)),
           pool(scheduler, of),
@@ -92,7 +94,7 @@ struct Life {
 
     Incarnation* incarnation;
     SimClock clock;
-    Prng random;
+    TimedRandom random;
     std::unique_ptr<Disk> disk;
     std::unique_ptr<Network> network;
     SimPool pool;
@@ -125,8 +127,8 @@ struct Simulator::Impl {
           scheduler(with_seed),
           harness_incarnation(scheduler.begin()),
           network(std::make_shared<NetworkState>(&scheduler, harness_incarnation)),
-          harness(&scheduler, seed, kHarness, std::make_shared<DiskState>(&scheduler, kHarness),
-                  network, &harness_offset_ms, harness_incarnation) {}
+          harness(&scheduler, kHarness, std::make_shared<DiskState>(&scheduler, kHarness), network,
+                  &harness_offset_ms, harness_incarnation) {}
 
     // Calls the crash handler of a machine that has reached its boundary.
     bool crash_one_due();
@@ -136,6 +138,7 @@ struct Simulator::Impl {
     void drive(const bool& done, const std::function<bool()>& gave_up, Micros limit);
 
     std::uint64_t seed;
+    Prng random = Prng::split(seed, "test");
     Scheduler scheduler;
     Incarnation* harness_incarnation;
     std::shared_ptr<NetworkState> network;
@@ -249,7 +252,7 @@ bool Simulator::Impl::crash_one_due() {
 }
 
 Time Simulator::now() const { return impl_->scheduler.now(); }
-Random& Simulator::random() { return impl_->scheduler.random(); }
+Random& Simulator::random() { return impl_->random; }
 std::uint64_t Simulator::trace_hash() const { return impl_->scheduler.trace_hash(); }
 void Simulator::trace(std::string_view event) { impl_->scheduler.trace(event); }
 void Simulator::set_permute(bool permute) { impl_->scheduler.set_permute(permute); }
@@ -276,9 +279,8 @@ World& Machine::boot() {
     HAMSTER_ASSERT(impl_->life == nullptr, impl_->name);
     ++impl_->lives;
     impl_->disk->boot();
-    impl_->life =
-        std::make_unique<Life>(impl_->scheduler, impl_->seed, impl_->name, impl_->disk,
-                               impl_->network, &impl_->clock_offset_ms, impl_->scheduler->begin());
+    impl_->life = std::make_unique<Life>(impl_->scheduler, impl_->name, impl_->disk, impl_->network,
+                                         &impl_->clock_offset_ms, impl_->scheduler->begin());
     impl_->life->drives = make_drives(impl_->scheduler, impl_->mounts.get(), &impl_->life->pool);
     const std::uint64_t dice = mix64(mix64(impl_->seed) + impl_->life->incarnation->id);
     if (impl_->lives == 1 || impl_->reboots.value_or(dice % 2 == 0)) {

@@ -34,8 +34,8 @@ class Volume;  // volume.h
 class Machine;
 struct DiskImage;
 
-// Faults of the whole network, drawn by the scheduler's stream. All zero resets: only latency and
-// arbitrary chunking.
+// Faults of the whole network. Without resets there are only latency and arbitrary chunking. They
+// are drawn as timed_random.h describes.
 struct NetworkFaults {
     std::uint32_t reset_ppm = 0;  // per read or write: the connection is reset
     std::int64_t max_latency_us = 2000;
@@ -83,7 +83,7 @@ class Simulator {
     void set_permute(bool permute);
 
     [[nodiscard]] Time now() const;
-    Random& random();  // the scheduler's stream; harness and machines have their own
+    Random& random();  // for the choices of a test; nothing in the simulated world draws from it
     // Hash of every event so far (executed handler, disk and network operation, its outcome).
     [[nodiscard]] std::uint64_t trace_hash() const;
     void trace(std::string_view event);  // adds to the hash
@@ -94,7 +94,7 @@ class Simulator {
     std::unique_ptr<Impl> impl_;
 };
 
-// Disk faults of one machine, drawn by the scheduler's stream. Probabilities are per operation, in
+// Disk faults of one machine. Probabilities are per operation, in
 // parts per million. All zero: a perfect disk.
 struct DiskFaults {
     std::uint32_t read_eio_ppm = 0;

@@ -176,7 +176,11 @@ TEST_F(SessionTest, AnErrorInTheMiddleOfAReplyEndsTheConnection) {
         return signed_request(head("GET", path), std::string(kEmptySha256));
     };
     for (const char* path : {"/bkt/stream1", "/bkt/stream2"}) {
-        const std::string reply = exchange(get(path) + get("/bkt/a"));
+        // The reset of the connection can overtake the head.
+        std::string reply;
+        for (int attempt = 0; attempt < 30 && reply.empty(); ++attempt) {
+            reply = exchange(get(path) + get("/bkt/a"));
+        }
         EXPECT_TRUE(has(reply, "Content-Length: 300000\r\n"));
         EXPECT_LT(reply.size(), 300'000U) << path;
         EXPECT_EQ(count(reply, "HTTP/1.1"), 1) << path;

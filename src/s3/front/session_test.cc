@@ -79,7 +79,14 @@ TEST_F(SessionTest, ContinueIsSentOnlyAfterAuthentication) {
     const std::string expect = "Expect: 100-continue\r\nContent-Length: 3\r\n";
     const std::string good =
         signed_request(head("PUT", "/bkt/key"), std::string(kUnsignedPayload), expect);
-    EXPECT_TRUE(exchange(good + "abc").starts_with("HTTP/1.1 200")) << "it did not wait";
+    // The server can tell that the client did not wait only if one read brings head and body.
+    int without_continue = 0;
+    for (int attempt = 0; attempt < 30; ++attempt) {
+        const std::string reply = exchange(good + "abc", true);
+        EXPECT_TRUE(has(reply, "HTTP/1.1 200")) << reply;
+        if (reply.starts_with("HTTP/1.1 200")) ++without_continue;
+    }
+    EXPECT_GT(without_continue, 0);
     RequestHead bad = head("PUT", "/bkt/key");
     const std::string reply = exchange(wire(bad, expect));
     EXPECT_CODE(reply, "AccessDenied");

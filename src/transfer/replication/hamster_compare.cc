@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "base/reached.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
 #include "meta/view/named_versions.h"
@@ -121,6 +122,7 @@ class Comparison {
             name->set_id(meta::shown_id_of(*newest));
         }
         if (query.names().empty()) co_return Outcome<>();
+        base::reached("transfer.comparison-meets-unsent-version");
         auto asked = co_await ask(std::move(query), unsent);
         co_return asked;
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/reached.h"
 #include "meta/schema/replication.h"
 
 namespace hamster::transfer {
@@ -10,7 +11,10 @@ namespace hamster::transfer {
 bool waits_for_sweep(const proto::Link& link, RemoteOrder order, const std::string& key) {
     // After a promotion, dates are from two clocks. Only the older neighbour gives the place then.
     const bool goes_oldest_first = order == RemoteOrder::kByArrival || link.pairing() != 0;
-    return goes_oldest_first && link.sweep() != proto::Link::NO_SWEEP && key >= link.swept_key();
+    const bool waits =
+        goes_oldest_first && link.sweep() != proto::Link::NO_SWEEP && key >= link.swept_key();
+    if (waits && link.pairing() != 0) base::reached("transfer.site-key-waits-for-sweep");
+    return waits;
 }
 
 LinkQueue::Keys LinkQueue::take(const meta::View& view, const proto::Link& link,

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/reached.h"
 #include "meta/schema/level.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/origin.h"
@@ -234,7 +235,10 @@ bool LinkTerms::is_extra(const std::string& key, const proto::Version& there) co
     if (there.delete_marker() || accepts(Acceptable::kExtraObjects) ||
         !meta::wants_markers(rules_, link_.number(), key))
         return false;
-    if (link_.pairing() != 0) return true;  // a second site gets the markers of lifecycle rules too
+    if (link_.pairing() != 0) {  // a second site gets the markers of lifecycle rules too
+        base::reached("transfer.object-only-at-second-site");
+        return true;
+    }
     const auto end = meta::expiry_of(lifecycle_, key, there);
     return !end || end->at_ms > now_ms_;
 }

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/reached.h"
 #include "meta/schema/level.h"
 #include "meta/view/links.h"
 #include "transfer/site/alterations.h"
@@ -133,6 +134,9 @@ Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear_taken(SiteStanding here,
     }
     // The backlog was read before the message, and the remainder after it: nothing lies between.
     const bool is_complete = has_all_arrived(report);
+    if (here.site.role() == proto::Site::HANDING_OVER && report.first().doubted_buckets() > 0) {
+        base::reached("transfer.hand-over-needs-comparison");
+    }
     const auto doubted = co_await doubt_altered_links(context_, &report);
     CO_TRY(doubted);
     if (report.swept_after() != recoveries_of(report)) {

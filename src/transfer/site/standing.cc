@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "base/reached.h"
 #include "meta/view/following.h"
 #include "meta/view/links.h"
 #include "meta/view/site_buckets.h"
@@ -69,7 +70,10 @@ Result<std::uint64_t> count_doubted(const meta::View& view, const std::vector<pr
             ++count;
         } else if (second_has_own && link.verified_ms() == 0) {
             TRY_ASSIGN(const auto bucket, view.bucket(link.bucket()));
-            if (bucket && bucket->created_ms() <= compared_ms) ++count;
+            if (bucket && bucket->created_ms() <= compared_ms) {
+                base::reached("transfer.second-site-has-own-versions");
+                ++count;
+            }
         }
     }
     return count;

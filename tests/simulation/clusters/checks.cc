@@ -90,6 +90,8 @@ std::size_t voters_due(const std::vector<proto::Node>& rows, const raft::Members
 void SimCluster::note_removed(const meta::View& view) {
     for (const auto& member : members_) {
         if (!member->id.is_zero() && view.is_removed(member->id).value_or(false)) {
+            const bool is_news = !member->is_removed && member->node() != nullptr;
+            if (is_news && has_healed) report_->reached("member.removed-after-healing");
             member->is_removed = true;
         }
     }

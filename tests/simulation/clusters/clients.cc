@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "meta/replica/replica.h"
 #include "odd_headers.h"
 
 namespace hamster::simulation {
@@ -176,6 +177,7 @@ Task<bool> ClusterClient::put(Member* member, std::string key) {
     if (has_bodies(key)) content.push_back(stage_->bodies.draw());
     const Body& body = stage_->bodies.add(asked.tag, std::move(content), false);
     const std::string etag = body.etag;
+    const bool has_content = size_of(body.content) > 0;
     S3Request request = to_key("PUT", key);
     request.body = bytes_of(body.content, 0, size_of(body.content));
     request.mode = chance(60) ? BodyMode::kUnsigned : BodyMode::kTrailer;
@@ -187,6 +189,14 @@ Task<bool> ClusterClient::put(Member* member, std::string key) {
     const bool is_conditional = asked.if_none_match || asked.if_match;
     const auto token = begin(key, asked);
     auto reply = co_await call(member, std::move(request), what);
+    if (asked.if_match && stage_->bodies.find(*asked.if_match)->etag.contains('-')) {
+        report().reached("put.if-match-of-multipart");
+    }
+    const bool is_founder = member == stage_->cluster->members().front().get();
+    if (reply.ok() && !is_founder && has_content && member->node() != nullptr) {
+        const auto layout = member->node()->metadata().here().layout();
+        if (layout && layout->version() == 0) report().reached("put.before-first-layout");
+    }
     // A copy that began meanwhile may have put the same body there with its other ETag.
     const bool may_have_other_etag =
         asked.if_match && stage_->bodies.find(*asked.if_match)->has_two_etags;

@@ -50,9 +50,9 @@ constexpr Micros kSlowestDisk = seconds(12);  // operations that began before ma
 
 class ClusterScenario {
   public:
-    ClusterScenario(std::uint64_t seed, bool verbose)
-        : plan_(draw_cluster_plan(seed)),
-          sim_(seed),
+    ClusterScenario(Seed seed, bool verbose)
+        : plan_(draw_cluster_plan(seed.number)),
+          sim_(seed.of_world()),
           cluster_(&sim_, &report_, &plan_, verbose),
           storage_(&cluster_),
           faults_(&cluster_, &storage_),
@@ -202,6 +202,7 @@ void ClusterScenario::work() {
     const runtime::Time end = sim_.now() + kWorkLimit;
     int left = plan_.faults;
     while (!report_.failed() && sim_.now() < end) {
+        cluster_.begin_phase("gap between faults");
         const bool is_over = wait([this] { return working_ == 0; }, cluster_.some(1, plan_.gap_ms));
         if (is_over) return;
         if (left == 0 && faults_.is_quiet()) break;
@@ -212,11 +213,13 @@ void ClusterScenario::work() {
 }
 
 void ClusterScenario::check_verdicts() {
+    cluster_.begin_phase("verdicts");
     stage_.stop = true;
     hold_verdicts(&cluster_, &faults_, &storage_, waiting());
 }
 
 void ClusterScenario::heal() {
+    cluster_.begin_phase("heal");
     cluster_.say("heal");
     faults_.end_all();
     cluster_.has_healed = true;
@@ -225,7 +228,9 @@ void ClusterScenario::heal() {
     for (Member* member : cluster_.serving()) {
         const bool is_unnoticed =
             member->has_rotten_metadata && !member->node()->metadata().is_in_doubt();
-        if (is_unnoticed) cluster_.power_off(*member, Micros(0));
+        if (!is_unnoticed) continue;
+        report_.reached("rot.unnoticed-until-healing");
+        cluster_.power_off(*member, Micros(0));
     }
     cluster_.revive_all();
     // Requests and errands under way still end as they may.
@@ -387,6 +392,7 @@ void ClusterScenario::let_them_ask() {
 // As many nodes are down as the objects can do without: everything reads, and is written to, unless
 // there are no two nodes left that may hold copies of the same body: then it is refused.
 void ClusterScenario::outage() {
+    cluster_.begin_phase("outage");
     const std::vector<Member*> chosen = some_spare();
     if (chosen.empty()) return;
     report_.reached(fmt::format("outage.{}", chosen.size()));
@@ -406,6 +412,7 @@ void ClusterScenario::outage() {
 
 // The same with disks, for good: the nodes come back under new identities.
 void ClusterScenario::calamity() {
+    cluster_.begin_phase("calamity");
     const std::vector<Member*> chosen = some_spare();
     if (chosen.empty() || !storage_.lose_disks(chosen)) return;
     report_.reached(fmt::format("calamity.{}", chosen.size()));
@@ -421,6 +428,7 @@ void ClusterScenario::calamity() {
 // More is lost than is promised: errors, but no wrong bytes, no missing keys, and what is left of
 // the shards stays.
 void ClusterScenario::catastrophe() {
+    cluster_.begin_phase("catastrophe");
     storage_.lose_too_much();
     look_at_disks();
     storage_.remember();
@@ -559,6 +567,7 @@ RunResult ClusterScenario::run() {
     cluster_.verify_checkpoints();
     (void)wait([this] { return !cluster_.has_errands(); }, seconds(60));
     judge();
+    cluster_.begin_phase("recovery");
     if (!report_.failed() && plan_.has_recovery) lose_majority_and_recover(&stage_, waiting());
     if (!report_.failed()) events_.finish();
     end();
@@ -573,7 +582,7 @@ RunResult ClusterScenario::run() {
 
 }  // namespace
 
-RunResult run_cluster_seed(std::uint64_t seed, bool verbose) {
+RunResult run_cluster_seed(Seed seed, bool verbose) {
     ClusterScenario scenario(seed, verbose);
     return scenario.run();
 }

@@ -5,7 +5,7 @@
 
 namespace hamster::simulation {
 
-RunResult run_cluster_seed(std::uint64_t seed, bool verbose);
+RunResult run_cluster_seed(Seed seed, bool verbose);
 
 // Every point that a campaign should pass.
 const std::set<std::string, std::less<>>& expected_cluster_points();

@@ -53,6 +53,8 @@ void SimCluster::run_errand(Member& on, std::shared_ptr<Errand> errand, Task<voi
 void SimCluster::look_after_errands() {
     std::vector<Pending> ended;
     std::erase_if(pending_, [&](Pending& pending) {
+        if (pending.on->is_paused() && !pending.errand->is_done)
+            report_->reached("errand.node-paused");
         if (pending.on->is_paused()) pending.since = now();  // it goes on with it afterwards
         const bool is_lost = !pending.on->is_on() || pending.on->lives() != pending.lives ||
                              now() - pending.since > kErrandPatience;
@@ -101,6 +103,7 @@ void SimCluster::remove(Member& target) {
     Member* const asked = has_healed ? leader() : any_serving();
     if (asked == nullptr || target.id.is_zero() || target.is_removed) return;
     if (is_heir(target)) return;  // a lost node's places would wait for another one
+    if (has_healed && asked != &target) report_->reached("remove.after-healing");
     say(fmt::format("{} is asked to remove {}", asked->name(), target.name()));
     auto errand = std::make_shared<Errand>();
     auto task = take_out(asked->process(), target.id, errand);

@@ -128,6 +128,7 @@ Member* ClusterFaults::some_on() {
 }
 
 void ClusterFaults::inject() {
+    cluster_->begin_phase("fault");
     const auto& kinds = cluster_->plan().kinds;
     inject(kinds[below(kinds.size())]);
 }

@@ -151,6 +151,8 @@ class Disaster {
         const auto narrowed = survivor_->node()->metadata().here().narrowed(std::nullopt, 1);
         are_blobs_steady_ = layout && !layout->has_reencode() && !cluster_.plan().has_versions &&
                             narrowed && narrowed->empty();
+        if (narrowed && !narrowed->empty())
+            cluster_.report().reached("recovery.blob-to-be-widened");
     }
 
     // The others go on, and shards move, so that the metadata that is left is wrong about them.

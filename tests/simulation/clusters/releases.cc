@@ -8,8 +8,8 @@
 
 #include "clusters/past.h"
 #include "clusters/world.h"
+#include "hooks.h"
 #include "meta/replica/replica.h"
-#include "planted.h"
 
 namespace hamster::simulation {
 
@@ -118,6 +118,7 @@ void SimCluster::watch_state(Member& member) {
     if (!member.was_in_doubt) say(member.name() + " gets its metadata anew");
     member.was_in_doubt = true;
     report_->reached(member.had_rotten_metadata ? "state.damaged" : "state.in-doubt");
+    if (has_altered_ && has_healed) report_->reached("state.in-doubt-after-healing");
     if (has_altered_ || member.had_rotten_metadata) return;
     report_->violation("I9", member.name() + " finds its metadata different, which nobody altered");
 }

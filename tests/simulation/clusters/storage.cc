@@ -193,7 +193,12 @@ bool ClusterStorage::can_store(const std::vector<Member*>& down) {
     const std::size_t copies = 1 + layout->m();
     const std::set<base::NodeId> nodes = with_places(view, copies);
     const auto lost = std::ranges::count_if(nodes, std::not_fn(is_up));
-    if (lost <= std::ptrdiff_t{layout->m()} && are_enough_left(view, nodes, is_up)) return true;
+    if (lost <= std::ptrdiff_t{layout->m()}) {
+        if (are_enough_left(view, nodes, is_up)) return true;
+        const bool are_several_left = std::ssize(nodes) - lost > 1;
+        cluster_->report().reached(are_several_left ? "write-check.one-zone-left"
+                                                    : "write-check.one-node-left");
+    }
     const std::ptrdiff_t floor = objects::floor_of({1, layout->m()});
     return any_partition(view, copies, [&](std::span<const base::NodeId> places) {
         return std::ranges::count_if(places, is_up) >= floor;
@@ -596,6 +601,11 @@ void ClusterStorage::remember() {
             for (const base::NodeId& node : blob.slots[slot]) {
                 const auto at = found_[node].find(shard);
                 if (at != found_[node].end() && at->second.is_intact) remembered_.insert(shard);
+            }
+            for (const auto& [node, found] : found_) {
+                const bool is_stale =
+                    !std::ranges::contains(blob.slots[slot], node) && was_intact(node, shard);
+                if (is_stale) cluster_->report().reached("catastrophe.copy-from-before-move");
             }
         }
     }

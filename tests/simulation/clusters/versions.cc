@@ -170,6 +170,7 @@ Task<void> VersionsClient::set_versioning(Member* member, bool is_enabled) {
 void VersionsClient::expect_late_writes() {
     for (auto& [key, object] : buckets_[bucket_]) {
         if (!object.is_doubtful) continue;
+        stage_->cluster->report().reached("versions.suspended-with-unanswered-write");
         std::erase_if(object.versions, [](const Kept& kept) { return kept.id == kNullId; });
     }
 }

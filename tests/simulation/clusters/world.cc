@@ -115,6 +115,8 @@ void SimCluster::catch_up_clocks() {
         const std::int64_t shown_ms =
             static_cast<std::int64_t>(member->process()->world->clock.unix_ms());
         const auto stamp_ms = static_cast<std::int64_t>(member->node()->metadata().stamp_now());
+        constexpr std::int64_t kFarBehindMs = 10'000;
+        if (stamp_ms - shown_ms > kFarBehindMs) report_->reached("clock.behind-cluster-time");
         ahead_ms = std::max(ahead_ms, stamp_ms - (shown_ms - *member->clock_offset_ms()));
     }
     for (const auto& member : members_) {
@@ -211,6 +213,9 @@ void SimCluster::watch() {
 void SimCluster::power_off(Member& member, Micros for_time) {
     if (!member.is_on()) return;
     say(member.name() + " is down");
+    if (member.had_rotten_metadata && !member.has_rotten_metadata) {
+        report_->reached("rot.power-cut-after-mending");
+    }
     member.crash();
     member.boot_at = now() + for_time;
 }
@@ -278,13 +283,16 @@ void SimCluster::tend(Member& member) {
 void SimCluster::boot(Member& member) {
     choose_release(member);
     const bool is_first = &member == members_.front().get() && member.former.is_zero();
+    const bool has_rotated_secret = report_->points().contains("rotate-secret.done");
     if (member.has_directory()) {
         say(member.name() + " boots");
+        if (has_rotated_secret) report_->reached("rotate-secret.node-restarts");
         member.start(Start::kOpen, {});
     } else if (is_first) {
         member.start(Start::kInit, {});
     } else if (!member.token.empty()) {
         say(member.name() + " joins");
+        if (has_rotated_secret) report_->reached("rotate-secret.node-joins");
         member.start(Start::kJoin, member.token);
     } else {
         return ask_for_token(member);

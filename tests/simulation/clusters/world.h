@@ -16,6 +16,7 @@
 #include "report.h"
 #include "runtime/prng.h"
 #include "runtime/sim/simulator.h"
+#include "seed.h"
 
 namespace hamster::simulation {
 
@@ -143,6 +144,8 @@ class SimCluster {
 
     void say(const std::string& text);
     [[nodiscard]] runtime::Micros some(std::int64_t low_ms, std::int64_t high_ms);
+    // The choices from here on do not depend on how many were made before: see PhaseStreams.
+    void begin_phase(std::string_view name) { random_ = phases_.next(name); }
     [[nodiscard]] bool chance(std::uint64_t percent) { return random_.below(100) < percent; }
     [[nodiscard]] std::uint64_t below(std::uint64_t n) { return random_.below(n); }
     [[nodiscard]] runtime::Prng& random() { return random_; }
@@ -186,6 +189,7 @@ class SimCluster {
     const ClusterPlan* plan_;
     const bool verbose_;
     runtime::Prng random_;
+    PhaseStreams phases_{plan_->seed};
     runtime::Prng giving_up_;
     runtime::Prng releases_;
     bool is_upgraded_ = false;    // members begin with the release before

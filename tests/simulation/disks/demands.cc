@@ -26,6 +26,7 @@ Micros time_to_serve(Rack& rack) {
     const bool needs_luck = std::ranges::any_of(rack.bays(), [](const Bay* bay) {
         return bay->ailment == Ailment::kFlaky && bay->host->lacks_majority();
     });
+    if (needs_luck) rack.report.reached("start.flaky-disk-decides-majority");
     return needs_luck ? 3 * kServesWithin : kServesWithin;
 }
 

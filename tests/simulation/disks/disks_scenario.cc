@@ -82,7 +82,7 @@ void play(Rack& rack, Tenants& tenants) {
 
 }  // namespace racks
 
-RunResult run_disks_seed(std::uint64_t seed, bool verbose) {
+RunResult run_disks_seed(Seed seed, bool verbose) {
     racks::Rack rack(seed, verbose);
     racks::Tenants tenants(&rack);
     rack.say(rack.plan.text());

@@ -5,7 +5,7 @@
 
 namespace hamster::simulation {
 
-RunResult run_disks_seed(std::uint64_t seed, bool verbose);
+RunResult run_disks_seed(Seed seed, bool verbose);
 
 const std::set<std::string, std::less<>>& expected_disks_points();
 

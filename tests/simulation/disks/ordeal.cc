@@ -337,6 +337,7 @@ void play_round(Rack& rack, Tenants& tenants, const Round& round) {
     const std::string_view name = kThemeNames[std::to_underlying(round.theme)];
     rack.say(fmt::format("--- {}", name));
     rack.report.reached(fmt::format("round.{}", name));
+    rack.random = rack.phases.next("round");
     Ordeal ordeal(&rack, &tenants, round.change);
     switch (round.theme) {
         case Theme::kTour:

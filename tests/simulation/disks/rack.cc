@@ -33,10 +33,10 @@ std::uint64_t applied_by(const Host& host) {
 
 }  // namespace
 
-Rack::Rack(std::uint64_t seed, bool verbose)
-    : plan(draw_rack_plan(seed)),
-      random(runtime::Prng::split(seed, "rack")),
-      sim(seed),
+Rack::Rack(Seed seed, bool verbose)
+    : plan(draw_rack_plan(seed.number)),
+      random(runtime::Prng::split(seed.number, "rack")),
+      sim(seed.of_world()),
       verbose_(verbose) {
     for (const std::size_t disks : plan.disks) {
         Host& host = hosts.emplace_back(&sim, hosts.size() + 1, plan.options);

@@ -16,12 +16,13 @@
 #include "report.h"
 #include "runtime/prng.h"
 #include "s3_client.h"
+#include "seed.h"
 
 namespace hamster::simulation::racks {
 
 class Rack {
   public:
-    Rack(std::uint64_t seed, bool verbose);
+    Rack(Seed seed, bool verbose);
 
     // False: not within the limit, or an invariant is broken.
     bool until(const std::function<bool()>& done, Micros limit);
@@ -74,6 +75,7 @@ class Rack {
     const RackPlan plan;
     Report report;
     runtime::Prng random;
+    PhaseStreams phases{plan.seed};
     runtime::sim::Simulator sim;
     std::list<Host> hosts;
     // More is away than is promised. A start may fail, and the operator overrules none.

@@ -14,6 +14,7 @@
 #include "forming/forming_plan.h"
 #include "forming/peer.h"
 #include "report.h"
+#include "seed.h"
 
 namespace hamster::simulation::forming {
 
@@ -62,6 +63,8 @@ class Fleet {
 
     void say(const std::string& text) const;
     [[nodiscard]] runtime::Micros some(std::int64_t low_ms, std::int64_t high_ms);
+    // The choices from here on do not depend on how many were made before: see PhaseStreams.
+    void begin_phase(std::string_view name) { random_ = phases_.next(name); }
     [[nodiscard]] bool chance(std::uint64_t percent) { return random_.below(100) < percent; }
     [[nodiscard]] std::uint64_t below(std::uint64_t n) { return random_.below(n); }
     [[nodiscard]] runtime::Time now() const { return sim_->now(); }
@@ -83,6 +86,7 @@ class Fleet {
     const FormingPlan* plan_;
     const bool verbose_;
     runtime::Prng random_;
+    PhaseStreams phases_{plan_->seed};
     std::vector<std::unique_ptr<Peer>> peers_;
     bool has_grown_ = false;
     std::vector<Founded> clusters_;     // the oldest first

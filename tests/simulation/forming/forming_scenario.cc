@@ -30,9 +30,9 @@ constexpr Micros kClientLimit = std::chrono::hours(1);
 
 class FormingScenario {
   public:
-    FormingScenario(std::uint64_t seed, bool verbose)
-        : plan_(draw_forming_plan(seed)),
-          sim_(seed),
+    FormingScenario(Seed seed, bool verbose)
+        : plan_(draw_forming_plan(seed.number)),
+          sim_(seed.of_world()),
           fleet_(&sim_, &report_, &plan_, verbose),
           troubles_(&fleet_),
           writers_(&fleet_) {}
@@ -176,7 +176,7 @@ RunResult FormingScenario::run() {
 
 }  // namespace forming
 
-RunResult run_forming_seed(std::uint64_t seed, bool verbose) {
+RunResult run_forming_seed(Seed seed, bool verbose) {
     forming::FormingScenario scenario(seed, verbose);
     return scenario.run();
 }

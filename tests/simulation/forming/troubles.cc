@@ -32,11 +32,15 @@ void Troubles::at(Micros after, std::function<void()> action) {
 Peer& Troubles::any() { return *fleet_->peers()[fleet_->below(fleet_->peers().size())]; }
 
 void Troubles::begin(const Act* act) {
+    fleet_->begin_phase("act");
     act_ = act;
     losses_left_ = act->losses;
     for (int i = 0; i < act->faults; ++i) {
         const Micros after = fleet_->some(0, fleet_->chance(30) ? 500 : act->lasts_ms);
-        at(after, [this] { strike(any()); });
+        at(after, [this] {
+            fleet_->begin_phase("fault");
+            strike(any());
+        });
     }
     if (act->list_grows) at(fleet_->some(0, act->lasts_ms), [this] { fleet_->grow_list(); });
 }

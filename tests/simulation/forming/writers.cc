@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "clusters/promises.h"
+#include "meta/replica/replica.h"
 #include "placement/profile.h"
 
 namespace hamster::simulation::forming {
@@ -34,6 +35,12 @@ int least_spare(node::Node* node, const std::set<base::NodeId>& missing) {
     return least;
 }
 
+bool lags_behind_leader(const Fleet& fleet, const Peer& peer, const base::ClusterId& cluster) {
+    const Peer* const head = fleet.leader(cluster);
+    return head != nullptr && peer.node() != nullptr &&
+           peer.node()->metadata().driver().applied() < head->node()->metadata().driver().applied();
+}
+
 int promised_spare(const FormingPlan& plan) {
     const auto listed = std::ranges::count(plan.peers, Role::kListed, &PeerPlan::role);
     return static_cast<int>(placement::profile_for(static_cast<std::size_t>(listed)).m);
@@ -60,6 +67,9 @@ Task<S3Reply> Writers::write(Peer* peer) {
     auto reply = co_await call(peer, std::move(request));
     if (reply.ok()) {
         fleet_->note_served(volume->cluster);
+        if (lags_behind_leader(*fleet_, *peer, volume->cluster)) {
+            fleet_->report().reached("write.acknowledged-before-applied");
+        }
         // The leader may answer a write before this node has applied it. After a read it has.
         auto seen = co_await call(peer, request_for("HEAD", body));
         node::Node* const node = seen.ok() && peer->lives() == lives ? peer->node() : nullptr;

@@ -125,6 +125,7 @@ void Scenario::rot_segment() {
 
 // Damage that cannot be a torn tail: early in the first of the log's files, with much behind it.
 bool Scenario::rot_log() {
+    begin_phase("log rot");
     if (is_down_) return false;
     std::vector<std::string> names;
     const std::string dir = "meta/log";
@@ -183,6 +184,7 @@ void Scenario::hurt_metadata() {
 }
 
 void Scenario::end_windows() {
+    if (disk_.capacity_bytes < kCapacity) reached("full-disk.freed");
     metadata_scans_.arm(0);
     index_scans_.arm(0);
     cuts_scans_ = false;

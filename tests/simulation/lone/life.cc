@@ -90,6 +90,7 @@ bool Scenario::try_start() {
     keys_.emplace(&world.random);
     open_error_.reset();
     errors_at_boot_ = stage_.server_errors;
+    if (disk_.capacity_bytes < kCapacity) reached("full-disk.at-start");
     if (plan_.crash_in_recovery && !stage_.healthy && chance(35)) {
         reached("crash.armed-in-recovery");
         arm(60);

@@ -79,6 +79,7 @@ void Scenario::workload() {
             continue;
         }
         --left;
+        begin_phase("fault");
         inject();
     }
 }
@@ -86,6 +87,7 @@ void Scenario::workload() {
 // The faults stop; whoever is wounded is restarted; from here on every promise is due.
 void Scenario::heal() {
     say("heal");
+    begin_phase("heal");
     end_windows();
     machine_.disarm_crash();
     if (!is_down_ && errors_happened_) down();

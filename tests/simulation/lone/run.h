@@ -37,11 +37,11 @@ inline bool hurts_metadata(const Plan& plan) {
 
 class Scenario {
   public:
-    Scenario(std::uint64_t seed, bool verbose)
-        : plan_(draw_plan(seed)),
+    Scenario(Seed seed, bool verbose)
+        : plan_(draw_plan(seed.number)),
           verbose_(verbose),
-          random_(runtime::Prng::split(seed, "faults")),
-          sim_(seed),
+          random_(runtime::Prng::split(seed.number, "faults")),
+          sim_(seed.of_world()),
           machine_(sim_.machine("node")),
           model_(&report_) {
         stage_.world = &sim_.harness();
@@ -106,6 +106,8 @@ class Scenario {
         if (stage_.disturbed) ++stage_.disturbances;
     }
     [[nodiscard]] Micros some(std::int64_t low_ms, std::int64_t high_ms);
+    // The choices from here on do not depend on how many were made before: see PhaseStreams.
+    void begin_phase(std::string_view name) { random_ = phases_.next(name); }
     [[nodiscard]] bool chance(std::uint64_t percent) { return random_.below(100) < percent; }
     void say(const std::string& text);
     template <class Done>
@@ -120,6 +122,7 @@ class Scenario {
     bool verbose_;
     Report report_;
     runtime::Prng random_;
+    PhaseStreams phases_{plan_.seed};
     Simulator sim_;
     Machine& machine_;
     Model model_;

@@ -36,6 +36,7 @@ void Scenario::check_space() {
     sim_.run_for(seconds(61));
     // Orphans age from when they are first seen.
     if (!settle_reconciler() || report_.failed()) return;
+    if (stage_.server_offset_ms < most_offset_ms_) reached("space.clock-was-set-back");
     // Cluster time never goes back: a clock that was ahead holds collection up until it is passed.
     stage_.server_offset_ms =
         most_offset_ms_ + static_cast<std::int64_t>(meta::kOrphanGraceMs) + 3'600'000;

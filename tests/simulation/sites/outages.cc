@@ -17,6 +17,7 @@ void Outages::tick() {
     }
     if (!is_on_ || stage_->now() < next_at_) return;
     const SitesPlan& plan = stage_->plan;
+    stage_->begin_phase("fault");
     next_at_ = stage_->now() + stage_->some(0, plan.gap_ms);
     const Outage outage = plan.outages[stage_->below(plan.outages.size())];
     const Site& site = stage_->sites[stage_->below(2)];

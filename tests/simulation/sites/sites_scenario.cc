@@ -37,7 +37,7 @@ struct Way {
 
 class SitesScenario {
   public:
-    SitesScenario(std::uint64_t seed, bool verbose) : stage_(seed, verbose), outages_(&stage_) {
+    SitesScenario(Seed seed, bool verbose) : stage_(seed, verbose), outages_(&stage_) {
         for (Site& site : stage_.sites) {
             if (site.rule != nullptr) ways_.emplace_back(&stage_, &site);
         }
@@ -176,7 +176,7 @@ RunResult SitesScenario::run() {
 
 }  // namespace sites
 
-RunResult run_sites_seed(std::uint64_t seed, bool verbose) {
+RunResult run_sites_seed(Seed seed, bool verbose) {
     sites::SitesScenario scenario(seed, verbose);
     return scenario.run();
 }

@@ -68,11 +68,11 @@ S3Request operation(std::string_view path, std::string json) {
     return request;
 }
 
-Stage::Stage(std::uint64_t seed, bool verbose)
-    : plan(draw_sites_plan(seed)),
-      sim(seed),
+Stage::Stage(Seed seed, bool verbose)
+    : plan(draw_sites_plan(seed.number)),
+      sim(seed.of_world()),
       verbose_(verbose),
-      random_(runtime::Prng::split(seed, "sites")) {
+      random_(runtime::Prng::split(seed.number, "sites")) {
     for (std::size_t i = 0; i < sites.size(); ++i) {
         Site& site = sites[i];
         site.name = i == 0 ? "a" : "b";

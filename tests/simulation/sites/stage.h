@@ -18,6 +18,7 @@
 #include "forming/peer.h"
 #include "report.h"
 #include "s3_client.h"
+#include "seed.h"
 #include "sites/sites_plan.h"
 
 namespace hamster::simulation::sites {
@@ -64,7 +65,7 @@ inline constexpr std::string_view kSharedBucket = "data";
 
 class Stage {
   public:
-    Stage(std::uint64_t seed, bool verbose);
+    Stage(Seed seed, bool verbose);
 
     // Starts what is down. Called every few milliseconds.
     void tend();
@@ -87,6 +88,8 @@ class Stage {
 
     void say(const std::string& text) const;
     [[nodiscard]] runtime::Micros some(std::int64_t low_ms, std::int64_t high_ms);
+    // The choices from here on do not depend on how many were made before: see PhaseStreams.
+    void begin_phase(std::string_view name) { random_ = phases_.next(name); }
     [[nodiscard]] bool chance(std::uint64_t percent) { return random_.below(100) < percent; }
     [[nodiscard]] std::uint64_t below(std::uint64_t n) { return random_.below(n); }
     [[nodiscard]] runtime::Time now() const { return sim.now(); }
@@ -104,6 +107,7 @@ class Stage {
 
     const bool verbose_;
     runtime::Prng random_;
+    PhaseStreams phases_{plan.seed};
     std::function<void()> deed_;
     std::set<std::string> superseded_;  // nodes that must restart after a recovery
 };

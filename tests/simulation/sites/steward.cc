@@ -56,6 +56,7 @@ Task<void> Steward::make_buckets() {
 // would give two versions one id, which replication refuses.
 Task<void> Steward::set_logs_apart() {
     constexpr int kHeadStart = 250;
+    stage_->report.reached("logs.set-apart");
     for (int i = 0; i < kHeadStart; ++i) {
         (void)co_await stage_->demand(from_->other, request_of("DELETE", "", "tagging"));
     }

@@ -157,6 +157,7 @@ Task<void> judge_restore(Drill* drill) {
     stage->report.reached(is_exact ? "verdict.restore.equal" : "verdict.restore.differs");
     if (!is_exact) co_return;
     co_await look(drill);
+    if (drill->first == drill->second_at_moment) drill->reached("restore-at-promoted-site");
     const Expiry& rule = drill->plan->expiries[0];
     for (const std::string& key : stage->plan.keys) {
         const Seen* then = drill->at_moment.current(key);

@@ -123,7 +123,10 @@ Task<void> come_back(Drill* drill, std::string token) {
     drill->revoked.clear();
     drill->dead_pairs.clear();
     drill->first->unlocked.clear();
-    if (drill->stage->plan.second_clock_ms != 0) drill->moment.clear();  // it is of the other clock
+    if (drill->stage->plan.second_clock_ms != 0) {
+        drill->reached("promoted-with-other-clock");
+        drill->moment.clear();  // it is of the other clock
+    }
     const Picture sent = co_await drill->picture_of(drill->first);
     co_await give_token(drill, std::move(token));
     co_await look(drill);

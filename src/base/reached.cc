@@ -1,0 +1,7 @@
+#include "base/reached.h"
+
+namespace hamster::base {
+
+void reached(std::string_view /*point*/) {}
+
+}  // namespace hamster::base

@@ -1,0 +1,17 @@
+// Marks a situation in which a bug once showed, so that a simulated run can prove that it still
+// gets there: each entry of tests/simulation/corpus names the points that its seed must reach. As
+// with planted.h, the link decides what a call does. Every binary but the simulator takes the empty
+// definition of reached.cc.
+//
+// A call is a statement of its own, in the branch that handles the situation, and never on the path
+// of an ordinary GET or PUT. Only .cc files include this header.
+#pragma once
+
+#include <string_view>
+
+namespace hamster::base {
+
+// `point` is `area.some-words`, in lower case, without spaces or commas. Any thread.
+void reached(std::string_view point);
+
+}  // namespace hamster::base

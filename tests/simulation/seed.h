@@ -1,0 +1,58 @@
+// What decides a run of the simulator. The number chooses the plan, the requests and the faults.
+// The schedule chooses the latencies, the order of handlers and the ids that nodes draw. A change
+// of the product's timing is much like another schedule, so a number that shows something under
+// many schedules goes on showing it.
+#pragma once
+
+#include <fmt/format.h>
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/encoding.h"
+#include "runtime/prng.h"
+
+namespace hamster::simulation {
+
+struct Seed {
+    std::uint64_t number = 0;
+    std::uint64_t schedule = 0;
+
+    auto operator<=>(const Seed&) const = default;
+    // For runtime::sim::Simulator.
+    [[nodiscard]] std::uint64_t of_world() const { return runtime::mix64(number) + schedule; }
+    // "17", or "17/3" with the schedule 3.
+    [[nodiscard]] std::string text() const {
+        return schedule == 0 ? fmt::format("{}", number) : fmt::format("{}/{}", number, schedule);
+    }
+    static std::optional<Seed> parse(std::string_view text) {
+        const std::size_t slash = text.find('/');
+        const auto number = base::parse_u64(text.substr(0, slash));
+        const auto schedule =
+            slash == std::string_view::npos ? 0 : base::parse_u64(text.substr(slash + 1));
+        if (!number || !schedule) return std::nullopt;
+        return Seed{*number, *schedule};
+    }
+};
+
+// A new random stream for each fault and phase of a run. How many values a scenario draws depends
+// on the state of the nodes. With one stream, a slightly different state would change the kind and
+// the victim of every later fault.
+class PhaseStreams {
+  public:
+    explicit PhaseStreams(std::uint64_t number) : number_(number) {}
+
+    runtime::Prng next(std::string_view phase) {
+        const std::uint64_t earlier = counts_[std::string(phase)]++;
+        return runtime::Prng::split(runtime::mix64(number_) + earlier, phase);
+    }
+
+  private:
+    std::uint64_t number_;
+    std::map<std::string, std::uint64_t> counts_;
+};
+
+}  // namespace hamster::simulation
