@@ -72,12 +72,10 @@ def no_leftover_files(request, tmp_path_factory):
 
 
 @pytest.fixture(autouse=True)
-def no_internal_errors(request):
+def no_internal_errors():
     """See node_faults.py."""
     yield
     faults = node_faults.take()
-    if request.node.get_closest_marker("internal_errors"):
-        faults = [line for line in faults if node_faults.INTERNAL_ERROR not in line]
     assert not faults, "\n".join(["a node has logged:", *faults[:10]])
 
 

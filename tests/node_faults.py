@@ -1,14 +1,14 @@
 """Finds internal errors and crashes in the logs of the nodes that tests have started.
 
 A test that only expects a request or a command to fail would also pass with a 500 or a crash. So
-conftest.py fails every test during which a node logs one. A test that damages data to provoke
-internal errors says so with the marker `internal_errors`.
+conftest.py fails every test during which a node logs one. The exception is an error that comes from
+damaged data or a failing disk: many tests cause those, and a 500 is the right answer to them.
 """
 
 import contextlib
 import re
 
-INTERNAL_ERROR = "internal error: "
+INTERNAL_ERROR = "internal error: (?!corrupt: |I/O error: |contradiction: )"
 FAULT = re.compile(rf"^.*(?:{INTERNAL_ERROR}|hamster: assertion failed).*$", re.MULTILINE)
 
 _read_up_to: dict[str, int] = {}  # by the path of the log

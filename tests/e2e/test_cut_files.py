@@ -81,7 +81,6 @@ def test_the_spare_of_the_secret_undoes_damage_but_no_shredding(node):
         assert node.start().stop() == 0
 
 
-@pytest.mark.internal_errors
 @pytest.mark.parametrize("how", ["stop", *only_full("kill")])
 def test_a_node_alone_names_what_a_cut_segment_held(node, how):
     bodies = fill(node, 300 if how == "kill" else 8)  # more than the sample of a start

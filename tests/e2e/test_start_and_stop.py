@@ -88,7 +88,6 @@ def test_no_other_user_can_read_anything():
         os.umask(before)
 
 
-@pytest.mark.internal_errors
 def test_lost_segments_are_refused_unless_accepted():
     with Hamster() as node:
         client = Client(node.port)
