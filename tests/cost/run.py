@@ -137,9 +137,9 @@ def main():
         print(f"Recorded in {os.path.relpath(figures.FILE)}.")
         return 0
     if failed := sum(map(bool, verdicts)):
-        print(
-            f"\nTo see where it goes: callgrind_annotate {os.path.relpath(PROFILES)}/get.callgrind"
-        )
+        slack = ", ".join(f"{n} {what}" for what, n in figures.LEAST_DIFFERENCES.items() if n)
+        print(f"\nA figure may differ by {figures.TOLERANCE:.0%}, or by {slack}.")
+        print(f"To see where it goes: callgrind_annotate {os.path.relpath(PROFILES)}/get.callgrind")
         print('If the change is meant, record it: make cost REASON="why it is worth it"')
     print(f"{len(verdicts) - failed} passed, {failed} failed")
     return 1 if failed else 0

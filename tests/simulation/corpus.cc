@@ -33,9 +33,11 @@ Result<Goal> goal_of(const Corpus& corpus, const CorpusEntry& entry) {
     if (entry.goal.starts_with(kPlantedGoal)) {
         const auto* const bug = corpus.subject->bug_named(entry.goal.substr(kPlantedGoal.size()));
         if (bug == nullptr) {
-            return fail(Code::kInvalid,
-                        fmt::format("{}:{}: this simulator has no bug {}", corpus.file().string(),
-                                    entry.line, entry.goal));
+            return fail(
+                Code::kInvalid,
+                fmt::format(
+                    "{}:{}: this simulator has no bug {}; tests/simulation/planted.h lists them",
+                    corpus.file().string(), entry.line, entry.goal));
         }
         goal.bug = bug->bug;
     } else if (entry.goal != kUnnamedGoal) {
@@ -215,7 +217,9 @@ Result<Score> replay_corpus(const Corpus& corpus) {
     try_schedules(&cache, attempts, kSchedules);
     run_without_bugs(&cache, attempts);
     const std::string if_stale = fmt::format(
-        "not met under any of {} schedules. `make seeds` searches for another seed", kSchedules);
+        "not met under any of {} schedules. Check its spelling against `--seed N --points`. If it "
+        "is right, `make seeds` searches for another seed",
+        kSchedules);
     Score score;
     for (const Attempt& attempt : attempts) {
         ++(holds(corpus, attempt, if_stale) ? score.passed : score.failed);

@@ -11,7 +11,11 @@ namespace {
 
 Result<std::vector<std::string>> read_lines(const std::filesystem::path& file) {
     std::ifstream in(file);
-    if (!in) return fail(Code::kIo, fmt::format("cannot read {}", file.string()));
+    if (!in) {
+        return fail(
+            Code::kIo,
+            fmt::format("cannot read {}. --corpus takes the folder of such files", file.string()));
+    }
     std::vector<std::string> lines;
     for (std::string line; std::getline(in, line);) {
         if (line.ends_with('\r')) line.pop_back();

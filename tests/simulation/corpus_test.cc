@@ -46,7 +46,7 @@ class CorpusTest : public ::testing::Test {
         std::string pattern = ::testing::TempDir() + "corpus-XXXXXX";
         corpus_ = {kMadeUp.data(), ::mkdtemp(pattern.data()), {.jobs = 2}};
     }
-    ~CorpusTest() override { std::filesystem::remove_all(corpus_.directory); }
+    void TearDown() override { std::filesystem::remove_all(corpus_.directory); }
 
     void write(std::string_view text) const { std::ofstream(corpus_.file()) << text; }
     [[nodiscard]] std::string read() const {

@@ -33,6 +33,12 @@ class Hunter {
             fmt::print("{}: {} seeds passed, {} failed; {}\n", subject.name, tallies_[i].passed,
                        tallies_[i].failed, tallies_[i].coverage_text(subject));
         }
+        if (score_.failed > 0) {
+            fmt::print(
+                "\nThe failing seeds are now in {}, so `make test` fails until they are dealt "
+                "with: see docs/internals/simulation.md#hunt-for-bugs\n",
+                hunt_->corpus.string());
+        }
         return score_;
     }
 

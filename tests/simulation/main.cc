@@ -36,11 +36,11 @@ simulators:
 
 commands:
   --seed N[/SCHEDULE] [--verbose] [--points] [--planted BUG] [--repeat-check]
-      Runs one seed. --points lists what it has reached.
+      Runs one seed, and prints the hash of its trace. --points lists what it has reached.
   --seeds COUNT [--first N] [--within SECONDS] [--points] [--planted BUG] [--repeat-every K]
       Runs a range of seeds, up to the first failure. Every 20th runs twice.
   --corpus DIR
-      Replays the recorded seeds: those that once failed, and those that find planted bugs.
+      Replays the recorded seeds of one simulator: those that once failed, and those that find planted bugs.
   --corpus DIR --renew [--limit SEEDS]
       Finds new seeds for the entries that no longer meet their goal. Without SIMULATOR, for all.
   --corpus DIR --hunt MINUTES [--first N]
@@ -229,7 +229,10 @@ Result<Score> hunt(const Arguments& arguments) {
 Result<Score> run_command(const Arguments& arguments) {
     if (arguments.seed) return run_one(arguments);
     if (arguments.count) return run_range(arguments);
-    if (arguments.corpus.empty()) refuse("name --seed, --seeds or --corpus");
+    if (arguments.corpus.empty()) {
+        const bool needs_corpus = arguments.hunt_minutes || arguments.renews;
+        refuse(needs_corpus ? "this needs --corpus DIR" : "name --seed, --seeds or --corpus");
+    }
     if (!arguments.planted.empty()) refuse("--planted goes with --seed or --seeds");
     if (arguments.hunt_minutes) return hunt(arguments);
     if (arguments.renews) return renew(arguments);

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <cerrno>
 #include <set>
 #include <span>
 #include <string>
@@ -35,9 +36,9 @@ struct Subject {
             if (bug.bug == outcome.trial.bug) flags += fmt::format(" --planted {}", bug.name);
         }
         return fmt::format(
-            "\n{0} seed {1} breaks {2}\n{3}\nreproduce: hamster-sim --{0} --seed {1}{4} "
-            "--verbose\n",
-            name, outcome.trial.seed.text(), violation.invariant, violation.account, flags);
+            "\n{0} seed {1} breaks {2}\n{3}\nreproduce: {5} --{0} --seed {1}{4} --verbose\n", name,
+            outcome.trial.seed.text(), violation.invariant, violation.account, flags,
+            program_invocation_name);
     }
 };
 

@@ -29,10 +29,13 @@ struct Tally {
     }
 
     [[nodiscard]] std::string coverage_text(const Subject& subject) const {
+        constexpr int kMostNames = 20;  // more say only that the run was short
         std::string missing;
+        int count = 0;
         for (const std::string& point : subject.points()) {
-            if (!points.contains(point)) missing += " " + point;
+            if (!points.contains(point) && ++count <= kMostNames) missing += " " + point;
         }
+        if (count > kMostNames) return fmt::format("{} expected points were not reached", count);
         return missing.empty() ? "every expected point was reached" : "never reached:" + missing;
     }
 };
