@@ -89,6 +89,9 @@ enum class Bug {
     // Of nodes with several disks.
     kStaleMirror,    // a start believes the first disk that has a log
     kSealedShrinks,  // an encrypted body is compressed although nobody has chosen that
+    // Of recoveries.
+    kScrubSkipsMirror,  // the scrub leaves out a mirror of the metadata
+    kHarmfulAdvice,     // a start advises a step that loses data, and does not say so
 };
 
 struct PlantedBug {

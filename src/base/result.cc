@@ -44,6 +44,10 @@ std::unexpected<Error> fail(Code code, std::string context) {
     return std::unexpected<Error>(Error{code, std::move(context)});
 }
 
+std::unexpected<Error> fail(Code code, Reason reason, std::string context) {
+    return std::unexpected<Error>(Error{code, std::move(context), reason});
+}
+
 std::unexpected<Error> fail(Error error, std::string_view where) {
     error.context = std::string(where) + ": " + error.context;
     return std::unexpected<Error>(std::move(error));

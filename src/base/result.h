@@ -32,8 +32,17 @@ enum class Code : std::uint8_t {
 
 std::string_view to_string(Code code);
 
+// Says more precisely than the code what has happened. The list is in base/reason.h.
+enum class Reason : std::uint8_t;
+
+// Callers react to `code` and `reason`, never to the text.
 struct [[nodiscard]] Error {
-    Code code;
+    Error() = default;
+    Error(Code its_code, std::string its_context, Reason its_reason = {})
+        : code(its_code), reason(its_reason), context(std::move(its_context)) {}
+
+    Code code{};
+    Reason reason{};
     std::string context;  // one short sentence, for people
     bool operator==(const Error&) const = default;
 };
@@ -42,6 +51,7 @@ template <class T = void>
 using Result = std::expected<T, Error>;
 
 std::unexpected<Error> fail(Code code, std::string context);
+std::unexpected<Error> fail(Code code, Reason reason, std::string context);
 // Passes an error on, with where it came from in front of its context.
 std::unexpected<Error> fail(Error error, std::string_view where);
 
@@ -51,6 +61,7 @@ namespace hamster {
 using base::Code;
 using base::Error;
 using base::fail;
+using base::Reason;
 using base::Result;
 }  // namespace hamster
 
