@@ -14,10 +14,10 @@ from steady_load import SteadyClient
 from tables import STORES, folder_of, tables_in
 
 RELEASE = "4c1e2eb"
-LAST_RELEASE = "3e9e025"
+LAST_RELEASE = "5178cd9"
 WITH_ROCKSDB_7 = "8edd5ea"  # the last such release
 WITHOUT_WEBSITES = "9622061"  # likewise
-LEVEL = 19  # that the cluster rises to
+LEVEL = 20  # that the cluster rises to
 CLIENTS = 4
 
 # The release knows no HAMSTER_TEST_SETTINGS, and all nodes need the same timers.

@@ -3,6 +3,7 @@
 #include <array>
 #include <charconv>
 #include <compare>
+#include <optional>
 
 #include "base/assert.h"
 
@@ -12,9 +13,9 @@ namespace {
 
 // By level.
 constexpr std::array<std::string_view, kLevel> kReleases{
-    "0.1.0",  "0.2.0",  "0.3.0",  "0.4.0",  "0.5.0",     "0.6.0",  "0.7.0",
-    "0.8.0",  "0.9.0",  "0.10.0", "0.11.0", "0.12.0",    "0.14.0", "0.15.0",
-    "0.16.0", "0.17.0", "0.18.0", "0.19.0", "1.0.0-rc.1"};
+    "0.1.0",  "0.2.0",  "0.3.0",  "0.4.0",  "0.5.0",      "0.6.0",     "0.7.0",
+    "0.8.0",  "0.9.0",  "0.10.0", "0.11.0", "0.12.0",     "0.14.0",    "0.15.0",
+    "0.16.0", "0.17.0", "0.18.0", "0.19.0", "1.0.0-rc.1", "1.0.0-rc.2"};
 
 // Major, minor, patch; what is missing is 0. What cannot be read counts as the oldest.
 using Numbers = std::array<std::uint32_t, 3>;
@@ -32,6 +33,21 @@ Numbers numbers_of(std::string_view release) {
     return out;
 }
 
+// The N of a release candidate, "-rc.N".
+std::optional<std::uint32_t> candidate_of(std::string_view release) {
+    constexpr std::string_view kSuffix = "-rc.";
+    const std::size_t at = release.find(kSuffix);
+    if (at == std::string_view::npos) return std::nullopt;
+    // Release 1.0.0-rc.1 ignores the suffix, and apply must agree with it up to its level. So no
+    // candidate is older than the first.
+    return std::max(numbers_of(release.substr(at + kSuffix.size())).front(), 1U);
+}
+
+bool is_at_least(std::string_view release, std::string_view first) {
+    if (numbers_of(release) != numbers_of(first)) return numbers_of(release) > numbers_of(first);
+    return candidate_of(release).value_or(UINT32_MAX) >= candidate_of(first).value_or(0);
+}
+
 }  // namespace
 
 std::string_view release_of(std::uint32_t level) {
@@ -40,9 +56,8 @@ std::string_view release_of(std::uint32_t level) {
 }
 
 std::uint32_t level_of(std::string_view release) {
-    const Numbers numbers = numbers_of(release);
     std::uint32_t level = kFirstLevel;
-    while (level < kLevel && numbers >= numbers_of(kReleases[level])) ++level;
+    while (level < kLevel && is_at_least(release, kReleases[level])) ++level;
     return level;
 }
 

@@ -13,7 +13,7 @@ namespace hamster::meta {
 inline constexpr std::uint32_t kFirstLevel = 1;
 // The highest one that this build knows. A new one needs its release in level.cc, and rows in
 // level_table.cc for what it brings.
-inline constexpr std::uint32_t kLevel = 19;
+inline constexpr std::uint32_t kLevel = 20;
 
 // From this level on, blobs without parity are re-encoded by themselves.
 inline constexpr std::uint32_t kAddsParityFrom = 3;
