@@ -10,6 +10,33 @@ namespace hamster::base {
 
 enum class Reason : std::uint8_t {
     kNone,
+    // Why a node does not start. Each of these has advice in base/advice.cc.
+    kTooFewDisks,      // the missing disks could have newer metadata than those that are there
+    kNoCurrentMirror,  // only the missing disks have the current metadata
+    kMetadataDamaged,
+    kEpochDamaged,     // the file that lists the recoveries
+    kIdentityDamaged,  // hamster.format, a key, a certificate or the cluster secret
+    kSegmentsMissing,
+    kRecoveryInterrupted,
+    kPeersSilent,  // the metadata may be stale, and the other members do not answer
+    kNoNode,       // the data directory is empty or missing
+    kDataDiskFails,
+    kDataDiskFull,
+    // What the operating system or RocksDB has reported.
+    kDeviceError,
+    kReadOnlyFileSystem,
+    kNoPermission,
+    kStoreError,        // any other error of RocksDB
+    kStoreDeviceError,  // RocksDB has met a device error
+    kDriveCutOff,       // the node has taken the drive out of use
+    // Why a request has failed.
+    kAccessDenied,  // by a policy
+    kNoBodyMemory,
+    kDiskFilledDuringUpload,
+    kLeaderOutOfReach,
+    kWritersWait,
+    kOtherCluster,  // the peer, or the join token, belongs to another cluster
+    kMalformedJoin,
 };
 
 }  // namespace hamster::base

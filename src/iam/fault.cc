@@ -5,12 +5,11 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/reason.h"
 
 namespace hamster::iam {
 
 namespace {
-
-constexpr std::string_view kNotAllowed = "not allowed: ";
 
 // The admin API passes these on through as_error(), with their own text. Only a reply in the words
 // of IAM or mc has no code for them.
@@ -51,7 +50,8 @@ void Fault::log_if_internal() const {
 
 Error Fault::as_error() const {
     if (cause) return *cause;
-    if (code.name == kAccessDenied.name) return {Code::kDenied, std::string(kNotAllowed) + message};
+    if (code.name == kAccessDenied.name)
+        return {Code::kDenied, "not allowed: " + message, Reason::kAccessDenied};
     if (code.status == 404) return {Code::kNotFound, message};
     return {code.status == 409 ? Code::kPrecondition : Code::kInvalid, message};
 }
@@ -60,8 +60,6 @@ std::unexpected<Fault> refuse(FaultCode code, std::string message) {
     return std::unexpected(Fault(code, std::move(message)));
 }
 
-bool is_access_denied(const Error& error) {
-    return error.code == Code::kDenied && error.context.starts_with(kNotAllowed);
-}
+bool is_access_denied(const Error& error) { return error.reason == Reason::kAccessDenied; }
 
 }  // namespace hamster::iam

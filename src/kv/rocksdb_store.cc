@@ -10,10 +10,12 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cerrno>
 #include <charconv>
 #include <condition_variable>
 #include <map>
 #include <mutex>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -26,6 +28,7 @@
 #include "kv/rocksdb_tombstones.h"
 #include "kv/table_pin.h"
 #include "kv/table_scrub.h"
+#include "runtime/cut_off.h"
 #include "runtime/real/priority.h"
 
 namespace hamster::kv {
@@ -48,6 +51,15 @@ std::string text_of(const rocksdb::Status& status) {
     return text;
 }
 
+// A status of RocksDB has no errno, only its text.
+Reason reason_in(std::string_view text) {
+    if (text.contains(runtime::kCutOffWords)) return Reason::kDriveCutOff;
+    const auto says = [text](int error) {
+        return text.contains(std::generic_category().message(error));
+    };
+    return says(EIO) || says(EROFS) ? Reason::kStoreDeviceError : Reason::kStoreError;
+}
+
 Error to_error(const rocksdb::Status& status) {
     Code code = Code::kIo;
     // Incomplete: once a compaction has found no space, RocksDB refuses writes that it would stall.
@@ -58,7 +70,8 @@ Error to_error(const rocksdb::Status& status) {
     } else if (status.IsBusy() || status.IsTryAgain()) {
         code = Code::kUnavailable;
     }
-    return Error{code, "metadata store: " + text_of(status)};
+    const std::string text = text_of(status);
+    return Error{code, "metadata store: " + text, reason_in(text)};
 }
 
 Result<void> to_result(const rocksdb::Status& status) {
@@ -77,7 +90,8 @@ enum class Health : int {
 
 Result<void> to_result(Health health) {
     if (health == Health::kFull) return fail(Code::kNoSpace, "metadata store: no space to flush");
-    if (health == Health::kFailed) return fail(Code::kIo, "metadata store: it could not write");
+    if (health == Health::kFailed)
+        return fail(Code::kIo, Reason::kStoreError, "metadata store: it could not write");
     return {};
 }
 

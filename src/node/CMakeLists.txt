@@ -5,7 +5,7 @@ hamster_room(node
         failed_disk.cc lost_vote.cc spares.cc upkeep.cc version.cc waiting.cc service.cc
         disks/bays.cc disks/control_sockets.cc disks/node_disks.cc disks/node_disks_status.cc disks/open_disk.cc
         disks/open_set.cc disks/rules.cc disks/stale.cc disks/accepted_loss.cc declarations.cc declared_keys.cc
-        disks/shard_space.cc
+        disks/shard_space.cc disks/lost_disks.cc blocked_member.cc
     COLD .
     DEPS hamster_console hamster_mcadmin)
 set_source_files_properties(version.cc PROPERTIES

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/advice.h"
 #include "base/log.h"
 #include "cluster/membership/epoch.h"
 #include "meta/recovery/sole_voter.h"
@@ -129,11 +130,9 @@ Task<Result<proto::Epoch>> prepare_epoch(runtime::Disk* disk, Identity* identity
         if (*verdict) forget_floor(&epoch);
         if (*verdict || !*is_lost) co_return epoch;
         if (!has_others) {
-            co_return fail(
-                Code::kCorrupt,
-                "there is no metadata in meta/: it is missing from the data directory. Is its disk "
-                "mounted? If it is lost, `hamster recover` says what is left, and with -from it "
-                "restores a backup. Nothing has been changed");
+            co_return base::fail_with_advice(Code::kCorrupt, Reason::kMetadataDamaged,
+                                             "there is no metadata in meta/: it is missing from "
+                                             "the data directory. Nothing has been changed");
         }
         LOG_ERROR("node",
                   "this node has lost its metadata: it keeps its shards, and waits for the "

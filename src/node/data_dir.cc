@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/advice.h"
 #include "base/dates.h"
 #include "base/encoding.h"
 #include "base/hash.h"
@@ -32,10 +33,11 @@ std::string checksum_of(std::string_view text) {
 }
 
 Error damaged(std::string_view what) {
-    return {Code::kCorrupt,
-            fmt::format("{} is damaged ({}): restore it from a backup of this directory; "
-                        "the data beside it has not been touched",
-                        kFormatFile, what)};
+    return base::fail_with_advice(
+               Code::kCorrupt, Reason::kIdentityDamaged,
+               fmt::format("{} is damaged ({}); the data beside it has not been touched",
+                           kFormatFile, what))
+        .error();
 }
 
 // The value of "name: value" lines; nullopt when absent.
@@ -116,8 +118,7 @@ Error not_a_node(const std::vector<std::string>& names) {
     }
     const bool is_empty = std::ranges::all_of(names, is_nothing);
     if (is_empty) {
-        return {Code::kNotFound,
-                fmt::format("this data directory is not initialised. {}", kNoNodeAdvice)};
+        return no_node_error("this data directory is not initialised");
     }
     if (holds(names, kMetaDir) || holds(names, kShardsDir)) return damaged("it is missing");
     return {Code::kInvalid,
@@ -173,6 +174,13 @@ Result<Identity> parse_identity(std::string_view text, std::uint32_t known) {
                     line_value(covered, "like-minio") == "yes"};
 }
 
+Error no_node_error(std::string_view facts) {
+    std::string text =
+        fmt::format("{}. Is its disk mounted? {}", facts, base::advice_for(Reason::kNoNode).text());
+    text.pop_back();
+    return {Code::kNotFound, std::move(text), Reason::kNoNode};
+}
+
 Task<Result<Identity>> claim_data_dir(runtime::Disk* disk, std::uint32_t known) {
     auto listed = co_await names_in(disk);
     CO_TRY_ASSIGN(const std::vector<std::string> names, listed);
@@ -191,10 +199,11 @@ Task<Result<Identity>> claim_data_dir(runtime::Disk* disk, std::uint32_t known) 
             // Of several disks, each answers for its own shards.
             const auto label = co_await disk->inode(std::string(disks::kLabelFile));
             if (label && needed == kShardsDir) continue;
-            co_return fail(Code::kCorrupt,
-                           fmt::format("{} is missing from the data directory: restore it from a "
-                                       "backup; nothing has been changed",
-                                       needed));
+            co_return base::fail_with_advice(
+                Code::kCorrupt,
+                needed == kShardsDir ? Reason::kDataDiskFails : Reason::kIdentityDamaged,
+                fmt::format("{} is missing from the data directory; nothing has been changed",
+                            needed));
         }
     }
     co_return identity;

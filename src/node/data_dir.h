@@ -45,9 +45,7 @@ inline constexpr std::string_view kControlSocket = "admin.sock";
 
 // Ends the messages about a directory without a node. Whoever runs init where a member's disk is
 // not mounted gets a second store with the same keys, and what it acknowledges nobody else sees.
-inline constexpr std::string_view kNoNodeAdvice =
-    "Is its disk mounted? If the disk of a member is lost, join with an empty directory, a new "
-    "token and -replaces OLDNAME. Only for a new store, run `hamster init`";
+Error no_node_error(std::string_view facts);
 
 // In the top of every drive of MinIO.
 inline constexpr std::string_view kMinioDir = ".minio.sys";

@@ -2,44 +2,66 @@
 
 #include <fmt/format.h>
 
-#include <cerrno>
 #include <string>
-#include <system_error>
 #include <utility>
+
+#include "base/advice.h"
 
 namespace hamster::node {
 
 namespace {
 
+bool has_advice(const Error& error) { return !base::advice_for(error.reason).steps().empty(); }
+
 // kIo also stands for errors of the system that have no code of their own.
 bool tells_of_device(const Error& error) {
-    return error.context.contains(std::generic_category().message(EIO));
+    return error.reason == Reason::kDeviceError || error.reason == Reason::kStoreDeviceError;
 }
 
 Error as_failed_disk(const Error& error) {
-    return {
-        Code::kIo,
-        fmt::format("the disk of the data directory fails. Check it, its cable and the kernel's "
-                    "log (dmesg), and start again. Delete nothing: what cannot be read now may "
-                    "be readable later. The error: {}",
-                    error.context)};
+    if (has_advice(error)) return error;
+    return base::fail_with_advice(Code::kIo, Reason::kDataDiskFails,
+                                  "the disk of the data directory fails: " + error.context)
+        .error();
 }
 
 }  // namespace
 
+bool is_store_error(const Error& error) {
+    return error.reason == Reason::kStoreError || error.reason == Reason::kStoreDeviceError;
+}
+
+Error name_damaged_metadata(Error error) {
+    if (error.code != Code::kCorrupt || has_advice(error)) return error;
+    return base::fail_with_advice(error.code, Reason::kMetadataDamaged,
+                                  error.context + ". Nothing has been changed")
+        .error();
+}
+
 Error name_failed_disk(Error error) {
-    if (error.context.ends_with(std::generic_category().message(EROFS))) {
-        error.context =
-            "the disk of the data directory fails, or is mounted read-only. Look at the kernel's "
-            "log (dmesg): a file system turns read-only after errors. Delete nothing. The error: " +
-            error.context;
-        return error;
+    if (has_advice(error)) return error;
+    if (error.code == Code::kNoSpace) {
+        return base::fail_with_advice(
+                   error.code, Reason::kDataDiskFull,
+                   fmt::format(
+                       "the disk is full, and the node cannot start ({}). Free 1 MiB or more",
+                       error.context))
+            .error();
+    }
+    if (error.reason == Reason::kReadOnlyFileSystem) {
+        return base::fail_with_advice(error.code, Reason::kDataDiskFails,
+                                      "the disk of the data directory fails, or is mounted "
+                                      "read-only, as a file system is after errors: " +
+                                          error.context)
+            .error();
     }
     return tells_of_device(error) ? as_failed_disk(error) : std::move(error);
 }
 
 runtime::Task<Error> examine_failed_start(runtime::Disk* disk, Error error) {
-    if (disk->errors() == 0 && !tells_of_device(error))
+    // The service moves the store of a node with several disks, and must know that it has failed.
+    if (error.code == Code::kIo && is_store_error(error)) co_return error;
+    if (error.code == Code::kNoSpace || (disk->errors() == 0 && !tells_of_device(error)))
         co_return name_failed_disk(std::move(error));
     if (error.code == Code::kIo) co_return as_failed_disk(error);
     // A file system that has met errors may have turned read-only.

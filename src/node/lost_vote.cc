@@ -50,15 +50,12 @@ Task<Result<bool>> wait_for_other_leader(runtime::World* control, const Options*
     for (const proto::Node& node : known.nodes()) {
         if (const auto id = base::NodeId::from_bytes(node.node_id())) nodes[*id] = node;
     }
-    const auto is_led = [](const cluster::Surveyed& other) {
-        return other.has_gone_on || (other.health && other.health->has_leader());
-    };
     Waiting waiting(control, options);
     auto paused = co_await waiting.pause("", kLeaderRemembered);
     const runtime::Time deadline = control->clock.now() + kOthersStartWithin;
     while (paused && control->clock.now() < deadline) {
         const auto others = co_await cluster::survey(control, self, *credentials, *epoch, nodes);
-        if (std::ranges::any_of(others, is_led)) co_return true;
+        if (std::ranges::any_of(others, &cluster::Surveyed::knows_leader)) co_return true;
         paused = co_await waiting.pause("", kSurveyEvery);
     }
     CO_TRY(paused);

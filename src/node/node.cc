@@ -14,6 +14,7 @@
 #include "admin/ops/live/jobs.h"
 #include "admin/ops/live/trace.h"
 #include "admin/ops/report.h"
+#include "base/advice.h"
 #include "base/assert.h"
 #include "base/log.h"
 #include "cluster/membership/copy_guard.h"
@@ -81,9 +82,10 @@ class NodeImpl final : public Node {
         backend_.limits = limits_.get();
         backend_.trace = &trace_;
         backend_.control = control_;
-        options_.on_waiting = [this, tell = options_.on_waiting](const std::string& why) {
+        options_.on_waiting = [this, tell = options_.on_waiting](const std::string& why,
+                                                                 Reason reason) {
             backend_.waits_for = why;
-            if (tell) tell(why);
+            if (tell) tell(why, reason);
         };
         backend_.metrics = &metrics_;
         backend_.runner = &runner_;
@@ -301,7 +303,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
     options_.meta.checkpoints.dir = kCheckpointsDir;
     options_.meta.checkpoints.are_vital = [this] { return has_labels(options_); };
     auto settled = co_await settle_staleness(control_, &options_, &identity_);
-    CO_TRY(settled);
+    if (!settled) co_return std::unexpected(name_damaged_metadata(std::move(settled).error()));
     auto rejoined = co_await rejoin_if_vote_is_lost(control_, &options_, &identity_);
     CO_TRY(rejoined);
     auto epoch =
@@ -322,7 +324,8 @@ Task<Result<void>> NodeImpl::open_metadata() {
     options_.meta.copy_mark = [this] { return copy_guard_.mark(); };
     auto group = co_await meta::open_group(control_, std::string(kMetaDir), options_.meta, nullptr,
                                            &metrics_);
-    CO_TRY_ASSIGN(group_, group);
+    if (!group) co_return std::unexpected(name_damaged_metadata(std::move(group).error()));
+    group_ = std::move(*group);
     if (group_->driver().is_alone()) {  // else the others have the rows
         backend_.facts.store_damage =
             co_await meta::known_damage(&control_->disk, std::string(kMetaDir));
@@ -336,9 +339,10 @@ Task<Result<void>> NodeImpl::open_metadata() {
     CO_TRY(begun);
     co_await attach_metadata();
     if (!cluster_->has_secret() && group_->driver().is_alone()) {
-        co_return fail(Code::kCorrupt,
-                       "cluster.secret is not the secret that is in use: `hamster rotate-secret` "
-                       "has replaced it, or it is damaged. Restore the newest copy of the file");
+        co_return base::fail_with_advice(
+            Code::kCorrupt, Reason::kIdentityDamaged,
+            "cluster.secret is not the secret that is in use: `hamster rotate-secret` has replaced "
+            "it, or it is damaged");
     }
     checks_ = std::make_unique<admin::HealthChecks>(
         control_, group_.get(), [this] { return cluster_->mistaken(); },
@@ -711,13 +715,6 @@ Task<Result<std::unique_ptr<Node>>> Node::open(runtime::World* control,
     auto started = co_await node->start();
     if (!started) {
         co_await node->stop();
-        if (started.error().code == Code::kNoSpace) {
-            co_return fail(
-                Code::kNoSpace,
-                fmt::format("the disk is full, and the node cannot start ({}). Free 1 MiB "
-                            "or more on it, but delete nothing in the data directory",
-                            started.error().context));
-        }
         Error error = co_await examine_failed_start(&control->disk, std::move(started).error());
         co_return std::unexpected(std::move(error));
     }

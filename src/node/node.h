@@ -116,7 +116,7 @@ struct Options {
     // A start that waits for other nodes ends with kClosed when this is requested. May be null.
     const runtime::Stop* stop = nullptr;
     // Called when the reason changes for which a start waits.
-    std::function<void(const std::string&)> on_waiting;
+    std::function<void(const std::string&, Reason)> on_waiting;
 };
 
 inline constexpr std::string_view kDefaultListen = "127.0.0.1:7946";

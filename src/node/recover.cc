@@ -163,7 +163,7 @@ Result<RecoveryPlan> judge(Draft draft, const std::vector<cluster::Surveyed>& ot
     const proto::Node* voter = nullptr;
     for (const cluster::Surveyed& other : others) {
         const proto::Node& node = other.node;
-        if (other.has_gone_on || (other.health && other.health->has_leader())) {
+        if (other.knows_leader()) {
             return fail(
                 Code::kPrecondition,
                 fmt::format("{} answers at {}, and {}: start this node instead, it comes back with "

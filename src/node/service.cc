@@ -5,6 +5,7 @@
 
 #include "admin/backend.h"
 #include "base/log.h"
+#include "node/blocked_member.h"
 #include "node/bucket_folders.h"
 #include "node/disks/accepted_loss.h"
 #include "node/disks/control_sockets.h"
@@ -40,9 +41,10 @@ class ServiceImpl final : public Service {
             end_->request();
         };
         // That may take hours. A client that is refused can go to another node.
-        options_.on_waiting = [this, tell = options_.on_waiting](const std::string& why) {
+        options_.on_waiting = [this, tell = options_.on_waiting](const std::string& why,
+                                                                 Reason reason) {
             keep_ports(false);
-            if (tell) tell(why);
+            if (tell) tell(why, reason);
         };
         options_.on_superseded = [this] { end_->request(); };
         options_.on_damaged_index = [this] { rebuild_index(); };
@@ -65,6 +67,7 @@ class ServiceImpl final : public Service {
     }
 
   private:
+    Task<Result<void>> run_on_disks();
     Task<Result<void>> open_disks();
     Task<Result<void>> make_node();
     Task<Result<void>> join_first();
@@ -101,10 +104,24 @@ class ServiceImpl final : public Service {
 };
 
 Task<Result<void>> ServiceImpl::run() {
+    BlockedMember blocked(&process_, &options_);
+    while (true) {
+        Result<void> done = co_await run_on_disks();
+        if (done) co_return done;
+        const Error error = name_failed_disk(std::move(done).error());
+        options_.disks.set = nullptr;
+        set_.reset();
+        if (!is_stop_asked_) renew_end();
+        const bool has_waited = co_await blocked.wait(error);
+        if (!has_waited) co_return std::unexpected(error);
+        if (is_stop_asked_) co_return Result<void>{};
+    }
+}
+
+Task<Result<void>> ServiceImpl::run_on_disks() {
     Result<void> done = co_await open_disks();
     if (done) done = co_await make_node();
-    if (!done && !has_ended(done.error()))
-        co_return std::unexpected(name_failed_disk(done.error()));
+    if (!done && !has_ended(done.error())) co_return done;
     int failures = 0;
     for (bool is_again = false; !is_stop_asked_; is_again = true) {
         renew_end();
@@ -259,7 +276,8 @@ Task<void> ServiceImpl::wait_for_disks() {
     ControlSockets sockets(control, &options_, &waiting);
     sockets.open();
     while (!opened) {
-        const auto paused = co_await waiting.pause(opened.error().context, kOpenAgainAfter);
+        const auto paused =
+            co_await waiting.pause(opened.error().context, kOpenAgainAfter, opened.error().reason);
         if (!paused) break;
         opened = co_await set_->reopen();
     }
@@ -271,8 +289,7 @@ Task<void> ServiceImpl::wait_for_disks() {
 void ServiceImpl::blame_place_of_store(const Error& error) {
     if (error.code != Code::kIo || !set_->has_labels() || set_->must_reopen()) return;
     const auto drive = set_->world()->disk.drive_of(fmt::format("{}/store", kMetaDir));
-    // RocksDB's errors are not counted.
-    if (drive && (drive->disk().errors() > 0 || error.context.contains("metadata store: "))) {
+    if (drive && (drive->disk().errors() > 0 || is_store_error(error))) {
         drive->cut_off(error.context);
     }
 }
@@ -292,18 +309,6 @@ std::unique_ptr<Service> Service::make(Process process, Options options, Beginni
                                        std::function<void()> on_ready) {
     return std::make_unique<ServiceImpl>(std::move(process), std::move(options),
                                          std::move(beginning), std::move(on_ready));
-}
-
-bool has_too_few_disks(const Error& error) {
-    return error.code == Code::kPrecondition && error.context.contains("-lost-disks");
-}
-
-Task<Result<void>> accept_lost_disks(Process process, Options options) {
-    disks::SetOptions wanted = set_options(process.control, options.disks);
-    wanted.accepts_too_few = true;
-    auto opened = co_await disks::DiskSet::open(process.control, process.drives, std::move(wanted));
-    CO_TRY(opened);
-    co_return Result<void>{};
 }
 
 }  // namespace hamster::node

@@ -45,6 +45,7 @@ class Service {
     virtual ~Service() = default;
 
     // Once. Returns when all is closed: after ask_to_stop(), or because a start has failed.
+    // A member of a cluster waits instead if its disks are the cause (blocked_member.h).
     virtual runtime::Task<Result<void>> run() = 0;
     virtual void ask_to_stop() = 0;
     // Null while it starts, stops, or opens again. Not to be kept across a co_await.
@@ -52,10 +53,5 @@ class Service {
     // Only while there is a node(). They also count whenever it is opened again.
     virtual Result<void> set_root(admin::RootCredentials pairs) = 0;
 };
-
-// Whether run() has failed because the disks that are left could be stale.
-bool has_too_few_disks(const Error& error);
-// `hamster recover -lost-disks`: the next start goes on with those.
-runtime::Task<Result<void>> accept_lost_disks(Process process, Options options);
 
 }  // namespace hamster::node

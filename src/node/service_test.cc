@@ -210,7 +210,7 @@ TEST_F(ServiceTest, ClientsAreNotKeptWaitingWhileIndexesAreRebuiltForLong) {
     runtime::sim::Volume& fast = machine_.volume("/fast");
     options_.disks.fast_dir = "/fast";
     std::optional<bool> has_kept;
-    options_.on_waiting = [&](const std::string& why) {
+    options_.on_waiting = [&](const std::string& why, Reason) {
         if (why.contains("indexes")) has_kept = keeps_ports_;
     };
     start(3);

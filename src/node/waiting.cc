@@ -17,8 +17,8 @@ constexpr runtime::Micros kSaysAgainAfter = std::chrono::seconds(60);
 
 }  // namespace
 
-Task<Result<void>> Waiting::pause(std::string why, runtime::Micros time) {
-    if (!why.empty()) say(std::move(why));
+Task<Result<void>> Waiting::pause(std::string why, runtime::Micros time, Reason reason) {
+    if (!why.empty()) say(std::move(why), reason);
     const runtime::Stop never;
     const runtime::Stop* const stop = options_->stop != nullptr ? options_->stop : &never;
     const bool goes_on = co_await stop->sleep(&control_->clock, time);
@@ -26,8 +26,8 @@ Task<Result<void>> Waiting::pause(std::string why, runtime::Micros time) {
     co_return Result<void>{};
 }
 
-void Waiting::say(std::string why) {
-    if (why != why_ && options_->on_waiting) options_->on_waiting(why);
+void Waiting::say(std::string why, Reason reason) {
+    if (why != why_ && options_->on_waiting) options_->on_waiting(why, reason);
     why_ = std::move(why);
     const runtime::Micros silent = control_->clock.now() - said_at_;
     if (silent >= kSaysAgainAfter) {

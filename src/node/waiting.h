@@ -17,12 +17,12 @@ class Waiting final : public admin::HttpHandler {
         : control_(control), options_(options), said_at_(control->clock.now()) {}
 
     // kClosed: the node is to stop.
-    runtime::Task<Result<void>> pause(std::string why, runtime::Micros time);
+    runtime::Task<Result<void>> pause(std::string why, runtime::Micros time, Reason reason = {});
 
     runtime::Task<admin::HttpAnswer> handle(admin::HttpRequest request) override;
 
   private:
-    void say(std::string why);
+    void say(std::string why, Reason reason);
 
     runtime::World* control_;
     const Options* options_;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/reason.h"
+
 namespace hamster::objects {
 
 using runtime::Task;
@@ -32,7 +34,7 @@ Task<Result<void>> BodyMemory::grow(Lease* lease, std::uint64_t bytes) {
         co_await node_->control->clock.sleep(kMemoryRetry);
     }
     refused_memory_.add();
-    co_return fail(Code::kUnavailable, std::string(kNoBodyMemory));
+    co_return fail(Code::kUnavailable, Reason::kNoBodyMemory, "too many bodies in flight");
 }
 
 Task<Result<void>> BodyMemory::grow_first(Lease* lease, std::uint64_t bytes, std::uint64_t next) {

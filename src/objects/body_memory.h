@@ -22,9 +22,6 @@ inline constexpr std::uint64_t kServedBytes = 32ULL << 20;
 // has a part of a stripe never waits for readers that wait for the rest of theirs. Bytes.
 inline constexpr std::uint64_t kRebuildBytes = 64ULL << 20;
 
-// Why a request is refused that finds no room.
-inline constexpr std::string_view kNoBodyMemory = "too many bodies in flight";
-
 class BodyMemory {
   public:
     BodyMemory(const LocalNode* node, base::Metrics* metrics);

@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "objects/filled_disk.h"
+#include "base/reason.h"
 #include "objects/testing/sim_cluster.h"
 
 namespace hamster::objects::several_disks_test {
@@ -349,7 +349,8 @@ Task<void> fill_disks_under_bodies(SimCluster* cluster) {
         for (int i = 0; i < 6 && body; ++i)
             body = co_await cluster->node(1)->store(1, kLong, kLong);
         EXPECT_EQ(body ? "" : body.error().context,
-                  number == 2 ? kDiskFilledUnderBody : "too many disks are full");
+                  number == 2 ? "a disk became full while a body was stored, and others have space"
+                              : "too many disks are full");
         body = co_await cluster->node(1)->store(1, kLong, kLong);
         EXPECT_EQ(body.has_value(), number == 2);
     }

@@ -9,9 +9,9 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/planted.h"
+#include "base/reason.h"
 #include "objects/body_hash.h"
 #include "objects/compression/packing_source.h"
-#include "objects/filled_disk.h"
 #include "objects/fixed_length.h"
 #include "objects/sealed_body.h"
 
@@ -163,7 +163,8 @@ Task<Result<StoredBody>> WritePath::store_as_it_is(BodySource* source,
     if (stored || stored.error().code != Code::kNoSpace) co_return stored;
     const auto table = layout_->cached();
     if (table == nullptr || context_.health->lacks_space(*table)) co_return stored;
-    co_return fail(Code::kUnavailable, std::string(kDiskFilledUnderBody));
+    co_return fail(Code::kUnavailable, Reason::kDiskFilledDuringUpload,
+                   "a disk became full while a body was stored, and others have space");
 }
 
 Task<Result<StoredBody>> WritePath::store_sealed(BodySource* source,

@@ -300,13 +300,13 @@ TEST(RaftLog, AMissingDamagedOrOldVoteIsRefused) {
     s.world = &s.machine.boot();
     ASSERT_TRUE(s.sim.run_on(s.machine, open_log(&s)));
     EXPECT_EQ(s.error->code, Code::kCorrupt);
-    EXPECT_NE(s.error->context.find("recover -rejoin"), std::string::npos);
+    EXPECT_NE(s.error->context.find("do not restore it from a copy"), std::string::npos);
     s.end();
     s.machine.remove_file("raft/vote");
     s.world = &s.machine.boot();
     ASSERT_TRUE(s.sim.run_on(s.machine, open_log(&s)));
     EXPECT_EQ(s.error->code, Code::kCorrupt);
-    EXPECT_NE(s.error->context.find("recover -rejoin"), std::string::npos);
+    EXPECT_NE(s.error->context.find("do not restore it from a copy"), std::string::npos);
 }
 
 Task<void> put_vote(Scene* s, std::uint64_t term) {

@@ -28,10 +28,8 @@ struct Vote {
 std::string encode_vote(const Vote& vote);
 Result<Vote> decode_vote(std::string_view content);  // kCorrupt, kUnsupported
 
-// What to do about a vote that is lost, for the operator.
-inline constexpr std::string_view kLostVoteAdvice =
-    "do not restore it from a copy. A member of a cluster: `hamster recover -rejoin` keeps its "
-    "shards. A node alone: `hamster recover -from` with a backup of the metadata";
+// An older vote would let the node vote twice in one term.
+inline constexpr std::string_view kLostVoteAdvice = "do not restore it from a copy";
 
 // nullopt when the file does not exist.
 runtime::Task<Result<std::optional<Vote>>> load_vote(runtime::Disk* disk, std::string path);

@@ -6,7 +6,9 @@
 
 #include "base/encoding.h"
 #include "base/hash.h"
+#include "raft/driver/waiters.h"
 #include "rpc/hello.h"
+#include "runtime/cut_off.h"
 
 namespace hamster::rpc {
 namespace {
@@ -186,6 +188,13 @@ TEST(RpcHello, Errors) {
     EXPECT_EQ(decode_error("").error().code, Code::kCorrupt);
     EXPECT_EQ(decode_error(std::string(2000, 'x')).error().code, Code::kCorrupt);
     EXPECT_EQ(decode_error("\x7Fnews")->code, Code::kUnknownOutcome);
+}
+
+TEST(WireErrors, GetTheirReasonBackFromTheirWords) {
+    const Error waits{Code::kUnavailable, std::string(raft::kWritersWait), Reason::kWritersWait};
+    for (const Error& error : {waits, runtime::cut_off_error("/mnt/1", "it hangs").error()}) {
+        EXPECT_EQ(decode_error(encode_error(error)), error);
+    }
 }
 
 }  // namespace

@@ -7,6 +7,8 @@
 
 #include "base/assert.h"
 #include "base/encoding.h"
+#include "base/reason.h"
+#include "runtime/cut_off.h"
 
 namespace hamster::rpc {
 
@@ -65,6 +67,16 @@ void put_le16(std::string& out, std::uint16_t v) {
 std::uint16_t get_le16(std::string_view at) {
     return static_cast<std::uint16_t>(static_cast<unsigned char>(at[0]) |
                                       static_cast<unsigned char>(at[1]) << 8);
+}
+
+// Errors travel without their reason, and every release must be able to read them. So these words
+// are part of the protocol (docs/formats/rpc.md), and only this function reads them.
+Reason reason_on_wire(std::string_view text) {
+    if (text == "a malformed request") return Reason::kMalformedJoin;
+    if (text == "the token is of another cluster" || text.contains(" belongs to cluster "))
+        return Reason::kOtherCluster;
+    if (text.contains("writers wait until a node has caught up")) return Reason::kWritersWait;
+    return text.contains(runtime::kCutOffWords) ? Reason::kDriveCutOff : Reason::kNone;
 }
 
 }  // namespace
@@ -168,7 +180,7 @@ Result<std::uint16_t> agree(const Hello& ours, const Hello& theirs) {
                         theirs.versions.min, theirs.versions.max));
     }
     if (ours.cluster != theirs.cluster) {
-        return fail(Code::kDenied,
+        return fail(Code::kDenied, Reason::kOtherCluster,
                     fmt::format("node {} belongs to cluster {}, node {} to {}", ours.node.hex(),
                                 ours.cluster.hex(), theirs.node.hex(), theirs.cluster.hex()));
     }
@@ -196,7 +208,7 @@ Result<Error> decode_error(std::string_view payload) {
     const auto number = static_cast<unsigned char>(payload[0]);
     const bool known = number >= 1 && number <= kWireCodes.size();
     return Error{known ? kWireCodes[number - 1U] : Code::kUnknownOutcome,
-                 std::string(payload.substr(1))};
+                 std::string(payload.substr(1)), reason_on_wire(payload.substr(1))};
 }
 
 }  // namespace hamster::rpc

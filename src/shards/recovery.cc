@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/advice.h"
 #include "base/assert.h"
 #include "base/log.h"
 #include "shards/cut_segments.h"
@@ -94,13 +95,10 @@ runtime::Task<Result<void>> Recovery::find_mark() {
         LOG_ERROR("shards", "{}/ holds no segments: beginning anew, as told", core_->segments_dir);
         co_return Result<void>();
     }
-    co_return fail(Code::kInvalid,
-                   fmt::format("{0}/ is not the directory this node's segments are in, which hold "
-                               "all objects: mount the disk that belongs there, or restore the "
-                               "data directory as a whole from one backup. `hamster serve "
-                               "-accept-lost-segments` gives up what was in it: shards that other "
-                               "nodes can rebuild come back, all else is lost",
-                               core_->segments_dir));
+    co_return base::fail_with_advice(
+        Code::kInvalid, Reason::kSegmentsMissing,
+        fmt::format("{}/ is not the directory this node's segments are in, which hold all objects",
+                    core_->segments_dir));
 }
 
 // Durable before the first segment is made.
@@ -349,13 +347,10 @@ Result<void> Recovery::check_missing() const {
                   missing, first);
         return {};
     }
-    return fail(Code::kInvalid,
-                fmt::format("{} segment files that hold objects are missing, the first is {}: "
-                            "mount the disk they are on, or restore the data directory as a whole "
-                            "from one backup. `hamster serve -accept-lost-segments` gives up what "
-                            "is in them: shards that other nodes can rebuild come back, all else "
-                            "is lost",
-                            missing, first));
+    return base::fail_with_advice(
+        Code::kInvalid, Reason::kSegmentsMissing,
+        fmt::format("{} segment files that hold objects are missing, the first is {}", missing,
+                    first));
 }
 
 // Segments the index knows take its bookkeeping; rows of those that are gone (or were recycled

@@ -348,7 +348,8 @@ void Writer::answer_all(const Error& error) {
 void Writer::poison(const Error& error) {
     if (!poisoned_) {
         LOG_ERROR("wal", "{}: stops taking records: {}", dir_, error.context);
-        poisoned_ = Error{Code::kIo, dir_ + ": the log failed earlier: " + error.context};
+        poisoned_ =
+            Error{Code::kIo, dir_ + ": the log failed earlier: " + error.context, error.reason};
     }
 }
 

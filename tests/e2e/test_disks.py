@@ -180,12 +180,41 @@ def test_verbs_reach_a_new_node_where_another_had_its_first_disk(tmp_path: Path)
         assert "n1/d2" in hamster("disk", "list", "-data-dir", old.paths[1]).stdout
 
 
-def test_one_of_two_disks_goes_on_and_then_asks_for_one_command(tmp_path: Path) -> None:
+def test_a_node_that_saw_one_of_two_disks_die_starts_without_it(tmp_path: Path) -> None:
     with node_on(tmp_path, 2) as node:
         fill(node.found())
         empty(node.data_dir)
         wait_until(node, "d1", "health", "failed", "missing")
         check(node)
+        node.kill()
+        empty(node.data_dir)
+        check(node.start("-init"))
+        do(node, "disk", "replace", "d1")
+        wait_for("all is well", lambda: node.verb("status", "-check").returncode == 0)
+
+
+@pytest.mark.parametrize("dead", [0, 1])
+def test_one_command_replaces_one_of_two_disks_that_died_unseen(tmp_path: Path, dead: int) -> None:
+    with node_on(tmp_path, 2) as node:
+        fill(node.found())
+        assert node.stop() == 0
+        words = ["disk", "replace", *node.flags]
+        assert node.verb(*words, "d1", "-force").returncode == 3
+        empty(node.paths[dead])
+        assert "no missing disk" in node.verb(*words, f"d{2 - dead}", "-force").stderr
+        assert "nothing has been changed" in node.verb(*words, f"d{dead + 1}").stderr
+        assert "hamster disk replace DISK PATH" in refusal(node)
+        do(node, *words, f"n1/d{dead + 1}", "-force")
+        check(node.start())
+        wait_for("all is well", lambda: node.verb("status", "-check").returncode == 0)
+        empty(node.paths[1 - dead])
+        wait_until(node, f"d{2 - dead}", "health", "failed", "missing")
+        check(node)
+
+
+def test_a_recovery_goes_on_with_one_of_two_disks(tmp_path: Path) -> None:
+    with node_on(tmp_path, 2) as node:
+        fill(node.found())
         node.kill()
         empty(node.data_dir)
         assert "recover -lost-disks" in refusal(node, "-init")
@@ -277,8 +306,14 @@ def test_a_member_with_one_of_two_disks_gets_the_metadata_of_the_others(tmp_path
         fill(n3)
         n2.kill()
         empty(n2.data_dir)
-        do(n2, "recover", "-lost-disks", "-force", *n2.disk_flags)
-        check(n2.start())
+        n3.kill()
+        n2.start(wait=False)
+        wait_for("n2 says why it waits", lambda: "finds 1 of its 2" in n2.verb("status").stderr)
+        assert not os.listdir(n2.data_dir)
+        n3.start()
+        n2.wait_ready()
+        check(n2)
+        do(n2, "disk", "replace", "d1")
         assert list(Path(n2.paths[1]).glob("meta/set-aside-*"))
 
 

@@ -1,4 +1,4 @@
-// One of the five simulators: what it runs, and what its runs are expected to find.
+// One of the simulators: what it runs, and what its runs are expected to find.
 #pragma once
 
 #include <fmt/format.h>

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "admin/fields.h"
+#include "base/advice.h"
 
 namespace hamster::admin {
 
@@ -97,7 +98,7 @@ struct AlarmKind {
     std::string_view name;
     std::string_view severity;
     std::string_view meaning;  // for the data and for clients
-    std::string_view action;
+    base::Advice advice;
     std::string_view manual;  // path and anchor
 };
 // In the order of AlarmId.

@@ -477,13 +477,25 @@ TEST(Alarms, KindsAreCompleteAndTheWorstComeFirst) {
     std::vector<std::string_view> severities;
     for (const AlarmKind& kind : alarm_kinds()) {
         EXPECT_TRUE(names.insert(kind.name).second) << kind.name;
-        EXPECT_TRUE(kind.meaning.ends_with('.') && kind.action.ends_with('.')) << kind.name;
+        EXPECT_TRUE(kind.meaning.ends_with('.') && kind.advice.text().ends_with('.')) << kind.name;
         EXPECT_TRUE(kind.manual.starts_with("docs/") && kind.manual.contains('#')) << kind.name;
         if (severities.empty() || severities.back() != kind.severity) {
             severities.push_back(kind.severity);
         }
     }
     EXPECT_EQ(severities, (std::vector{kCritical, kWarning, kInfo}));
+}
+
+// The simulated operator cannot follow a remark, so it would never test such advice.
+TEST(Alarms, NoRemarkAdvisesACommandThatCanLoseData) {
+    for (const AlarmKind& kind : alarm_kinds()) {
+        for (const base::AdviceStep& step : kind.advice.steps()) {
+            for (const char* command : {"hamster recover", "accept-time", "accept-lost",
+                                        "confirm-move", "retention release"}) {
+                EXPECT_FALSE(step.remark.contains(command)) << kind.name;
+            }
+        }
+    }
 }
 
 TEST(Assessment, AdviceAboutTheTopologyIsNoAlarm) {
@@ -576,7 +588,8 @@ TEST(Assessment, TheSentenceNamesTheCause) {
 TEST(Assessment, AdviceOnObjectsFitsALoneNodeWithDisks) {
     for (const AlarmId id :
          {AlarmId::kShardsBeyondRepair, AlarmId::kObjectsUnreadable, AlarmId::kObjectsAtRisk}) {
-        EXPECT_TRUE(alarm_kinds()[static_cast<std::size_t>(id)].action.contains("nodes or disks"));
+        const std::string text = alarm_kinds()[static_cast<std::size_t>(id)].advice.text();
+        EXPECT_TRUE(text.contains("nodes that are down") && text.contains("disks that are down"));
     }
 }
 

@@ -180,7 +180,8 @@ Result<bool> lacks_data_dir(const Verb& verb, const Args& args, const Terminal& 
 
 Result<Terminal> configure(const Verb& verb, Args* args, const Terminal& terminal) {
     Terminal configured = terminal;
-    const bool opens_disks = find_flag(verb, "disks") != nullptr;
+    const bool is_remote = find_flag(verb, "endpoint") != nullptr && !args->was_given("data-dir");
+    const bool opens_disks = find_flag(verb, "disks") != nullptr && !is_remote;
     if (verb.role == Role::kPlain) {
         TRY_ASSIGN(const bool lacks, lacks_data_dir(verb, *args, terminal));
         if (!lacks && !opens_disks) return configured;

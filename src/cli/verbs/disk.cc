@@ -9,6 +9,7 @@
 #include "admin/ops/disks/disks.h"
 #include "base/units.h"
 #include "cli/control_client.h"
+#include "cli/disks/offline_replace.h"
 #include "cli/disks/paths.h"
 #include "cli/progress.h"
 #include "cli/question.h"
@@ -140,6 +141,8 @@ int run_disk_replace(const Args& args, Terminal& terminal) {
         args.operands().size() > 1 ? path_for_node(args, args.operands()[1]) : "";
     const auto added = ask(args, admin::replace_disk,
                            {owner_in(args), disk_in(args), path, args.is_on("same-device")});
+    if (!added && added.error().code == Code::kUnavailable && !args.endpoint)
+        return replace_disk_offline(args, terminal, disk_in(args), path);
     if (!added) return report_failure(terminal, added.error());
     if (added->replaces.empty()) {
         return report_error(
@@ -252,11 +255,22 @@ constexpr std::string_view kDiskAddLesson =
     "Disks can differ in size. Shards move to the new disk while clients go on.\n\n"
     "With -endpoint, or for another node, PATH must be one of `hamster disk list -free`.\n"
     "/mnt/disk{5...8} adds four. With -json, each disk gets a line.\n";
-constexpr Flag kDiskReplaceFlags[] = {kAskedNode, kOwnerOfDisk, kMayShareDevice, kNoWait, kJson};
+constexpr Flag kDiskReplaceFlags[] = {
+    kAskedNode,
+    kOwnerOfDisk,
+    kMayShareDevice,
+    kNoWait,
+    kFurtherDisks,
+    kFastDir,
+    {"force", "", "for a node that does not start without the old disk: do not ask", ""},
+    kJson};
 constexpr std::string_view kDiskReplaceLesson =
     "PATH is the new disk, as for `disk add`. Leave it out if you have mounted the new disk\n"
     "where the old one was. The new disk gets the shards of the old one, which is then removed.\n"
-    "If the old disk still works, keep it in the machine until then.\n";
+    "If the old disk still works, keep it in the machine until then.\n\n"
+    "A node alone may not start when half of its disks are dead, such as one of two. The command\n"
+    "then works on the stopped node, and asks first. Without a settings file, give it the same\n"
+    "-disks and -fast-dir as `serve`.\n";
 constexpr Flag kDiskDrainFlags[] = {
     kAskedNode,
     kOwnerOfDisk,

@@ -12,11 +12,13 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "base/reason.h"
 #include "base/units.h"
 #include "cli/disks/paths.h"
 #include "cli/offline.h"
 #include "cli/ownership.h"
 #include "cli/verbs.h"
+#include "node/disks/lost_disks.h"
 #include "node/disks/open_set.h"
 #include "node/service.h"
 #include "runtime/real/disk.h"
@@ -246,7 +248,7 @@ runtime::Task<int> go_on_without_disks(const Offline* offline, Wanted wanted, Te
     if (!node::has_too_few_disks(opened.error())) co_return report_error(*terminal, opened.error());
     const char* const left = offline->labelled.size() == 1 ? "this disk" : "these disks";
     const std::string loss =
-        opened.error().context.contains("there is out of date")
+        opened.error().reason == Reason::kNoCurrentMirror
             ? fmt::format(
                   "There is no current copy of the metadata on {}. A node alone loses its newer "
                   "objects, or\n  all, unless you have a file of `hamster backup-metadata`. Bring "

@@ -182,8 +182,8 @@ Task<Result<void>> check_paths(Loops* loops, const node::Options* options, bool 
     const bool is_there = std::filesystem::is_directory(disks.paths.front(), unseen);
     if (is_there || unseen == std::errc::io_error) co_return Result<void>{};
     CO_TRY(runtime::real::check_mounted(disks.paths.front()));
-    co_return fail(Code::kNotFound, fmt::format("there is no data directory {}. {}",
-                                                disks.paths.front(), node::kNoNodeAdvice));
+    co_return std::unexpected(
+        node::no_node_error("there is no data directory " + disks.paths.front()));
 }
 
 Task<int> serve_main(Loops* loops, node::Options options, node::Beginning beginning,
@@ -191,7 +191,7 @@ Task<int> serve_main(Loops* loops, node::Options options, node::Beginning beginn
     auto checked = co_await check_paths(loops, &options, beginning.makes_node(options));
     if (!checked) co_return report_error(*terminal, node::name_failed_disk(checked.error()));
     if (serving->is_stop_asked) co_return kExitOk;
-    options.on_waiting = [serving](const std::string& why) {
+    options.on_waiting = [serving](const std::string& why, Reason) {
         serving->supervisor.say_waiting(why);
     };
     options.on_removed = [serving] {

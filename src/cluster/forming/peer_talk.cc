@@ -3,6 +3,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/reason.h"
 #include "cluster/membership/join.h"
 #include "crypto/digest.h"
 #include "crypto/stretch.h"
@@ -53,7 +54,7 @@ Result<Body> open_from_peer(const crypto::Key256& key, std::string_view kind,
 Error peer_refusal(const proto::JoinReply& reply) {
     Error error = rpc::decode_error(reply.error())
                       .value_or(Error{Code::kInvalid, "its answer cannot be read"});
-    if (error.context == "the token is of another cluster") {
+    if (error.reason == Reason::kOtherCluster) {
         return {Code::kUnsupported, "it runs a release before 0.10.0"};
     }
     error.context.resize(std::min(error.context.size(), kMaxPeerTroubleBytes));

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "base/advice.h"
 #include "base/encoding.h"
 #include "base/log.h"
 #include "base/summed.h"
@@ -72,11 +73,9 @@ Task<Result<proto::Epoch>> load_epoch(runtime::Disk* disk) {
     auto text = co_await read_epoch(disk);
     if (!text && text.error().code == Code::kNotFound) co_return proto::Epoch{};
     if (!text && text.error().code == Code::kIo) {
-        co_return fail(
-            Code::kIo,
-            fmt::format("{}. If only {} stays unreadable, run `hamster recover -rejoin` on a "
-                        "member of a cluster, or rename the file on a node alone",
-                        text.error().context, kEpochFile));
+        co_return base::fail_with_advice(
+            Code::kIo, Reason::kEpochDamaged,
+            fmt::format("{} is unreadable: {}", kEpochFile, text.error().context));
     }
     if (!text && text.error().code != Code::kTooLarge) co_return std::unexpected(text.error());
     const auto content = base::without_sum(text.value_or(""));
@@ -87,10 +86,8 @@ Task<Result<proto::Epoch>> load_epoch(runtime::Disk* disk) {
         co_await spare_epoch(disk, *text);
         co_return epoch;
     }
-    co_return fail(Code::kCorrupt,
-                   fmt::format("{} is damaged. A member of a cluster: `hamster recover -rejoin` "
-                               "keeps its shards. A node alone: delete this file",
-                               kEpochFile));
+    co_return base::fail_with_advice(Code::kCorrupt, Reason::kEpochDamaged,
+                                     fmt::format("{} is damaged", kEpochFile));
 }
 
 Task<Result<void>> store_epoch(runtime::Disk* disk, proto::Epoch epoch) {

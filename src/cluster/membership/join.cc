@@ -7,6 +7,7 @@
 
 #include "base/encoding.h"
 #include "base/reached.h"
+#include "base/reason.h"
 #include "rpc/hello.h"
 
 namespace hamster::cluster {
@@ -62,7 +63,7 @@ Result<Welcome> read_welcome(const std::string& bytes, const crypto::SigningKey&
         if (!reply.survives_less().empty()) return fail(Code::kPrecondition, reply.survives_less());
         TRY_ASSIGN(Error error, rpc::decode_error(reply.error()));
         if (error.code == Code::kPrecondition) error.code = Code::kUnavailable;  // is for the above
-        if (!self.disks().empty() && error.context == kMalformedJoin) {
+        if (!self.disks().empty() && error.reason == Reason::kMalformedJoin) {
             return fail(Code::kUnavailable,
                         "its release knows only nodes with one disk: upgrade all members first");
         }

@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/reason.h"
 #include "base/units.h"
 #include "cluster/membership/keeper.h"
 #include "cluster/membership/remaining.h"
 #include "cluster/membership/topology.h"
 #include "cluster/trust/rotation_policy.h"
-#include "raft/driver/leaderless.h"
 
 namespace hamster::cluster {
 
@@ -69,8 +69,8 @@ Error no_leader(const raft::Driver& driver, const Roster& roster, const Links& l
     }
     if (!silent.empty()) silent = ". No answer from: " + silent;
     if (!cause.empty()) return {kNoLeader.code, "this node has no leader: " + cause + silent};
-    if (const std::string why = driver.why_no_leader(); why.starts_with(raft::kLeaderOutOfReach)) {
-        return {kNoLeader.code, why +
+    if (const Error why = driver.why_no_leader(); why.reason == Reason::kLeaderOutOfReach) {
+        return {kNoLeader.code, why.context +
                                     ". If this lasts, ask another node who leads, and check the "
                                     "network between the leader and this node"};
     }

@@ -17,6 +17,10 @@ struct Surveyed {
     proto::Node node;
     std::optional<proto::Health> health;  // nullopt: it does not answer in this epoch
     bool has_gone_on = false;             // it has been through a recovery that this node has not
+
+    [[nodiscard]] bool knows_leader() const {
+        return has_gone_on || (health && health->has_leader());
+    }
 };
 
 // All of `nodes` but this one, at once, within some seconds.

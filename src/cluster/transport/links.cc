@@ -10,6 +10,7 @@
 #include "base/log.h"
 #include "base/planted.h"
 #include "base/reached.h"
+#include "base/reason.h"
 #include "cluster/membership/copy_guard.h"
 #include "objects/peers/shard_server.h"
 #include "rpc/frame.h"
@@ -199,7 +200,7 @@ std::string Links::other_cluster() const {
             continue;
         auto trouble = peers_->trouble(id, rpc::Lane::kBulk);
         if (!trouble) trouble = peers_->trouble(id, rpc::Lane::kControl);
-        if (!trouble || !trouble->context.contains(" belongs to cluster ")) continue;
+        if (!trouble || trouble->reason != Reason::kOtherCluster) continue;
         places += fmt::format("{}{} ({})", places.empty() ? "" : ", ", node.name(), node.address());
     }
     if (!places.empty()) return "another cluster answers at the address of " + places;

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/advice.h"
 #include "base/assert.h"
 #include "base/encoding.h"
 #include "base/log.h"
@@ -24,11 +25,9 @@ constexpr std::size_t kMaxAcquaintances = 2U << 20U;
 constexpr std::string_view kEndOfPem = "-----END ";
 
 Error with_advice(const Error& error, std::string_view file) {
-    return {error.code,
-            fmt::format("{}: {}; restore it from a backup of this data directory. Without one, "
-                        "replace the node, and keep its disk until the others have restored its "
-                        "shards",
-                        file, error.context)};
+    return base::fail_with_advice(error.code, Reason::kIdentityDamaged,
+                                  fmt::format("{}: {}", file, error.context))
+        .error();
 }
 
 Task<Result<std::string>> read_pem(runtime::Disk* disk, std::string_view file) {

@@ -187,6 +187,14 @@ void Ledger::describe_seats(SetRecord* record) const {
         const Numbers together = numbers_of(on_device_of(seat, working));
         entry.set_shares_with(together.size() == 1 ? 0 : *together.begin());
     }
+    // Of two disks, one that has failed stops counting, so that the other can start alone. The
+    // failed one cannot: its own record still counts both, and it counts again only with the
+    // other's vote.
+    const bool is_last = working.size() == 1 && !working.front()->is_leaving;
+    if (is_last && record->counted_size() == 2) {
+        record->clear_counted();
+        record->add_counted(working.front()->number);
+    }
 }
 
 // A number is written only when the one before it counts. So a half-written record that an earlier

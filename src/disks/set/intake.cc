@@ -69,7 +69,7 @@ Task<Result<void>> check_new_store(SetParts* set, std::vector<Sight> sights) {
     for (const Sight& sight : sights) {
         if (sight.error && sight.error->code != Code::kNotFound) {
             co_return fail(
-                sight.error->code,
+                sight.error->code, sight.error->reason,
                 fmt::format("no disk of a node was found, and {} cannot be read ({}). Check "
                             "cables, mounts and permissions. Nothing has been changed",
                             sight.path, sight.error->context));

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/reason.h"
 
 namespace hamster::disks {
 
@@ -95,7 +96,7 @@ void SetParts::note_absence(const Entry& entry, const std::vector<Sight>& sights
 
 Task<Result<void>> lock_drive(std::shared_ptr<runtime::Drive> drive) {
     const auto file = co_await drive->disk().open("lock", runtime::Disk::Mode::kCreate);
-    if (!file && file.error().context.ends_with("Permission denied")) {
+    if (!file && file.error().reason == Reason::kNoPermission) {
         co_return fail(
             Code::kDenied,
             fmt::format("the node's user may not write to {}. Give it to that user with `chown -R`",

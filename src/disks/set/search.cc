@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/reason.h"
 #include "disks/mirror/label_file.h"
 #include "disks/mirror/reach.h"
 
@@ -129,7 +130,7 @@ const Entry* identify(const Sight& sight, const SetRecord& record, base::NodeId 
 }
 
 std::string why_no_disk(const Sight& sight, const SetRecord& record) {
-    if (sight.error && sight.error->context.ends_with("Permission denied"))
+    if (sight.error && sight.error->reason == Reason::kNoPermission)
         return sight.error->context + ". Give it to the node's user with `chown -R`";
     if (sight.error) return sight.error->context;
     if (sight.content().empty()) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/advice.h"
 #include "base/log.h"
 #include "base/planted.h"
 #include "base/reached.h"
@@ -188,13 +189,13 @@ std::unexpected<Error> too_few_disks(SetParts* set) {
                                entry.serial().empty() ? "" : ", serial " + entry.serial(),
                                set->absences[entry.key()].why);
     }
-    return fail(
-        Code::kPrecondition,
-        fmt::format("this node finds {} of its {} disks, and the metadata there {} out of date. "
-                    "{}All data is kept. Bring the other disks back. If they are lost for good, "
-                    "run `hamster recover -lost-disks` with the same -data-dir and -disks",
-                    set->ledger.seats().size(), record.disks_size(),
-                    set->ledger.seats(Role::kMirror).empty() ? "is" : "may be", missing));
+    const bool has_mirror = !set->ledger.seats(Role::kMirror).empty();
+    return base::fail_with_advice(Code::kPrecondition,
+                                  has_mirror ? Reason::kTooFewDisks : Reason::kNoCurrentMirror,
+                                  fmt::format("this node finds {} of its {} disks, and the "
+                                              "metadata there {} out of date. {}All data is kept",
+                                              set->ledger.seats().size(), record.disks_size(),
+                                              has_mirror ? "may be" : "is", missing));
 }
 
 // The new era outranks whatever the absent disks have. They count again when they are back.

@@ -316,10 +316,7 @@ std::uint64_t lock_time_after(const proto::Applied& state, const Command& comman
 Result<proto::Applied> parse_applied(const RowValue& bytes) {
     proto::Applied state;
     if (bytes && !state.ParseFromString(*bytes)) {
-        return fail(
-            Code::kCorrupt,
-            "the metadata store does not say how far it has come. A member of a cluster: `hamster "
-            "recover -rejoin`. A node alone: `hamster recover`");
+        return fail(Code::kCorrupt, "the metadata store does not say how far it has come");
     }
     return state;
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/advice.h"
 #include "base/log.h"
 #include "kv/absent_store.h"
 #include "meta/replica/group_files.h"
@@ -18,13 +19,11 @@ using runtime::Task;
 namespace {
 
 std::unexpected<Error> beyond_help(const Error& damage, std::string_view why) {
-    return fail(Code::kCorrupt,
-                fmt::format("{}. The metadata store of this node is damaged, and {}. Check the "
-                            "disk. A node alone: restore a file of `hamster backup-metadata` with "
-                            "`hamster recover -from`, or the data directory as a whole from one "
-                            "backup. A member of a cluster: `hamster recover -rejoin`. Nothing has "
-                            "been changed",
-                            damage.context, why));
+    return base::fail_with_advice(
+        Code::kCorrupt, Reason::kMetadataDamaged,
+        fmt::format(
+            "{}. The metadata store of this node is damaged, and {}. Nothing has been changed",
+            damage.context, why));
 }
 
 constexpr std::string_view kNobodyElse = "no other node votes that could have its rows";

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/advice.h"
 #include "base/encoding.h"
 #include "base/log.h"
 #include "meta/recovery/checkpoints.h"
@@ -130,7 +131,7 @@ Task<Result<void>> check_sound(runtime::World* control, std::string dir, GroupFi
 
 struct Mended {
     bool is_done = false;
-    std::string advice;  // to be added to what is known of the damage
+    std::string what_is_left;  // to be added to what is known of the damage
 };
 
 void tell_of_mending(const Rescue& rescue, const std::string& dir) {
@@ -164,19 +165,13 @@ Task<Result<Mended>> mend(runtime::World* control, std::string dir, GroupOptions
     }
     if (!chosen->is_complete) {
         if (origin.at.index.value == 0 && examined) {
-            co_return Mended{false,
-                             ". No earlier state is left. Check the disk; `hamster recover -from` "
-                             "restores a file of `hamster backup-metadata`"};
+            co_return Mended{false, ". No earlier state is left"};
         }
         if (origin.at.index.value == 0) co_return Mended{};
         auto alone = co_await check_alone(&control->disk, dir, origin, options.self);
         if (!alone) co_return Mended{false, ". " + alone.error().context};
-        co_return Mended{false,
-                         fmt::format(". Check the disk, and start again. If the damage stays, what "
-                                     "is left is the metadata as it was at {}: `hamster "
-                                     "recover` says what is lost with it, and asks before it "
-                                     "changes anything",
-                                     base::iso8601(origin.stamp_ms))};
+        co_return Mended{false, fmt::format(". What is left is the metadata as it was at {}",
+                                            base::iso8601(origin.stamp_ms))};
     }
     const Rescue rescue{damage.context, origin, chosen->is_complete, false};
     auto done = co_await perform_rescue(control, dir, options, metrics, rescue);
@@ -230,8 +225,9 @@ Task<Result<GroupFiles>> open_or_rebuild_files(runtime::World* control, std::str
     auto tried = co_await mend(control, dir, options, metrics, *damage);
     CO_TRY_ASSIGN(const Mended mended, tried);
     if (!mended.is_done && !is_usable) {
-        if (mended.advice.empty()) co_return opened;
-        co_return fail(damage->code, damage->context + mended.advice);
+        if (mended.what_is_left.empty()) co_return opened;
+        co_return base::fail_with_advice(damage->code, Reason::kMetadataDamaged,
+                                         damage->context + mended.what_is_left);
     }
     co_await note_outcome(&control->disk, dir, mended.is_done, *damage);
     opened = co_await open_files(control, dir, options, metrics);

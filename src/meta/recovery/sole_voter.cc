@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/advice.h"
 #include "base/summed.h"
 #include "meta/apply/apply.h"
 #include "meta/recovery/checkpoint_file.h"
@@ -94,7 +95,8 @@ Task<Result<void>> append_verdict(runtime::Disk* disk, std::string dir, GroupFil
     CO_TRY(written);
     const std::uint64_t has = std::max(files->state.index(), files->log->last_index().value);
     if (files->damage || has < recovery.state_index()) {
-        co_return fail(Code::kCorrupt, "`hamster recover` was interrupted: run it again");
+        co_return base::fail_with_advice(Code::kCorrupt, Reason::kRecoveryInterrupted,
+                                         "`hamster recover` was interrupted");
     }
     auto standing = co_await read_standing(files);
     CO_TRY(standing);
@@ -204,7 +206,8 @@ Task<Result<std::optional<proto::Recovery>>> read_verdict(runtime::Disk* disk, s
     const auto content = base::without_sum(*text);
     proto::Recovery recovery;
     if (content && recovery.ParseFromString(*content)) co_return std::optional(recovery);
-    co_return fail(Code::kCorrupt, path + " is damaged: run `hamster recover` again");
+    co_return base::fail_with_advice(Code::kCorrupt, Reason::kRecoveryInterrupted,
+                                     path + " is damaged");
 }
 
 Task<Result<GroupFiles>> append_verdict(runtime::World* control, std::string dir,

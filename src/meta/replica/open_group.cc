@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/advice.h"
 #include "base/assert.h"
 #include "base/log.h"
 #include "base/reached.h"
@@ -27,9 +28,6 @@ namespace {
 
 // Nothing is made where metadata is expected: a new log beside an old store would hide the loss.
 Task<Result<void>> check_present(runtime::Disk* disk, std::string dir, base::NodeId self) {
-    constexpr std::string_view kWhatToDo =
-        "a disk that is not mounted, or files that were deleted; restore the data directory as a "
-        "whole from one backup, nothing has been changed";
     auto names = co_await disk->list(dir);
     if (!names && names.error().code != Code::kNotFound) {
         co_return std::unexpected(std::move(names).error());
@@ -38,18 +36,15 @@ Task<Result<void>> check_present(runtime::Disk* disk, std::string dir, base::Nod
         return name == "log" || name == "vote" || name == "store";
     };
     if (!names || std::ranges::none_of(*names, is_ours)) {
-        co_return fail(Code::kNotFound,
-                       fmt::format("there is no metadata in {}/: {}", dir, kWhatToDo));
+        co_return base::fail_with_advice(Code::kNotFound, Reason::kMetadataDamaged,
+                                         fmt::format("there is no metadata in {}/", dir));
     }
     auto has_log = co_await raft::has_log_files(disk, dir);
     CO_TRY(has_log);
     if (*has_log) co_return Result<void>{};
     const bool have_others = co_await anchors_other_voters(disk, dir, self, {});
     if (have_others) co_return Result<void>{};
-    co_return fail(Code::kCorrupt,
-                   fmt::format("the log in {}/log/ is missing: {}. Without a backup, `hamster "
-                               "recover` says what is left",
-                               dir, kWhatToDo));
+    co_return fail(Code::kCorrupt, fmt::format("the log in {}/log/ is missing", dir));
 }
 
 // The cluster that the log from `from` on founds; empty when it does not.
@@ -82,8 +77,7 @@ Task<Result<void>> check_follows(raft::Log* log, proto::Applied state) {
     if (state.index() + 1 < first.value || state.index() > last.value) {
         co_return fail(Code::kCorrupt,
                        fmt::format("the metadata store ends at entry {}, but the log holds {} to "
-                                   "{}: files are missing or from another time; restore the data "
-                                   "directory as a whole from one backup",
+                                   "{}: files are missing or from another time",
                                    state.index(), first.value, last.value));
     }
     if (state.chain() == 0) co_return Result<void>{};
@@ -91,8 +85,7 @@ Task<Result<void>> check_follows(raft::Log* log, proto::Applied state) {
     if (!follows && follows.error().code == Code::kCorrupt) {
         co_return fail(Code::kCorrupt,
                        fmt::format("the metadata store and the log have different histories "
-                                   "({}): files of two directories or times were mixed; "
-                                   "restore the data directory as a whole from one backup",
+                                   "({}): files of two directories or times were mixed",
                                    follows.error().context));
     }
     co_return follows;
@@ -152,10 +145,7 @@ Result<raft::Members> members_in(const kv::Store& store, const GroupOptions& opt
     if (bytes) {
         proto::Membership stored;
         if (!stored.ParseFromString(*bytes))
-            return fail(
-                Code::kCorrupt,
-                "the metadata store does not say who votes. A member of a cluster: `hamster "
-                "recover -rejoin`. A node alone: `hamster recover`");
+            return fail(Code::kCorrupt, "the metadata store does not say who votes");
         return raft::members_from(stored);
     }
     raft::Members members;
@@ -285,10 +275,7 @@ Task<Result<std::unique_ptr<Replica>>> open_group(runtime::World* control, std::
     const bool is_empty = log->last_index().value == 0;
     Result<void> fit;
     if (is_empty && found == nullptr && !options.is_newcomer) {
-        fit = fail(Code::kCorrupt,
-                   fmt::format("the log in {}/log/ is empty: restore the data directory as a "
-                               "whole from one backup",
-                               dir));
+        fit = fail(Code::kCorrupt, fmt::format("the log in {}/log/ is empty", dir));
     } else {
         // The log is emptied for a snapshot only where it surely has nothing behind it.
         const bool is_behind = opened.state.index() > log->last_index().value;

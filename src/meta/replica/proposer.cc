@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "base/planted.h"
 #include "base/reached.h"
+#include "base/reason.h"
 #include "jobs/backoff.h"
 #include "meta/apply/apply.h"
 #include "meta/schema/keyspace.h"
@@ -74,7 +75,7 @@ Task<Result<Answer>> Proposer::propose_counted(Proposal proposal) {
 std::optional<Error> Proposer::obstacle() const {
     const auto& failure = context_->driver->failure();
     if (!failure) return std::nullopt;
-    return Error{Code::kIo, "the metadata takes no writes: " + failure->context};
+    return Error{Code::kIo, "the metadata takes no writes: " + failure->context, failure->reason};
 }
 
 std::optional<Error> Proposer::obstacle_in(const Proposal& proposal) const {
@@ -114,7 +115,7 @@ Task<Result<Answer>> Proposer::propose_until_known(Proposal* proposal) {
         if (is_over && may_have_happened) co_return fail(Code::kUnknownOutcome, error.context);
         if (is_over) co_return answer;
         // A leader that makes writers wait has enough of them: it is asked less and less often.
-        const bool has_to_wait = error.context.contains(raft::kWritersWait);
+        const bool has_to_wait = error.reason == Reason::kWritersWait;
         refusals = has_to_wait ? refusals + 1 : 1;
         co_await context_->control->clock.sleep(kProposeAgain.after(refusals));
     }
@@ -130,7 +131,7 @@ Task<Result<Answer>> Proposer::attempt(const Proposal* proposal) {
         co_return answer;
     }
     const base::NodeId leader = core.leader();
-    if (leader.is_zero()) co_return fail(Code::kUnavailable, context_->driver->why_no_leader());
+    if (leader.is_zero()) co_return std::unexpected(context_->driver->why_no_leader());
     auto answer = co_await propose_elsewhere(leader, proposal->unstamped());
     co_return answer;
 }

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/reason.h"
 #include "meta/testing/scene.h"
 #include "runtime/sim/simulator.h"
 #include "runtime/sync.h"
@@ -18,7 +19,7 @@ namespace {
 
 class RefusingWire final : public Wire {
   public:
-    explicit RefusingWire(std::string refusal) : refusal_(std::move(refusal)) {}
+    explicit RefusingWire(Reason refusal) : refusal_(refusal) {}
     void send(proto::RaftMessage message) override {
         if (message.has_read_index()) questions.push_back(message.read_index().id());
     }
@@ -26,14 +27,14 @@ class RefusingWire final : public Wire {
                                            std::string /*payload*/,
                                            runtime::Time /*deadline*/) override {
         ++times_asked_;
-        co_return fail(Code::kUnavailable, refusal_);
+        co_return fail(Code::kUnavailable, refusal_, "refused");
     }
     [[nodiscard]] std::size_t times_asked() const { return times_asked_; }
 
     std::vector<std::uint64_t> questions;  // of reads
 
   private:
-    std::string refusal_;
+    Reason refusal_;
     std::size_t times_asked_ = 0;
 };
 
@@ -53,8 +54,8 @@ runtime::Task<void> propose_in_vain(meta::Replica* replica, Refused* out) {
 runtime::Task<void> stop_follower(meta::Replica* replica) { co_await replica->stop(); }
 
 struct Follower {
-    explicit Follower(std::string refusal)
-        : machine(sim.machine("m")), world(&machine.boot()), wire(std::move(refusal)) {
+    explicit Follower(Reason refusal)
+        : machine(sim.machine("m")), world(&machine.boot()), wire(refusal) {
         leader.raw.back() = std::byte{1};
         options.self.raw.back() = std::byte{2};
         options.wal_file_bytes = 16 * base::kBlock;
@@ -104,10 +105,10 @@ struct Follower {
 };
 
 // Until the proposer hears of it.
-std::size_t times_asked(std::string refusal) {
+std::size_t times_asked(Reason refusal) {
     constexpr runtime::Micros kHeartbeat{100'000};
     Refused answer;
-    Follower node(std::move(refusal));
+    Follower node(refusal);
     runtime::spawn(node.world->executor, *node.gate, "propose",
                    propose_in_vain(node.replica.get(), &answer));
     for (int i = 0; i < 200 && !answer; ++i) {
@@ -120,10 +121,10 @@ std::size_t times_asked(std::string refusal) {
 
 // For 10 seconds either way. Who finds no leader is to find the next one soon.
 TEST(Replica, WritersWhoHaveToWaitDoNotFloodTheLeader) {
-    const std::size_t waiting = times_asked(std::string(raft::kWritersWait));
+    const std::size_t waiting = times_asked(Reason::kWritersWait);
     EXPECT_GT(waiting, 15U);
     EXPECT_LT(waiting, 30U);
-    EXPECT_GT(times_asked("this node does not lead the metadata"), 300U);
+    EXPECT_GT(times_asked(Reason::kNone), 300U);
 }
 
 struct Reads {

@@ -34,9 +34,7 @@ std::uint64_t number_of(std::string_view name) {
 
 Result<StoreDir> parse_place(std::string_view text) {
     const Error damaged{Code::kCorrupt,
-                        "the file that names the metadata store in use (current) is damaged. "
-                        "A member of a cluster: `hamster recover -rejoin`. A node alone: `hamster "
-                        "recover`"};
+                        "the file that names the metadata store in use (current) is damaged"};
     const std::size_t end = text.find('\n');
     if (end == std::string_view::npos || !text.ends_with('\n')) return std::unexpected(damaged);
     const std::string_view line = text.substr(0, end);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/advice.h"
 #include "base/log.h"
 #include "base/reached.h"
 #include "cluster/membership/epoch.h"
@@ -82,14 +83,14 @@ Task<Result<bool>> hear_others(runtime::World* control, const Options* options, 
     Waiting waiting(control, options);
     for (int rounds = 0; rounds < kRoundsWithoutLeader;) {
         auto paused = co_await waiting.pause(
-            "the disks that are left may have older metadata, so this node waits for the others. "
-            "If they are lost too, stop it and run `hamster recover`",
-            kHearOthersEvery);
+            "the disks that are left may have older metadata, so this node waits for the others. " +
+                base::advice_for(Reason::kPeersSilent).text(),
+            kHearOthersEvery, Reason::kPeersSilent);
         CO_TRY(paused);
         const auto others = co_await cluster::survey(control, self, *credentials, *epoch, nodes);
         ++rounds;
         for (const cluster::Surveyed& other : others) {
-            if (other.has_gone_on || (other.health && other.health->has_leader())) co_return true;
+            if (other.knows_leader()) co_return true;
             if (!other.health && needs_all) rounds = 0;
         }
     }

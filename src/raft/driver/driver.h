@@ -140,7 +140,7 @@ class Driver {
     [[nodiscard]] bool is_alone() const;
 
     // For people, while core() knows no leader: what is in the way, as far as this node can tell.
-    [[nodiscard]] std::string why_no_leader() const { return messenger_.why_no_leader(); }
+    [[nodiscard]] Error why_no_leader() const { return messenger_.why_no_leader(); }
 
     // Whether its disk or its store is full, or its state distrusted.
     [[nodiscard]] const Fitness& fitness() const { return fitness_; }

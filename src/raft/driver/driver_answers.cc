@@ -41,7 +41,7 @@ std::string reason_for(const Unconfirmed& read, const Driver& driver, const Node
         return fmt::format("this node is behind, it has applied entry {} of {}", read.applied.value,
                            read.index.value_or(core.commit()).value);
     }
-    if (read.asked.is_zero()) return driver.why_no_leader();
+    if (read.asked.is_zero()) return driver.why_no_leader().context;
     if (read.asked == self) {
         return read.is_late ? "this node leads, but most voters do not answer it"
                             : "this node stopped leading: another one leads, or most voters do not "
@@ -239,7 +239,9 @@ Task<Result<void>> Driver::read_barrier(std::function<void()> before_asking) {
                            applied_,
                            fitness_.is_disk_full(),
                            is_hung};
-    co_return fail(error.code, error.context + ": " + reason_for(read, *this, options_.core.self));
+    const Reason reason = read.asked.is_zero() && !read.index ? why_no_leader().reason : Reason{};
+    co_return fail(error.code, reason,
+                   error.context + ": " + reason_for(read, *this, options_.core.self));
 }
 
 }  // namespace hamster::raft

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "raft/driver/leaderless.h"
+#include "base/reason.h"
 
 namespace hamster::raft {
 
@@ -98,7 +98,7 @@ void Messenger::finish(Send send, LogIndex last) {
 }
 
 // The election does not tell: a voter that hears a leader does not answer who asks for its vote.
-std::string Messenger::why_no_leader() const {
+Error Messenger::why_no_leader() const {
     const auto& voters = core_->members().voters;
     std::string silent;
     std::size_t reached = 0;
@@ -109,10 +109,14 @@ std::string Messenger::why_no_leader() const {
             silent += (silent.empty() ? "node " : ", node ") + voter.hex();
         }
     }
-    if (silent.empty() || !core_->has_caught_up()) return "no leader is known";
+    if (silent.empty() || !core_->has_caught_up())
+        return {Code::kUnavailable, "no leader is known"};
     if (2 * reached <= voters.size())
-        return "no leader is known, and too few voters answer this node";
-    return fmt::format("{}: no answer from {}", kLeaderOutOfReach, silent);
+        return {Code::kUnavailable, "no leader is known, and too few voters answer this node"};
+    // Others may well have a leader, so neither starting voters nor `recover` is the cure.
+    return {Code::kUnavailable,
+            "this node reaches most voters, but not the leader: no answer from " + silent,
+            Reason::kLeaderOutOfReach};
 }
 
 }  // namespace hamster::raft

@@ -60,7 +60,7 @@ class Messenger {
     // has committed in its term.
     [[nodiscard]] bool knows_cluster_time();
     // As Driver's.
-    [[nodiscard]] std::string why_no_leader() const;
+    [[nodiscard]] Error why_no_leader() const;
 
   private:
     [[nodiscard]] LogIndex last_in_message(const Send& send) const;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/reason.h"
 
 namespace hamster::raft {
 
@@ -113,7 +114,7 @@ void ReadBarriers::dismiss_answered() {
 
 Task<Result<void>> WriterQueue::wait_for_turn(std::uint64_t bytes) {
     if (!catch_up_->may_wait(bytes_)) {
-        co_return fail(Code::kUnavailable, std::string(kWritersWait));
+        co_return fail(Code::kUnavailable, Reason::kWritersWait, std::string(kWritersWait));
     }
     if (waiters_.empty() && catch_up_->may_add()) {
         catch_up_->add(bytes);

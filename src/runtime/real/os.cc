@@ -2,6 +2,8 @@
 
 #include <system_error>
 
+#include "base/reason.h"
+
 namespace hamster::runtime::real {
 
 namespace {
@@ -48,10 +50,24 @@ Code code_of(int error) {
     }
 }
 
+Reason reason_of(int error) {
+    switch (error) {
+        case EIO:
+            return Reason::kDeviceError;
+        case EROFS:
+            return Reason::kReadOnlyFileSystem;
+        case EACCES:
+            return Reason::kNoPermission;
+        default:
+            return Reason::kNone;
+    }
+}
+
 }  // namespace
 
 std::unexpected<Error> os_error(int error, std::string_view what) {
-    return fail(code_of(error), std::string(what) + ": " + std::system_category().message(error));
+    return fail(code_of(error), reason_of(error),
+                std::string(what) + ": " + std::system_category().message(error));
 }
 
 }  // namespace hamster::runtime::real

@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "base/hash.h"
+#include "base/reason.h"
 
 namespace hamster::runtime::sim {
 
@@ -15,7 +16,7 @@ std::unexpected<Error> halted() { return fail(Code::kIo, "the machine has crashe
 
 std::unexpected<Error> device_error(DiskState& disk, const char* what) {
     disk.traffic()->note_error();
-    return fail(Code::kIo, what);
+    return fail(Code::kIo, Reason::kDeviceError, what);
 }
 
 // What an operation in flight shares with its handle: an operation may outlive the handle when
@@ -368,7 +369,7 @@ Task<Result<void>> sync_tree(Tree disk, std::string path) {
     disk->trace("sync_dir", mark, failed ? 1 : 0);
     if (failed) {
         disk->fail_sync(node, mark);
-        co_return fail(Code::kIo, "simulated sync error");
+        co_return fail(Code::kIo, Reason::kDeviceError, "simulated sync error");
     }
     disk->finish_sync(node, mark);
     if (disk->boundary()) co_await disk->halted().wait();

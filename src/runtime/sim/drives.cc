@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "base/reason.h"
 #include "runtime/cut_off.h"
 #include "runtime/sim/disk.h"
 #include "runtime/sim/mounts.h"
@@ -82,7 +83,7 @@ class SimDrive final : public Drive, public Disk, public std::enable_shared_from
         if (!why_.empty()) return cut_off_error(path_, why_);
         if (is_alive()) return {};
         ++refused_;
-        return fail(Code::kIo, path_ + ": the simulated disk is dead");
+        return fail(Code::kIo, Reason::kDeviceError, path_ + ": the simulated disk is dead");
     }
     // Whether a call that begins now may outlast its caller. The others end within milliseconds,
     // and are spared the cost.
@@ -309,7 +310,8 @@ class SimDrives final : public Drives {
             auto made = co_await make_durably(whole.get(), inside);
             CO_TRY(made);
         }
-        if (volume->is_dead()) co_return fail(Code::kIo, path + ": the simulated disk is dead");
+        if (volume->is_dead())
+            co_return fail(Code::kIo, Reason::kDeviceError, path + ": the simulated disk is dead");
         const auto node = volume->state()->disk->find(inside);
         if (!node || !(*node)->is_directory) {
             co_return fail(Code::kNotFound, path + ": No such file or directory");

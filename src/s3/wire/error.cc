@@ -5,10 +5,8 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "base/reason.h"
 #include "kv/cold_reads.h"
-#include "objects/body_memory.h"
-#include "objects/filled_disk.h"
-#include "raft/driver/leaderless.h"
 #include "runtime/cut_off.h"
 
 namespace hamster::s3 {
@@ -210,15 +208,15 @@ S3Error from_error(const Error& error) {
         case Code::kUnsupported:  // by a node that is to be upgraded
         case Code::kUnavailable:  // the client is told no more than this; who runs the node is
             LOG_WARN("s3", "service unavailable: {}", error.context);
-            if (error.context == objects::kNoBodyMemory) return plain(kSlowDown);
-            if (error.context.contains(objects::kDiskFilledUnderBody)) {
+            if (error.reason == base::Reason::kNoBodyMemory) return plain(kSlowDown);
+            if (error.reason == base::Reason::kDiskFilledDuringUpload) {
                 return {kServiceUnavailable,
                         "A disk became full during this upload. Other disks have space: please "
                         "send it again.",
                         {},
                         {}};
             }
-            if (error.context.contains(raft::kLeaderOutOfReach)) {  // another node may help
+            if (error.reason == base::Reason::kLeaderOutOfReach) {  // another node may help
                 return {kServiceUnavailable,
                         "This node reaches most voters of its cluster, but not the leader. Please "
                         "try again, or use another node.",

@@ -83,17 +83,12 @@ void play(Rack& rack, Tenants& tenants) {
 }  // namespace racks
 
 RunResult run_disks_seed(Seed seed, bool verbose) {
-    racks::Rack rack(seed, verbose);
+    racks::Rack rack(racks::draw_rack_plan(seed.number), seed, verbose);
     racks::Tenants tenants(&rack);
     rack.say(rack.plan.text());
     racks::play(rack, tenants);
     tenants.stop();
-    rack.close();
-    return {.trace_hash = rack.sim.trace_hash(),
-            .simulated_us = static_cast<std::uint64_t>(rack.sim.now().us),
-            .requests = rack.requests,
-            .violation = rack.report.first(),
-            .points = rack.report.points()};
+    return rack.close();
 }
 
 const std::set<std::string, std::less<>>& expected_disks_points() {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "node/disks/lost_disks.h"
 
 namespace hamster::simulation::racks {
 
@@ -96,21 +97,29 @@ node::Process Host::boot() {
 void Host::serve() {
     const node::Process process = boot();
     node::Options own = options;
-    own.on_waiting = [this](const std::string& why) {
+    own.on_waiting = [this](const std::string& why, Reason reason) {
         last_error = why;
-        process_->asks_for_command = why.contains("recover -lost-disks");
+        obstacle = reason;
+        process_->asks_for_command = node::has_too_few_disks({Code::kPrecondition, why, reason});
     };
-    process_->service = node::Service::make(process, std::move(own), beginning,
-                                            [this] { process_->asks_for_command = false; });
+    process_->service = node::Service::make(process, std::move(own), beginning, [this] {
+        process_->asks_for_command = false;
+        obstacle = {};
+    });
     runtime::spawn(process.control->executor, process_->gate, "serve",
                    run_to_end(process_.get(), process_->service->run()));
 }
 
 void Host::accept_lost_disks() {
+    run_command(
+        [this](const node::Process& process) { return node::accept_lost_disks(process, options); });
+}
+
+void Host::run_command(const std::function<Task<Result<void>>(node::Process)>& command) {
     const node::Process process = boot();
     process_->is_command = true;
     runtime::spawn(process.control->executor, process_->gate, "recover",
-                   run_to_end(process_.get(), node::accept_lost_disks(process, options)));
+                   run_to_end(process_.get(), command(process)));
 }
 
 void Host::power_off() {
@@ -137,7 +146,8 @@ bool Host::lacks_majority() const {
 }
 
 bool Host::looks_new() const {
-    return is_lost() && std::ranges::none_of(options.disks.paths, [this](const std::string& path) {
+    return beginning.makes_node(options) && is_lost() &&
+           std::ranges::none_of(options.disks.paths, [this](const std::string& path) {
                return machine_->volume(path).was_written();
            });
 }

@@ -82,6 +82,8 @@ class Host {
     void serve();
     // The one command for a node that has too few disks left.
     void accept_lost_disks();
+    // Runs a command in place of the node. Its result goes to `command_result`.
+    void run_command(const std::function<Task<Result<void>>(node::Process)>& command);
     void power_off();
 
     [[nodiscard]] HostProcess* process() const { return process_.get(); }
@@ -106,6 +108,9 @@ class Host {
     bool needs_command = false;
     bool was_crippled = false;  // it has lacked a majority since its process began
     std::string last_error;
+    Reason obstacle{};  // of the last start, unless the node has served since
+    int failed_starts = 0;
+    Result<void> command_result;
 
   private:
     node::Process boot();

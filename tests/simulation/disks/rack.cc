@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "base/assert.h"
+#include "node/disks/lost_disks.h"
 #include "plan.h"
 
 namespace hamster::simulation::racks {
@@ -33,17 +34,21 @@ std::uint64_t applied_by(const Host& host) {
 
 }  // namespace
 
-Rack::Rack(Seed seed, bool verbose)
-    : plan(draw_rack_plan(seed.number)),
+Rack::Rack(RackPlan its_plan, Seed seed, bool verbose)
+    : plan(std::move(its_plan)),
       random(runtime::Prng::split(seed.number, "rack")),
       sim(seed.of_world()),
       verbose_(verbose) {
-    for (const std::size_t disks : plan.disks) {
-        Host& host = hosts.emplace_back(&sim, hosts.size() + 1, plan.options);
-        while (host.bays.size() < disks) host.options.disks.paths.push_back(add_bay(host).path);
-        if (!plan.has_fast_dir) continue;
+    for (const std::size_t disks : plan.disks) add_host(disks);
+}
+
+Host& Rack::add_host(std::size_t disks) {
+    Host& host = hosts.emplace_back(&sim, hosts.size() + 1, plan.options);
+    while (host.bays.size() < disks) host.options.disks.paths.push_back(add_bay(host).path);
+    if (plan.has_fast_dir) {
         host.options.disks.fast_dir = host.fast.emplace(host.new_disk(kDiskBytes, "/fast")).path;
     }
+    return host;
 }
 
 void Rack::say(const std::string& text) const {
@@ -95,6 +100,11 @@ Host* Rack::best() {
 void Rack::note_end(Host& host, Result<void> end) {
     const bool was_command = host.process()->is_command;
     host.power_off();
+    if (was_command) host.command_result = end;
+    if (!was_command && !end) {
+        host.obstacle = end.error().reason;
+        ++host.failed_starts;
+    }
     if (end) {
         if (was_command) report.reached("start.after-command");
         return;
@@ -121,7 +131,10 @@ void Rack::tend(Host& host) {
     const bool may_overrule = host.lacks_majority() && !host.is_lost() && !is_beyond_promise;
     if (const HostProcess* const process = host.process()) {
         if (process->end) return note_end(host, *process->end);
-        if (process->asks_for_command && may_overrule) host.power_off();
+        if (process->asks_for_command && may_overrule) {
+            host.power_off();
+            host.needs_command = true;
+        }
         return;
     }
     if (!host.wants_up || sim.now() < host.boot_at || host.looks_new()) return;
@@ -168,10 +181,15 @@ void Rack::stop(Host& host) {
     report.reached("stop");
 }
 
-void Rack::close() {
+RunResult Rack::close() {
     for (Host& host : hosts) host.power_off();
     const bool quiet = sim.run_until([this] { return gate_.count() == 0; }, std::chrono::hours(1));
     HAMSTER_ASSERT(quiet, plan.seed, gate_.count());
+    return {.trace_hash = sim.trace_hash(),
+            .simulated_us = static_cast<std::uint64_t>(sim.now().us),
+            .requests = requests,
+            .violation = report.first(),
+            .points = report.points()};
 }
 
 // --- time

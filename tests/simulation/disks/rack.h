@@ -16,13 +16,14 @@
 #include "report.h"
 #include "runtime/prng.h"
 #include "s3_client.h"
+#include "scenario.h"
 #include "seed.h"
 
 namespace hamster::simulation::racks {
 
 class Rack {
   public:
-    Rack(Seed seed, bool verbose);
+    Rack(RackPlan its_plan, Seed seed, bool verbose);
 
     // False: not within the limit, or an invariant is broken.
     bool until(const std::function<bool()>& done, Micros limit);
@@ -38,7 +39,7 @@ class Rack {
     // Like SIGTERM, and waits for the end.
     void stop(Host& host);
     // Ends all machines and tasks.
-    void close();
+    RunResult close();
 
     void spawn(Task<void> task);
     Task<S3Reply> call(std::string address, S3Request request);
@@ -52,6 +53,7 @@ class Rack {
     // The same, and nobody waits for the answer.
     void order(const Host& host, std::string_view route, const std::string& json = {});
 
+    Host& add_host(std::size_t disks);
     Bay& add_bay(Host& host, std::string path = {});
     void strike(Bay& bay, Ailment ailment);
     // Without those that are gone.

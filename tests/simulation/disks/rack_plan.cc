@@ -25,6 +25,8 @@ constexpr std::array<RackKind, 19> kRackKinds{{
     {{2, 2, 2}, 2}, {{4, 4, 4}, 3}, {{4, 3, 1}, 1}, {{3, 3, 3, 3}, 3},
 }};
 
+}  // namespace
+
 node::Options draw_rack_options(runtime::Prng& random) {
     node::Options options = draw_member_options(random);
     options.buckets = {"data"};
@@ -37,8 +39,6 @@ node::Options draw_rack_options(runtime::Prng& random) {
     options.meta.checkpoints.after_bytes = pick(random, 1, 8) * 8192;
     return options;
 }
-
-}  // namespace
 
 std::string RackPlan::text() const {
     std::string out = fmt::format("seed {}: disks {}", seed, fmt::join(disks, ","));

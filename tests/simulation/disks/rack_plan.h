@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "node/node.h"
+#include "runtime/prng.h"
 
 namespace hamster::simulation::racks {
 
@@ -45,6 +46,7 @@ struct RackPlan {
     [[nodiscard]] std::string text() const;
 };
 
+node::Options draw_rack_options(runtime::Prng& random);
 RackPlan draw_rack_plan(std::uint64_t seed);
 
 // The seeds from any one on try every set of m disks of every kind of rack within so many.

@@ -49,7 +49,7 @@ void Peer::start(node::Options options) {
     process_ = std::make_unique<PeerProcess>(&machine_->boot());
     PeerProcess* const process = process_.get();
     options.stop = &process->stop;
-    options.on_waiting = [process](const std::string& why) { process->waits_for = why; };
+    options.on_waiting = [process](const std::string& why, Reason) { process->waits_for = why; };
     options.on_removed = [process] { process->is_removed = true; };
     runtime::spawn(process->world->executor, process->gate, "process",
                    serve(process, std::move(options)));

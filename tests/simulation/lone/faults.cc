@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/reason.h"
 #include "lone/run.h"
 #include "metadata_damage.h"
 #include "node/recover.h"
@@ -164,7 +165,7 @@ void Scenario::hurt_metadata() {
     // A full disk takes the space of the checkpoints.
     const bool may_refuse =
         damage->kind == "log" || (damage->kind == "store" && plan_.has(Fault::kFullDisk));
-    if (!may_refuse || !open_error_->context.contains("hamster recover")) {
+    if (!may_refuse || open_error_->reason != Reason::kMetadataDamaged) {
         return report_.violation("I1", damage->text + ": " + open_error_->context);
     }
     if (damage->how == "unreadable" && random.below(2) == 0) {

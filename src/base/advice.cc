@@ -1,0 +1,192 @@
+#include "base/advice.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "base/letters.h"
+#include "base/planted.h"
+
+namespace hamster::base {
+
+namespace {
+
+std::string_view words_for(When when) {
+    switch (when) {
+        case When::kAlways:
+            return "";
+        case When::kItStays:
+            return "if that does not help, ";
+        case When::kItStaysAlone:
+            return "if that does not help on a node alone, ";
+        case When::kItStaysInCluster:
+            return "if that does not help on a member of a cluster, ";
+        case When::kDiskBroken:
+            return "if the disk is broken, ";
+        case When::kDiskBrokenAlone:
+            return "if a disk of a node alone is broken, ";
+        case When::kDisksLost:
+            return "if they are lost for good, ";
+        case When::kNodeLost:
+            return "only if all its disks are lost, ";
+        case When::kVotersLost:
+            return "only if half of the voters or more are lost for good, ";
+        case When::kNothingNewer:
+            return "only if no newer metadata will be restored, ";
+        case When::kOriginalGone:
+            return "if the original will never run again, ";
+        case When::kClocksRight:
+            return "only if the clocks are right, ";
+        case When::kSideGivenUp:
+            return "on each node of the other side, ";
+        case When::kFirstSiteLost:
+            return "only if the first site is lost, ";
+    }
+    std::unreachable();
+}
+
+std::string_view words_for(Remedy remedy) {
+    switch (remedy) {
+        case Remedy::kCheckDisk:
+            return "check the disk, its cable and its mount, with dmesg and smartctl";
+        case Remedy::kReconnectDisks:
+            return "bring back the disks that are down: check their cables and mounts";
+        case Remedy::kStartNodes:
+            return "start the nodes that are down, or repair the network to them";
+        case Remedy::kRestartNode:
+            return "restart the node";
+        case Remedy::kFreeSpace:
+            return "free or enlarge the file system or its quota, but delete nothing in the data "
+                   "directory";
+        case Remedy::kSetClocks:
+            return "set the clocks right, and run NTP on all machines";
+        case Remedy::kScrub:
+            return "run `hamster scrub` on that node";
+        case Remedy::kReplaceDisk:
+            return "mount a new one, and run `hamster disk replace DISK PATH`";
+        case Remedy::kReplaceMissingDisk:
+            return "mount a new one, and run `hamster disk replace DISK PATH`, which asks first";
+        case Remedy::kReplaceNode:
+            return "replace the node: join with an empty directory, a new token and -replaces "
+                   "OLDNAME. Keep its disks until `hamster status` says that all is "
+                   "well";
+        case Remedy::kListLostObjects:
+            return "list the objects with `hamster objects -lost`, and put them back from a copy, "
+                   "or accept the loss";
+        case Remedy::kRestoreFile:
+            return "restore this file from the newest backup of this data directory";
+        case Remedy::kRenameEpochFile:
+            return "rename this file";
+        case Remedy::kAcceptLostDisks:
+            return "stop the node, and run `hamster recover -lost-disks` with the same -data-dir "
+                   "and -disks";
+        case Remedy::kAcceptLostSegments:
+            return "start once with -accept-lost-segments";
+        case Remedy::kRecover:
+            return "stop the node, and recover it: `hamster recover` says what is left, and asks "
+                   "first";
+        case Remedy::kRestoreMetadata:
+            return "run `hamster recover -from FILE` with a file of `hamster backup-metadata`";
+        case Remedy::kRestoreDataDirectory:
+            return "keep the data directory, and restore it as a whole from one backup in another "
+                   "place";
+        case Remedy::kRejoin:
+            return "stop the node, and run `hamster recover -rejoin`, which keeps its shards";
+        case Remedy::kDropUnknownShards:
+            return "stop the node, and run `hamster recover -drop-unknown`";
+        case Remedy::kReleaseBuckets:
+            return "set the locks again, then run `hamster retention release BUCKET`";
+        case Remedy::kConfirmMove:
+            return "run `hamster confirm-move`";
+        case Remedy::kAcceptTime:
+            return "run `hamster accept-time`: locks that end by it do not come back";
+        case Remedy::kPromoteSite:
+            return "run `hamster site promote` here";
+    }
+    std::unreachable();
+}
+
+std::string_view words_for(Loss loss) {
+    switch (loss) {
+        case Loss::kNone:
+            return "";
+        case Loss::kLaterChanges:
+            return " (the latest changes can be lost)";
+        case Loss::kMissingShards:
+            return " (objects that other disks cannot rebuild are lost)";
+        case Loss::kUnknownShards:
+            return " (shards that the metadata does not know are deleted for good)";
+    }
+    std::unreachable();
+}
+
+}  // namespace
+
+std::string Advice::text() const {
+    std::string out;
+    for (const AdviceStep& step : steps()) {
+        if (!out.empty()) out += ' ';
+        out += step.remark;
+        if (!step.remedy) continue;
+        const std::string sentence = fmt::format("{}{}{}.", words_for(step.when),
+                                                 words_for(*step.remedy), words_for(step.loss));
+        out += upper_case(sentence.substr(0, 1)) + sentence.substr(1);
+    }
+    return out;
+}
+
+Advice advice_for(Reason reason) {
+    using enum Remedy;
+    using enum When;
+    constexpr Loss kLater = Loss::kLaterChanges;
+    switch (reason) {
+        case Reason::kTooFewDisks:
+            if (planted(Bug::kHarmfulAdvice)) return {kRestoreDataDirectory};
+            return {kReconnectDisks,
+                    {kDiskBrokenAlone, kReplaceMissingDisk, kLater},
+                    {kDisksLost, kAcceptLostDisks, kLater}};
+        case Reason::kNoCurrentMirror:
+            return {kReconnectDisks, {kDisksLost, kAcceptLostDisks, kLater}};
+        case Reason::kMetadataDamaged:
+            // A member rejoins by itself as soon as the others have a leader.
+            return {kCheckDisk,
+                    {kItStaysInCluster, kStartNodes},
+                    {kItStays, kRecover, kLater},
+                    {kItStays, kRestoreMetadata, kLater},
+                    {kItStaysAlone, kRestoreDataDirectory, kLater}};
+        case Reason::kEpochDamaged:
+            return {kCheckDisk, {kItStaysInCluster, kRejoin}, {kItStaysAlone, kRenameEpochFile}};
+        case Reason::kIdentityDamaged:
+            return {kRestoreFile, {kItStaysInCluster, kReplaceNode}};
+        case Reason::kSegmentsMissing:
+            return {kCheckDisk,
+                    {kItStays, kAcceptLostSegments, Loss::kMissingShards},
+                    {kItStaysAlone, kRestoreDataDirectory, kLater}};
+        case Reason::kRecoveryInterrupted:
+            return {{kAlways, kRecover, kLater}};
+        case Reason::kPeersSilent:
+            return {kStartNodes, {kVotersLost, kRecover, kLater}};
+        case Reason::kDataDiskFails:
+            return {kCheckDisk,
+                    "Delete nothing: what cannot be read now may be readable later.",
+                    {kItStaysInCluster, kReplaceNode},
+                    {kItStaysAlone, kRestoreDataDirectory, kLater}};
+        case Reason::kNoNode:
+            return {
+                kCheckDisk,
+                {kNodeLost, kReplaceNode},
+                "A node alone then needs its backup. Only for a new store, run `hamster init`."};
+        case Reason::kDataDiskFull:
+            return {kFreeSpace};
+        default:
+            return {};
+    }
+}
+
+std::unexpected<Error> fail_with_advice(Code code, Reason reason, std::string_view facts) {
+    std::string text = fmt::format("{}. {}", facts, advice_for(reason).text());
+    text.pop_back();  // the text of an error has no full stop at its end
+    return fail(code, reason, std::move(text));
+}
+
+}  // namespace hamster::base

@@ -1,0 +1,111 @@
+#include "node/blocked_member.h"
+
+#include <algorithm>
+#include <list>
+#include <utility>
+
+#include "base/advice.h"
+#include "base/log.h"
+#include "base/reached.h"
+#include "cluster/membership/survey.h"
+#include "node/disks/lost_disks.h"
+#include "node/disks/open_set.h"
+#include "node/recover.h"
+
+namespace hamster::node {
+
+using runtime::Task;
+
+namespace {
+
+// This is longer than the others remember a leader that was this node, or that needed it.
+constexpr runtime::Micros kFirstPause = std::chrono::seconds(4);
+// Each start reads the whole log, so the pauses grow to this many times the first.
+constexpr int kLongestPause = 8;
+
+bool is_about_disks(const Error& error) {
+    return error.code == Code::kCorrupt || error.code == Code::kIo ||
+           !base::advice_for(error.reason).steps().empty();
+}
+
+Task<Result<bool>> do_others_have_leader(runtime::World* control, DiskOptions disks) {
+    const auto left = co_await look_at_remaining_disks(disks);
+    if (!left) co_return false;
+    runtime::Disk* const disk = &left->drive->disk();
+    auto identity = co_await claim_data_dir(disk);
+    CO_TRY(identity);
+    auto credentials = co_await cluster::load_credentials(disk);
+    CO_TRY(credentials);
+    auto epoch = co_await cluster::load_epoch(disk);
+    CO_TRY(epoch);
+    runtime::World world = runtime::world_on(*control, left->drive.get());
+    const auto others =
+        co_await cluster::survey(&world, identity->node, *credentials, *epoch, left->members);
+    co_return std::ranges::any_of(others, &cluster::Surveyed::knows_leader);
+}
+
+}  // namespace
+
+Task<bool> BlockedMember::wait(Error error) {
+    // A command that the operator runs meanwhile holds the lock of the disks.
+    const bool is_locked = pauses_ > 0 && error.code == Code::kConflict;
+    if (options_->is_isolated || (!is_about_disks(error) && !is_locked)) co_return false;
+    auto left = co_await look_at_remaining_disks(options_->disks);
+    const bool is_member = left ? left->members.size() > 1 && !left->is_isolated
+                                : pauses_ > 0 || options_->peers.addresses.size() > 1;
+    if (!is_member) co_return false;
+    const bool has_labels = !left || left->record.has_value();
+    left.reset();
+    base::reached("node.member-waits");
+    if (pauses_ == 0) LOG_ERROR("node", "this member cannot start, and waits: {}", error.context);
+    Result<void> done;
+    // The first pause is the chance for a disk that is mounted late.
+    if (pauses_ > 0) done = co_await take_metadata_of_others(error);
+    if (!done) LOG_WARN("node", "it cannot rejoin yet: {}", done.error().context);
+    done = co_await pause(std::move(error), has_labels);
+    co_return true;
+}
+
+Task<Result<void>> BlockedMember::pause(Error error, bool has_labels) {
+    runtime::World* const control = process_->control;
+    const DiskOptions& disks = options_->disks;
+    // A socket is a file, and must not be made in an empty mount point.
+    const std::string socket = has_labels && disks.spare_address
+                                   ? disks.spare_address(disks.paths.front())
+                                   : options_->control_address;
+    std::list<admin::HttpServer> servers;
+    for (const std::string& address : {options_->admin_address, socket}) {
+        if (address.empty()) continue;
+        auto listener = control->network.listen(address, nullptr);
+        if (listener) servers.emplace_back(control, &waiting_).start(std::move(*listener));
+    }
+    ++pauses_;
+    const int factor = std::clamp(pauses_ - 2, 1, kLongestPause);
+    auto paused = co_await waiting_.pause(error.context, kFirstPause * factor, error.reason);
+    for (admin::HttpServer& server : servers) co_await server.stop();
+    co_return paused;
+}
+
+Task<Result<void>> BlockedMember::take_metadata_of_others(Error error) {
+    // It rejoins only once, because a dying disk can spoil each new copy of the metadata.
+    const bool is_damaged = error.reason == Reason::kMetadataDamaged && !has_rejoined_;
+    if (!is_damaged && !has_too_few_disks(error)) co_return Result<void>{};
+    runtime::World* const control = process_->control;
+    auto has_leader = co_await do_others_have_leader(control, options_->disks);
+    CO_TRY(has_leader);
+    if (!*has_leader) co_return Result<void>{};
+    LOG_WARN(
+        "node",
+        "the other members have a leader: this node takes their metadata, and keeps its shards");
+    base::reached(is_damaged ? "node.rejoins-after-damage" : "node.rejoins-without-disks");
+    pauses_ = 1;
+    if (!is_damaged) co_return co_await accept_lost_disks(*process_, *options_);
+    auto set = co_await disks::DiskSet::open(control, process_->drives,
+                                             set_options(control, options_->disks));
+    CO_TRY(set);
+    auto rejoined = co_await rejoin((*set)->world());
+    has_rejoined_ = rejoined.has_value();
+    co_return rejoined;
+}
+
+}  // namespace hamster::node

@@ -1,0 +1,34 @@
+// A member of a cluster whose disks keep it from starting. It does not exit: a supervisor would
+// restart it for ever, and no command reaches a container in a crash loop. It says why it waits,
+// and holds no lock meanwhile, so that `hamster recover` can run beside it. If the other members
+// have a leader, they have all committed changes, and the node takes their metadata by itself.
+// Control loop.
+#pragma once
+
+#include "node/service.h"
+#include "node/waiting.h"
+
+namespace hamster::node {
+
+class BlockedMember {
+  public:
+    // The pointers outlive it.
+    BlockedMember(const Process* process, const Options* options)
+        : process_(process), options_(options), waiting_(process->control, options) {}
+
+    // Called after a failed start, with all disks closed. Returns true when it is time to start
+    // again or to stop. Returns false at once for a node alone, and for an error in the settings.
+    runtime::Task<bool> wait(Error error);
+
+  private:
+    runtime::Task<Result<void>> pause(Error error, bool has_labels);
+    runtime::Task<Result<void>> take_metadata_of_others(Error error);
+
+    const Process* process_;
+    const Options* options_;
+    Waiting waiting_;
+    int pauses_ = 0;
+    bool has_rejoined_ = false;
+};
+
+}  // namespace hamster::node

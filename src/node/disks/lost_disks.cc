@@ -1,0 +1,144 @@
+#include "node/disks/lost_disks.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "base/letters.h"
+#include "base/reason.h"
+#include "cluster/membership/copy_files.h"
+#include "cluster/trust/trust.h"
+#include "disks/mirror/label_file.h"
+#include "node/disks/open_set.h"
+
+namespace hamster::node {
+
+using runtime::Task;
+
+namespace {
+
+Task<Result<RemainingDisks>> read_remaining_disk(const DiskOptions* options, std::string path) {
+    RemainingDisks found;
+    auto drive = co_await options->drives->open(std::move(path), false);
+    CO_TRY_ASSIGN(found.drive, drive);
+    found.drive->guard(options->hangs_after);
+    runtime::Disk* const disk = &found.drive->disk();
+    auto names = co_await disk->list("");
+    CO_TRY(names);
+    found.is_isolated = std::ranges::contains(*names, cluster::kIsolatedFile);
+    auto known = co_await cluster::load_acquaintances(disk);
+    CO_TRY(known);
+    for (const proto::Node& node : known->nodes()) {
+        if (const auto id = base::NodeId::from_bytes(node.node_id())) found.members[*id] = node;
+    }
+    const auto label = co_await disks::read_label(disk, std::string(disks::kLabelFile));
+    if (label) found.record = label->record();
+    const auto inode = co_await disk->inode(std::string(disks::kLabelFile));
+    if (inode) found.last_used_ms = inode->written_ns / 1'000'000;
+    co_return found;
+}
+
+Task<Result<std::unique_ptr<disks::DiskSet>>> open_remaining_disks(const Process& process,
+                                                                   const DiskOptions& options) {
+    disks::SetOptions wanted = set_options(process.control, options);
+    wanted.accepts_too_few = true;
+    wanted.check_mounted = process.check_mounted;
+    return disks::DiskSet::open(process.control, process.drives, std::move(wanted));
+}
+
+// A node alone has only its own disks, so the name of the node in "n1/d2" says nothing more.
+bool is_name_of(std::string_view name, const proto::SetRecord::Entry& disk) {
+    while (name.ends_with('/')) name.remove_suffix(1);
+    if (name.starts_with('/')) return name == disk.path();
+    return base::lower_case(name.substr(name.rfind('/') + 1)) == fmt::format("d{}", disk.number());
+}
+
+}  // namespace
+
+bool has_too_few_disks(const Error& error) {
+    return error.reason == Reason::kTooFewDisks || error.reason == Reason::kNoCurrentMirror;
+}
+
+Task<std::optional<RemainingDisks>> look_at_remaining_disks(DiskOptions options) {
+    auto paths = co_await disks::locate_disks(options.drives, set_options(nullptr, options));
+    if (paths.empty()) paths = {options.paths.front()};
+    std::optional<RemainingDisks> newest;
+    const proto::SetRecord none;
+    for (const std::string& path : paths) {
+        auto found = co_await read_remaining_disk(&options, path);
+        if (!found) continue;
+        if (!newest || disks::is_later(found->record.value_or(none), newest->record.value_or(none)))
+            newest = std::move(*found);
+    }
+    co_return newest;
+}
+
+Task<Result<void>> accept_lost_disks(Process process, Options options) {
+    auto opened = co_await open_remaining_disks(process, options.disks);
+    CO_TRY(opened);
+    co_return Result<void>{};
+}
+
+Task<Result<MissingDisk>> find_missing_disk(Process process, DiskOptions options,
+                                            std::string name) {
+    options.drives = process.drives;
+    const disks::SetOptions usual = set_options(process.control, options);
+    const auto left = co_await look_at_remaining_disks(options);
+    const auto opened = co_await disks::DiskSet::open(process.control, process.drives, usual);
+    if (opened || !has_too_few_disks(opened.error()) || !left || !left->record) {
+        co_return fail(Code::kUnavailable, "start the node, and replace the disk while it runs");
+    }
+    if (opened.error().reason != Reason::kTooFewDisks || left->members.size() > 1) {
+        co_return fail(opened.error(), "the node must run for this, and cannot start");
+    }
+    const proto::SetRecord record = *left->record;
+    std::set<std::string> present;
+    const auto paths = co_await disks::locate_disks(process.drives, usual);
+    for (const std::string& path : paths) {
+        const auto drive = co_await process.drives->open(path, false);
+        if (!drive) continue;
+        const auto label =
+            co_await disks::read_label(&(*drive)->disk(), std::string(disks::kLabelFile));
+        if (label) present.insert(label->key());
+    }
+    std::string missing;
+    for (const proto::SetRecord::Entry& disk : record.disks()) {
+        if (present.contains(disk.key())) continue;
+        if (is_name_of(name, disk))
+            co_return MissingDisk{disk.number(), disk.path(), left->last_used_ms};
+        missing += fmt::format(". d{} ({}) is missing", disk.number(), disk.path());
+    }
+    co_return fail(Code::kInvalid,
+                   fmt::format("{} is no missing disk of this node{}", name, missing));
+}
+
+Task<Result<disks::Member>> replace_missing_disk(Process process, DiskOptions options,
+                                                 std::uint32_t number, std::string path) {
+    options.drives = process.drives;
+    auto left = co_await look_at_remaining_disks(options);
+    // The operator does not vouch for an earlier `recover -lost-disks` that no start has finished.
+    const bool was_stale = !left || !left->record || left->record->may_be_stale();
+    left.reset();
+    auto opened = co_await open_remaining_disks(process, options);
+    CO_TRY_ASSIGN(const std::unique_ptr<disks::DiskSet> set, opened);
+    Result<void> vouched;
+    if (!was_stale) vouched = co_await set->forget_staleness();
+    CO_TRY(vouched);
+    disks::NewDisk disk{.path = std::move(path),
+                        .replaces = {},
+                        .allows_same_device = options.allows_same_device,
+                        .may_create = true};
+    for (const disks::Member& member : set->members()) {
+        if (member.number == number) disk.replaces = member.id;
+    }
+    auto added = co_await set->add(std::move(disk));
+    if (!added) {
+        co_return fail(added.error(),
+                       "the node can now start without the missing disk. Start it, and repeat this "
+                       "command once this is corrected");
+    }
+    added->drive.reset();
+    co_return added;
+}
+
+}  // namespace hamster::node

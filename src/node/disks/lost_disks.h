@@ -1,0 +1,46 @@
+// What can be done with a stopped node that has too few disks to start. Control loop.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "disks/disk_set.h"
+#include "node/service.h"
+#include "proto/label.pb.h"
+
+namespace hamster::node {
+
+// Whether a start has failed because the remaining disks could be stale.
+bool has_too_few_disks(const Error& error);
+
+// What the remaining disk with the newest label knows.
+struct RemainingDisks {
+    std::shared_ptr<runtime::Drive> drive;
+    std::optional<proto::SetRecord> record;       // a node with one directory has none
+    std::map<base::NodeId, proto::Node> members;  // empty for a node that was always alone
+    bool is_isolated = false;
+    std::uint64_t last_used_ms = 0;  // a node that writes renews its labels each minute
+};
+// It locks and writes nothing. Returns nothing if no disk can be read.
+runtime::Task<std::optional<RemainingDisks>> look_at_remaining_disks(DiskOptions options);
+
+// `hamster recover -lost-disks`: the next start goes on with the remaining disks, as a recovery.
+runtime::Task<Result<void>> accept_lost_disks(Process process, Options options);
+
+struct MissingDisk {
+    std::uint32_t number = 0;
+    std::string path;
+    std::uint64_t others_last_used_ms = 0;
+};
+// Finds the disk with this name or path. kUnavailable: the node is not short of disks, and has to
+// run for a replacement. Any other error says why replace_missing_disk() does not help.
+runtime::Task<Result<MissingDisk>> find_missing_disk(Process process, DiskOptions options,
+                                                     std::string name);
+// `hamster disk replace` on a node alone. The operator vouches that the node has not run without
+// the remaining disks, so this is no recovery. The next start fills the new disk at `path`.
+runtime::Task<Result<disks::Member>> replace_missing_disk(Process process, DiskOptions options,
+                                                          std::uint32_t number, std::string path);
+
+}  // namespace hamster::node
