@@ -16,6 +16,7 @@
 #include "disks/disks_scenario.h"
 #include "forming/forming_scenario.h"
 #include "hunt.h"
+#include "operator/operator_scenario.h"
 #include "planted.h"
 #include "sites/sites_scenario.h"
 #include "tally.h"
@@ -32,6 +33,7 @@ simulators:
   --cluster  clusters of one to seven nodes
   --disks    machines with several disks, alone and in clusters
   --forming  identical nodes that form a cluster by themselves
+  --operator pairs of faults, and an operator who follows the advice of alarms and errors
   --sites    two clusters: paired, or with replication or an import between them
 
 commands:
@@ -52,6 +54,7 @@ constexpr std::array kSubjects = {
     Subject{"cluster", run_cluster_seed, expected_cluster_points, kClusterBugs},
     Subject{"disks", run_disks_seed, expected_disks_points, kDisksBugs},
     Subject{"forming", run_forming_seed, expected_forming_points, kFormingBugs},
+    Subject{"operator", run_operator_seed, expected_operator_points, kOperatorBugs},
     Subject{"sites", run_sites_seed, expected_sites_points, kSitesBugs},
 };
 // A hunt begins above all seeds that the tests run.

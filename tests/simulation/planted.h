@@ -63,6 +63,12 @@ inline constexpr std::array kDisksBugs = {
     base::PlantedBug{base::Bug::kDownCounted, "down-counted"},
 };
 
+// Those that an operator is to find who follows the advice.
+inline constexpr std::array kOperatorBugs = {
+    base::PlantedBug{base::Bug::kHarmfulAdvice, "harmful-advice"},
+    base::PlantedBug{base::Bug::kScrubSkipsMirror, "scrub-skips-mirror"},
+};
+
 // Those that nodes are to find that form a cluster by themselves.
 inline constexpr std::array kFormingBugs = {
     base::PlantedBug{base::Bug::kFoundsUnasked, "founds-unasked"},

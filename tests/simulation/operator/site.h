@@ -1,0 +1,59 @@
+// One store of --operator: its machines, what has truly happened to them, and the backups that its
+// operator has.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "disks/rack.h"
+
+namespace hamster::simulation::racks {
+
+inline constexpr std::string_view kLockedBucket = "records";
+
+struct FlippedBit {
+    Bay* disk = nullptr;
+    std::string path;
+    std::uint64_t bit = 0;
+    std::string content;  // of the file afterwards
+};
+
+struct Site {
+    Rack* rack = nullptr;
+    std::vector<Host*> hosts{};  // without those that were replaced
+    std::size_t parity = 0;
+
+    std::set<const Bay*> broken{};     // no cable and no mount brings them back
+    std::set<Bay*> returning{};        // they seem broken until the operator has done without them
+    std::set<const Bay*> harmed{};     // they have lost data that nothing has repaired yet
+    std::set<const Bay*> disturbed{};  // they were out of use for some time
+    std::vector<FlippedBit> flipped{};
+    bool was_rolled_back = false;
+
+    std::map<std::string, std::shared_ptr<const runtime::sim::DiskImage>>
+        images{};  // by host and path
+    std::string metadata_backup{};
+
+    [[nodiscard]] bool is_alone() const { return hosts.size() == 1; }
+    [[nodiscard]] std::vector<Bay*> disks() const;
+    [[nodiscard]] bool is_lost(const Host& host) const;
+    // Whether the redundancy covers all faults so far, so that nothing at all may be lost.
+    [[nodiscard]] bool is_within_tolerance() const;
+    // A node that knows a leader; null if there is none.
+    [[nodiscard]] Host* serving() const;
+
+    // Starts the machines as one cluster, and waits for its full redundancy.
+    void found();
+    // Copies the metadata. Then stops all nodes, and takes images of their disks.
+    void back_up();
+    void restore_image(Bay& disk) const;
+    // Returns whether `hamster status` says that all is well within a bounded time.
+    [[nodiscard]] bool wait_until_well() const;
+    // `hamster scrub`. Returns whether it has read everything.
+    [[nodiscard]] bool scrub(const Host& host) const;
+};
+
+}  // namespace hamster::simulation::racks
