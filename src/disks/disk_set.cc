@@ -4,8 +4,10 @@
 #include <utility>
 
 #include "base/log.h"
+#include "disks/set/former.h"
 #include "disks/set/intake.h"
 #include "disks/set/keeper.h"
+#include "disks/set/renewal.h"
 #include "disks/set/start.h"
 #include "proto/cluster.pb.h"
 
@@ -48,6 +50,11 @@ class DiskSetImpl final : public DiskSet {
     Task<Result<void>> remove(base::DiskId disk) override;
     void take_out(base::DiskId disk, std::string why) override;
     Task<Result<Member>> retry(base::DiskId disk) override;
+    Task<std::vector<FormerDisk>> find_former_disks(std::set<std::string> paths,
+                                                    bool searches_machine) override {
+        return disks::find_former_disks(&set_, std::move(paths), searches_machine);
+    }
+    Task<void> note_stop() override;
 
     void want_mirrors(std::uint32_t count) override { keeper_.want_mirrors(count); }
     void avoid(std::vector<base::DiskId> disks) override;
@@ -271,6 +278,14 @@ Task<Result<Member>> DiskSetImpl::retry(base::DiskId disk) {
     admitting_.release(1);
     CO_TRY(done);
     co_return member_with(entry.key());
+}
+
+Task<void> DiskSetImpl::note_stop() {
+    if (!has_labels() || must_reopen()) co_return;
+    const auto changed = co_await set_.ledger.change(nullptr);
+    if (!changed) co_return;
+    if (set_.fast) (void)co_await label_fast_dir(&set_, set_.fast);
+    co_await renew_label_files(&set_);
 }
 
 void DiskSetImpl::avoid(std::vector<base::DiskId> disks) {

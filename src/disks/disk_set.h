@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -62,6 +63,14 @@ struct UnusedPath {
     std::string why;  // with what to do
 };
 
+// A directory of this node that its record does not list, such as a disk that was replaced.
+struct FormerDisk {
+    base::DiskId id;
+    std::shared_ptr<runtime::Drive> drive;  // not locked
+    bool has_other_history = false;         // its meta/ may have changes that the node lacks
+    bool outranks = false;                  // a start that finds it prefers its record
+};
+
 struct NewDisk {
     std::string path;  // absolute; an empty directory, or a disk that this node had
     base::DiskId replaces;
@@ -112,6 +121,11 @@ class DiskSet {
     virtual void take_out(base::DiskId disk, std::string why) = 0;
     // Looks for a disk that is out of use. Its old drive and files must have been let go.
     virtual runtime::Task<Result<Member>> retry(base::DiskId disk) = 0;
+    // Looks at the named paths and at `paths`. It writes nothing.
+    virtual runtime::Task<std::vector<FormerDisk>> find_former_disks(std::set<std::string> paths,
+                                                                     bool searches_machine) = 0;
+    // After the node has closed: marks the labels as later than any backup that was made so far.
+    virtual runtime::Task<void> note_stop() = 0;
 
     // m + 1. It is remembered; a new store begins with what its number of disks suggests.
     virtual void want_mirrors(std::uint32_t count) = 0;

@@ -95,6 +95,64 @@ TEST(DiskSet, OneOfTwoAsksAndTheOtherOnesMetadataIsKept) {
     EXPECT_EQ(scene.volume(1).durable_content("set-aside-1/meta/vote"), "6");
 }
 
+// With each count of starts, the image ends on another side of the real disks' record number.
+TEST(DiskSet, OfTwoHistoriesInOneEraNeitherIsOverwritten) {
+    for (int starts = 1; starts <= 4; ++starts) {
+        UsedScene scene(1, 3);
+        scene.crash();
+        const auto second = scene.volume(2).take_image();
+        const auto third = scene.volume(3).take_image();
+        const auto run_as = [&scene](const std::string& side) {
+            ASSERT_EQ(scene.start(), "");
+            ASSERT_EQ(scene.run(scene.put("meta", "side", side)), "");
+            scene.crash();
+        };
+        for (int n = 0; n < 2; ++n) run_as("real");
+        scene.volume(1).die();
+        scene.volume(2).set_back(*second);
+        scene.volume(3).set_back(*third);
+        for (int n = 0; n < starts; ++n) run_as("image");
+        scene.volume(1).revive();
+        ASSERT_EQ(scene.start(), "");
+        ASSERT_EQ(scene.run(scene.work()), "");
+        std::set<std::string> kept;
+        for (const std::uint32_t disk : {1U, 2U}) {
+            for (const char* path : {"meta/side", "set-aside-1/meta/side"})
+                kept.insert(scene.volume(disk).durable_content(path).value_or(""));
+        }
+        EXPECT_EQ(kept, (std::set<std::string>{"", "image", "real"})) << starts;
+    }
+}
+
+TEST(DiskSet, ADiskThatWasOnlyAwayHasNoOtherHistory) {
+    UsedScene scene(1, 3);
+    scene.volume(1).die();
+    for (int n = 0; n < 3; ++n) ASSERT_EQ(scene.start(), "");
+    scene.volume(1).revive();
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_FALSE(std::ranges::contains(scene.volume(1).durable_names(""), "set-aside-1"));
+}
+
+Task<Result<void>> read_birth(runtime::Disk* disk, std::uint64_t* born_ns) {
+    const auto inode = co_await disk->inode("disk.birth");
+    CO_TRY(inode);
+    *born_ns = inode->born_ns;
+    co_return Result<void>{};
+}
+
+TEST(DiskSet, NoPowerCutWhileLabelsAreRenewedMakesACopy) {
+    UsedScene scene(1, 2);
+    ASSERT_EQ(scene.run(runtime::write_file(scene.disk(), "disk.birth", "")), "");
+    std::uint64_t before = 0;
+    ASSERT_EQ(scene.run(read_birth(scene.disk(), &before)), "");
+    for (std::uint64_t cut_at = 1; scene.start(cut_at) == "crashed"; ++cut_at) {
+    }
+    ASSERT_EQ(scene.start(), "");
+    std::uint64_t after = 0;
+    ASSERT_EQ(scene.run(read_birth(scene.disk(), &after)), "");
+    EXPECT_EQ(after, before);
+}
+
 TEST(DiskSet, MirrorsThatComeBackCountIfTheNodeHasNoOtherMetadata) {
     UsedScene scene(1, 4);
     scene.crash();

@@ -125,17 +125,27 @@ Task<Result<proto::DiskLabel>> read_label(runtime::Disk* disk, std::string path)
     co_return decode_label(second);
 }
 
-Task<Result<void>> create_label(runtime::Disk* disk, proto::DiskLabel label) {
+Task<Result<std::unique_ptr<runtime::File>>> prepare_label(runtime::Disk* disk,
+                                                           proto::DiskLabel* label, Tally tally) {
     const std::string temporary = std::string(kLabelFile) + ".tmp";
     auto file = co_await disk->open(temporary, runtime::Disk::Mode::kCreate);
     CO_TRY(file);
     const auto inode = co_await disk->inode(temporary);
     CO_TRY(inode);
-    *label.mutable_birth() = birth_of(*inode);
-    std::string copy = encode_label(label);
+    *label->mutable_birth() = birth_of(*inode);
+    std::string block = tally.count == 0 ? "" : encode_tally(tally);
+    block.resize(base::kBlock);
+    std::string copy = encode_label(*label);
     copy.resize(kLabelRoom);
-    auto done = co_await write_blocks(file->get(), 0, std::string(kLabelsAt, '\0') + copy + copy);
-    if (done) done = co_await disk->rename(temporary, std::string(kLabelFile));
+    const auto written = co_await write_blocks(file->get(), 0, block + block + copy + copy);
+    CO_TRY(written);
+    co_return file;
+}
+
+Task<Result<void>> create_label(runtime::Disk* disk, proto::DiskLabel label) {
+    const auto file = co_await prepare_label(disk, &label, Tally());
+    CO_TRY(file);
+    auto done = co_await disk->rename(std::string(kLabelFile) + ".tmp", std::string(kLabelFile));
     if (done) done = co_await disk->sync_dir("");
     co_return done;
 }

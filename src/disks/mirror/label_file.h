@@ -37,6 +37,10 @@ bool is_later(const proto::SetRecord& a, const proto::SetRecord& b);
 proto::FileBirth birth_of(const runtime::Inode& inode);
 
 runtime::Task<Result<proto::DiskLabel>> read_label(runtime::Disk* disk, std::string path);
+// Writes disk.label.tmp durably, and sets the birth of `label` to that of this file.
+runtime::Task<Result<std::unique_ptr<runtime::File>>> prepare_label(runtime::Disk* disk,
+                                                                    proto::DiskLabel* label,
+                                                                    Tally tally);
 // Atomically, in the place of any other. It sets the birth.
 runtime::Task<Result<void>> create_label(runtime::Disk* disk, proto::DiskLabel label);
 

@@ -6,6 +6,7 @@
 
 #include "base/log.h"
 #include "disks/mirror/label_file.h"
+#include "disks/mirror/lineage.h"
 
 namespace hamster::disks {
 
@@ -205,7 +206,7 @@ Task<Result<void>> Ledger::commit(Change how) {
     SetRecord next = record_;
     if (how) how(&next);
     describe_seats(&next);
-    next.set_run(run_);
+    note_run(&next, run_);
     if (!record_.counted_before().empty()) {  // one such change at a time
         *next.mutable_counted() = record_.counted();
     } else if (!std::ranges::equal(next.counted(), record_.counted())) {

@@ -5,6 +5,8 @@
 
 #include "base/log.h"
 #include "disks/set/choice.h"
+#include "disks/set/former.h"
+#include "disks/set/renewal.h"
 
 namespace hamster::disks {
 
@@ -277,7 +279,9 @@ Task<Result<std::string>> add_disk(SetParts* set, NewDisk disk) {
     CO_TRY(done);
     const auto drive = co_await claim(set, sight);
     CO_TRY(drive);
-    done = co_await label_lone_disk(set);
+    if (sight.label && may_have_other_history(*sight.label, ledger.record()))
+        done = co_await keep_other_history(sight);
+    if (done) done = co_await label_lone_disk(set);
     CO_TRY(done);
     Entry entry;
     entry.set_key(set->new_key());
@@ -318,6 +322,8 @@ Task<Result<void>> attach_fast_dir(SetParts* set) {
     if (!done && done.error().code != Code::kNoSpace) co_return done;
     Ledger::Change how = [&entry](SetRecord* record) { *record->mutable_fast() = entry; };
     done = co_await set->ledger.change(std::move(how));
+    // During a recovery its old record must go on showing that the store is of the era before.
+    if (done && !set->ledger.record().may_be_stale()) (void)co_await label_fast_dir(set, *seat);
     if (done && fresh) done = co_await set->resync.scrub();  // a checkpoint may be needed now
     if (done) set->fast = *seat;
     co_return done;

@@ -5,6 +5,7 @@
 
 #include "base/log.h"
 #include "base/reason.h"
+#include "disks/set/former.h"
 
 namespace hamster::disks {
 
@@ -27,31 +28,6 @@ Task<bool> make_room_on(SetParts* set, SeatPtr seat) {
     if (done) done = co_await (*file)->sync();
     if (done) done = co_await seat->disk()->settle_space();
     co_return done.has_value();
-}
-
-// hamster.format stays: without a label, the disk is known by it.
-Task<Result<void>> keep_other_history(Sight sight) {
-    if (!std::ranges::contains(sight.names, "meta")) co_return Result<void>{};
-    std::string folder;
-    for (int n = 1; folder.empty() || std::ranges::contains(sight.names, folder); ++n) {
-        folder = fmt::format("set-aside-{}", n);
-    }
-    runtime::Disk& disk = sight.drive->disk();
-    auto done = co_await disk.make_dir(folder);
-    if (done) done = co_await disk.sync_dir("");
-    for (const std::string& name : sight.names) {
-        if (name != "meta" && name != "checkpoints" && !name.starts_with("cluster.secret"))
-            continue;
-        if (done) done = co_await disk.rename(name, path_in(folder, name));
-    }
-    if (done) done = co_await disk.sync_dir(folder);
-    if (done) done = co_await disk.sync_dir("");
-    CO_TRY(done);
-    LOG_WARN("disks",
-             "{} had other metadata than the node has now. It is kept there in {}/, with the "
-             "cluster secret, until you delete it",
-             sight.path, folder);
-    co_return done;
 }
 
 }  // namespace
@@ -148,8 +124,7 @@ Task<Result<SeatPtr>> seat_again(Sight sight, Entry entry, proto::SetRecord reco
                 fmt::format("another process has used {} meanwhile: start this node again",
                             sight.path));
         }
-        has_other_history = now->record().era() != record.era() &&
-                            !std::ranges::contains(record.counted(), entry.number());
+        has_other_history = may_have_other_history(*now, record);
     } else {
         fresh = record;
     }

@@ -129,6 +129,12 @@ const Entry* identify(const Sight& sight, const SetRecord& record, base::NodeId 
     return nullptr;
 }
 
+// As cluster::is_other_file().
+bool is_other_inode(const proto::FileBirth& then, const proto::FileBirth& now) {
+    if (then.born_ns() != 0 && now.born_ns() != 0) return then.born_ns() != now.born_ns();
+    return (then.is_number_lasting() || now.is_number_lasting()) && then.number() != now.number();
+}
+
 std::string why_no_disk(const Sight& sight, const SetRecord& record) {
     if (sight.error && sight.error->reason == Reason::kNoPermission)
         return sight.error->context + ". Give it to the node's user with `chown -R`";
@@ -244,8 +250,8 @@ Task<Survey> Search::follow(std::vector<Sight> named, SetRecord hint, Seats held
     }
 }
 
-Task<std::vector<SetRecord>> Search::hints_in(std::string place, bool is_brief) {
-    std::vector<SetRecord> hints;
+Task<std::vector<Search::Hint>> Search::hints_in(std::string place, bool is_brief) {
+    std::vector<Hint> hints;
     if (is_brief) {
         const bool answers = co_await answers_soon(drives_, place);
         if (!answers) co_return hints;
@@ -272,7 +278,9 @@ Task<std::vector<SetRecord>> Search::hints_in(std::string place, bool is_brief) 
         if (is_given_up(**drive, place)) break;
         if (!inode || inode->is_foreign) continue;
         const auto label = co_await read_label(disk, path_in(dir, kLabelFile));
-        if (label && knows_a_named_path(label->record())) hints.push_back(label->record());
+        if (!label || !knows_a_named_path(label->record())) continue;
+        hints.push_back({dir.empty() ? place : fmt::format("{}/{}", place == "/" ? "" : place, dir),
+                         label->record(), is_other_inode(label->birth(), birth_of(*inode))});
     }
     co_return hints;
 }
@@ -285,16 +293,35 @@ Task<std::map<std::string, SetRecord>> Search::hints_on_machine(const std::vecto
     seen.insert(options_->paths.begin(), options_->paths.end());
     places.resize(std::min(places.size(), kMostPlaces));
     places.push_back(folder_above(options_->paths.front()));
-    std::vector<Task<std::vector<SetRecord>>> tasks;
+    std::vector<Task<std::vector<Hint>>> tasks;
     for (const std::string& place : places) {
         if (!seen.contains(place)) tasks.push_back(hints_in(place, is_brief));
     }
     const auto lists = co_await runtime::when_all(std::move(tasks));
     std::map<std::string, SetRecord> hints;
-    for (const SetRecord& hint : std::views::join(lists)) {
+    for (const Hint& found : std::views::join(lists)) {
+        const SetRecord& hint = found.record;
         if (hint.number() > 0 && is_later(hint, hints[hint.set_id()])) hints[hint.set_id()] = hint;
     }
     co_return hints;
+}
+
+Task<std::set<std::string>> Search::original_disks_on_machine(std::set<std::string> except) {
+    std::vector<std::string> places = drives_->mount_points();
+    for (const std::string& path : except) {
+        std::erase(places, std::ranges::contains(places, path) ? path : parent_of(path));
+    }
+    places.resize(std::min(places.size(), kMostPlaces));
+    places.push_back(folder_above(options_->paths.front()));
+    std::vector<Task<std::vector<Hint>>> tasks;
+    tasks.reserve(places.size());
+    for (const std::string& place : places) tasks.push_back(hints_in(place, true));
+    const auto lists = co_await runtime::when_all(std::move(tasks));
+    std::set<std::string> paths;
+    for (const Hint& hint : std::views::join(lists)) {
+        if (!hint.is_copy) paths.insert(hint.path);
+    }
+    co_return paths;
 }
 
 // The named disk may be dead, unmounted, or an image from before the node had others.

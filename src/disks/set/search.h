@@ -37,6 +37,8 @@ struct Survey {
 // Which disk of the record this is. Null: none. Without a label, it is one only if it has the
 // node's identity and lies where that disk was.
 const Entry* identify(const Sight& sight, const proto::SetRecord& record, base::NodeId node);
+// Whether a label that describes the inode `then` lies in another file now.
+bool is_other_inode(const proto::FileBirth& then, const proto::FileBirth& now);
 // For people.
 std::string why_no_disk(const Sight& sight, const proto::SetRecord& record);
 
@@ -53,11 +55,20 @@ class Search {
     runtime::Task<Result<Survey>> survey(std::optional<proto::SetRecord> known, Seats held = {});
     // On which the directory lies, or would be made.
     runtime::Task<Result<runtime::Device>> device_of(std::string path);
+    // The directories whose label remembers a named path, and is no copy such as a backup. The
+    // mounts of the paths in `except` are not touched, because they may hang.
+    runtime::Task<std::set<std::string>> original_disks_on_machine(std::set<std::string> except);
 
   private:
+    struct Hint {
+        std::string path;
+        proto::SetRecord record;
+        bool is_copy = false;
+    };
+
     [[nodiscard]] bool knows_a_named_path(const proto::SetRecord& record) const;
     runtime::Task<Survey> follow(std::vector<Sight> named, proto::SetRecord hint, Seats held);
-    runtime::Task<std::vector<proto::SetRecord>> hints_in(std::string place, bool is_brief);
+    runtime::Task<std::vector<Hint>> hints_in(std::string place, bool is_brief);
     // The newest one of each set, by its id. `enough`: what was seen, if the node can start with
     // it.
     runtime::Task<std::map<std::string, proto::SetRecord>> hints_on_machine(

@@ -7,7 +7,9 @@
 #include "base/log.h"
 #include "base/planted.h"
 #include "base/reached.h"
+#include "disks/mirror/lineage.h"
 #include "disks/set/intake.h"
+#include "disks/set/renewal.h"
 
 namespace hamster::disks {
 
@@ -24,12 +26,8 @@ struct Present {
     proto::DiskLabel label;
 };
 
-// As cluster::is_other_file().
 bool was_copied(const Present& disk) {
-    const proto::FileBirth& then = disk.label.birth();
-    const proto::FileBirth& now = disk.seat->birth;
-    if (then.born_ns() != 0 && now.born_ns() != 0) return then.born_ns() != now.born_ns();
-    return (then.is_number_lasting() || now.is_number_lasting()) && then.number() != now.number();
+    return is_other_inode(disk.label.birth(), disk.seat->birth);
 }
 
 Task<Result<void>> start_unlabelled(SetParts* set, std::vector<Sight> sights) {
@@ -108,7 +106,14 @@ Result<std::map<std::string, const Sight*>> sights_by_key(SetParts* set,
 // A mirror gets each record before the next one is written. Else it was set back.
 bool is_current_mirror(const SetRecord& record, const Entry& entry, const proto::DiskLabel& label) {
     return std::ranges::contains(record.mirrors(), entry.number()) &&
-           label.record().number() + 1 >= record.number();
+           label.record().number() + 1 >= record.number() && !has_diverged(label.record(), record);
+}
+
+bool has_current_mirror(const SetRecord& record, const std::vector<Sight>& sights) {
+    return std::ranges::any_of(sights, [&record](const Sight& sight) {
+        const Entry* const entry = identify(sight, record, {});
+        return entry != nullptr && sight.label && is_current_mirror(record, *entry, *sight.label);
+    });
 }
 
 Task<bool> surely_lacks_metadata(runtime::Disk* disk) {
@@ -154,6 +159,8 @@ Task<Result<std::vector<Present>>> seat_labelled(SetParts* set, std::vector<Sigh
                                                  bool has_run, Numbers returned) {
     SetRecord record = set->ledger.record();
     for (const std::uint32_t number : returned) record.add_counted(number);  // nothing is set aside
+    // Diverged metadata stays in place while it may be the best that a recovery can get.
+    if (!returned.empty() || !has_current_mirror(record, sights)) record.clear_runs();
     CO_TRY_ASSIGN(const auto found, sights_by_key(set, sights));
     std::vector<Present> present;
     for (const Entry& entry : record.disks()) {
@@ -171,9 +178,9 @@ Task<Result<std::vector<Present>>> seat_labelled(SetParts* set, std::vector<Sigh
             continue;
         }
         present.push_back({*seat, sight.label.value_or(proto::DiskLabel())});
-        const bool is_current = returned.empty()
-                                    ? is_current_mirror(record, entry, present.back().label)
-                                    : returned.contains(entry.number());
+        const bool is_current =
+            returned.empty() ? is_current_mirror(set->ledger.record(), entry, present.back().label)
+                             : returned.contains(entry.number());
         if (is_current) (*seat)->role = Role::kMirror;
         set->ledger.seat(*seat);
     }
@@ -225,28 +232,31 @@ Task<void> believe_first_log(Ledger* ledger) {
 }
 
 // Why the store in the fast directory does not belong to the log on the disks. Empty: it does.
-Task<std::string_view> why_fast_store_misfits(SetParts* set) {
+Task<std::string_view> why_fast_store_misfits(SetParts* set, bool is_copy) {
     const SetRecord record = set->ledger.record();
-    const bool has_all = std::ssize(set->ledger.seats()) == record.disks_size();
     if (set->options.fast_dir.empty() || record.store_key() != record.set_id()) co_return "";
-    // During a recovery, the store of the era before may be the best metadata that is left.
-    const bool is_recovered = record.era() != 0 && !record.may_be_stale();
-    if (!has_all && !is_recovered) co_return "";
     const Sight sight = co_await set->search.look_at(set->options.fast_dir);
     if (!sight.label || !sight.is_of(record)) co_return "";
     const SetRecord& its = sight.label->record();
-    if (is_recovered && its.era() < record.era()) co_return "were recovered without";
-    // All disks were restored from a backup. The store names shards that they do not have.
-    const bool is_ahead = has_all && its.era() == record.era() &&
-                          its.last_number() == record.last_number() && is_later(its, record);
-    co_return is_ahead ? "are older than" : "";
+    const bool is_ahead = is_later(its, record) || has_diverged(its, record);
+    if (!record.may_be_stale()) {
+        if (its.era() < record.era()) co_return "were recovered without";
+        // The disks were restored from a backup. The store names shards that they do not have.
+        co_return is_ahead ? "are older than" : "";
+    }
+    // The current mirrors may be lost, and then the store is all that is left of their changes.
+    // That is no reason to prefer it to disks that come from a backup.
+    const Seats mirrors = set->ledger.seats(Role::kMirror);
+    if (!is_copy || mirrors.empty() || its.number() <= record.number()) co_return "";
+    const bool is_only_metadata = co_await surely_lacks_metadata(mirrors.front()->disk());
+    co_return is_only_metadata ? "" : "are older than";
 }
 
 // One disk that was copied to a new drive does not make the node a copy.
 Task<Result<void>> write_first_records(SetParts* set, std::vector<Present> present,
                                        bool has_moved) {
     const bool is_copy = 2 * std::ranges::count_if(present, was_copied) > std::ssize(present);
-    const std::string_view misfit = co_await why_fast_store_misfits(set);
+    const std::string_view misfit = co_await why_fast_store_misfits(set, is_copy);
     const bool drops_store = !misfit.empty();
     if (drops_store) {
         LOG_WARN("disks", "the disks {} {}: the metadata is made anew from them", misfit,
@@ -320,6 +330,7 @@ Task<Result<void>> start_labelled(SetParts* set, Survey found, SetRecord newest)
     const bool lacks_store = !set->working(store) && store != newest.set_id();
     if (done) done = co_await set->resync.level_mirrors(lacks_store);
     CO_TRY(done);
+    if (!has_run) co_await renew_label_files(set);
     for (const Sight& sight : found.sights) {
         const Entry* const entry = identify(sight, ledger.record(), set->node);
         if (sight.label || entry == nullptr || set->working(entry->key())) continue;

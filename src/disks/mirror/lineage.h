@@ -1,0 +1,19 @@
+// Tells a disk that has only missed records from one that was used apart from the others. Numbers
+// cannot tell that: after disks were rolled back to an image, both sides count on from the same
+// number. So each record lists the processes that wrote its ancestors. Pure.
+#pragma once
+
+#include <cstdint>
+
+#include "proto/label.pb.h"
+
+namespace hamster::disks {
+
+// Notes that the process `run` writes the next numbers of this record.
+void note_run(proto::SetRecord* record, std::uint64_t run);
+
+// Whether `label` is not among the known ancestors of `newest`. False if an earlier release has
+// written `newest`, because then nothing is known.
+bool has_diverged(const proto::SetRecord& label, const proto::SetRecord& newest);
+
+}  // namespace hamster::disks

@@ -1,0 +1,21 @@
+// Disks that may hold another history of the node's metadata: those that return after they were
+// used apart from the others, and those that the record does not list any more. Control loop.
+#pragma once
+
+#include "disks/set/parts.h"
+
+namespace hamster::disks {
+
+// Whether the disk with this label may have metadata that the mirrors of `record` lack. Pure.
+bool may_have_other_history(const proto::DiskLabel& label, const proto::SetRecord& record);
+
+// Moves the metadata and the cluster secret of a locked disk into `set-aside-N/` on that disk.
+runtime::Task<Result<void>> keep_other_history(Sight sight);
+
+// As DiskSet::find_former_disks().
+runtime::Task<std::vector<FormerDisk>> find_former_disks(SetParts* set, std::set<std::string> paths,
+                                                         bool searches_machine);
+// Locks a former disk, and sets its metadata aside. Answers the folder.
+runtime::Task<Result<std::string>> set_aside_on(FormerDisk disk);
+
+}  // namespace hamster::disks

@@ -1,0 +1,17 @@
+// Marks the labels at each start and stop, so that a later start recognizes disks that were
+// restored from an earlier backup. Control loop.
+#pragma once
+
+#include "disks/set/parts.h"
+
+namespace hamster::disks {
+
+// Replaces each label by a new file. A restore that writes into the existing files then leaves a
+// label that describes another inode, as any other copy does. A disk that has no space keeps its
+// file. Nothing else may use the set meanwhile.
+runtime::Task<void> renew_label_files(SetParts* set);
+
+// Gives the fast directory the present record, which is later than that of any backup of the disks.
+runtime::Task<Result<void>> label_fast_dir(SetParts* set, SeatPtr fast);
+
+}  // namespace hamster::disks
