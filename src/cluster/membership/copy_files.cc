@@ -70,7 +70,7 @@ Task<Result<CopyFacts>> read_copy_facts(runtime::Disk* disk) {
     const std::string birth = co_await read_copy_file(disk, kBirthFile);
     const auto written = decode_birth(birth);
     const auto found = co_await disk->inode(std::string(kBirthFile));
-    CopyFacts facts{.lacks_birth = !written || !found};
+    CopyFacts facts;
     if (found) facts.mark = (found->born_ns != 0 ? found->born_ns : found->number) << 1U | 1U;
     if (written && found && is_other_file(*written, *found)) {
         facts.provenance = rpc::Provenance::kCopied;

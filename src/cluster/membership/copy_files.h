@@ -21,7 +21,6 @@ bool is_other_file(const runtime::Inode& written, const runtime::Inode& found);
 
 struct CopyFacts {
     rpc::Provenance provenance = rpc::Provenance::kOriginal;
-    bool lacks_birth = false;           // that file is missing or damaged
     std::string original_address = {};  // as mark_copy() was told
     std::uint64_t mark = 1;             // the same at each start, another in each copy; never 0
 };

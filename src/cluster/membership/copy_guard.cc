@@ -70,7 +70,6 @@ Task<Result<void>> CopyGuard::examine(Start start) {
         co_return Result<void>{};
     }
     outlet_.open();
-    is_noted_ = !facts.lacks_birth;
     (void)co_await note_original();  // a full disk stops no start: the chore tries again
     co_return Result<void>{};
 }
@@ -117,6 +116,12 @@ Task<Result<void>> CopyGuard::note_original() {
     is_noted_ = marked.has_value();
     turn_.release(1);
     co_return marked;
+}
+
+Task<void> CopyGuard::note_stop() {
+    if (provenance_ != Provenance::kOriginal) co_return;
+    is_noted_ = false;
+    (void)co_await note_original();  // after an error, the file of the start stays valid
 }
 
 jobs::Spec CopyGuard::chore() {

@@ -3,6 +3,9 @@
 //   kOriginal   the outlet is open
 //   kCopied     it is shut, until the node meets an original member or the operator confirms a move
 //   kIsolated   it is shut, and no original talks to the node, until the operator confirms a move
+//
+// An original gets a new disk.birth at each start and stop. So a restore over the existing files
+// changes that file too, and leaves one that describes an earlier inode.
 #pragma once
 
 #include <cstdint>
@@ -36,6 +39,8 @@ class CopyGuard {
     void meet(rpc::Provenance theirs);
     [[nodiscard]] Result<void> may_confirm() const;
     runtime::Task<Result<void>> confirm_move();
+    // After the last change of this run, so that a snapshot from its time counts as a copy too.
+    runtime::Task<void> note_stop();
     // A chore, until the files say that they are the original.
     [[nodiscard]] jobs::Spec chore();
 
