@@ -13,7 +13,7 @@ hamster_room(admin
         ops/disks/disk_names.cc ops/disks/disk_status.cc ops/disks/disks.cc ops/disks/free_paths.cc
         ops/disks/own_disks.cc alarms/disk_alarms.cc metrics/disk_gauges.cc
         ops/access.cc ops/backup.cc ops/chosen_pairs.cc ops/cluster_status.cc ops/durability.cc
-        ops/feed/audit_export.cc ops/copies.cc
+        ops/feed/audit_export.cc ops/copies.cc ops/history.cc
         ops/transfer/imports.cc
         ops/encryption.cc ops/feed/events.cc ops/feed/feed_settings.cc ops/layout.cc ops/locks.cc ops/feed/restore.cc
         ops/declare/export.cc

@@ -47,6 +47,7 @@ class Jobs;
 namespace hamster::admin {
 
 class AlarmWatch;
+class HistoryControl;
 class Recorder;
 class StatusGauges;
 
@@ -79,6 +80,7 @@ struct Backend {
     KeyAlarms* key_alarms = nullptr;
     KeyWatch* key_watch = nullptr;
     MetadataBackup* backup = nullptr;
+    HistoryControl* histories = nullptr;
 
     // To follow the word "starting".
     [[nodiscard]] std::string why_starting() const {

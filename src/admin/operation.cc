@@ -22,6 +22,7 @@
 #include "admin/ops/feed/events.h"
 #include "admin/ops/feed/restore.h"
 #include "admin/ops/feed/webhooks.h"
+#include "admin/ops/history.h"
 #include "admin/ops/layout.h"
 #include "admin/ops/live/jobs.h"
 #include "admin/ops/live/trace.h"
@@ -146,6 +147,9 @@ const Operation kOperations[] = {
     row("ConfirmMove", "POST /v1/confirm-move", "admin:ConfirmMove", kCluster,
         kChanges | kAfterStart, confirm_move,
         "Say that this store takes the place of the one that it was copied from"),
+    row("ResolveHistory", "POST /v1/history", "admin:ResolveHistory", kNode,
+        kChanges | kSocketOnly | kAfterStart | kCanLook | kLongAnswer, resolve_history,
+        "List, restore or discard what only a second history of the metadata has"),
     row("AcceptDisk", "POST /v1/disk/accept", "admin:AcceptDisk", kNode, kChanges | kAfterStart,
         accept_disk, "Take a disk as healthy, as it is now; try it again if it is down"),
     row("StartBackup", "POST /v1/metadata/backup", "admin:BackUpMetadata", kNode,

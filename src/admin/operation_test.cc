@@ -73,10 +73,11 @@ TEST(Operations, WhatCanLoseDataOrShortenALockStaysWithTheSocket) {
     for (const Operation& operation : operations()) {
         if (operation.has(kSocketOnly)) found.emplace(operation.name);
     }
-    EXPECT_EQ(found, (Names{"AcceptLoss", "AcceptTime", "BeginPutBack", "GetBackup",
-                            "NoteBackupKept", "PutBackPiece", "ReleaseBucket", "RemoveNode.lost",
-                            "RotateMasterKey.lost", "AddDisk.same_device",
-                            "ReplaceDisk.same_device", "RemoveDisk.lost", "StartBackup"}));
+    EXPECT_EQ(found,
+              (Names{"AcceptLoss", "AcceptTime", "BeginPutBack", "GetBackup", "NoteBackupKept",
+                     "PutBackPiece", "ReleaseBucket", "RemoveNode.lost", "RotateMasterKey.lost",
+                     "AddDisk.same_device", "ReplaceDisk.same_device", "RemoveDisk.lost",
+                     "StartBackup", "ResolveHistory"}));
 }
 
 // Only there is the rule looked for.

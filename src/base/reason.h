@@ -37,6 +37,7 @@ enum class Reason : std::uint8_t {
     kWritersWait,
     kOtherCluster,  // the peer, or the join token, belongs to another cluster
     kMalformedJoin,
+    kIncompleteCopy,  // a copied data directory lacks files that its original had
 };
 
 }  // namespace hamster::base

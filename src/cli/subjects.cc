@@ -71,6 +71,7 @@ constexpr Example kUndoExamples[] = {
     {"restore photos -stop", "Stop it"},
     {"backup-metadata metadata.backup"},
     {"confirm-move"},
+    {"history"},
 };
 
 constexpr Example kSiteExamples[] = {

@@ -68,6 +68,7 @@ std::span<const Verb> rotation_verbs();
 std::span<const Verb> scrub_verbs();
 std::span<const Verb> disk_verbs();
 std::span<const Verb> confirm_move_verbs();
+std::span<const Verb> history_verbs();
 std::span<const Verb> settings_verbs();
 std::span<const Verb> site_verbs();
 std::span<const Verb> site_consent_verbs();

@@ -11,7 +11,7 @@ hamster_room(meta
         apply/new_blob.cc apply/references.cc apply/session_counts.cc apply/staging.cc apply/txn.cc
         apply/upload_watch.cc feed/moves.cc transfer/batons.cc transfer/unsent.cc view/batons.cc
         feed/append.cc feed/command_record.cc feed/targets.cc feed/trim.cc feed/values.cc
-        recovery/backup_state.cc recovery/checkpoint_file.cc recovery/checkpoints.cc recovery/log_check.cc
+        recovery/backup_state.cc recovery/second_histories.cc recovery/history_reader.cc recovery/checkpoint_file.cc recovery/checkpoints.cc recovery/log_check.cc
         recovery/open_without_store.cc recovery/rebuild_store.cc recovery/restore_older.cc recovery/lost_store.cc
         recovery/log_salvage.cc recovery/lone_vote.cc recovery/sole_voter.cc recovery/starting_points.cc
         replica/active_store.cc replica/applier.cc counts/blob_census.cc counts/census_rows.cc

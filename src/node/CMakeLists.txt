@@ -6,6 +6,9 @@ hamster_room(node
         disks/bays.cc disks/control_sockets.cc disks/node_disks.cc disks/node_disks_status.cc disks/open_disk.cc
         disks/open_set.cc disks/rules.cc disks/stale.cc disks/accepted_loss.cc declarations.cc declared_keys.cc
         disks/shard_space.cc disks/lost_disks.cc blocked_member.cc
+        inventory.cc
+        history/body_copier.cc history/comparison.cc history/examination.cc history/histories.cc history/places.cc
+        history/restorer.cc
     COLD .
     DEPS hamster_console hamster_mcadmin)
 set_source_files_properties(version.cc PROPERTIES
@@ -14,5 +17,5 @@ hamster_test(node
     SOURCES
         addresses_test.cc admin_cost_test.cc admin_race_test.cc admin_rights_test.cc data_dir_test.cc
         callers_test.cc cold_rows_test.cc damaged_index_test.cc doubted_leader_test.cc jobs_test.cc known_damage_test.cc
-        node_test.cc saved_flags_test.cc service_test.cc disks/rules_test.cc
+        node_test.cc saved_flags_test.cc service_test.cc disks/rules_test.cc history/histories_test.cc
         spares_test.cc sessions_test.cc webhooks_test.cc)

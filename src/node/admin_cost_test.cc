@@ -201,6 +201,7 @@ std::vector<Verb> cluster_verbs() {
         {"/v1/cluster/profile", R"({"profile":"auto"})"},
         {"/v1/scrub", "{}"},
         {"/v1/confirm-move", "{}"},
+        {"/v1/history", "{}"},
         {"/v1/disk/accept", "{}"},
         {"/v1/disks", "{}"},
         {"/v1/disks/free", "{}"},

@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "cluster/membership/epoch.h"
 #include "meta/recovery/sole_voter.h"
+#include "node/history/places.h"
 #include "node/saved_flags.h"
 
 namespace hamster::node {
@@ -42,9 +43,16 @@ Task<Result<void>> move_aside(runtime::Disk* disk) {
     CO_TRY_ASSIGN(const std::vector<std::string> top, listed_top);
     std::string aside;
     std::string checkpoints;
-    for (int n = 1; aside.empty() || has_name(names, aside) || has_name(top, checkpoints); ++n) {
+    for (int n = 1;; ++n) {
         aside = fmt::format("{}{}", kAside, n);
         checkpoints = fmt::format("{}.{}", kCheckpointsDir, aside);
+        // An interrupted move is finished in its folder: a log is of no use apart from its store.
+        auto there = co_await list_or_none(disk, fmt::format("{}/{}", meta, aside));
+        CO_TRY(there);
+        const auto is_in_the_way = [&names](const std::string& name) {
+            return name == kSettledFile || has_name(names, name);
+        };
+        if (!has_name(top, checkpoints) && std::ranges::none_of(*there, is_in_the_way)) break;
     }
     std::erase_if(names, [](const std::string& name) {
         return name.starts_with(kAside) || name == "lost+found";

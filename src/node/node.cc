@@ -39,6 +39,8 @@
 #include "node/first_buckets.h"
 #include "node/form.h"
 #include "node/front.h"
+#include "node/history/histories.h"
+#include "node/inventory.h"
 #include "node/level_promise.h"
 #include "node/lost_vote.h"
 #include "node/root_marks.h"
@@ -158,6 +160,7 @@ class NodeImpl final : public Node {
     StopCheck stop_check_{&backend_};
     Declarations declarations_{&backend_, &options_};
     cluster::CopyGuard copy_guard_{control_};
+    Histories histories_{&backend_, &options_};
     Bays bays_{control_, &runner_, &options_, &metrics_};
     std::unique_ptr<cluster::Secrets> secrets_;
     std::unique_ptr<cluster::Cluster> cluster_;
@@ -196,6 +199,8 @@ class NodeImpl final : public Node {
 Task<Result<void>> NodeImpl::start() {
     auto claimed = co_await claim_data_dir(&control_->disk, options_.meta.level);
     CO_TRY_ASSIGN(identity_, claimed);
+    auto whole = co_await check_inventory(&control_->disk, options_.shards.accept_lost_segments);
+    CO_TRY(whole);
     auto admin = co_await open_admin();
     CO_TRY(admin);
     auto metadata = co_await open_metadata();
@@ -203,6 +208,7 @@ Task<Result<void>> NodeImpl::start() {
     const bool has_no_log = group_->driver().core().reached_at_start().index.value == 0;
     auto marks = co_await declarations_.open(&control_->disk, has_no_log);
     CO_TRY(marks);
+    co_await remove_inventory(&control_->disk);
     auto stores = co_await open_stores();
     CO_TRY(stores);
     auto clustered = co_await open_cluster();
@@ -221,6 +227,7 @@ Task<Result<void>> NodeImpl::start() {
     if (declared) declared = co_await declarations_.wait_for_encryption();
     CO_TRY(declared);
     if (options_.shards.accept_lost_segments) co_await note_loss_accepted(&control_->disk);
+    co_await histories_.start(&cluster_chores_, secrets_->ring());
     auto fronts = co_await open_fronts();
     CO_TRY(fronts);
     auto console = co_await open_console();
@@ -391,6 +398,7 @@ Task<Result<void>> NodeImpl::open_stores() {
     options_.reconcile.keeps_unknown_shards =
         backend_.facts.restored_to_ms || cluster_->homecoming().epoch().keeps_shards();
     options_.reconcile.outlet = copy_guard_.outlet();
+    options_.reconcile.has_second_history = [this] { return histories_.may_need_orphans(); };
     options_.reconcile.cluster_status = [this] {
         return space_for_shards(&backend_, &control_->disk, options_.disks.set);
     };
@@ -482,6 +490,7 @@ void NodeImpl::complete_backend(std::string name) {
     backend_.key_alarms = key_alarms_.get();
     backend_.key_watch = key_watch_.get();
     backend_.backup = backup_.get();
+    backend_.histories = &histories_;
     alarms_ = std::make_unique<admin::AlarmWatch>(&backend_);
     backend_.alarms = alarms_.get();
 }
@@ -691,6 +700,7 @@ Task<void> NodeImpl::stop() {
     if (witness_) co_await witness_->stop();
     if (reconciler_) co_await data_path_->stop();  // they start and stop together
     if (has_served) co_await refresh_spares(&control_->disk);
+    if (has_served && !has_labels(options_)) co_await copy_guard_.note_stop();
     co_await key_chores_.stop();
     co_await bays_.stop_stores();
     if (group_) co_await group_->stop();

@@ -10,6 +10,7 @@
 #include "cluster/trust/trust.h"
 #include "node/aside.h"
 #include "node/disks/open_disk.h"
+#include "node/inventory.h"
 #include "reconcile/expected_shards.h"
 
 namespace hamster::node {
@@ -345,6 +346,7 @@ Task<Result<KeptShards>> count_kept_shards(runtime::World* control, Options opti
     auto rescued = co_await meta::rescued_to(&control->disk, std::string(kMetaDir));
     CO_TRY(rescued);
     if (!*rescued && !epoch->keeps_shards()) co_return KeptShards{};
+    co_await remove_inventory(&control->disk);
     auto has_any = co_await has_metadata(&control->disk);
     CO_TRY(has_any);
     const Error too_early{Code::kPrecondition,

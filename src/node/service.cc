@@ -13,6 +13,7 @@
 #include "node/disks/open_set.h"
 #include "node/failed_disk.h"
 #include "node/form.h"
+#include "node/inventory.h"
 #include "node/waiting.h"
 
 namespace hamster::node {
@@ -242,7 +243,12 @@ Task<Result<void>> ServiceImpl::serve_once() {
     }
     is_serving_ = false;
     co_await node_->stop();
+    const bool keeps_inventory = set_->members().size() == 1 &&
+                                 node_->cluster().roster().nodes().size() == 1 &&
+                                 node_->identity().format >= kInventoryFromFormat;
     node_.reset();
+    if (is_stop_asked_ && keeps_inventory) co_await write_inventory(&set_->world()->disk);
+    if (is_stop_asked_) co_await set_->note_stop();
     co_return Result<void>{};
 }
 

@@ -24,6 +24,8 @@ struct Options {
     // The metadata was put back to an older state: shards that it does not know, or expects
     // elsewhere, may be needed.
     bool keeps_unknown_shards = false;
+    // True while a second history may name orphans, so that none goes. Control loop; may be empty.
+    std::function<bool()> has_second_history{};
     // While it is shut, the store is a copy: no orphan goes, and no lifecycle rule acts.
     const jobs::Outlet* outlet = nullptr;
     std::uint64_t reconcile_interval_ms = 5'000;

@@ -98,6 +98,12 @@ Backlog OrphanScan::extra() const {
     return all;
 }
 
+bool OrphanScan::keeps_orphans() const {
+    const Options& options = *context_->options;
+    return jobs::is_shut(options.outlet) ||
+           (options.has_second_history && options.has_second_history());
+}
+
 bool OrphanScan::is_held_back() const {
     return jobs::is_shut(context_->options->outlet) &&
            std::ranges::any_of(unneeded_,
@@ -322,6 +328,7 @@ void OrphanScan::note(std::uint16_t partition, std::uint64_t version, Listing li
     known.open = 0;
     known.has_old_orphans = std::ranges::any_of(
         listing.orphans, [this](const auto& shard) { return shard.sealed_ms < started_ms_; });
+    const bool are_orphans_kept = !listing.orphans.empty() && keeps_orphans();
     const auto weigh = [&](const shards::ShardInfo& shard, Fate fate,
                            std::optional<std::uint64_t> since_ms) {
         if (since_ms && !is_older(now_ms, *since_ms, grace_of(fate))) {
@@ -331,7 +338,7 @@ void OrphanScan::note(std::uint16_t partition, std::uint64_t version, Listing li
         ++known.open;
         if (!since_ms) return;
         known.has_old_orphans |= fate == Fate::kOrphan;
-        if (fate == Fate::kOrphan && jobs::is_shut(context_->options->outlet)) return;
+        if (fate == Fate::kOrphan && are_orphans_kept) return;
         scan->suspects.push_back({shard, fate});
     };
     for (const auto& shard : listing.orphans)
@@ -439,8 +446,8 @@ Task<Result<void>> OrphanScan::remove_unneeded(std::vector<Suspect> suspects) {
     };
     auto read = co_await kv::read(&context_->control->pool, work);
     CO_TRY_ASSIGN(auto going, read);
-    std::erase_if(going, [this](const Suspect& one) {
-        return one.fate == Fate::kExtra && context_->is_read(one.shard.id.blob);
+    std::erase_if(going, [this, keeps = keeps_orphans()](const Suspect& one) {
+        return one.fate == Fate::kExtra ? context_->is_read(one.shard.id.blob) : keeps;
     });
     std::vector<ShardId> ids;
     ids.reserve(going.size());

@@ -103,6 +103,7 @@ class OrphanScan {
     void note(std::uint16_t partition, std::uint64_t version, Listing listing, Scan* scan);
     void forget(std::uint16_t partition);
     [[nodiscard]] std::uint64_t grace_of(Fate fate) const;
+    [[nodiscard]] bool keeps_orphans() const;
     [[nodiscard]] Result<bool> keeps_extra(const meta::View& view) const;
     runtime::Task<Result<void>> remove_suspects(Scan* scan);
     runtime::Task<Result<void>> hold_back_needed(std::vector<Suspect>* suspects);

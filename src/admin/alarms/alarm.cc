@@ -131,6 +131,12 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Bring the target back, or raise the setting feed-size. Let its application list the bucket "
      "to find what it has missed. The alarm ends 24 hours after the last loss.",
      "docs/reference/alarms.md#target_has_lost"},
+    {AlarmId::kSecondHistory, "second_history", kCritical,
+     "Clients do not see changes that were acknowledged with other metadata. Its shards are kept, "
+     "and take space.",
+     "Erase and remove no disk. Run `hamster history -restore` on that node: it brings the objects "
+     "back, and replaces nothing.",
+     "docs/reference/history.md#restore"},
     {AlarmId::kLinkMissing, "link_missing", kWarning,
      "Both nodes run. If another one stops, reads and writes can fail. No data is lost.",
      "Stop no node. Let every node connect to this address and port: check firewalls, routes, and "

@@ -41,6 +41,7 @@ enum class AlarmId : std::uint8_t {
     kNotReady,
     kSiteReplaced,
     kTargetHasLost,
+    kSecondHistory,
     kLinkMissing,
     kNodeDown,
     kDiskDown,

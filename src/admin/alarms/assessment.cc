@@ -85,6 +85,10 @@ std::string what_is_not_known(const NodeStatus& here, const ClusterStatus& clust
         reasons.push_back(fmt::format("this node is not ready{}: {}",
                                       here.state == "draining" ? "" : " yet", here.not_ready));
     }
+    for (const HistoryNotice& one : here.second_histories) {
+        if (!one.summary.empty()) continue;
+        reasons.push_back(fmt::format("{} is comparing the metadata in {}", one.node, one.path));
+    }
     if (cluster.error && is_untold(*cluster.error)) reasons.push_back(*cluster.error);
     if (cluster.view) {
         std::string why = why_risk_is_unknown(*cluster.view);

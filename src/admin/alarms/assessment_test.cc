@@ -371,6 +371,10 @@ const Case kCasesOfTheCluster[] = {
          s.here.copy.emplace();
          if (is) s.here.copy->held_back = {"events"};
      }},
+    {"second_history:n2",
+     [](Scene& s, bool is) {
+         if (is) s.here.second_histories = {{"n2", "/d/set-aside-1", "it has 1 version"}};
+     }},
     {"second_sender:ab12",
      [](Scene& s, bool is) {
          if (is) s.here.second_senders = {{.peer = "ab12"}};

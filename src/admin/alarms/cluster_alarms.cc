@@ -256,6 +256,12 @@ void raise_for_copies(const NodeStatus& here, Alarms* alarms) {
         alarms->raise(AlarmId::kStoreIsCopy, "",
                       here.node + " is an isolated copy, and talks only to other ones");
     }
+    for (const HistoryNotice& one : here.second_histories) {
+        if (one.summary.empty()) continue;
+        alarms->raise(
+            AlarmId::kSecondHistory, one.node,
+            fmt::format("{} has a second history in {}: {}", one.node, one.path, one.summary));
+    }
     for (const SecondSender& one : here.second_senders) {
         alarms->raise(
             AlarmId::kSecondSender, one.peer,

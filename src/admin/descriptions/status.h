@@ -60,6 +60,7 @@ NodeStatus
   site: Both sites. Null: this cluster is not paired.
   copy: Null, unless this node runs from a copy of a data directory.
   second_senders: Receivers of replicas that have met two senders with one cluster id.
+  second_histories: Metadata that members have found beside the metadata in use.
   targets: How far the webhooks and the audit export are.
   links: The links of replication, the worst first. At most 100.
   running_import: The import that is running. Null: none is.
@@ -84,6 +85,32 @@ CopyStatus
 SecondSender
   is_this_store: This store is the sender that was refused. False: it is the receiver.
   peer: The receiver, or the id of the sending cluster.
+HistoryNotice HistoryReport
+  node: The node that has found it.
+  path: Where it lies on that node.
+  summary: What it has of its own, for people. Empty: it is being compared.
+ResolveRequest
+  do: `look` only answers. The others begin work: poll with `look` until `working` is false.
+  path: Only the history at this path. Empty: all of this node.
+HistoryAnswer
+  working: The node is comparing, restoring or discarding.
+  histories: Those of this node, with those that were settled since its start.
+  elsewhere: Those of other nodes.
+HistoryReport
+  state: comparing, differs, unreadable, missing, needs_restart, restored or discarded.
+  version_count: How many versions and locks only this history has, or had before the restore.
+  failed_count: How many of them could not be restored.
+  change_count: How many other changes it has, such as deletes. A restore does not repeat them.
+  versions: The first 1,000 of the versions, and the first 1,000 that have failed.
+  changes: The first 1,000 changes of objects, and the first 1,000 other changes.
+HistoryVersion
+  bucket: The bucket that has it in the second history.
+  key: The key of the object.
+  version_id: Its id. Empty: the null version.
+  kind: object, marker, or lock if only its retention or legal hold is missing.
+  size: Its length in bytes.
+  to_bucket: The bucket that a restore puts it into.
+  error: Why it could not be restored.
 ConfirmedMove
   was_copy: The store counted as a copy until now.
   not_told: The members that could not be told, each with the reason.

@@ -7,6 +7,7 @@
 #include "admin/alarms/own_health.h"
 #include "admin/backend.h"
 #include "admin/ops/copies.h"
+#include "admin/ops/history.h"
 #include "admin/ops/wire_text.h"
 #include "base/node_names.h"
 #include "meta/counts/blob_census.h"
@@ -164,6 +165,7 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
     status.encrypts_all = node->key_ring->encrypts_all(node->metadata->here()).value_or(false);
     status.metadata_backup =
         backup_status(node->metadata->here().backup_state().value_or(proto::BackupState()));
+    status.second_histories = node->histories->notices();
     // Not in the background: a scrape of the metrics has a deadline.
     UsageSurvey usage;
     auto work = [view = node->metadata->here(), now_ms = node->metadata->stamp_now(), counting,

@@ -74,6 +74,14 @@ struct SecondSender {
     Fields fields() { return {{"is_this_store", &is_this_store}, {"peer", &peer}}; }
 };
 
+// A second history that a member has found: ops/history.h.
+struct HistoryNotice {
+    std::string node{};
+    std::string path{};
+    std::string summary{};  // empty: it is being compared
+    Fields fields() { return {{"node", &node}, {"path", &path}, {"summary", &summary}}; }
+};
+
 struct NodeStatus {
     std::string cluster_id{};
     std::string node_id{};
@@ -117,6 +125,7 @@ struct NodeStatus {
     std::optional<SiteStatus> site{};  // null: it is not paired
     std::optional<CopyStatus> copy{};
     std::vector<SecondSender> second_senders{};
+    std::vector<HistoryNotice> second_histories{};
     std::vector<TargetStatus> targets{};
     std::vector<LinkStatus> links{};  // the worst, kLinksInStatus at most
     std::optional<ImportGlance> running_import{};
@@ -162,6 +171,7 @@ struct NodeStatus {
                 {"site", &site, kOrNull},
                 {"copy", &copy, kOrNull},
                 {"second_senders", &second_senders},
+                {"second_histories", &second_histories},
                 {"targets", &targets},
                 {"links", &links},
                 {"running_import", &running_import, kOrNull}};

@@ -50,6 +50,7 @@ constexpr NamedWords kSettingWords[] = {
 constexpr NamedWords kOperationWords[] = {
     {"AddWebhook", "added the webhook {}"},
     {"ChangeWebhook", "changed the webhook {}"},
+    {"ResolveHistory", "asked to restore or discard a second history"},
     {"ConfirmMove", "confirmed that this store takes the place of the original"},
     {"ClearQuota", "removed the quota of {}"},
     {"CreateJoinToken", "made a token with which a node can join"},

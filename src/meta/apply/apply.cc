@@ -140,6 +140,8 @@ Answered dispatch(Txn& txn, const Command& command) {
             return apply_release_bucket(txn, command.release_bucket());
         case Command::kNoteBackup:
             return apply_note_backup(txn, command.note_backup());
+        case Command::kNoteHistories:
+            return apply_note_histories(txn, command.note_histories());
         case Command::kPutMasterKey:
             return apply_put_master_key(txn, command.put_master_key());
         case Command::kDisableMasterKey:

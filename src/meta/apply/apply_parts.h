@@ -45,6 +45,7 @@ Answered apply_release_bucket(Txn& txn, const proto::ReleaseBucket& command);
 
 // backup_state.cc
 Answered apply_note_backup(Txn& txn, const proto::NoteBackup& command);
+Answered apply_note_histories(Txn& txn, const proto::NoteHistories& command);
 // What an older copy of the metadata does not know of, and cannot do without.
 enum class Outdating : std::uint8_t { kRewritten, kMasterKey, kSecret };
 // `made_ms`: when the thing was made that changes; copies from before that are not affected.

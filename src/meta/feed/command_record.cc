@@ -383,6 +383,7 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kDropGarbage:
         case Command::kPutBaton:
         case Command::kNoteKeyUses:
+        case Command::kNoteHistories:
         case Command::kUpdateNode:
         case Command::kSettleSlots:
         case Command::kFillSlots:

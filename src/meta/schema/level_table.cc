@@ -525,6 +525,10 @@ constexpr LevelRow kLevelRows[] = {
     {18, "ReplaceBlob", "is_repacked"},
 
     {19, "Foreign", "above"},
+
+    {20, "Command.note_histories", "node_id histories"},
+    {20, "SecondHistory", "node_id disk_id path summary chain"},
+    {20, "SecondHistories", "all"},
 };
 
 }  // namespace

@@ -1,0 +1,122 @@
+// history: lists, restores or discards what only a second history of the metadata has.
+#include "admin/ops/history.h"
+
+#include <algorithm>
+#include <string>
+
+#include "base/units.h"
+#include "cli/control_client.h"
+#include "cli/progress.h"
+#include "cli/question.h"
+#include "cli/text/record_text.h"
+#include "cli/text/shown_text.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli {
+
+namespace {
+
+using HistoryReply = Reply<admin::HistoryAnswer>;
+
+std::string history_version_line(const admin::HistoryVersion& one) {
+    std::string line = fmt::format("  {}/{}  {}", one.bucket, shown_text(one.key),
+                                   one.kind == "object" ? base::bytes_text(one.size) : one.kind);
+    if (!one.version_id.empty()) line += "  version " + shown_text(one.version_id);
+    if (one.to_bucket != one.bucket) line += "  -> " + one.to_bucket;
+    return line + (one.error.empty() ? "" : "  FAILED: " + shown_text(one.error)) + "\n";
+}
+
+std::string history_report_text(const admin::HistoryReport& history) {
+    const auto rest = [](std::uint64_t all, std::size_t listed) {
+        return all > listed ? fmt::format("  and {} more\n", all - listed) : "";
+    };
+    std::string text = fmt::format("{}: {}.\n", shown_text(history.path), history.summary);
+    for (const admin::HistoryVersion& one : history.versions) text += history_version_line(one);
+    text += rest(history.version_count, history.versions.size());
+    if (history.changes.empty()) return text;
+    text += "Other changes. Repeat those that you need, except new buckets and stricter locks:\n";
+    for (const admin::AuditRecord& one : history.changes) text += "  " + record_line(one) + "\n";
+    return text + rest(history.change_count, history.changes.size());
+}
+
+std::string history_answer_text(const admin::HistoryAnswer& answer) {
+    std::string text;
+    for (const admin::HistoryReport& one : answer.histories)
+        text += history_report_text(one) + "\n";
+    for (const admin::HistoryNotice& one : answer.elsewhere) {
+        text += fmt::format("{} has a second history in {}: run this command there.\n", one.node,
+                            shown_text(one.path));
+    }
+    if (std::ranges::all_of(answer.histories, &admin::HistoryReport::is_settled))
+        return text + "No second history waits on this node.";
+    return text +
+           "-restore brings back what can be read, and replaces nothing. -discard gives up "
+           "what is left.";
+}
+
+Result<HistoryReply> work_on_history(const Args& args, Terminal& terminal,
+                                     admin::ResolveRequest request) {
+    TRY(ask(args, admin::resolve_history, std::move(request)));
+    return watch<HistoryReply>(terminal, [&args](ProgressLine& line) -> Look<HistoryReply> {
+        TRY_ASSIGN(HistoryReply reply, ask(args, admin::resolve_history));
+        if (!reply.working) return reply;
+        if (line.is_on_terminal()) line.show("The node is working. `hamster jobs` says how far.");
+        return std::nullopt;
+    });
+}
+
+int run_history(const Args& args, Terminal& terminal) {
+    const bool restores = args.is_on("restore");
+    const bool discards = args.is_on("discard");
+    if (restores && discards) {
+        return report_error(
+            terminal, {Code::kInvalid, "give -restore first, and -discard in a second command"},
+            kExitUsage);
+    }
+    const std::string path = args.value("path").value_or("");
+    const auto waits = [&path](const admin::HistoryReport& one) {
+        return !one.is_settled() && (path.empty() || one.path == path);
+    };
+    auto reply = work_on_history(args, terminal, {restores ? "restore" : "compare", path});
+    if (!reply) return report_failure(terminal, reply.error());
+    const std::vector<admin::HistoryReport> shown = reply->histories;
+    for (const admin::HistoryReport& one : shown) {
+        if (!discards || !waits(one)) continue;
+        const std::string question =
+            history_report_text(one) + "Give this up for good? Its shards will be removed. [y/N] ";
+        if (!args.is_on("force") && !agrees(question, "-force", terminal)) return kExitFailed;
+        reply = work_on_history(args, terminal, {"discard", one.path});
+        if (!reply) return report_failure(terminal, reply.error());
+    }
+    show(args, terminal, reply->as_sent, history_answer_text(*reply));
+    const bool is_unfinished =
+        (restores || discards) && std::ranges::any_of(reply->histories, waits);
+    return is_unfinished ? kExitFailed : kExitOk;
+}
+
+constexpr Flag kHistoryFlags[] = {
+    kDataDir,
+    {"restore", "", "bring back the versions and locks that only it has", ""},
+    {"discard", "", "give it up, and let its shards be removed", ""},
+    {"path", "PATH", "only the history at this path, as the list shows it", ""},
+    {"force", "", "do not ask", ""},
+    kJson};
+constexpr std::string_view kHistoryLesson =
+    "A second history is metadata with changes that the store lacks. It turns up when disks or "
+    "nodes return after a\nrecovery, or after an old image has taken writes. Run this on the node "
+    "that the alarm second_history names.\n\n-restore replaces and hides nothing. A version gets "
+    "its old key only if that is unused, was not deleted, and access\nto it is the same in both "
+    "histories. Else it goes to a bucket recovered-..., which only root can read.\nDeletes and "
+    "changes of settings, users and keys are only listed. The work goes on if you interrupt the "
+    "command.\n";
+
+constexpr Verb kHistoryVerbs[] = {
+    {"history", "", "List or bring back what only a second history has", kHistoryFlags, run_history,
+     kHistoryLesson},
+};
+
+}  // namespace
+
+std::span<const Verb> history_verbs() { return kHistoryVerbs; }
+
+}  // namespace hamster::cli

@@ -1,0 +1,105 @@
+// Finds what only a second history has, and decides where a restore may put it (docs/adr/0117).
+//
+// A version that the current history lacks was either written in the second one, or deleted in the
+// current one. The two feeds tell which: their chains are equal up to the fork, and the current one
+// records each removal after it. Where it no longer reaches back so far, every such version counts
+// as the second history's own, but none goes back to its key.
+//
+// It only reads, and may block. One thread at a time.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "admin/ops/history.h"
+#include "meta/view/view.h"
+
+namespace hamster::node {
+
+// Origin.source of restored versions, which tells them from imported ones.
+inline constexpr std::uint64_t kRestoredSource = 1;
+
+// A version of the second history.
+struct OtherVersion {
+    proto::Bucket bucket;
+    std::string key;
+    proto::Version version;
+    std::string newer;  // the name of the next newer version of its key there; empty: none
+};
+
+struct RestorePlan {
+    enum class Kind : std::uint8_t {
+        kNothing,
+        kLock,     // both have the version, and the second history has locked it more strictly
+        kInPlace,  // it goes back to its key
+        kApart,    // it goes to recovery_bucket_of()
+        // Both have it, but the second history has stored it anew and may have removed the shards
+        // that the current one names. If it has, this is kApart.
+        kApartIfLost,
+    };
+    Kind kind = Kind::kNothing;
+    bool extends_retention = false;  // these two for kLock
+    bool sets_hold = false;
+    bool is_key_unused = false;  // for kInPlace
+};
+
+// The name of the bucket for the versions of `bucket` that cannot go back to their keys.
+std::string recovery_bucket_of(const proto::Bucket& bucket);
+// The id of a version there. A null version gets one, because several may come for one key.
+std::string recovery_id_of(const proto::Version& version);
+
+class HistoryComparison {
+  public:
+    explicit HistoryComparison(meta::View other) : other_(std::move(other)) {}
+
+    // Once, before all else. Puts the changes that no restore repeats into `report`.
+    Result<void> begin(const meta::View& current, admin::HistoryReport* report);
+    // Looks at the next versions of `bucket`, in listing order, and answers those for which there
+    // is something to do. nullopt: the bucket has ended, and the next call begins another one.
+    Result<std::optional<std::vector<OtherVersion>>> next_page(const meta::View& current,
+                                                               const proto::Bucket& bucket);
+    // `current` is at least as new as in all earlier calls.
+    Result<RestorePlan> plan(const meta::View& current, const OtherVersion& one);
+    // Whether the bucket exists only in the second history, and can get its name again.
+    [[nodiscard]] Result<bool> may_create(const meta::View& current,
+                                          const proto::Bucket& bucket) const;
+
+  private:
+    // What the current history has done since the fork.
+    enum class Event : std::uint8_t {
+        kRemoved,
+        kRetentionChanged,
+        kHoldChanged,
+        kKeyDeleted,
+        kBucketDeleted
+    };
+
+    Result<std::uint64_t> find_fork(const meta::View& current);
+    Result<void> follow_feed(const meta::View& current);
+    void note(const proto::FeedRecord& record);
+    [[nodiscard]] bool has(Event event, std::string_view bucket, std::string_view key = {},
+                           std::string_view version = {}) const;
+    [[nodiscard]] Result<RestorePlan> decide(const meta::View& current,
+                                             const OtherVersion& one) const;
+    [[nodiscard]] Result<RestorePlan> plan_shared(const meta::View& current,
+                                                  const OtherVersion& one,
+                                                  const proto::Version& here) const;
+    [[nodiscard]] Result<RestorePlan> plan_missing(const meta::View& current,
+                                                   const OtherVersion& one,
+                                                   const proto::Bucket& bucket) const;
+    [[nodiscard]] Result<bool> was_put_apart(const meta::View& current,
+                                             const OtherVersion& one) const;
+
+    const meta::View other_;
+    std::set<std::uint64_t> events_;  // their hashes
+    std::uint64_t next_record_ = 0;   // of the current feed
+    bool knows_all_events_ = false;
+    // The second history has changed or removed a user, key or policy that the current one has.
+    bool has_other_rights_ = false;
+    std::optional<meta::VersionEntry> last_;  // of the page before
+};
+
+}  // namespace hamster::node

@@ -1,0 +1,36 @@
+// One pass over a second history: reads it, lists what only it has, and restores that if it is
+// asked to. A pass can be repeated, and then finds only what is still missing. Control loop.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "admin/backend.h"
+#include "admin/ops/history.h"
+#include "node/history/places.h"
+
+namespace hamster::node {
+
+// On a disk of the node, while a pass runs.
+inline constexpr std::string_view kHistoryScratchDir = "history.tmp";
+
+// The pointers outlive the pass.
+struct Examination {
+    admin::Backend* node = nullptr;
+    const crypto::SecretRing* secrets = nullptr;
+    jobs::Job* job = nullptr;
+    runtime::World* scratch = nullptr;               // its disk gets kHistoryScratchDir
+    std::optional<proto::Caller> restores_for = {};  // nullopt: it changes nothing
+    std::vector<shards::Store*> former_disks = {};
+};
+
+struct Findings {
+    admin::HistoryReport report;  // only its counts and lists are set
+    bool is_complete = false;     // as in meta::HistoryRows
+    proto::Applied end;           // of its log
+};
+
+// A version that cannot be restored is no error, but is counted in the report.
+runtime::Task<Result<Findings>> examine_history(Examination how, HistoryPlace place);
+
+}  // namespace hamster::node

@@ -1,0 +1,96 @@
+// Looks for second histories on the disks of this node, compares each with the metadata in use, and
+// tells the cluster of those that have something of their own (docs/adr/0117). One job does this,
+// and also what the operator asks for, so no two passes overlap. Control loop.
+#pragma once
+
+#include <list>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "disks/disk_set.h"
+#include "node/history/examination.h"
+#include "node/node.h"
+
+namespace hamster::node {
+
+class Histories final : public admin::HistoryControl {
+  public:
+    // The pointers outlive it. `node` is complete when start() is called.
+    Histories(admin::Backend* node, const Options* options) : node_(node), options_(options) {}
+
+    // Lists the disks in use before it returns, so that no status calls such a node well.
+    runtime::Task<void> start(jobs::Group* group, const crypto::SecretRing* secrets);
+    // Whether a history on any member may need shards that the metadata in use does not know.
+    [[nodiscard]] bool may_need_orphans() const;
+
+    Result<void> begin(admin::ResolveRequest request, proto::Caller caller) override;
+    [[nodiscard]] admin::HistoryAnswer report() const override;
+    [[nodiscard]] std::vector<admin::HistoryNotice> notices() const override;
+
+  private:
+    // Where a history can be read during one step. No drive is held for longer, so that its file
+    // system can be unmounted.
+    struct Source {
+        HistoryPlace place;
+        std::shared_ptr<runtime::Drive> drive = {};
+        std::optional<disks::FormerDisk> unmoved = {};  // its meta/ has not been set aside
+    };
+    struct History {
+        std::string disk_id;  // as in proto::SecondHistory
+        std::string dir;      // on that disk; empty: not known, or marked as settled
+        admin::HistoryReport report = {};
+        std::optional<Source> source = {};
+        proto::Applied end = {};
+        bool has_nothing = false;  // of its own, so it is not shown
+        bool needs_restart = false;
+        std::uint32_t failures = 0;
+        runtime::Time due{INT64_MIN};  // of the next comparison
+
+        [[nodiscard]] bool is_open() const { return !has_nothing && !report.is_settled(); }
+    };
+    struct Order {
+        admin::ResolveRequest request;
+        proto::Caller caller;
+    };
+
+    jobs::Step step(jobs::Job* job);
+    runtime::Task<Result<void>> recall();
+    [[nodiscard]] std::vector<disks::Member> disks_in_use() const;
+    [[nodiscard]] bool have_disks_changed() const;
+    runtime::Task<std::vector<disks::FormerDisk>> find_former_disks();
+    runtime::Task<void> survey(std::vector<disks::FormerDisk> former);
+    runtime::Task<bool> survey_disk(base::DiskId id, std::shared_ptr<runtime::Drive> drive);
+    void note_found(std::string_view disk_id, std::string_view root, Source source);
+    void note_absences(const std::set<std::string>& listed_disks);
+    runtime::Task<void> work(jobs::Job* job, std::vector<disks::FormerDisk> former,
+                             std::optional<Order> order);
+    runtime::Task<void> restore_all(Examination how, std::vector<disks::FormerDisk> former,
+                                    std::vector<History*> chosen);
+    runtime::Task<void> examine(Examination how, History* history);
+    [[nodiscard]] bool may_have_diverged(const History& history) const;
+    static runtime::Task<void> settle(History* history);
+    runtime::Task<Result<void>> announce();
+    [[nodiscard]] std::vector<admin::HistoryNotice> notices_of_others() const;
+    [[nodiscard]] runtime::Time now() const { return node_->control->clock.now(); }
+
+    admin::Backend* node_;
+    const Options* options_;
+    const crypto::SecretRing* secrets_ = nullptr;
+    std::shared_ptr<jobs::Job> job_;
+    std::list<History> histories_;
+    std::optional<Order> order_;
+    bool has_recalled_ = false;
+    bool has_searched_ = false;
+    // The drives that the last survey has listed; nullopt: it has failed, or there was none.
+    std::optional<std::vector<std::weak_ptr<runtime::Drive>>> surveyed_;
+    std::vector<std::string> mount_points_;  // at the last search of the machine
+    std::set<std::string> known_paths_;      // of disks on which histories were found
+    runtime::Time next_search_{INT64_MIN};
+    std::size_t count_elsewhere_ = 0;
+    std::string announced_;  // this node's entries in the row, serialized
+};
+
+}  // namespace hamster::node
