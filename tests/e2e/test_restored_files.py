@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 from marks import only_full
-from test_disks import do, node_on
+from test_disks import check, do, node_on
+from test_disks import fill as fill_box
 from test_recovery_keeps_shards import fill
 
 from cluster import all_there, wait_for
@@ -146,3 +147,35 @@ def test_an_incomplete_copy_starts_when_the_loss_is_accepted(tmp_path):
         assert not starts(node) and segment.name in node.log()
         assert node.start("-accept-lost-segments").stop() == 0
         assert node.start().client().request("GET", "/bucket/k0")[0] == 200
+
+
+@pytest.mark.full
+def test_a_shortened_archive_of_several_disks_loses_nothing_in_silence(tmp_path):
+    with node_on(tmp_path, 3) as node:
+        fill_box(node.found())
+        assert node.stop() == 0
+        archive = tmp_path / "backup.tar"
+        names = [Path(path).name for path in reversed(node.paths)]  # a mirror comes last
+        node.data_dir = node.paths[2]  # verbs need a directory that is whole
+        node.flags = ["-disks", ",".join(node.paths[:2]), "-same-device"]
+        subprocess.run(["tar", "-C", tmp_path, "-cf", archive, *names], check=True)
+        with tarfile.open(archive) as opened:
+            cuts = [one.offset_data + one.size // 9 for one in opened if one.size > 4096]
+        for cut in reversed(cuts[len(cuts) // 3 :]):
+            for path in node.paths:
+                shutil.rmtree(path, ignore_errors=True)
+            os.truncate(archive, cut)
+            subprocess.run(
+                ["tar", "-C", tmp_path, "-xf", archive], capture_output=True, check=False
+            )
+            if not starts(node):
+                assert node.wait_end() == 1
+                continue
+            # The node opens again if the disk with its store is out of use.
+            status = wait_for(node.log, node.status)
+            assert status["copy"], cut
+            if os.path.exists(node.paths[0]):  # only that disk is incomplete
+                check(node)
+            else:
+                wait_for(node.log, lambda: node.verb("status", "-check").returncode in (1, 2))
+            node.kill()

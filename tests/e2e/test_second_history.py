@@ -274,3 +274,15 @@ def test_members_return_with_newer_metadata_after_a_recovery(tmp_path):
         assert third.stop() == 0
         recovered(third, "-rejoin")
         assert third.start().json("history")["histories"] == []
+
+
+@pytest.mark.full
+def test_the_alarm_stays_when_its_disk_is_replaced(node, tmp_path):
+    with only_on_the_second_disk(node):
+        stored = fill(node)
+    bring_back(node.paths[1])
+    wait_for(node.log, lambda: alarm(node))
+    do(node, "disk", "replace", "d2", str(tmp_path / "new"), "-same-device")
+    wait_for(node.log, lambda: "is removed" in node.log())
+    restore(node)
+    all_there(node, stored)
