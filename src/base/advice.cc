@@ -21,6 +21,8 @@ std::string_view words_for(When when) {
             return "if that does not help on a node alone, ";
         case When::kItStaysInCluster:
             return "if that does not help on a member of a cluster, ";
+        case When::kDiskReadOnly:
+            return "if a disk can only be read, ";
         case When::kDiskBroken:
             return "if the disk is broken, ";
         case When::kDiskBrokenAlone:
@@ -62,6 +64,8 @@ std::string_view words_for(Remedy remedy) {
             return "set the clocks right, and run NTP on all machines";
         case Remedy::kScrub:
             return "run `hamster scrub` on that node";
+        case Remedy::kCopyDisk:
+            return "mount it for writing, or copy it to a new disk with ddrescue";
         case Remedy::kReplaceDisk:
             return "mount a new one, and run `hamster disk replace DISK PATH`";
         case Remedy::kReplaceMissingDisk:
@@ -94,6 +98,11 @@ std::string_view words_for(Remedy remedy) {
             return "stop the node, and run `hamster recover -rejoin`, which keeps its shards";
         case Remedy::kDropUnknownShards:
             return "stop the node, and run `hamster recover -drop-unknown`";
+        case Remedy::kRestoreHistory:
+            return "run `hamster history -restore` on that node, which brings the objects back and "
+                   "replaces nothing";
+        case Remedy::kDiscardHistory:
+            return "read in `hamster history` why, and only then run it with -discard";
         case Remedy::kReleaseBuckets:
             return "set the locks again, then run `hamster retention release BUCKET`";
         case Remedy::kConfirmMove:
@@ -114,6 +123,8 @@ std::string_view words_for(Loss loss) {
             return " (the latest changes can be lost)";
         case Loss::kMissingShards:
             return " (objects that other disks cannot rebuild are lost)";
+        case Loss::kSecondHistory:
+            return " (what was not restored is lost)";
         case Loss::kUnknownShards:
             return " (shards that the metadata does not know are deleted for good)";
     }
@@ -143,10 +154,13 @@ Advice advice_for(Reason reason) {
         case Reason::kTooFewDisks:
             if (planted(Bug::kHarmfulAdvice)) return {kRestoreDataDirectory};
             return {kReconnectDisks,
+                    {kDiskReadOnly, kCopyDisk},
                     {kDiskBrokenAlone, kReplaceMissingDisk, kLater},
                     {kDisksLost, kAcceptLostDisks, kLater}};
         case Reason::kNoCurrentMirror:
-            return {kReconnectDisks, {kDisksLost, kAcceptLostDisks, kLater}};
+            return {kReconnectDisks,
+                    {kDiskReadOnly, kCopyDisk},
+                    {kDisksLost, kAcceptLostDisks, kLater}};
         case Reason::kMetadataDamaged:
             // A member rejoins by itself as soon as the others have a leader.
             return {kCheckDisk,
@@ -162,6 +176,9 @@ Advice advice_for(Reason reason) {
             return {kCheckDisk,
                     {kItStays, kAcceptLostSegments, Loss::kMissingShards},
                     {kItStaysAlone, kRestoreDataDirectory, kLater}};
+        case Reason::kIncompleteCopy:
+            return {"Copy it again, or unpack a whole archive.",
+                    {kItStays, kAcceptLostSegments, Loss::kMissingShards}};
         case Reason::kRecoveryInterrupted:
             return {{kAlways, kRecover, kLater}};
         case Reason::kPeersSilent:
@@ -169,6 +186,7 @@ Advice advice_for(Reason reason) {
         case Reason::kDataDiskFails:
             return {kCheckDisk,
                     "Delete nothing: what cannot be read now may be readable later.",
+                    {kDiskReadOnly, kCopyDisk},
                     {kItStaysInCluster, kReplaceNode},
                     {kItStaysAlone, kRestoreDataDirectory, kLater}};
         case Reason::kNoNode:

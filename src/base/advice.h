@@ -21,6 +21,7 @@ enum class When : std::uint8_t {
     kItStays,  // the steps before this one have not helped
     kItStaysAlone,
     kItStaysInCluster,
+    kDiskReadOnly,
     kDiskBroken,
     kDiskBrokenAlone,
     kDisksLost,
@@ -41,6 +42,7 @@ enum class Remedy : std::uint8_t {
     kFreeSpace,
     kSetClocks,
     kScrub,
+    kCopyDisk,
     kReplaceDisk,
     kReplaceMissingDisk,  // of a node that does not start without it
     kReplaceNode,
@@ -54,6 +56,8 @@ enum class Remedy : std::uint8_t {
     kRestoreDataDirectory,
     kRejoin,
     kDropUnknownShards,
+    kRestoreHistory,
+    kDiscardHistory,
     kReleaseBuckets,
     kConfirmMove,
     kAcceptTime,
@@ -66,6 +70,7 @@ enum class Loss : std::uint8_t {
     kLaterChanges,
     kMissingShards,
     kUnknownShards,
+    kSecondHistory,
 };
 
 struct AdviceStep {

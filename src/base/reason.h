@@ -17,6 +17,7 @@ enum class Reason : std::uint8_t {
     kEpochDamaged,     // the file that lists the recoveries
     kIdentityDamaged,  // hamster.format, a key, a certificate or the cluster secret
     kSegmentsMissing,
+    kIncompleteCopy,  // a copied data directory lacks files that its original had
     kRecoveryInterrupted,
     kPeersSilent,  // the metadata may be stale, and the other members do not answer
     kNoNode,       // the data directory is empty or missing
@@ -37,7 +38,6 @@ enum class Reason : std::uint8_t {
     kWritersWait,
     kOtherCluster,  // the peer, or the join token, belongs to another cluster
     kMalformedJoin,
-    kIncompleteCopy,  // a copied data directory lacks files that its original had
 };
 
 }  // namespace hamster::base

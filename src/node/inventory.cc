@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/advice.h"
 #include "base/log.h"
 #include "base/reason.h"
 #include "base/summed.h"
@@ -125,11 +126,10 @@ Task<Result<void>> check_inventory(runtime::Disk* disk, bool accepts_loss) {
     if (lacking.empty()) co_return Result<void>{};
     const auto needed = std::ranges::find_if(lacking, is_irreplaceable);
     if (needed != lacking.end() && !accepts_loss) {
-        co_return fail(
+        co_return base::fail_with_advice(
             Code::kInvalid, Reason::kIncompleteCopy,
             fmt::format("this copy of a data directory is incomplete: it lacks all or part of {}, "
-                        "such as {}. Copy it again, or unpack a whole archive. If there is none, "
-                        "-accept-lost-segments starts with the objects that are left. Nothing has "
+                        "such as {}. Nothing has "
                         "been changed",
                         base::count_text(lacking.size(), "file"), *needed));
     }

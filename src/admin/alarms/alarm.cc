@@ -131,11 +131,15 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Bring the target back, or raise the setting feed-size. Let its application list the bucket "
      "to find what it has missed. The alarm ends 24 hours after the last loss.",
      "docs/reference/alarms.md#target_has_lost"},
-    {AlarmId::kSecondHistory, "second_history", kCritical,
+    {AlarmId::kSecondHistory,
+     "second_history",
+     kCritical,
      "Clients do not see changes that were acknowledged with other metadata. Its shards are kept, "
      "and take space.",
-     "Erase and remove no disk. Run `hamster history -restore` on that node: it brings the objects "
-     "back, and replaces nothing.",
+     {"Erase and remove no disk.",
+      Remedy::kRestoreHistory,
+      {When::kItStays, Remedy::kRestartNode},
+      {When::kItStays, Remedy::kDiscardHistory, Loss::kSecondHistory}},
      "docs/reference/history.md#restore"},
     {AlarmId::kLinkMissing, "link_missing", kWarning,
      "Both nodes run. If another one stops, reads and writes can fail. No data is lost.",

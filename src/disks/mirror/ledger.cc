@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/reason.h"
 #include "disks/mirror/label_file.h"
 #include "disks/mirror/lineage.h"
 
@@ -166,7 +167,7 @@ std::unexpected<Error> Ledger::give_up(std::string why) {
     if (!failure_) {
         if (std::exchange(logged_, why) != why)
             LOG_ERROR("disks", "the metadata cannot be written: {}", why);
-        failure_ = Error{Code::kIo, std::move(why)};
+        failure_ = Error{Code::kIo, std::move(why), Reason::kDeviceError};
     }
     return std::unexpected(*failure_);
 }
@@ -213,7 +214,7 @@ Task<Result<void>> Ledger::commit(Change how) {
         *next.mutable_counted_before() = record_.counted();
     }
     if (!suffices_to_write(next, numbers_of(seats()))) {
-        co_return fail(Code::kIo,
+        co_return fail(Code::kIo, Reason::kDeviceError,
                        "fewer than half of the node's disks work. Check cables and mounts");
     }
     for (int rounds = 0;; ++rounds) {

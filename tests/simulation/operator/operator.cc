@@ -106,6 +106,8 @@ bool Operator::holds(When condition, const Symptom& symptom) const {
             return stays && site_.is_alone();
         case When::kItStaysInCluster:
             return stays && !site_.is_alone();
+        case When::kDiskReadOnly:
+            return std::ranges::contains(symptom.host->bays, Ailment::kReadOnly, &Bay::ailment);
         case When::kDiskBroken:
             return has_broken_disk;
         case When::kDiskBrokenAlone:

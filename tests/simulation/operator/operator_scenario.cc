@@ -250,6 +250,7 @@ void OperatorRun::bring_disks_back() {
             bay->host->power_off();
             bay->recover();
             site.broken.erase(bay);
+            site.returning.erase(bay);
             has_any = true;
         }
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/ops/history.h"
 #include "admin/ops/locks.h"
 #include "admin/ops/members.h"
 #include "admin/ops/status.h"
@@ -181,7 +182,7 @@ Result<void> restore_data_directory(Site& site, Host& host) {
     for (Bay& bay : host.bays) {
         bay.recover();  // it stands for a new disk at this path
         site.broken.erase(&bay);
-        site.returning.erase(&bay);
+        if (site.returning.erase(&bay) > 0) site.harmed.insert(&bay);
         const bool is_in_backup = site.images.contains(host.name() + bay.path);
         bay.wish = is_in_backup ? Wish::kStay : Wish::kGone;
         if (is_in_backup) {
@@ -200,6 +201,26 @@ Result<void> accept_lost_segments(Rack& rack, Host& host) {
     host.serve();
     host.options.shards.accept_lost_segments = false;
     rack.pass(std::chrono::seconds(5));
+    return {};
+}
+
+Result<void> resolve_history(Site& site, const Host& host, std::string_view action) {
+    Rack& rack = *site.rack;
+    auto answer = rack.ask<admin::HistoryAnswer>(host, "POST /v1/history",
+                                                 fmt::format(R"({{"do":"{}"}})", action));
+    for (int looks = 0; answer && answer->working && looks < 120; ++looks) {
+        rack.pass(std::chrono::seconds(1));
+        answer = rack.ask<admin::HistoryAnswer>(host, "POST /v1/history");
+    }
+    TRY(answer);
+    for (const admin::HistoryReport& history : answer->histories) {
+        for (const admin::HistoryVersion& version : history.versions) {
+            rack.say(
+                fmt::format("{} goes to {} {}", version.key, version.to_bucket, version.error));
+            if (version.error.empty() && version.to_bucket != kLockedBucket)
+                site.restored_to[version.key] = version.to_bucket;
+        }
+    }
     return {};
 }
 
@@ -228,6 +249,12 @@ Result<void> carry_out(Site& site, Remedy remedy, const Symptom& symptom) {
                 cure(site, &host, {Ailment::kDead, Ailment::kUnmounted, Ailment::kReadOnly}));
         case Remedy::kReconnectDisks:
             return done_if(cure(site, nullptr, {Ailment::kDead, Ailment::kUnmounted}));
+        case Remedy::kCopyDisk:
+            host.power_off();
+            std::erase_if(site.broken, [&host](const Bay* bay) {
+                return bay->host == &host && bay->ailment == Ailment::kReadOnly;
+            });
+            return done_if(cure(site, &host, {Ailment::kReadOnly}));
         case Remedy::kFreeSpace:
             return done_if(cure(site, &host, {Ailment::kFull}));
         case Remedy::kStartNodes:
@@ -263,6 +290,10 @@ Result<void> carry_out(Site& site, Remedy remedy, const Symptom& symptom) {
             });
         case Remedy::kRestoreDataDirectory:
             return restore_data_directory(site, host);
+        case Remedy::kRestoreHistory:
+            return resolve_history(site, host, "restore");
+        case Remedy::kDiscardHistory:
+            return resolve_history(site, host, "discard");
         case Remedy::kReleaseBuckets:
             return release_bucket(site, host);
         case Remedy::kConfirmMove:

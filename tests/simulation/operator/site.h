@@ -32,6 +32,7 @@ struct Site {
     std::set<const Bay*> disturbed{};  // they were out of use for some time
     std::vector<FlippedBit> flipped{};
     bool was_rolled_back = false;
+    std::map<std::string, std::string> restored_to{};  // by key: where `hamster history` has put it
 
     std::map<std::string, std::shared_ptr<const runtime::sim::DiskImage>>
         images{};  // by host and path

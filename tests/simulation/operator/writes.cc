@@ -43,7 +43,11 @@ S3Reply Writes::get(const Site& site, const Write& write) {
     S3Request request;
     request.bucket = kLockedBucket;
     request.key = write.key;
-    S3Reply reply = call_site(site, std::move(request));
+    S3Reply reply = call_site(site, request);
+    if (reply.status == 404 && site.restored_to.contains(write.key)) {
+        request.bucket = site.restored_to.at(write.key);
+        reply = call_site(site, request);
+    }
     if (!reply.ok()) return reply;
     if (reply.body != bytes_of(write.body))
         rack_.report.violation("I5", write.key + " has other bytes");
