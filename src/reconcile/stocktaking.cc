@@ -150,7 +150,8 @@ Task<void> Stocktaking::recall() {
 // Absent shards are found again without it.
 Task<Result<void>> Stocktaking::remember() {
     const Walker::Report report = walker_->report();
-    if (remembered_.empty() && report.damaged.blobs + report.beyond_repair == 0) {
+    if (remembered_.empty() &&
+        report.damaged.blobs + report.beyond_repair + report.damaged_sources == 0) {
         co_return Result<void>{};
     }
     const proto::ShardGaps gaps = walker_->gaps();

@@ -449,6 +449,7 @@ Walker::Report Walker::report() const {
     const Suspects::Size suspects = suspects_.size();
     report.damaged = {suspects.shards, suspects.bytes};
     report.beyond_repair = beyond_repair_.size();
+    report.damaged_sources = damaged_sources_.size();
     report.settled = settled_here_;
     return report;
 }

@@ -113,6 +113,7 @@ class Walker {
         Backlog moving;                   // other disks have them for this one
         Backlog damaged;
         std::uint64_t beyond_repair = 0;
+        std::uint64_t damaged_sources = 0;
         std::uint64_t settled = 0;  // slots, since start
     };
     [[nodiscard]] Report report() const;
@@ -237,7 +238,12 @@ class Walker {
     // walker_repair.cc
     runtime::Task<void> retry_if_changed(Jobs hopeless, jobs::Job* worker);
     Result<Jobs> fillings_of(const meta::View& view, std::span<const meta::BlobEntry> blobs) const;
-    Result<Jobs> next_suspects(const meta::View& view, std::optional<shards::ShardId>* after);
+    // Adds the suspects that this disk does not restore to `others`.
+    Result<Jobs> next_suspects(const meta::View& view, std::optional<shards::ShardId>* after,
+                               std::vector<shards::ShardId>* others);
+    // Reads the shard if a move still needs it, and brings damaged_sources_ up to date.
+    runtime::Task<void> check_source(shards::ShardId shard);
+    void recheck_sources();
     // Nullopt: nobody expects this shard here.
     Result<std::optional<Job>> job_for(const meta::View& view, const shards::ShardId& shard) const;
     // Answers what could not be done.
@@ -260,6 +266,10 @@ class Walker {
     Shared* shared_;
     runtime::Semaphore* turns_;
     Suspects suspects_;
+    // Damaged shards that this disk keeps only until their slot has moved. They are not repaired
+    // here, but readers and the new disk still depend on them.
+    std::set<shards::ShardId> damaged_sources_;
+    std::optional<shards::ShardId> rechecked_source_;  // the last one that was looked at again
     // By partition. The row's version when all was here, and 1; 0: never.
     std::array<std::uint64_t, base::kPartitions> walked_{};
     std::map<std::uint16_t, Tally> lacks_;  // none is empty

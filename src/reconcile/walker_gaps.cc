@@ -73,6 +73,9 @@ proto::ShardGaps Walker::gaps() const {
     suspects_.for_each([&list](const shards::ShardId& shard, std::uint64_t bytes) {
         if (bytes > 0) list.add(shard, proto::ShardGaps::Shard::DAMAGED);
     });
+    for (const shards::ShardId& shard : damaged_sources_) {
+        list.add(shard, proto::ShardGaps::Shard::DAMAGED);
+    }
     for (const shards::ShardId& shard : sample_.lost) list.add(shard, kAbsent);
     const bool is_complete = lacks_.empty() && !doubts_all() && !sample_.is_in_doubt;
     const Tally nothing;

@@ -43,6 +43,19 @@ Task<Result<void>> restore_from_anywhere(const DiskContext* context, Repairer* r
     co_return std::unexpected(std::move(failure));
 }
 
+// The shape of the shard's blob, if readers look for the shard on this disk.
+Result<std::optional<objects::Shape>> shape_if_read_here(const DiskContext& context,
+                                                         const ShardId& shard) {
+    const meta::View view = context.metadata->here();
+    TRY_ASSIGN(const auto blob, view.blob(shard.blob));
+    if (!blob || meta::is_accepted_as_lost(*blob) || shard.slot.value >= meta::width_of(*blob))
+        return std::nullopt;
+    TRY_ASSIGN(const auto places, view.places(base::partition_of(shard.blob)));
+    const auto disks = meta::places_of(*blob, places, shard.slot, context.node->options.founder);
+    if (std::ranges::count(disks, context.disk->id) == 0) return std::nullopt;
+    return objects::shape_of(*blob);
+}
+
 // Begins the task when there is room for so many bytes.
 template <class T>
 Task<T> within(runtime::Semaphore* room, std::size_t bytes, Task<T> task) {
@@ -69,8 +82,8 @@ void Walker::note_suspect(const ShardId& shard) {
 
 objects::Holding Walker::holding_of(const ShardId& shard, objects::Holding found) const {
     if (beyond_repair_.contains(shard)) return objects::Holding::kBeyondRepair;
-    return found == objects::Holding::kWhole && suspects_.has(shard) ? objects::Holding::kDamaged
-                                                                     : found;
+    const bool is_damaged = suspects_.has(shard) || damaged_sources_.contains(shard);
+    return found == objects::Holding::kWhole && is_damaged ? objects::Holding::kDamaged : found;
 }
 
 void Walker::count_beyond_repair() {
@@ -80,6 +93,7 @@ void Walker::count_beyond_repair() {
 
 // An alarm ends soon after what it is about: some of the shards beyond repair each time, in turn.
 Task<void> Walker::forget_deleted(jobs::Job* worker) {
+    recheck_sources();
     std::erase_if(marks_, [this](const auto& one) { return !beyond_repair_.contains(one.first); });
     if (beyond_repair_.empty()) co_return;
     Jobs hopeless;
@@ -157,9 +171,14 @@ Task<void> Walker::look_into_suspects(Round* round) {
     std::optional<ShardId> after;
     while (!context_->is_stopping() && suspects_.next(after)) {
         const auto viewed = co_await context_->metadata->view();
+        std::vector<ShardId> others;
         const Result<Jobs> jobs =
-            viewed ? next_suspects(*viewed, &after) : std::unexpected(viewed.error());
+            viewed ? next_suspects(*viewed, &after, &others) : std::unexpected(viewed.error());
         if (!jobs) round->pass.note_error(jobs.error());
+        for (const ShardId& shard : others) {
+            co_await check_source(shard);
+            suspects_.erase(shard);
+        }
         if (!jobs || jobs->empty()) co_return;
         std::vector<Task<bool>> tasks;
         tasks.reserve(jobs->size());
@@ -168,7 +187,8 @@ Task<void> Walker::look_into_suspects(Round* round) {
     }
 }
 
-Result<Walker::Jobs> Walker::next_suspects(const meta::View& view, std::optional<ShardId>* after) {
+Result<Walker::Jobs> Walker::next_suspects(const meta::View& view, std::optional<ShardId>* after,
+                                           std::vector<ShardId>* others) {
     Jobs jobs;
     while (jobs.size() < kSuspectsAtOnce) {
         const auto shard = suspects_.next(*after);
@@ -179,10 +199,45 @@ Result<Walker::Jobs> Walker::next_suspects(const meta::View& view, std::optional
             job->pace = Repairer::Pace::kDamaged;
             jobs.push_back(std::move(*job));
         } else {
-            suspects_.erase(*shard);
+            others->push_back(*shard);
         }
     }
     return jobs;
+}
+
+Task<void> Walker::check_source(ShardId shard) {
+    const auto shape = shape_if_read_here(*context_, shard);
+    if (!shape) co_return;
+    bool is_damaged = false;
+    if (const std::optional<objects::Shape> needed = *shape) {
+        const auto found = co_await context_->shards->look_up(shard);
+        if (found && *found) {
+            const bool is_whole = co_await shared_->repairer->is_whole(context_, shard, *needed,
+                                                                       Repairer::Pace::kDamaged);
+            is_damaged = !is_whole;
+        }
+    }
+    if (!is_damaged) {
+        damaged_sources_.erase(shard);
+    } else if (damaged_sources_.size() < context_->share_of(Suspects::kMax)) {
+        damaged_sources_.insert(shard);
+    }
+}
+
+// Looks at some of them in turn. Their slot may have settled elsewhere, or have come back.
+void Walker::recheck_sources() {
+    for (std::size_t i = 0; i < kRecheckedAtOnce; ++i) {
+        const auto next = rechecked_source_ ? damaged_sources_.upper_bound(*rechecked_source_)
+                                            : damaged_sources_.begin();
+        rechecked_source_.reset();
+        if (next == damaged_sources_.end()) break;
+        rechecked_source_ = *next;
+        const auto job = job_for(context_->metadata->here(), *next).value_or(std::nullopt);
+        const bool is_back = job && !job->is_to_fill;
+        if (is_back) note_suspect(*next);
+        const auto shape = shape_if_read_here(*context_, *next);
+        if (is_back || (shape && !*shape)) damaged_sources_.erase(next);
+    }
 }
 
 Result<std::optional<Walker::Job>> Walker::job_for(const meta::View& view,

@@ -88,7 +88,8 @@ constexpr Flag kObjectsFlags[] = {
 constexpr std::string_view kObjectsLesson =
     "Each line is a version of an object and its state:\n"
     "  at-risk      it can be read, but not after one more node or disk has failed\n"
-    "  unavailable  it cannot be read until nodes that are down are back\n"
+    "  unavailable  it cannot be read until nodes or disks are back, or damaged shards are "
+    "repaired\n"
     "  lost         too little of it is left; no node that is down can help\n"
     "A node that is down counts as failed. So objects that are at risk now may be safe again when "
     "it is back, or\nwhen repair has finished. On a cluster of one node, all objects are at risk. "

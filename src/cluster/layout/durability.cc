@@ -12,6 +12,7 @@
 #include "base/assert.h"
 #include "base/partitions.h"
 #include "meta/schema/limits.h"
+#include "objects/readability.h"
 
 namespace hamster::cluster {
 
@@ -56,6 +57,11 @@ DomainsByDisk domains_of(const std::vector<ShardHolder>& members) {
 
 SlotBits first_slots(std::uint64_t count) {
     return (SlotBits{1} << std::min<std::uint64_t>(count, meta::kMaxSlots)) - 1;
+}
+
+bool is_readable_from(SlotBits intact, std::uint32_t k) {
+    const objects::ShardTally shards{.intact = static_cast<std::uint32_t>(std::popcount(intact))};
+    return objects::readability_of(k, shards) == objects::Readability::kReadable;
 }
 
 // Which slots of one partition are there, and which of them go with each node, host and zone.
@@ -106,7 +112,7 @@ class Exposure {
     // Whether `k` of `slots` are left after any `failures` of these domains, or fewer.
     static bool bears(std::span<const Share> shares, SlotBits slots, std::uint32_t k,
                       std::uint32_t failures) {
-        if (std::cmp_less(std::popcount(slots), k)) return false;
+        if (!is_readable_from(slots, k)) return false;
         for (std::size_t i = 0; failures > 0 && i < shares.size(); ++i) {
             if ((slots & shares[i].slots) == 0) continue;
             if (!bears(shares.first(i), slots & ~shares[i].slots, k, failures - 1)) return false;
@@ -174,7 +180,7 @@ class DurabilitySum {
         const SlotBits written = first_slots(std::uint64_t{blob.k} + blob.m) & ~blob.missing;
         if ((written & ~lost & exposure.unsure()) != 0) sum_.set_is_worst_case(true);
         const SlotBits slots = written & ~lost & exposure.there();
-        if (blob.k == 0 || std::cmp_less(std::popcount(slots), blob.k)) {
+        if (!is_readable_from(slots, blob.k)) {
             add_to(sum_.mutable_unreadable(), count);
             return;
         }

@@ -49,6 +49,7 @@ void note_holdings(const base::DiskId& disk, const std::vector<objects::Holding>
             if (*holding == objects::Holding::kUnknown || *holding == objects::Holding::kNone)
                 continue;
             blob.is_beyond_repair |= *holding == objects::Holding::kBeyondRepair;
+            if (*holding == objects::Holding::kWhole) blob.intact.add(i);
             blob.shards.push_back({base::Slot{static_cast<std::uint8_t>(i)}, disk});
         }
     }
@@ -95,17 +96,28 @@ Result<LostVersion> read_version(const meta::View& view, const VersionPlace& pla
 
 Result<void> judge_parts(const meta::View& view, LostVersion* lost) {
     std::set<base::BlobId> blobs;
+    bool awaits_repair = false;
     for (LostVersion::Part& part : lost->parts) {
         const Remains& remains = part.remains;
-        if (!remains.is_short()) continue;
+        const objects::Readability now = remains.readability();
+        if (now == objects::Readability::kReadable) continue;
         if (remains.silent) {
             return fail(Code::kPrecondition, about_silent_disk(view, *remains.silent));
+        }
+        if (now == objects::Readability::kUnavailable) {
+            awaits_repair = true;
+            continue;
         }
         part.is_lost = blobs.insert(remains.entry.id).second;
         const std::uint64_t lost_ms = remains.entry.blob.lost_ms();
         if (lost_ms == 0 || lost_ms > lost->accepted_ms) lost->accepted_ms = 0;
     }
     if (!blobs.empty()) return {};
+    if (awaits_repair) {
+        return fail(Code::kPrecondition,
+                    "shards of this version are damaged, and repair may still restore them: see "
+                    "`hamster jobs`, and try again when it has ended");
+    }
     return fail(Code::kPrecondition,
                 "this version has lost no body: enough of its shards are there. If you suspect "
                 "damage that nobody has found yet, run `hamster scrub` on each node");
@@ -113,10 +125,13 @@ Result<void> judge_parts(const meta::View& view, LostVersion* lost) {
 
 }  // namespace
 
-bool Remains::is_short() const {
+objects::Readability Remains::readability() const {
     erasure::Slots slots;
     for (const objects::BlobPlace::Shard& shard : shards) slots.add(shard.slot.value);
-    return slots.count() < shape.k() || is_beyond_repair || meta::is_accepted_as_lost(entry.blob);
+    return objects::readability_of(
+        shape.k(), {.intact = intact.count(),
+                    .recoverable = slots.count() - intact.count(),
+                    .is_beyond_repair = is_beyond_repair || meta::is_accepted_as_lost(entry.blob)});
 }
 
 Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context, meta::View view,

@@ -9,6 +9,7 @@
 
 #include "meta/view/view.h"
 #include "objects/peers/exchange.h"
+#include "objects/readability.h"
 #include "reconcile/context.h"
 #include "reconcile/losses/risk.h"
 
@@ -22,9 +23,10 @@ struct Remains {
         shards;                          // those that a member has, whole or not, anywhere
     std::optional<base::DiskId> silent;  // a disk that may have one, and has not answered
     bool is_beyond_repair = false;       // as a node has found
+    erasure::Slots intact = {};          // the slots of `shards` that have no known damage
 
-    // Too few shards, by those who have answered.
-    [[nodiscard]] bool is_short() const;
+    // Counts only the disks that have answered.
+    [[nodiscard]] objects::Readability readability() const;
 };
 
 // In the order of `blobs`. kCorrupt: a row cannot be right.

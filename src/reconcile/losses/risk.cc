@@ -3,22 +3,23 @@
 #include <algorithm>
 
 #include "base/assert.h"
+#include "objects/readability.h"
 
 namespace hamster::reconcile {
 
-// Damaged shards may do, each for the stripes in which it is good: such a blob counts as readable,
-// but never as safe.
 Risk risk_of(std::uint32_t k, std::span<const objects::Holding> slots) {
     HAMSTER_ASSERT(k > 0);
     const auto count = [slots](objects::Holding what) {
         return static_cast<std::uint32_t>(std::ranges::count(slots, what));
     };
-    if (count(objects::Holding::kBeyondRepair) > 0) return Risk::kLost;
-    const std::uint32_t whole = count(objects::Holding::kWhole);
-    if (whole > k) return Risk::kSafe;
-    const std::uint32_t readable = whole + count(objects::Holding::kDamaged);
-    if (readable >= k) return Risk::kAtRisk;
-    return readable + count(objects::Holding::kUnknown) >= k ? Risk::kUnavailable : Risk::kLost;
+    const objects::ShardTally shards{
+        .intact = count(objects::Holding::kWhole),
+        .recoverable = count(objects::Holding::kDamaged) + count(objects::Holding::kUnknown),
+        .is_beyond_repair = count(objects::Holding::kBeyondRepair) > 0};
+    const objects::Readability now = objects::readability_of(k, shards);
+    if (now == objects::Readability::kReadable)
+        return shards.intact > k ? Risk::kSafe : Risk::kAtRisk;
+    return now == objects::Readability::kLost ? Risk::kLost : Risk::kUnavailable;
 }
 
 }  // namespace hamster::reconcile

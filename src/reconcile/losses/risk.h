@@ -17,7 +17,7 @@ namespace hamster::reconcile {
 enum class Risk : std::uint8_t {
     kSafe,         // it can lose another shard
     kAtRisk,       // it can be read, but no longer when another shard is lost
-    kUnavailable,  // it cannot be read before nodes that are down are back
+    kUnavailable,  // it cannot be read until disks are back, or damaged shards are repaired
     kNoKey,        // this node cannot open the master key that it is encrypted with
     kLost,         // too few shards are left, whoever comes back
 };

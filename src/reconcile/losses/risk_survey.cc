@@ -29,11 +29,12 @@ constexpr std::size_t kVersionsAtOnce = 16;
 // what this node knows is the best there is.
 constexpr runtime::Micros kUnconfirmed = std::chrono::seconds(60);
 
-// The best that is known of a slot that has several places.
+// The best that is known of a slot that has several places. Repair has tried the damaged copies
+// before it gives a shard up.
 objects::Holding better(objects::Holding a, objects::Holding b) {
     for (const objects::Holding best :
-         {objects::Holding::kWhole, objects::Holding::kDamaged, objects::Holding::kUnknown,
-          objects::Holding::kBeyondRepair}) {
+         {objects::Holding::kWhole, objects::Holding::kUnknown, objects::Holding::kBeyondRepair,
+          objects::Holding::kDamaged}) {
         if (a == best || b == best) return best;
     }
     return objects::Holding::kNone;

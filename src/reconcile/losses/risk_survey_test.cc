@@ -26,7 +26,8 @@ TEST(Risk, FollowsFromWhatIsLeft) {
     };
     EXPECT_EQ(of(2, {kWhole, kWhole, kWhole}), Risk::kSafe);
     EXPECT_EQ(of(2, {kWhole, kNone, kWhole}), Risk::kAtRisk);
-    EXPECT_EQ(of(2, {kWhole, kNone, objects::Holding::kDamaged}), Risk::kAtRisk);
+    EXPECT_EQ(of(2, {kWhole, kNone, objects::Holding::kDamaged}), Risk::kUnavailable);
+    EXPECT_EQ(of(2, {kWhole, kWhole, objects::Holding::kDamaged}), Risk::kAtRisk);
     EXPECT_EQ(of(2, {kWhole, kNone, objects::Holding::kUnknown}), Risk::kUnavailable);
     EXPECT_EQ(of(2, {kWhole, kNone, kNone}), Risk::kLost);
     EXPECT_EQ(of(2, {kWhole, kWhole, objects::Holding::kBeyondRepair}), Risk::kLost);
@@ -115,6 +116,43 @@ Task<void> says_what_readers_meet(SimCluster* cluster) {
 }
 TEST(Judge, SaysWhatReadersMeet) {
     run_reconciling({.nodes = 4, .seed = 21}, says_what_readers_meet);
+}
+
+// Node 3 is down, and the shards of node 2 have a bad block. With `moves`, node 2 is being drained.
+Task<void> damage_beside_a_dead_node(SimCluster* cluster, bool moves) {
+    constexpr std::size_t kDamagedObjects = 6;
+    co_await cluster->lay(2, 1, {1, 2, 3});
+    for (std::uint64_t i = 0; i < kDamagedObjects; ++i) {
+        auto put = co_await put_on(cluster->node(1), std::to_string(i), i, 600'000);
+        EXPECT_TRUE(put.has_value());
+    }
+    if (moves) co_await cluster->lay(2, 1, {1, 4, 3});
+    for (const shards::ShardId& shard : testing::shards_on(cluster->node(2))) {
+        co_await testing::damage(cluster, 2, shard, 0);
+    }
+    cluster->network.take_down(3);
+    for (std::uint64_t i = 0; i < kDamagedObjects; ++i) {
+        auto text = co_await get_on(cluster->node(1), std::to_string(i));
+        EXPECT_FALSE(text.has_value());
+    }
+    co_await reconcile_on(cluster->node(2));
+    auto unsafe = co_await judge(cluster, 1);
+    EXPECT_EQ(unsafe.size(), kDamagedObjects);
+    for (const auto& [key, risk] : unsafe) EXPECT_EQ(risk, Risk::kUnavailable) << key;
+
+    cluster->network.forget();
+    co_await cluster->sleep_ms(30'000);
+    co_await testing::reconcile_all(cluster);
+    unsafe = co_await judge(cluster, 1);
+    EXPECT_TRUE(unsafe.empty());
+}
+TEST(Judge, ADamagedShardDoesNotStandInForADeadNode) {
+    run_reconciling({.nodes = 3, .seed = 23},
+                    [](SimCluster* cluster) { return damage_beside_a_dead_node(cluster, false); });
+}
+TEST(Judge, DamageOnADiskThatIsDrainedStaysKnown) {
+    run_reconciling({.nodes = 4, .seed = 24},
+                    [](SimCluster* cluster) { return damage_beside_a_dead_node(cluster, true); });
 }
 
 // More than a page; and a node of an older release, which does not know the question.

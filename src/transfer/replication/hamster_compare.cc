@@ -262,7 +262,7 @@ class Comparison {
         }
         if (there->bytes() == Entry::UNAVAILABLE) {
             return {.kind = Kind::kUnchecked,
-                    .text = "it cannot be read there while nodes are down"};
+                    .text = "it cannot be read there now: see `hamster status` there"};
         }
         if (there->bytes() == Entry::NO_KEY &&
             s3::ops::check_master(view_, one.version.encryption())) {

@@ -138,7 +138,10 @@ Result<SiteStanding> standing_in(const meta::View& view, base::Metrics* metrics,
     if (!here.report.ParseFromString(here.news.report())) here.report.Clear();
     if (meta::is_second_site(here.site)) {
         TRY_ASSIGN(*here.report.mutable_second(), site_standing::remainder_in(view));
-        here.report.mutable_second()->set_cannot_read(unreadable_at_site(metrics).value() > 0);
+        // Intact shards are of no use without their master key.
+        const bool lacks_key = metrics->gauge("hamster_master_key_locked", "").value() > 0;
+        here.report.mutable_second()->set_cannot_read(lacks_key ||
+                                                      unreadable_at_site(metrics).value() > 0);
         *here.report.mutable_second()->mutable_alterations() = here.news.alterations();
     } else if (meta::is_first_site(here.site)) {
         TRY_ASSIGN(*here.report.mutable_first(), site_standing::backlog_in(view, here, now_ms));

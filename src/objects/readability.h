@@ -1,0 +1,32 @@
+// Decides whether a blob can be read now, from the disks that are up and the damage that is known.
+// The counts of the status, `can-stop`, the listings and the comparisons all ask here, so that they
+// cannot contradict each other. Pure.
+#pragma once
+
+#include <cstdint>
+
+namespace hamster::objects {
+
+// What is known of the shards of one blob. Each slot counts once.
+struct ShardTally {
+    std::uint32_t intact = 0;       // on a disk that is up, and without known damage
+    std::uint32_t recoverable = 0;  // damaged, or on a disk that does not answer
+    bool is_beyond_repair = false;  // repair has asked all disks, and found too few slices
+};
+
+enum class Readability : std::uint8_t {
+    kReadable,
+    kUnavailable,  // until a disk is back, or repair has restored a damaged shard
+    kLost,
+};
+
+// Any `k` shards give the blob back. A damaged shard does not count, because nobody keeps track of
+// which of its stripes are good. If the good ones are enough, repair soon makes the shard intact.
+constexpr Readability readability_of(std::uint32_t k, const ShardTally& shards) {
+    if (k == 0 || shards.is_beyond_repair || shards.intact + shards.recoverable < k) {
+        return Readability::kLost;
+    }
+    return shards.intact >= k ? Readability::kReadable : Readability::kUnavailable;
+}
+
+}  // namespace hamster::objects
