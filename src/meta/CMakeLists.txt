@@ -26,7 +26,7 @@ hamster_room(meta
         schema/object_lock.cc schema/quota.cc schema/restore.cc schema/retention_limit.cc schema/steady_time.cc
         schema/origin.cc schema/replication.cc
         tables/table_check.cc tables/table_copies.cc tables/table_files.cc tables/table_transfer.cc
-        transfer/accounts.cc transfer/doubts.cc
+        transfer/accounts.cc transfer/doubts.cc transfer/site_order.cc
         transfer/foreign.cc transfer/news.cc transfer/imports.cc transfer/links.cc transfer/owed.cc transfer/remotes.cc
         transfer/site.cc transfer/site_news.cc view/site.cc
         view/feed.cc view/feed_targets.cc view/imports.cc view/links.cc view/named_versions.cc view/outline.cc

@@ -72,6 +72,7 @@ Outcome<ListedVersion> listed_in(const pugi::xml_node& node, bool is_encoded) {
     if (!says(node, "VersionId", "null")) listed.id = node.child_value("VersionId");
     listed.is_marker = kind == "DeleteMarker";
     listed.is_latest = kind == "Contents" || says(node, "IsLatest", "true");
+    listed.is_moved_up = says(node, "HamsterMovedUp", "true");
     const auto date = base::parse_date(node.child_value("LastModified"));
     const auto size = base::parse_u64(listed.is_marker ? "0" : node.child_value("Size"));
     if (listed.key.empty() || !date || !size) {

@@ -26,6 +26,7 @@ struct ListedVersion {
     std::string etag = {};  // without quotes
     std::uint64_t size = 0;
     std::string storage_class = {};
+    bool is_moved_up = false;  // by a second site, past versions that were made later
 };
 struct ListPosition {
     std::string key = {};      // alone: behind all versions of this key

@@ -99,13 +99,22 @@ def test_a_hand_over_brings_no_deleted_version_back(sites):
     bad = client_at(first).put_object(**K, Body=b"bad")["VersionId"]
     wait_site(first, ready=True)
     client_at(first).delete_object(**K, VersionId=bad)
+    said(first, "site hand-over")
+    assert "Nothing is missing" in said(second, "site promote")
+    assert client_at(second).get_object(**K)["Body"].read() == b"good"
+
+
+@pytest.mark.full
+def test_a_hand_over_brings_no_purged_object_back(sites):
+    first, second = sites
+    client_at(first).delete_object(**K, VersionId=listing(first)[0]["VersionId"])
     site_call(first, "hand-over")
     assert "site verify" in said(first, "site hand-over", 1)
     assert not site_call(second, "promote")["done"]
     said(first, "site verify -uncover", 1)
     wait_for("equal sites", lambda: first.verb("site", "verify").returncode == 0)
     assert "Nothing is missing" in said(second, "site promote")
-    assert client_at(second).get_object(**K)["Body"].read() == b"good"
+    assert client_at(second).list_objects_v2(Bucket="data")["KeyCount"] == 0
 
 
 @pytest.mark.full

@@ -395,7 +395,8 @@ def test_what_only_the_old_first_site_has_is_listed_and_can_be_imported():
         rest = site_call(old, "only-here", after=page["next"])
         listed = page["versions"] + rest["versions"]
         assert page["total"] == len(listed) == 1201 and rest["next"] == ""
-        assert (listed[0]["version_id"], listed[0]["is_current"]) == (unsent, True)
+        assert (listed[0]["version_id"], listed[0]["is_current"]) == (unsent, False)
+        assert s3.get_object(**K)["Body"].read() == b"both"
         said(new, f"import -bucket data -fetch-back -from {old.endpoint}", **OF_SOURCE)
         wait_site(old, only_here=1200)
         assert client_at(new).get_object(**K)["Body"].read() == b"unsent"

@@ -12,6 +12,7 @@
 #include "base/units.h"
 #include "feed/record_filter.h"
 #include "feed/record_names.h"
+#include "meta/schema/feed.h"
 
 namespace hamster::admin::wording {
 
@@ -348,6 +349,9 @@ Sentence deed_on_object(const AuditRecord& record, RecordKind::Kind kind) {
 Sentence deed_of(const AuditRecord& record) {
     const RecordKind::Kind kind = feed::kind_named(record.kind).value_or(RecordKind::CLUSTER);
     if (Sentence deed = deed_on_object(record, kind); !deed.empty()) return deed;
+    if (kind == RecordKind::CLUSTER && record.key && record.value == meta::kMadeCurrent) {
+        return say("made {} current again", {version_in(record)});
+    }
     const Sentence subject = in_quotes(record.subject);
     switch (kind) {
         case RecordKind::BUCKET_CREATED:

@@ -29,8 +29,12 @@ bool has_come_back(const Removal& removal, const proto::Version& left) {
 
 // Whether the removed version was the newest at that time, or may have been. `left` is the newest
 // of the others.
-bool was_newer(const Removal& removal, const proto::Version& left) {
+bool was_newer(const Removal& removal, const proto::Version& left, std::uint64_t at_ms) {
     if (has_come_back(removal, left)) return false;
+    if (!left.former_places().empty()) {
+        const auto place = base::VersionId::from_bytes(meta::place_at(left, at_ms));
+        return !place || removal.made_ms >= meta::uuid_ms(place->view());
+    }
     if (removal.made_ms != meta::made_ms_of(left)) return removal.made_ms > meta::made_ms_of(left);
     return removal.id.is_zero() || removal.id.view() > meta::place_of(left);
 }
@@ -69,7 +73,7 @@ Result<std::optional<PlannedKey>> RestorePlanner::judge(const meta::View& view,
         }
     }
     PlannedKey planned{.key = key, .newest = newest ? meta::place_of(*newest) : ""};
-    if (removal != nullptr && (!then || was_newer(*removal, *then))) {
+    if (removal != nullptr && (!then || was_newer(*removal, *then, moment_.at_ms))) {
         const bool is_in_doubt = then && !then->delete_marker() && removal->id.is_zero() &&
                                  removal->made_ms == meta::made_ms_of(*then);
         if (!removal->is_marker || is_in_doubt) {

@@ -109,6 +109,11 @@ void Removals::take(const proto::FeedRecord& record) {
     if (is_deleted) {
         removal.id = base::VersionId::from_bytes(record.version_id()).value_or(base::VersionId{});
         removal.origin_version = record.origin_version();
+        // A second site may have moved the version up by then.
+        const std::uint64_t placed_ms = meta::uuid_ms(removal.id.view());
+        if (!removal.origin_version.empty() && placed_ms <= moment_.at_ms) {
+            removal.made_ms = std::max(made_ms, placed_ms);
+        }
         removal.size = record.size();
         removal.etag = record.etag();
     }

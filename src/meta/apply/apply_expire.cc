@@ -117,6 +117,30 @@ class Expirer {
                                            withheld_row(due.bucket, due.key, name_of(version))));
             return row && (row->kinds() & kWithheldTags) != 0;
         }
+        // The first site may have made the version current again before its end, in a change that
+        // has not arrived. If so, the key is noted for another look.
+        [[nodiscard]] Result<bool> awaits_first_site(const proto::Version& version,
+                                                     const Expiry& expiry) const {
+            if (pairing == 0) return false;
+            TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+            if (level < kFollowsCurrentFrom) return false;
+            TRY_ASSIGN(const proto::SiteNews news, load_site_news(txn));
+            const std::uint64_t end_ms = std::max(expiry.at_ms, version.retention().until_ms());
+            if (end_ms <= news.synced_ms() && news.synced_ms() <= txn.stamp_ms() &&
+                txn.stamp_ms() - news.synced_ms() <= kMostSiteLagMs) {
+                return false;
+            }
+            // Not only at midnight: a link may be behind at that time of every day.
+            note(std::min((now_ms() / kMostSiteLagMs + 1) * kMostSiteLagMs,
+                          next_midnight(rules, now_ms() + 1)));
+            return true;
+        }
+        // Whether replication keeps a noncurrent version whose time is over.
+        [[nodiscard]] Result<bool> awaits_link(const proto::Version& version,
+                                               const Expiry& expiry) const {
+            TRY_ASSIGN(const bool waits, is_owed(version));
+            return waits ? Result<bool>(true) : awaits_first_site(version, expiry);
+        }
         void note(std::uint64_t at_ms) const {
             note_due(txn, {at_ms, due.bucket, due.what, due.key});
         }
@@ -325,7 +349,7 @@ Result<void> Expirer::end_noncurrent(Scene& scene, std::span<const proto::Versio
             }
             continue;
         }
-        TRY_ASSIGN(const bool waits, scene.is_owed(version));
+        TRY_ASSIGN(const bool waits, scene.awaits_link(version, *expiry));
         if (waits) continue;
         TRY(versions.drop_noncurrent(version));
         name_rule(scene.txn, *expiry);

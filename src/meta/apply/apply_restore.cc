@@ -144,7 +144,7 @@ Result<Restore::Outcome> RestoreStep::bring_back(Txn& txn, const proto::StepRest
     if (!id) return Restore::REMOVED;
     const std::string row = version_row(bucket_, planned.key(), *id);
     TRY_ASSIGN(auto old, txn.load<proto::Version>(row));
-    if (!old || old->delete_marker() || made_ms_of(*old) > restore_->to_ms()) {
+    if (!old || old->delete_marker() || first_made_ms_of(*old) > restore_->to_ms()) {
         return Restore::REMOVED;
     }
     parts_ += old->parts_size();

@@ -70,7 +70,7 @@ FeedRecord& record_version(Txn& txn, FeedRecord::Kind kind, const BucketId& buck
     record.set_retain_until_ms(version.retention().until_ms());
     record.set_legal_hold(version.legal_hold());
     const bool is_new = kind == FeedRecord::OBJECT_PUT || kind == FeedRecord::MARKER_PUT;
-    if (!is_new || version.has_origin()) record.set_made_ms(made_ms_of(version));
+    if (!is_new || version.has_origin()) record.set_made_ms(first_made_ms_of(version));
     if (version.has_origin()) record.set_origin_version(version.origin().version());
     return record;
 }
@@ -89,6 +89,27 @@ Answer answer_of_put(const proto::Version& version) {
     answer.set_size(version.size());
     if (version.has_checksum()) *answer.mutable_checksum() = version.checksum();
     return answer;
+}
+
+proto::Version moved_to(const VersionId& place, proto::Version version) {
+    // The first place and the latest ones are kept, for restores to a point in time.
+    constexpr int kMostFormerPlaces = 64;
+    // Marks of real sources are odd, so no import that mirrors takes the version for its own.
+    constexpr std::uint64_t kMadeHere = 2;
+    auto& former = *version.mutable_former_places();
+    if (former.size() >= kMostFormerPlaces) former.erase(former.begin() + 1);
+    *former.Add() = place_of(version);
+    if (name_of(version).is_zero()) {
+        version.set_order(std::string(place.view()));
+        return version;
+    }
+    if (!version.has_origin()) {  // only an origin can hold an id that is not the place
+        const std::string id = shown_id_of(version);
+        version.mutable_origin()->set_version(id);
+        version.mutable_origin()->set_source(kMadeHere);
+    }
+    version.set_version_id(std::string(place.view()));
+    return version;
 }
 
 // Each date grows with each change, also within one millisecond.
@@ -205,7 +226,7 @@ Result<void> KeyVersions::store(const VersionId& id, const proto::Version& versi
     }
     const auto kind = version.delete_marker() ? FeedRecord::MARKER_PUT : FeedRecord::OBJECT_PUT;
     FeedRecord& record = record_version(*txn_, kind, bucket_, *key_, id, version);
-    if (replaced) record.set_replaced_ms(made_ms_of(*replaced));
+    if (replaced) record.set_replaced_ms(first_made_ms_of(*replaced));
     if (replaced && replaced->delete_marker()) record.set_value(std::string(kReplacedMarker));
     return {};
 }
@@ -321,6 +342,49 @@ Answered KeyVersions::insert(proto::Version version, const VersionId& place, boo
     return answer_of_put(version);
 }
 
+Result<void> KeyVersions::move_up(const proto::Version& version, const VersionId& place,
+                                  const proto::Version& top) {
+    const auto old_id = VersionId::from_bytes(version.version_id());
+    if (!old_id) return Txn::contradiction(row_of(place));
+    const VersionId id = old_id->is_zero() ? VersionId{} : place;
+    const bool is_newest = place.view() > place_of(top);
+    proto::Version moved = moved_to(place, version);
+    moved.set_arrived_ms(txn_->stamp_ms());
+    if (id.is_zero()) {
+        moved.set_noncurrent(!is_newest);
+    } else {
+        const std::string from = row_of(*old_id);
+        const std::string to = row_of(id);
+        TRY(count_change(*txn_, bucket_, *counters_, {.row = from, .gone = share_of(version)}));
+        TRY(count_change(*txn_, bucket_, *counters_, {.row = to, .come = share_of(moved)}));
+        txn_->erase(from);
+        txn_->put(origin_row(bucket_, *key_, name_of(moved)), std::string(place.view()));
+        if (is_newest && null_) {
+            null_->set_noncurrent(true);
+            txn_->put(row_of(VersionId{}), *null_);
+        }
+    }
+    txn_->put(row_of(id), moved);
+    counters_->set_has_moved_versions(true);
+    if (counters_->has_replication()) {
+        TRY(forget_owed(*txn_, bucket_, *key_, version));
+        TRY(owe_new(*txn_, bucket_, *key_, moved));
+        TRY(txn_->attempt(
+            [&](Txn& part) { return doubt_links(part, bucket_, *key_, top, moved); }));
+    }
+    TRY(note(moved, true));
+    if (!is_newest) return {};
+    record_version(*txn_, FeedRecord::CLUSTER, bucket_, *key_, id, moved)
+        .set_value(std::string(kMadeCurrent));
+    TRY(tell_uploads());
+    return show(moved);
+}
+
+Result<std::optional<proto::Version>> KeyVersions::newest() const {
+    if (is_null_newest()) return null_;
+    return newest_without(VersionId{});
+}
+
 Answered KeyVersions::hide(const std::string& owner, bool is_of_lifecycle) {
     Answer answer;
     if (counters_->versioning() == proto::VERSIONING_NEVER) {
@@ -370,6 +434,10 @@ Answered KeyVersions::remove(const VersionId& id, const proto::Version& version,
     if (was_present_ ? present_id() == id : next && !next->delete_marker()) {
         TRY(tell_uploads());
     }
+    if (counters_->has_replication() && (!next || place_of(*next) < place_of(version))) {
+        TRY(txn_->attempt(
+            [&](Txn& part) { return doubt_links(part, bucket_, *key_, version, next); }));
+    }
     TRY(drop(id, version, bypasses));
     const auto next_id = next ? VersionId::from_bytes(next->version_id()) : std::nullopt;
     if (next && !next_id) return Txn::contradiction(row_of(id));
@@ -378,10 +446,6 @@ Answered KeyVersions::remove(const VersionId& id, const proto::Version& version,
         txn_->put(row_of(VersionId{}), *next);
     }
     TRY(show(next));
-    if (counters_->has_replication() && (!next || place_of(*next) < place_of(version))) {
-        TRY(txn_->attempt(
-            [&](Txn& part) { return doubt_links(part, bucket_, *key_, version, next); }));
-    }
     if (next) {
         TRY(note(*next, false));
     }

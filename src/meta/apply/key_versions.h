@@ -36,6 +36,8 @@ class KeyVersions {
     [[nodiscard]] const proto::Version* present() const;
     // Its id; nullopt: as above.
     [[nodiscard]] std::optional<VersionId> present_id() const;
+    // The newest version or marker, as it was before this command.
+    [[nodiscard]] Result<std::optional<proto::Version>> newest() const;
 
     // A new version, whose blobs have been taken. Answers as a PUT does.
     Answered add(proto::Version version);
@@ -43,6 +45,10 @@ class KeyVersions {
     // origin and its date already, and gets no default retention. A null version replaces the one
     // that is there. `is_current`: in that store, so that no expiry of an older one may hide it.
     Answered insert(proto::Version version, const VersionId& place, bool is_current);
+    // Gives a version a free place higher up. It keeps all that clients see of it: id, date, bytes
+    // and locks. `top` is the newest version so far, and another one.
+    Result<void> move_up(const proto::Version& version, const VersionId& place,
+                         const proto::Version& top);
     // A DELETE that names no version: the object goes, or gets a delete marker of this owner.
     Answered hide(const std::string& owner, bool is_of_lifecycle = false);
     // This version goes for good. The one below it may become the newest.

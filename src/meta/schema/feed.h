@@ -61,4 +61,7 @@ inline std::uint64_t bit_of(proto::EventType type) {
 }
 bool matches(const proto::Notifications::Rule& rule, proto::EventType type, std::string_view key);
 
+// The value of a CLUSTER record: a second site has moved this version to the top of its key.
+inline constexpr std::string_view kMadeCurrent = "made current";
+
 }  // namespace hamster::meta

@@ -82,6 +82,8 @@ inline constexpr std::uint32_t kTransfersFrom = 12;
 inline constexpr std::uint32_t kHasSitesFrom = 13;
 // From this level on, what had not followed to the second site outlasts a promotion, at both sites.
 inline constexpr std::uint32_t kOutlastsPromotionFrom = 14;
+// From this level on, a second site makes current what is current at the first.
+inline constexpr std::uint32_t kFollowsCurrentFrom = 20;
 // From this level on, a store notes when it goes on from a copy of its files.
 inline constexpr std::uint32_t kRecordsMovesFrom = 14;
 // From this level on, a receiver of replicas counts what it takes, and a second site notes what it

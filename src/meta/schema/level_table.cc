@@ -529,6 +529,12 @@ constexpr LevelRow kLevelRows[] = {
     {20, "Command.note_histories", "node_id histories"},
     {20, "SecondHistory", "node_id disk_id path summary chain"},
     {20, "SecondHistories", "all"},
+
+    {20, "BucketCounters", "has_moved_versions"},
+    {20, "FromSite", "is_current"},
+    {20, "NoteSite", "lag_ms"},
+    {20, "SiteNews", "synced_ms unsynced_since_ms"},
+    {20, "Version", "is_current_at_first former_places"},
 };
 
 }  // namespace

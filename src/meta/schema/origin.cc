@@ -31,6 +31,10 @@ VersionId foreign_place(PlaceNumber number) {
     return VersionId::from_bytes(bytes).value_or(VersionId{});
 }
 
+std::uint64_t ms_of_place(const std::string& place) {
+    return VersionId::from_bytes(place) ? uuid_ms(place) : 0;
+}
+
 bool is_one_word(std::string_view text) {
     return std::ranges::all_of(text, [](char c) { return c > ' ' && c < '\x7F'; });
 }
@@ -64,12 +68,27 @@ std::string shown_id_of(const proto::Version& version) {
 }
 
 std::uint64_t made_ms_of(const proto::Version& version) {
-    if (!version.has_origin()) return version.modified_ms();
+    if (!version.has_origin() && version.former_places().empty()) return version.modified_ms();
     const std::string& place = version.order().empty() ? version.version_id() : version.order();
     return VersionId::from_bytes(place) ? uuid_ms(place) : version.modified_ms();
 }
 
+std::uint64_t first_made_ms_of(const proto::Version& version) {
+    return version.former_places().empty() ? made_ms_of(version)
+                                           : ms_of_place(version.former_places(0));
+}
+
+std::string place_at(const proto::Version& version, std::uint64_t at_ms) {
+    std::string place = version.order().empty() ? version.version_id() : version.order();
+    for (int i = version.former_places_size(); i > 0 && ms_of_place(place) > at_ms; --i) {
+        place = version.former_places(i - 1);
+    }
+    return place;
+}
+
 void clear_history(proto::Version* version) {
+    version->clear_is_current_at_first();
+    version->clear_former_places();
     version->clear_origin();
     version->clear_copies();
     version->clear_is_of_lifecycle();

@@ -12,6 +12,9 @@ namespace hamster::meta {
 
 inline constexpr int kMaxLinkedAtOnce = 31;  // buckets of one LinkSite: an entry has 31 numbers
 
+// A second site that is further behind ends no version, and both sites raise an alarm.
+inline constexpr std::uint64_t kMostSiteLagMs = 3'600'000;
+
 // The bits of Withheld.kinds.
 inline constexpr std::uint32_t kWithheldUnlock = 1U << 0U;
 inline constexpr std::uint32_t kWithheldTags = 1U << 1U;

@@ -52,7 +52,11 @@ class FeedReplay {
 
     // A record has only a regular form of odd texts.
     static std::string place_of(const Record& record) {
-        return record.bucket_id() + record.version_id() + record.key();
+        // By its name, which stays when a second site moves the version.
+        const std::string name = record.origin_version().empty()
+                                     ? record.version_id()
+                                     : std::string(name_of_origin(record.origin_version()).view());
+        return record.bucket_id() + name + record.key();
     }
     static std::string facts_of(const Record& record, bool is_marker, std::uint64_t made_ms) {
         return fmt::format("{} {} {} {} {} {} {}", is_marker, made_ms, record.size(), record.etag(),
@@ -67,7 +71,8 @@ class FeedReplay {
         record.set_bucket_id(std::string(row.substr(1, 16)));
         record.set_key(split_keyed_row(row).value_or(KeyedRow()).key);
         record.set_version_id(version.version_id());
-        record.set_time_ms(made_ms_of(version));
+        record.set_origin_version(version.origin().version());
+        record.set_time_ms(first_made_ms_of(version));
         record.set_size(version.size());
         record.set_etag(version.etag());
         record.set_retention(version.retention().mode());

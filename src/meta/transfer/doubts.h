@@ -11,7 +11,8 @@
 
 namespace hamster::meta {
 
-// The newest version of a key has gone, in a bucket that has_replication.
+// The newest version of a key is about to go, in a bucket that has_replication. A second site is
+// owed `next` instead of getting a doubt, if it follows what is current.
 Result<void> doubt_links(Txn& txn, const BucketId& bucket, const std::string& key,
                          const proto::Version& gone, const std::optional<proto::Version>& next);
 

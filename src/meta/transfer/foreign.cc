@@ -15,6 +15,7 @@
 #include "meta/schema/retention_limit.h"
 #include "meta/transfer/from_site.h"
 #include "meta/transfer/news.h"
+#include "meta/transfer/site_order.h"
 #include "meta/view/view.h"
 
 namespace hamster::meta {
@@ -61,16 +62,6 @@ Result<std::optional<Answer>> judge_namesake(const Txn& txn, const ForeignKey& a
     TRY_ASSIGN(const bool is_kept, is_held(txn, at.counters));
     if (is_kept) return refuse(Answer::OBJECT_LOCKED, std::string(kBucketIsHeld));
     return std::nullopt;
-}
-
-Result<std::optional<VersionId>> place_of_neighbour(const Txn& txn, const ForeignKey& at,
-                                                    const std::string& name) {
-    const auto id = VersionId::from_bytes(name);
-    if (!id) return std::nullopt;
-    TRY_ASSIGN(const auto version, load_named(txn, at.bucket, at.key, *id));
-    // A null version that was written here is not the one that the other store means.
-    if (!version || (id->is_zero() && !version->has_origin())) return std::nullopt;
-    return VersionId::from_bytes(place_of(*version));
 }
 
 // The first that is here, and lies above `floor`.
@@ -215,17 +206,15 @@ Result<std::optional<VersionId>> free_place(const Txn& txn, const ForeignKey& at
         TRY_ASSIGN(wish.older, floor_below(txn, at, foreign, *wish.newer));
         if (wish.older) base::reached("meta.import-fills-gap");
     }
-    TRY_ASSIGN(const auto null, txn.load<proto::Version>(version_row(at.bucket, at.key, {})));
+    if (foreign.has_site()) {
+        TRY_ASSIGN(wish, keep_current_on_top(txn, at, foreign, wish));
+    }
     VersionId place = place_for(wish);
     if (level >= kLeavesRoomFrom && comes_by_import(foreign)) {
+        TRY_ASSIGN(const auto null, txn.load<proto::Version>(version_row(at.bucket, at.key, {})));
         TRY_ASSIGN(place, place_of_imported(txn, at, wish, null));
     }
-    for (int tried = 0; tried < kMostPlacesTried; ++tried) {
-        TRY_ASSIGN(const bool is_taken, txn.exists(version_row(at.bucket, at.key, place)));
-        if (!is_taken && (!null || null->order() != place.view())) return place;
-        place = place_below(place);
-    }
-    return std::nullopt;
+    return first_free_place(txn, at, place);
 }
 
 Result<void> note_foreign_id(Txn& txn, const ForeignKey& at) {
@@ -356,6 +345,27 @@ class ForeignFollower {
 
 }  // namespace
 
+Result<std::optional<VersionId>> place_of_neighbour(const Txn& txn, const ForeignKey& at,
+                                                    const std::string& name) {
+    const auto id = VersionId::from_bytes(name);
+    if (!id) return std::nullopt;
+    TRY_ASSIGN(const auto version, load_named(txn, at.bucket, at.key, *id));
+    // A null version that was written here is not the one that the other store means.
+    if (!version || (id->is_zero() && !version->has_origin())) return std::nullopt;
+    return VersionId::from_bytes(place_of(*version));
+}
+
+Result<std::optional<VersionId>> first_free_place(const Txn& txn, const ForeignKey& at,
+                                                  VersionId place) {
+    TRY_ASSIGN(const auto null, txn.load<proto::Version>(version_row(at.bucket, at.key, {})));
+    for (int tried = 0; tried < kMostPlacesTried; ++tried) {
+        TRY_ASSIGN(const bool is_taken, txn.exists(version_row(at.bucket, at.key, place)));
+        if (!is_taken && (!null || null->order() != place.view())) return place;
+        place = place_below(place);
+    }
+    return std::nullopt;
+}
+
 Answered add_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
                      const proto::Foreign& foreign) {
     const bool is_bare = version.parts().empty() && !version.has_retention() &&
@@ -433,7 +443,11 @@ Answered apply_follow_foreign(Txn& txn, const proto::FollowForeign& command) {
     if (auto refusal = judge_lock(*counters, wanted)) return *refusal;
     TRY_ASSIGN(const auto too_long, judge_retention(txn, command.retention()));
     if (too_long && !adds_nothing(*here, command.retention())) return *too_long;
-    if (foreign.has_site()) return follow_from_site(txn, *bucket, command, std::move(*here), false);
+    if (foreign.has_site()) {
+        TRY_ASSIGN(Answer answer, follow_from_site(txn, *bucket, command, std::move(*here), false));
+        TRY(follow_order(txn, *bucket, command.key(), foreign));
+        return answer;
+    }
     const Followable followable{std::move(*terms), news_of(*here, foreign)};
     return follow_version(txn, *bucket, command, std::move(*here), followable);
 }

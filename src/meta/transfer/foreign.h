@@ -36,4 +36,11 @@ struct Followable {
 Answered follow_version(Txn& txn, const BucketId& bucket, const proto::FollowForeign& command,
                         proto::Version here, const Followable& followable);
 
+// The place of the version that another store calls `name`; nullopt: it is not here.
+Result<std::optional<VersionId>> place_of_neighbour(const Txn& txn, const ForeignKey& at,
+                                                    const std::string& name);
+// `place`, or the nearest free one below it; nullopt: there is no room.
+Result<std::optional<VersionId>> first_free_place(const Txn& txn, const ForeignKey& at,
+                                                  VersionId place);
+
 }  // namespace hamster::meta

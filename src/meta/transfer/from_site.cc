@@ -91,6 +91,7 @@ Result<bool> admit_from_site(Txn& txn, const ForeignKey& at, const proto::Foreig
                              bool is_accepted, proto::Version* version) {
     const proto::FromSite& site = foreign.site();
     version->set_pairing(site.pairing());
+    version->set_is_current_at_first(site.is_current());
     if (!site.owner().empty()) version->set_owner(site.owner());
     version->set_is_of_lifecycle(version->delete_marker() && site.has_rules());
     version->clear_acl();

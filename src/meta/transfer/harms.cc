@@ -59,12 +59,6 @@ Result<bool> tags_wait(const Txn& txn, const BucketId& bucket, const proto::Vers
     return meets_another_rule(rules, change.key(), here, tagged);
 }
 
-// Whether the sender went back to older metadata since it last told of the version.
-bool has_recovered_since(const proto::Version& here, const proto::Foreign& foreign) {
-    const std::string_view told = here.as_of();
-    return told.size() == 32 && foreign.recovered_ms() > uuid_ms(told.substr(16));
-}
-
 }  // namespace
 }  // namespace harms
 
@@ -96,7 +90,7 @@ Result<std::uint32_t> harms_of(const Txn& txn, const BucketId& bucket, const pro
     };
     if (!widens(kWithheldOldAcl)) return kinds;
     if (!allowed.public_acls() && widens(kWithheldPublicAcl)) kinds |= kWithheldPublicAcl;
-    if (harms::has_recovered_since(here, change.foreign())) kinds |= kWithheldOldAcl;
+    if (has_recovered_since(here, change.foreign())) kinds |= kWithheldOldAcl;
     const VersionId name = name_of_origin(change.foreign().origin().version());
     TRY_ASSIGN(const std::uint32_t before,
                harms::kinds_waiting(txn, withheld_row(bucket, change.key(), name)));

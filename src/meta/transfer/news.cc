@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "meta/schema/keyspace.h"
+
 namespace hamster::meta {
 
 namespace {
@@ -20,6 +22,11 @@ proto::ChangeDates dates_told(const proto::Version& here, const proto::Foreign& 
 
 bool is_outdated(const proto::Version& here, const std::string& as_of) {
     return is_of_same_sender(here, as_of) && as_of < here.as_of();
+}
+
+bool has_recovered_since(const proto::Version& here, const proto::Foreign& foreign) {
+    const std::string_view told = here.as_of();
+    return told.size() == 32 && foreign.recovered_ms() > uuid_ms(told.substr(16));
 }
 
 News news_of(const proto::Version& here, const proto::Foreign& foreign) {

@@ -23,4 +23,7 @@ News news_of(const proto::Version& here, const proto::Foreign& foreign);
 void note_news(const proto::Foreign& foreign, const proto::Retention& retention,
                proto::Version* here);
 
+// Whether the sender went back to older metadata since it last told of the version.
+bool has_recovered_since(const proto::Version& here, const proto::Foreign& foreign);
+
 }  // namespace hamster::meta

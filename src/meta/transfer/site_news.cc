@@ -1,6 +1,8 @@
 // Notes what was heard of the other site, and refuses the changes that a pairing does not bear.
+#include <algorithm>
 #include <utility>
 
+#include "meta/schema/level.h"
 #include "meta/schema/replication.h"
 #include "meta/transfer/site.h"
 #include "meta/transfer/unsent.h"
@@ -46,6 +48,19 @@ bool touches_pairing_user(const proto::Command& command, const std::string& id) 
            change.erase_key().access_key_id() == key || change.key_status().access_key_id() == key;
 }
 
+Result<void> note_lag(const Txn& txn, const proto::NoteSite& command, proto::SiteNews* news) {
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    if (level < kFollowsCurrentFrom) return {};
+    if (command.has_lag_ms()) {
+        news->set_synced_ms(txn.stamp_ms() - std::min(command.lag_ms(), txn.stamp_ms()));
+        news->clear_unsynced_since_ms();
+    } else if (news->unsynced_since_ms() == 0) {
+        news->clear_synced_ms();
+        news->set_unsynced_since_ms(txn.stamp_ms());
+    }
+    return {};
+}
+
 }  // namespace
 
 Result<proto::SiteNews> load_site_news(const Txn& txn) {
@@ -69,6 +84,7 @@ Answered apply_note_site(Txn& txn, const proto::NoteSite& command) {
         news.set_heard_ms(txn.stamp_ms());
         news.clear_error();
         news.clear_failing_since_ms();
+        TRY(note_lag(txn, command, &news));
         TRY(forget_followed_changes(txn, command.followed()));
     } else if (command.has_error()) {
         if (news.error().empty()) news.set_failing_since_ms(txn.stamp_ms());

@@ -8,9 +8,11 @@
 #include "meta/testing/row_rules.h"
 #include "meta/testing/transfer_commands.h"
 #include "meta/view/following.h"
+#include "meta/view/past_walk.h"
 #include "meta/view/site.h"
 #include "meta/view/site_buckets.h"
 #include "meta/view/site_links.h"
+#include "proto/site.pb.h"
 
 namespace hamster::meta::site_version_tests {
 namespace {
@@ -456,6 +458,145 @@ TEST_F(PromotedVersions, AnOldFirstSiteKeepsItsLastTagsAndItsNarrowerAcl) {
     ok(decision(true));
     EXPECT_EQ(tag(), "open");
     EXPECT_EQ(newest().acl().grants_size(), 1);
+}
+
+class CurrentVersions : public SiteVersions {
+  public:
+    CurrentVersions() { ok(raise_level(kFollowsCurrentFrom)); }
+
+    // As the first site reads it now.
+    Command told(Command command, bool is_current = true) {
+        foreign_in(command).set_as_of(
+            id16('c', 1) + std::string(commit_order_id(++replica.now, base::LogIndex{1}).view()));
+        foreign_in(command).mutable_site()->set_is_current(is_current);
+        return command;
+    }
+    Command again(const std::string& id, bool is_current = true) {
+        return told(from_first(follow_foreign(kBucket, "k", id)), is_current);
+    }
+    void hear_report(std::uint64_t lag_ms) {
+        proto::SiteReport report;
+        report.set_follows_current(true);
+        Command command;
+        proto::NoteSite& note = *command.mutable_note_site();
+        note.set_pairing(pairing);
+        note.set_turn(site_news_of(replica.view())->turn());
+        note.set_report(report.SerializeAsString());
+        note.set_lag_ms(lag_ms);
+        ok(command);
+    }
+    void let_pass_in_contact(int days, std::uint64_t lag_ms = 0) {
+        for (int day = 0; day < days; ++day) {
+            replica.now += meta::kDayMs;
+            hear_report(lag_ms);
+            for (int i = 0; i < 4; ++i) ok(expire(100));
+        }
+    }
+    void settle_all() {
+        ok(settle_copies(link().number(),
+                         owed_in_turn(replica.view(), link(), Lane::kWaiting, 0, 9).value()));
+    }
+    void delete_newest() {
+        Command command = delete_object(kBucket, "k");
+        command.mutable_delete_object()->set_version_id(newest().version_id());
+        ok(command);
+    }
+    // The newest first.
+    std::string order() {
+        ListQuery query;
+        query.limit = 100;
+        const auto page = replica.view().list_versions(bucket, query, std::nullopt).value();
+        std::string ids;
+        for (const VersionEntry& entry : page.entries) ids += shown_id_of(entry.version) + " ";
+        return ids;
+    }
+    std::string current_at(std::uint64_t at_ms) {
+        const View view = replica.view();
+        return shown_id_of(
+            PastWalk(&view, bucket, "").take("k", at_ms, false)->data.value_or(proto::Version()));
+    }
+};
+
+TEST_F(CurrentVersions, TheFirstSiteOwesWhatBecomesCurrent) {
+    become_first();
+    hear_report(0);
+    ok(delete_object(kBucket, "k"));
+    put("k");
+    settle_all();
+    delete_newest();
+    EXPECT_EQ(link().owed(), 1U);
+    EXPECT_EQ(link().doubts(), 0U);
+    delete_newest();
+    EXPECT_EQ(link().doubts(), 1U) << "the second site still serves the object";
+}
+
+TEST_F(CurrentVersions, ItMovesToTheTopAndKeepsItsPastAlsoAfterAPromotion) {
+    become_second();
+    follow(put_lifecycle(kBucket, rule_of(0, 3)));
+    for (const char* id : {"a", "b"}) ok(told(version(id)));
+    ok(again("a"));
+    let_pass_in_contact(2);
+    EXPECT_EQ(order(), "a b ");
+    EXPECT_EQ(current_at(date_ms - 2), "");
+    EXPECT_EQ(current_at(date_ms - 1), "a");
+    EXPECT_EQ(current_at(date_ms), "b");
+    EXPECT_EQ(current_at(replica.now), "a");
+    step(ChangeSite::PROMOTE);
+    let_pass(5);
+    EXPECT_EQ(order(), "a ");
+}
+
+TEST_F(CurrentVersions, TheNullVersionMovesToo) {
+    become_second();
+    for (const char* id : {"", "b"}) ok(told(version(id)));
+    ok(again(""));
+    EXPECT_EQ(order(), " b ");
+    ok(again("b"));
+    EXPECT_EQ(order(), "b  ");
+}
+
+TEST_F(CurrentVersions, NeitherALateMessageNorLateConsentCoversIt) {
+    become_second();
+    for (const char* id : {"a", "v"}) ok(told(version(id)));
+    ok(told(expiry(rule_of(1, 0))));
+    const std::vector late{again("a"), told(version("deleted"))};
+    ok(again("v"));
+    for (const Command& command : late) ok(command);
+    ok(decision(true));
+    keep_up();
+    EXPECT_EQ(shown_id_of(newest()), "v");
+    EXPECT_EQ(versions(), 4U);
+}
+
+TEST_F(CurrentVersions, NothingEndsWhileTheLinkIsDownOrBehind) {
+    become_second();
+    follow(put_lifecycle(kBucket, rule_of(0, 3)));
+    for (const char* id : {"a", "b"}) ok(told(version(id)));
+    let_pass_in_contact(2);
+    let_pass(5);
+    let_pass_in_contact(2, 2 * kMostSiteLagMs);
+    EXPECT_EQ(order(), "b a ");
+    let_pass_in_contact(1);
+    EXPECT_EQ(order(), "b ");
+}
+
+TEST_F(CurrentVersions, WhatTheFirstSiteLostInARecoveryStaysAndReturnsInOrder) {
+    become_second();
+    follow(put_lifecycle(kBucket, rule_of(0, 1)));
+    for (const char* id : {"a", "b", "c"}) ok(told(version(id)));
+    Command recovered = again("a");
+    foreign_in(recovered).set_recovered_ms(replica.now);
+    ok(recovered);
+    let_pass_in_contact(5);
+    EXPECT_EQ(order(), "a c b ");
+    EXPECT_EQ(site_surplus(replica.view())->at(0).versions, 1U);
+    ok(told(version("d")));
+    for (const auto& [id, older] : {std::pair("b", "a"), std::pair("c", "b")}) {
+        Command fetched = again(id, false);
+        foreign_in(fetched).set_older(name_bytes(older));
+        ok(fetched);
+    }
+    EXPECT_EQ(order(), "d c b a ");
 }
 
 }  // namespace

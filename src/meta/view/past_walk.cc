@@ -26,6 +26,8 @@ PastWalk::PastWalk(const View* view, const BucketId& bucket, std::string_view pr
     const std::string first = versions_of_bucket(bucket) + escape_prefix(prefix);
     it_ = view->rows().iterate_below(after_prefix(first));
     it_->seek(first);
+    if (const auto counters = view->counters(bucket))
+        has_moved_versions_ = counters->has_moved_versions();
 }
 
 void PastWalk::go_to(const std::string& row) {
@@ -61,7 +63,7 @@ Result<proto::Version> PastWalk::parse(std::string_view value) {
     return fail(Code::kCorrupt, "a version cannot be read");
 }
 
-Result<KeyAtTime> PastWalk::take(const std::string& key, std::uint64_t at_ms, bool below_marker) {
+Result<PastWalk::Displaced> PastWalk::displaced_at(const std::string& key, std::uint64_t at_ms) {
     // The row of the null version is the last of its key; its place in time is in its value.
     const std::string null_row = version_row(bucket_, key, VersionId{});
     std::optional<proto::Version> null;
@@ -73,8 +75,24 @@ Result<KeyAtTime> PastWalk::take(const std::string& key, std::uint64_t at_ms, bo
             TRY_ASSIGN(null, parse(*stored));
         }
     }
-    if (null && made_ms_of(*null) > at_ms) null.reset();
+    Displaced displaced;
+    const auto add = [&displaced, at_ms](const proto::Version& version) {
+        if (first_made_ms_of(version) <= at_ms) displaced[place_at(version, at_ms)] = version;
+        if (displaced.size() > kMostMarkersPassed + 1) displaced.erase(std::prev(displaced.end()));
+    };
+    if (null) add(*null);
+    if (!has_moved_versions_) return displaced;
+    const std::string end = version_row(bucket_, key, last_id_at(at_ms));
+    for (; it_->valid() && it_->key() < end; it_->next()) {
+        TRY_ASSIGN(const proto::Version later, parse(it_->value()));
+        if (!later.former_places().empty()) add(later);
+    }
+    return displaced;
+}
 
+Result<KeyAtTime> PastWalk::take(const std::string& key, std::uint64_t at_ms, bool below_marker) {
+    TRY_ASSIGN(Displaced displaced, displaced_at(key, at_ms));
+    const std::string null_row = version_row(bucket_, key, VersionId{});
     go_to(version_row(bucket_, key, last_id_at(at_ms)));
     KeyAtTime found;
     for (std::size_t passed = 0; passed <= kMostMarkersPassed; ++passed) {
@@ -82,8 +100,8 @@ Result<KeyAtTime> PastWalk::take(const std::string& key, std::uint64_t at_ms, bo
         if (it_->valid() && it_->key() < null_row) {
             TRY_ASSIGN(version, parse(it_->value()));
         }
-        if (null && (!version || null->order() > version->version_id())) {
-            version = std::exchange(null, std::nullopt);
+        if (!displaced.empty() && (!version || displaced.begin()->first > version->version_id())) {
+            version = std::move(displaced.extract(displaced.begin()).mapped());
         } else if (version) {
             it_->next();
         }

@@ -1,9 +1,12 @@
 // Steps through the keys of a bucket, deleted ones included, and tells what each was at some time.
-// A key costs a few reads, however many versions it has. Any thread.
+// A key costs a few reads, however many versions it has. Only in a bucket in which a second site
+// has moved versions are all later ones read. Any thread.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -42,11 +45,16 @@ class PastWalk {
 
   private:
     Result<proto::Version> parse(std::string_view value);
+    // By their places at that time: the versions that the order of the rows does not show there.
+    // These are the null version, and those that were moved up later.
+    using Displaced = std::map<std::string, proto::Version, std::greater<>>;
+    Result<Displaced> displaced_at(const std::string& key, std::uint64_t at_ms);
     void go_to(const std::string& row);
 
     const View* view_;
     BucketId bucket_;
     std::unique_ptr<kv::Iterator> it_;
+    bool has_moved_versions_ = true;
     std::size_t cost_ = 0;
 };
 

@@ -170,13 +170,18 @@ void compare_sides(ComparedSide* source, ComparedSide* own, ImportTally* tally,
         }
     }
 
+    // A fetch undoes the moves of a second site, which follows that only afterwards.
+    const bool is_reordered = terms.fetches_back && std::ranges::any_of(there, [](const auto& one) {
+                                  return one.listed.is_moved_up;
+                              });
     std::size_t rank = 0;
     for (std::size_t i = 0; i < there_end && !terms.lists_removals; ++i) {
         if (const auto partner = partners.find(i); partner != partners.end()) {
             // The current version must be the first one, whatever order the source lists in.
             const bool is_buried = there[i].listed.is_latest && !there.front().listed.is_latest;
             const bool is_in_order = matched[rank++] == partner->second && !is_buried;
-            judge_namesakes(there[i].listed, here[partner->second], is_in_order, tally);
+            judge_namesakes(there[i].listed, here[partner->second], is_in_order || is_reordered,
+                            tally);
         } else {
             judge_only_there(there[i].listed, terms, tally);
         }

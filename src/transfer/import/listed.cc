@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <tuple>
 
 #include "base/encoding.h"
 #include "meta/schema/limits.h"
@@ -54,6 +55,20 @@ std::uint64_t likely_part_size(std::uint64_t size, std::uint32_t parts) {
 std::string md5_in_etag(std::string_view etag) {
     if (parts_in_etag(etag) > 0) etag = etag.substr(0, etag.rfind('-'));
     return etag.size() == 32 ? base::hex_decode(etag).value_or("") : "";
+}
+
+void undo_moves(KeyChunk* chunk) {
+    std::vector<s3client::ListedVersion>& all = chunk->versions;
+    for (auto moved = all.end(); moved != all.begin();) {
+        --moved;
+        if (!moved->is_moved_up) continue;
+        // Listings have whole seconds. Within one, the ids of a Hamster give the order.
+        const auto older = std::find_if(moved + 1, all.end(), [&moved](const auto& other) {
+            return std::tuple(other.modified_ms / 1000, other.id) <
+                   std::tuple(moved->modified_ms / 1000, moved->id);
+        });
+        std::rotate(moved, moved + 1, older);
+    }
 }
 
 std::vector<std::size_t> storing_order(const KeyChunk& chunk, std::size_t newest_here) {

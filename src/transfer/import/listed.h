@@ -30,6 +30,8 @@ struct KeyChunk {
     std::optional<std::string> newer = {};
     std::optional<std::string> older = {};
 };
+// Puts the versions that a second site has moved up back below those that were made later.
+void undo_moves(KeyChunk* chunk);
 // The order in which they are stored: each one then finds a neighbour here, which decides its place
 // if dates are equal. Those above the newest one that is here go oldest first. The others, and
 // all below a newer chunk, go newest first. `newest_here`: its index, or the number of versions.

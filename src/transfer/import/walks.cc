@@ -154,11 +154,12 @@ Task<KeyChunk> SourceWalk::next_chunk() {
         if (!chunk.versions.empty() && next->key != chunk.versions.back().key) break;
         if (chunk.versions.size() >= listing_.limit) {
             chunk.older = next->id;
-            newer_ = chunk.versions.back().id;
             break;
         }
         chunk.versions.push_back(pop());
     }
+    if (run_->row().fetches_back()) undo_moves(&chunk);
+    if (chunk.older) newer_ = chunk.versions.back().id;
     co_return chunk;
 }
 

@@ -51,6 +51,7 @@ struct Shipment {
     std::uint64_t recovered_ms = 0;  // as in proto::Foreign
     std::vector<std::string> below = {};  // likewise
     std::vector<std::string> above = {};  // likewise
+    bool is_current = false;              // as in proto::FromSite
 };
 struct Arrival {
     std::string remote_version = {};  // as in proto::Copy

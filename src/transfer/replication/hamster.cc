@@ -177,7 +177,10 @@ class Delivery {
         whole_.mutable_version()->mutable_encryption()->set_key_id(encryption.key_id());
     }
 
-    Result<void> address_site() { return describe_for_site(*parts_, shipment_->version, &whole_); }
+    Result<void> address_site() {
+        whole_.mutable_foreign()->mutable_site()->set_is_current(shipment_->is_current);
+        return describe_for_site(*parts_, shipment_->version, &whole_);
+    }
 
     // Never MISSING.
     Task<Outcome<ReplicaAnswer>> run() {

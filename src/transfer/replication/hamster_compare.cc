@@ -145,7 +145,13 @@ class Comparison {
                 newest ? (has_newest || was_sent(*newest)) &&
                              !(newest->delete_marker() && entry.version().delete_marker())
                        : terms_.is_extra(entry.key(), entry.version());
-            page_.add(Difference::only_there(covers), entry.key(), entry.id());
+            bool will_move =
+                false;  // a second site puts the current version on top when it is told
+            if (covers && newest && terms_.link().pairing() != 0) {
+                CO_TRY_ASSIGN(will_move, is_owed(Expected{entry.key(), *newest, {}}));
+            }
+            page_.add(will_move ? Difference::owed() : Difference::only_there(covers), entry.key(),
+                      entry.id());
         }
         co_return Outcome<>();
     }

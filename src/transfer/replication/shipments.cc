@@ -136,6 +136,7 @@ Result<std::optional<Shipment>> shipment_for(const meta::View& view, const proto
     shipment.recovered_ms = std::max(shipment.recovered_ms, move.noted_ms());
     // Without them it is placed by its date.
     Result<void> named = name_newer_ones(view, *bucket, rules, link.number(), &shipment);
+    shipment.is_current = named && shipment.newer.empty();
     if (named) named = name_older_ones(view, *bucket, rules, link.number(), &shipment);
     if (!named && named.error().code != Code::kCorrupt &&
         named.error().code != Code::kContradiction) {

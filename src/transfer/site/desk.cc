@@ -61,6 +61,9 @@ Task<Result<std::string>> take(const Context* context, const SiteStanding* here,
         is_worth_noting(*context, here->news, report)) {
         proto::Command command = site_note(here->site, here->news);
         command.mutable_note_site()->set_report(report);
+        proto::SiteReport both = message->report();
+        *both.mutable_second() = here->report.second();
+        add_lag(context->metadata->here(), both, command.mutable_note_site());
         const auto noted = co_await commit_for_site(context->metadata, std::move(command));
         CO_TRY(noted);
     }

@@ -28,6 +28,10 @@ Task<Result<void>> forget_site_comparisons(meta::Group* metadata) {
     co_return Result<void>{};
 }
 
+bool may_serve_others(const meta::View& view, const proto::Link& link) {
+    return link.differences() > 0 || meta::is_in_doubt(view, link) || may_be_covered(view, link);
+}
+
 }  // namespace
 
 SiteSpeaker::SiteSpeaker(const Context* context, std::string pairing, SiteLine line)
@@ -139,11 +143,8 @@ Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear_taken(SiteStanding here,
     }
     const auto doubted = co_await doubt_altered_links(context_, &report);
     CO_TRY(doubted);
-    if (report.swept_after() != recoveries_of(report)) {
-        const auto swept = co_await sweep_all();
-        CO_TRY(swept);
-        report.set_swept_after(recoveries_of(report));
-    }
+    const auto swept = co_await begin_sweeps(&report);
+    CO_TRY(swept);
     const auto noted = co_await note(&here);
     CO_TRY(noted);
     const bool takes_back = here.site.role() == proto::Site::TAKING_BACK;
@@ -158,17 +159,25 @@ Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear_taken(SiteStanding here,
     co_return has_description_followed(report) ? Again::kLater : Again::kSoon;
 }
 
-// A link would notice a recovery by itself, but only when it next asks its remote.
-Task<Result<void>> SiteSpeaker::sweep_all() {
+// A link would notice a recovery by itself, but only when it next asks its remote. And after an
+// upgrade, the second site must hear what has become current while it did not follow that.
+Task<Result<void>> SiteSpeaker::begin_sweeps(proto::SiteReport* report) {
+    const bool has_recovered = report->swept_after() != recoveries_of(*report);
+    const bool follows =
+        report->second().follows_current() && can_follow_current(context_->metadata->here());
+    if (!has_recovered && follows == report->follows_current()) co_return Result<void>{};
     CO_TRY_ASSIGN(const auto links, meta::all_links(context_->metadata->here()));
     for (const proto::Link& link : links) {
         if (link.remote() != meta::kSiteRemote) continue;
+        if (!has_recovered && !may_serve_others(context_->metadata->here(), link)) continue;
         proto::Command command;
         command.mutable_sweep_link()->set_link(link.number());
         command.mutable_sweep_link()->set_begins(proto::Link::ALL);
         const auto begun = co_await context_->metadata->propose(std::move(command));
         CO_TRY(begun);  // it is refused only if the link has gone
     }
+    report->set_swept_after(recoveries_of(*report));
+    report->set_follows_current(follows);
     co_return Result<void>{};
 }
 
@@ -179,6 +188,7 @@ Task<Result<void>> SiteSpeaker::note(const SiteStanding* here) {
     if (!is_worth_noting(*context_, here->news, report)) co_return Result<void>{};
     proto::Command command = site_note(here->site, here->news);
     command.mutable_note_site()->set_report(report);
+    add_lag(context_->metadata->here(), here->report, command.mutable_note_site());
     CO_TRY_ASSIGN(const proto::Level level, context_->metadata->here().level());
     if (level.level() >= meta::kOutlastsPromotionFrom && has_description_followed(here->report) &&
         heard.second().waiting() == 0 && heard.second().conflicts() == 0) {

@@ -26,7 +26,7 @@ class SiteSpeaker {
     runtime::Task<Result<Again>> hear(SiteStanding here, proto::SiteAnswer answer);
     runtime::Task<Result<Again>> hear_end(SiteStanding here, proto::SiteAnswer answer);
     runtime::Task<Result<Again>> hear_taken(SiteStanding here, proto::SiteAnswer answer);
-    runtime::Task<Result<void>> sweep_all();
+    runtime::Task<Result<void>> begin_sweeps(proto::SiteReport* report);
     runtime::Task<Result<void>> note(const SiteStanding* here);
     runtime::Task<Result<Again>> change(proto::Command command);
 

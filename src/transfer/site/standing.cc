@@ -6,6 +6,7 @@
 
 #include "base/encoding.h"
 #include "base/reached.h"
+#include "meta/schema/level.h"
 #include "meta/view/following.h"
 #include "meta/view/links.h"
 #include "meta/view/site_buckets.h"
@@ -112,6 +113,7 @@ Result<proto::SiteRemainder> remainder_in(const meta::View& view) {
     TRY_ASSIGN(const auto surplus, meta::site_surplus(view));
     TRY_ASSIGN(const std::uint64_t recovery, last_recovery(view));
     proto::SiteRemainder remainder;
+    remainder.set_follows_current(can_follow_current(view));
     remainder.set_sum(head.sum());
     remainder.set_has_followed(has_followed);
     remainder.set_recovery(recovery);
@@ -205,6 +207,21 @@ bool has_all_arrived(const proto::SiteReport& report) {
            first.differences() == 0 && report.second().waiting() == 0 &&
            report.second().conflicts() == 0 && first.doubted_buckets() == 0 &&
            !report.second().cannot_read() && !has_new_alterations(report);
+}
+
+bool can_follow_current(const meta::View& view) {
+    return view.level().value_or(proto::Level()).level() >= meta::kFollowsCurrentFrom;
+}
+
+void add_lag(const meta::View& view, const proto::SiteReport& report, proto::NoteSite* note) {
+    const proto::SiteBacklog& first = report.first();
+    // A first site of an older release only doubts when another version becomes current.
+    const bool tells_current =
+        report.follows_current() || (first.doubted_buckets() == 0 && first.differences() == 0);
+    if (can_follow_current(view) && first.role() != proto::Site::ALONE && tells_current &&
+        first.failed() == 0 && knows_what_is_owed(report) && has_description_followed(report)) {
+        note->set_lag_ms(first.lag_ms());
+    }
 }
 
 bool is_worth_noting(const Context& context, const proto::SiteNews& news,

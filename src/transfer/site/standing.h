@@ -47,6 +47,11 @@ bool has_description_followed(const proto::SiteReport& report);
 // Whatever the second site lacks, an operator has chosen so.
 bool has_all_arrived(const proto::SiteReport& report);
 
+// Whether this site has the level at which the current version of a key follows.
+bool can_follow_current(const meta::View& view);
+// Sets NoteSite.lag_ms, if the report proves how far the second site is behind.
+void add_lag(const meta::View& view, const proto::SiteReport& report, proto::NoteSite* note);
+
 // An idle site writes only now and then. `report` is serialized.
 bool is_worth_noting(const Context& context, const proto::SiteNews& news,
                      const std::string& report);

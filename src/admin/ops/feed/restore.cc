@@ -146,7 +146,7 @@ RestoreKey key_of_preview(const feed::PlannedKey& planned) {
     RestoreKey key{.key = planned.key, .outcome = std::string(meta::word_for(planned.outcome))};
     if (planned.then) {
         key.version_id = s3::ops::shown_version(*planned.then);
-        key.modified = base::iso8601(meta::made_ms_of(*planned.then));
+        key.modified = base::iso8601(meta::first_made_ms_of(*planned.then));
         key.size = planned.then->size();
     }
     if (planned.removal) {

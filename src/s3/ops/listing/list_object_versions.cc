@@ -24,6 +24,7 @@ S3Result<> write_version(XmlWriter& xml, ListingText& text, const meta::VersionE
     text.element(xml, "Key", entry.key);
     xml.element("VersionId", shown_version(version));
     xml.element("IsLatest", entry.is_latest);
+    if (!version.former_places().empty()) xml.element("HamsterMovedUp", true);
     const std::uint64_t ms = version.modified_ms();
     xml.element("LastModified", version.origin().shows_ms() ? base::iso8601(ms) : xml_time(ms));
     if (!version.delete_marker()) {

@@ -94,9 +94,14 @@ Task<void> watch_statuses(Drill* drill) {
 
 Task<void> look(Drill* drill) {
     const Picture before = std::move(drill->of_second);
+    const Picture first_before = drill->of_first;
     drill->of_second = co_await drill->picture_of(drill->second());
     drill->of_first = co_await drill->picture_of(drill->first);
-    for (const std::string& harm : harms_since(drill, before)) {
+    Findings harms = harms_since(drill, before);
+    if (drill->plan->is_paired) {
+        harms.merge(lost_current_versions(first_before, drill->of_first, before, drill->of_second));
+    }
+    for (const std::string& harm : harms) {
         drill->stage->report.violation(
             "I25",
             fmt::format("without the consent of {}, {}\nbefore:{}\nafter:{}", drill->second()->name,

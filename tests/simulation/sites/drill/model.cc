@@ -153,6 +153,20 @@ Findings harms_to_versions(const Picture& before, const Picture& after, const Co
     return found;
 }
 
+Findings lost_current_versions(const Picture& first_before, const Picture& first,
+                               const Picture& before, const Picture& after) {
+    Findings found;
+    for (const Seen& old : before.versions) {
+        // One that the first site lacked for a while has come back by a recovery or an import.
+        if (first_before.find(old.name()) != nullptr &&
+            served(first, old.entry.key) == old.entry.id && after.find(old.name()) == nullptr) {
+            found.insert(
+                fmt::format("the {} has gone, and is current at the first site", old.entry.text()));
+        }
+    }
+    return found;
+}
+
 Findings harms_to_bucket(const Picture& before, const Picture& after, const Consent& consent) {
     Findings found;
     const auto judge = [&](bool is_worse, const std::string& what) {

@@ -39,6 +39,11 @@ Findings harms_to_versions(const Picture& before, const Picture& after, const Co
 // Only of a paired one.
 Findings harms_to_bucket(const Picture& before, const Picture& after, const Consent& consent);
 
+// The objects that a paired second site has lost, though the first site had them all along and
+// serves them now. No consent covers that.
+Findings lost_current_versions(const Picture& first_before, const Picture& first,
+                               const Picture& before, const Picture& after);
+
 bool is_weaker(const Lock& lock, const Lock& than);
 bool may_end(const Expiry& rule, const std::string& key);
 

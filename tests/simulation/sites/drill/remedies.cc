@@ -92,6 +92,8 @@ Task<void> follow_advice(Drill* drill, Claim claim) {
         drill->reached("found." + one.kind);
         mends = mends || one.kind != "covers";
         if (one.kind != "covers") continue;
+        // A second site must follow the current version without the operator's help.
+        if (drill->plan->is_paired && drill->of_first.current(one.key) != nullptr) continue;
         const std::string key = fmt::format(R"(,"uncover":"{}")", one.key);
         co_await drill->attempt(drill->first, link_operation("replication/mend", key),
                                 "mend.uncover");

@@ -1,0 +1,105 @@
+#include "meta/transfer/site_order.h"
+
+#include <optional>
+#include <utility>
+
+#include "meta/schema/level.h"
+#include "meta/schema/site_versions.h"
+#include "meta/transfer/news.h"
+#include "meta/transfer/withheld.h"
+#include "meta/view/view.h"
+
+namespace hamster::meta {
+
+namespace site_order {
+namespace {
+
+VersionId place_id(const proto::Version& version) {
+    return VersionId::from_bytes(place_of(version)).value_or(VersionId{});
+}
+
+// Where `here` belongs; nullopt: it stays. `top` is the newest version of the key.
+Result<std::optional<PlaceWish>> higher_place(const Txn& txn, const ForeignKey& at,
+                                              const proto::Version& here, const proto::Version& top,
+                                              const proto::Foreign& foreign) {
+    const VersionId now = commit_order_id(txn.stamp_ms(), txn.index());
+    const PlaceWish on_top{.by_date = now, .latest = now};
+    if (foreign.site().is_current() && !is_outdated(top, foreign.as_of())) return on_top;
+    // A version that the first site has fetched back can lie below one that was moved past it.
+    TRY_ASSIGN(const auto older, place_of_neighbour(txn, at, foreign.older()));
+    if (!older || *older <= place_id(here)) return std::nullopt;
+    if (*older == place_id(top)) {
+        if (top.is_current_at_first() && is_outdated(top, foreign.as_of())) return std::nullopt;
+        return on_top;
+    }
+    TRY_ASSIGN(const auto newer, place_of_neighbour(txn, at, foreign.newer()));
+    return PlaceWish{.by_date = *older,
+                     .latest = now,
+                     .older = older,
+                     .newer = newer > older ? newer : place_id(top)};
+}
+
+Result<void> rewrite(Txn& txn, const ForeignKey& at, const proto::Version& version) {
+    const auto id = VersionId::from_bytes(version.version_id());
+    if (!id) return Txn::contradiction(version_prefix(at.bucket, at.key));
+    txn.put(version_row(at.bucket, at.key, *id), version);
+    return at.versions.load();
+}
+
+Result<void> move_if_covered(Txn& txn, const ForeignKey& at, const proto::Version& here,
+                             const proto::Foreign& foreign) {
+    TRY_ASSIGN(auto top, at.versions.newest());
+    if (!top || place_of(*top) <= place_of(here)) return {};
+    TRY_ASSIGN(const auto wish, higher_place(txn, at, here, *top, foreign));
+    if (!wish) return {};
+    TRY_ASSIGN(const auto place, first_free_place(txn, at, place_for(*wish)));
+    if (!place || *place <= place_id(here)) return {};
+    // Nobody has deleted what the first site lost in a recovery. It counts as only here from now
+    // on, so it is listed, and no lifecycle rule ends it.
+    if (foreign.site().is_current() && has_recovered_since(*top, foreign)) {
+        drop_shared(top->pairing(), &at.counters);
+        top->clear_pairing();
+        TRY(forget_withheld(txn, at.bucket, withheld_row(at.bucket, at.key, name_of(*top))));
+        TRY(rewrite(txn, at, *top));
+    }
+    TRY(at.versions.move_up(here, *place, *top));
+    return put_counters(txn, at.bucket, at.counters);
+}
+
+}  // namespace
+}  // namespace site_order
+
+Result<PlaceWish> keep_current_on_top(const Txn& txn, const ForeignKey& at,
+                                      const proto::Foreign& foreign, PlaceWish wish) {
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    if (level < kFollowsCurrentFrom) return wish;
+    TRY_ASSIGN(const auto top, at.versions.newest());
+    if (!top) return wish;
+    const VersionId top_place = site_order::place_id(*top);
+    if (!is_outdated(*top, foreign.as_of())) {
+        if (!foreign.site().is_current()) return wish;
+        wish.older = top_place;
+        wish.newer.reset();
+    } else if (top->is_current_at_first() && place_for(wish) > top_place) {
+        wish.older.reset();
+        wish.newer = top_place;
+    }
+    return wish;
+}
+
+Result<void> follow_order(Txn& txn, const BucketId& bucket, const std::string& key,
+                          const proto::Foreign& foreign) {
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    if (level < kFollowsCurrentFrom) return {};
+    TRY_ASSIGN(auto counters, load_counters(txn, bucket));
+    TRY_ASSIGN(auto here, load_named(txn, bucket, key, name_of_origin(foreign.origin().version())));
+    if (!counters || !here || is_outdated(*here, foreign.as_of())) return {};
+    KeyVersions versions(&txn, bucket, &key, &*counters);
+    const ForeignKey at{bucket, key, *counters, versions};
+    here->set_is_current_at_first(foreign.site().is_current());
+    if (here->delete_marker()) here->set_as_of(foreign.as_of());  // an object has it already
+    TRY(site_order::rewrite(txn, at, *here));
+    return site_order::move_if_covered(txn, at, *here, foreign);
+}
+
+}  // namespace hamster::meta
