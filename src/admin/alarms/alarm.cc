@@ -348,7 +348,7 @@ constexpr AlarmKind kAlarmKinds[] = {
      "with `hamster replication skip BUCKET`.",
      "docs/reference/alarms.md#replication_refused"},
     {AlarmId::kReplicationDiffers, "replication_differs", kWarning,
-     "Clients would not get the same from the remote as from here.",
+     "Clients may not get the same from the remote as from here.",
      "`hamster replication verify BUCKET` names the differences, and says what to do. The alarm "
      "ends when it finds none.",
      "docs/reference/alarms.md#replication_differs"},
@@ -357,6 +357,15 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Wait, if a large bucket is copied for the first time. Else raise the limit with `hamster "
      "remote set NAME -bytes-per-second SIZE` or `hamster site set`, or make the network faster.",
      "docs/reference/alarms.md#replication_lags"},
+    {AlarmId::kSiteNotReady, "site_not_ready", kWarning,
+     "After a promotion, clients may not get what they get from the first site now.",
+     "Run `hamster site verify` at the first site. It names the differences, and says what to do.",
+     "docs/reference/alarms.md#site_not_ready"},
+    {AlarmId::kImportFailed, "import_failed", kWarning,
+     "Objects of the source may be missing here. What was copied stays.",
+     "Keep the source. `hamster import status` says why it failed: remove the cause, and import "
+     "again.",
+     "docs/reference/alarms.md#import_failed"},
     {AlarmId::kJobStalled, "job_stalled", kWarning, "The work of this job is left undone.",
      "See its last error with `hamster jobs`. If there is none, run `hamster report` and restart "
      "the node.",

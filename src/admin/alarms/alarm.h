@@ -84,6 +84,8 @@ enum class AlarmId : std::uint8_t {
     kReplicationRefused,
     kReplicationDiffers,
     kReplicationLags,
+    kSiteNotReady,
+    kImportFailed,
     kJobStalled,
     kQuotaNearlyFull,
     kBucketsHeld,

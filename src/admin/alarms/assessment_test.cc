@@ -191,6 +191,13 @@ const Case kCasesOfNodes[] = {
          s.other.set_open_descriptors(is ? 900 : 899);
      }},
     {"metadata_stalls:n3", [](Scene& s, bool is) { s.other.set_stalled_ms(is ? 10'000 : 9'999); }},
+    {"site_not_ready:",
+     [](Scene& s, bool is) {
+         SiteStatus site{.role = "second", .owed = 1};
+         if (is) site.overdue = {"It is late."};
+         s.here.site = site;
+     }},
+    {"import_failed:", [](Scene& s, bool is) { s.here.failed_import = is ? 3 : 0; }},
     {"job_stalled:n3",
      [](Scene& s, bool is) {
          if (is) s.other.mutable_concerns()->add_stalled_jobs("the job scrub has not advanced");

@@ -331,6 +331,11 @@ void raise_for_link(const LinkStatus& link, Alarms* alarms) {
         alarms->raise(AlarmId::kReplicationDiffers, name,
                       fmt::format("the last comparison of {} has found {}", name,
                                   base::count_text(link.differences, "difference")));
+    } else if (link.needs_comparison) {
+        alarms->raise(
+            AlarmId::kReplicationDiffers, name,
+            fmt::format("a change could not follow from {}, so the remote may serve other objects",
+                        name));
     }
     if (link.failed > 0) {
         alarms->raise(AlarmId::kReplicationRefused, name,
@@ -445,6 +450,10 @@ void raise_for_metadata(const NodeStatus& here, Alarms* alarms) {
         // One alarm of the site stands for those of all its buckets.
         const bool is_told = here.site && here.site->is_silent && link.remote == here.site->remote;
         if (!is_told) raise_for_link(link, alarms);
+    }
+    if (here.failed_import != 0) {
+        alarms->raise(AlarmId::kImportFailed, "",
+                      fmt::format("import {} has failed", here.failed_import));
     }
     if (here.metadata_backup) raise_for_backup(*here.metadata_backup, alarms);
 }

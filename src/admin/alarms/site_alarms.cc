@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <span>
+#include <utility>
 
 #include "base/units.h"
 
@@ -70,8 +71,15 @@ void raise_for_site(const SiteStatus& site, Alarms* alarms) {
             fmt::format("the {} site has ended the pairing", is_second ? "first" : "second"));
         return;
     }
+    const std::size_t before = alarms->all().size();
     raise_for_site_contact(site, alarms);
     raise_for_site_differences(site, alarms);
+    // This covers all that `site status` finds, so a new finding needs no alarm of its own.
+    if (alarms->all().size() > before || site.overdue.empty()) return;
+    std::string text =
+        fmt::format("the second site is not ready. {}", fmt::join(site.overdue, " "));
+    if (text.ends_with('.')) text.pop_back();
+    alarms->raise(AlarmId::kSiteNotReady, "", std::move(text));
 }
 
 }  // namespace hamster::admin

@@ -181,6 +181,7 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
         if (site.role != "alone") status.site = std::move(site);
         TRY_ASSIGN(status.links, worst_links(view, now_ms));
         TRY_ASSIGN(status.running_import, glance_at_import(view));
+        TRY_ASSIGN(status.failed_import, recently_failed_import(view, now_ms));
         return {};
     };
     const auto counted = co_await runtime::run_blocking(&node->control->pool, std::move(work),

@@ -60,6 +60,9 @@ struct SiteStatus {
     bool nothing_missing = false;        // the first site has handed over, and the second knows it
     std::vector<std::string> reasons{};  // why it is not ready: sentences, with what to do
     ReportVerdict verdict{};             // its text does not repeat them
+    // Those of the reasons that need an operator, or have lasted too long. Only for the alarms of
+    // this node, so it is not among the fields.
+    std::vector<std::string> overdue{};
 
     Fields fields() {
         return {{"role", &role},

@@ -9,6 +9,7 @@
 #include "base/encoding.h"
 #include "base/letters.h"
 #include "base/units.h"
+#include "meta/schema/site_versions.h"
 #include "transfer/site/alterations.h"
 
 namespace hamster::admin {
@@ -211,6 +212,15 @@ ReportVerdict verdict_of(const SiteStanding& here, const SiteStatus& status, boo
     return {status.ended || status.is_silent ? "danger" : "warning", "Not ready", ""};
 }
 
+// Every fault is overdue at once, and every delay after an hour.
+void add_overdue(const SiteStanding& here, std::uint64_t now_ms, SiteStatus* status) {
+    add_faults(*status, here.report, &status->overdue);
+    const std::uint64_t since_ms = here.news.unsynced_since_ms();
+    const std::uint64_t behind_s =
+        std::max(status->lag_seconds, since_ms == 0 ? 0 : seconds_since(since_ms, now_ms));
+    if (behind_s >= meta::kMostSiteLagMs / 1000) add_delays(*status, &status->overdue);
+}
+
 void judge_pairing(const SiteStanding& here, std::uint64_t now_ms, SiteStatus* status) {
     show_contact(here, now_ms, status);
     show_counts(here.report, status);
@@ -218,6 +228,7 @@ void judge_pairing(const SiteStanding& here, std::uint64_t now_ms, SiteStatus* s
     add_faults(*status, here.report, &status->reasons);
     const bool is_only_late = status->reasons.empty();
     add_delays(*status, &status->reasons);
+    add_overdue(here, now_ms, status);
     const Site::Role first = here.report.first().role();
     // A first site that is cut off may have been promoted or recovered, and take writes again.
     const bool is_told = meta::is_second_site(here.site)

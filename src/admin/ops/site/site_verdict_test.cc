@@ -4,6 +4,8 @@
 
 #include <functional>
 
+#include "admin/alarms/site_alarms.h"
+#include "meta/schema/site_versions.h"
 #include "transfer/site/alterations.h"
 
 namespace hamster::admin::site_verdict_test {
@@ -23,6 +25,12 @@ transfer::SiteStanding in_step(Site::Role own, Site::Role first) {
     here.report.set_told_revision(7);
     here.report.mutable_second()->set_has_followed(true);
     return here;
+}
+
+bool raises_alarm(const transfer::SiteStanding& here) {
+    Alarms alarms;
+    raise_for_site(judge_sites(here, kHeardMs), &alarms);
+    return !alarms.all().empty();
 }
 
 TEST(SiteVerdict, EachGapEndsBothPromisesAndIsNamed) {
@@ -51,7 +59,25 @@ TEST(SiteVerdict, EachGapEndsBothPromisesAndIsNamed) {
             const SiteStatus status = judge_sites(here, kHeardMs);
             EXPECT_FALSE(status.ready || status.nothing_missing || status.reasons.empty()) << i;
             EXPECT_NE(status.verdict.tone, "ok") << i;
+            // Errors and switches have alarms with times of their own.
+            if (!status.error.empty() || here.report.first().role() == Site::TAKING_BACK) continue;
+            here.news.set_unsynced_since_ms(kHeardMs - meta::kMostSiteLagMs);
+            EXPECT_TRUE(raises_alarm(here)) << i;
         }
+    }
+}
+
+TEST(SiteVerdict, AFaultIsAnAlarmAtOnceAndADelayAfterAnHour) {
+    for (const Site::Role own : {Site::FIRST, Site::SECOND}) {
+        transfer::SiteStanding here = in_step(own, Site::FIRST);
+        here.report.mutable_first()->set_owed(1);
+        here.report.mutable_first()->set_lag_ms(meta::kMostSiteLagMs - 1);
+        EXPECT_FALSE(raises_alarm(here));
+        here.report.mutable_first()->set_lag_ms(meta::kMostSiteLagMs);
+        EXPECT_TRUE(raises_alarm(here));
+        here = in_step(own, Site::FIRST);
+        here.report.mutable_second()->set_cannot_read(true);
+        EXPECT_TRUE(raises_alarm(here));
     }
 }
 

@@ -9,6 +9,7 @@
 #include "base/metrics.h"
 #include "meta/view/imports.h"
 #include "meta/view/links.h"
+#include "transfer/replication/accepted.h"
 
 namespace hamster::admin {
 
@@ -61,6 +62,12 @@ LinkStatus link_status(const meta::View& view, const proto::Link& link, std::uin
                       .failing_seconds = link_seconds_since(link.failing_since_ms(), now_ms),
                       .differences = link.differences(),
                       .may_differ = meta::is_in_doubt(view, link)};
+    if (status.may_differ && !status.is_disabled && link.pairing() == 0) {
+        const auto remote = meta::remote_named(view, link.remote()).value_or(std::nullopt);
+        status.needs_comparison =
+            !remote ||
+            (remote->accepted() & transfer::bit_of(transfer::Acceptable::kExtraObjects)) == 0;
+    }
     if (link.owed() <= link.failed()) return status;
     // A row that cannot be read must not hide the other links: it is the error of this one.
     const auto since = meta::waiting_since_ms(view, link);
@@ -75,7 +82,8 @@ Result<std::vector<LinkStatus>> worst_links(const meta::View& view, std::uint64_
     all.reserve(links.size());
     for (const proto::Link& link : links) all.push_back(link_status(view, link, now_ms));
     const auto badness = [](const LinkStatus& link) {
-        return std::tuple(link.failing_seconds, link.failed > 0 || link.differences > 0,
+        return std::tuple(link.failing_seconds,
+                          link.failed > 0 || link.differences > 0 || link.needs_comparison,
                           link.lag_seconds, link.may_differ);
     };
     std::ranges::sort(all, [&](const LinkStatus& a, const LinkStatus& b) {
@@ -99,6 +107,17 @@ Result<std::optional<ImportGlance>> glance_at_import(const meta::View& view) {
                         .copied = progress.counts().copied(),
                         .copied_bytes = progress.counts().copied_bytes(),
                         .error = base::as_valid_utf8(progress.error())};
+}
+
+Result<std::uint64_t> recently_failed_import(const meta::View& view, std::uint64_t now_ms) {
+    constexpr std::uint64_t kRecentSeconds = 24ULL * 3600;
+    TRY_ASSIGN(const auto newest, meta::imports(view, 1));
+    if (newest.empty()) return 0;
+    const proto::Import& last = newest.front();
+    const bool has_failed = last.state() == proto::Import::FAILED && !last.is_dry_run();
+    return has_failed && link_seconds_since(last.ended_ms(), now_ms) < kRecentSeconds
+               ? last.number()
+               : 0;
 }
 
 void show_links(base::Metrics* metrics, const std::vector<LinkStatus>* links) {

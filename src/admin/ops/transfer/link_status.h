@@ -40,6 +40,9 @@ struct LinkStatus {
     std::uint64_t failing_seconds = 0;
     std::uint64_t differences = 0;  // that the last comparison has found
     bool may_differ = false;        // something has happened here since then that cannot follow
+    // It may differ, and neither the operator nor an alarm of the site accounts for that. Only for
+    // the alarms of this node, so it is not among the fields.
+    bool needs_comparison = false;
 
     // As far as this side knows, clients get the same at the remote.
     [[nodiscard]] bool is_up_to_date() const {
@@ -96,6 +99,8 @@ LinkStatus link_status(const meta::View& view, const proto::Link& link, std::uin
 // Those that fail come first, then those with failed versions, then those that lag most.
 Result<std::vector<LinkStatus>> worst_links(const meta::View& view, std::uint64_t now_ms);
 Result<std::optional<ImportGlance>> glance_at_import(const meta::View& view);
+// The number of the last import, if it has failed within a day and was no dry run. Else 0.
+Result<std::uint64_t> recently_failed_import(const meta::View& view, std::uint64_t now_ms);
 
 // Registers their gauges. `links` outlives every snapshot of the metrics.
 void show_links(base::Metrics* metrics, const std::vector<LinkStatus>* links);
