@@ -6,5 +6,6 @@ hamster_room(raft
     DEPS hamster_jobs hamster_wal hamster_kv hamster_proto)
 hamster_test(raft SOURCES core_past_test.cc core_test.cc driver/catch_up_test.cc driver/cluster_clock_test.cc
                           driver/driver_damage_test.cc driver/driver_disks_test.cc driver/driver_reads_test.cc
-                          driver/driver_test.cc driver/driver_store_test.cc log_test.cc)
+                          driver/driver_test.cc driver/driver_store_test.cc log_test.cc
+                          driver/waiters_test.cc)
 set_source_files_properties(core_past_test.cc core_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # testing/core_scene.h has the words of driver_scene.h

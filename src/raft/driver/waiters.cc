@@ -59,13 +59,15 @@ std::uint64_t ReadBarriers::begin_question(const NodeId& leader) {
     return next_id_++;
 }
 
-// Nobody may wait for it: they have given up, or a message came twice.
+// Nobody may wait for it: they have given up, or a message came twice. The first answer counts: a
+// confirmed index stays good, whatever is said to a repeated question.
 void ReadBarriers::note(const Read& read) {
     if (under_way_ == read.id) under_way_.reset();
     for (Waiter* const waiter : waiters_) {
-        if (waiter->question != read.id) continue;
+        if (waiter->question != read.id || waiter->index) continue;
         if (read.confirmed) {
             waiter->index = read.index;
+            waiter->ticks = 0;  // applying the log gets its own time
         } else {
             waiter->outcome = std::unexpected(not_confirmed());
         }

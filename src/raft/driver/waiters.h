@@ -48,7 +48,7 @@ class ReadBarriers {
         std::optional<std::uint64_t> question;  // its id, once it is asked
         NodeId asked;                           // who was to answer it; zero: nobody led
         std::optional<LogIndex> index;          // once confirmed
-        std::uint64_t ticks = 0;                // since it came, or its question was repeated
+        std::uint64_t ticks = 0;                // since it came, was asked again, or was confirmed
         int repeats = 0;
         std::optional<Result<void>> outcome;
         runtime::Event done;
