@@ -133,7 +133,11 @@ Result<std::optional<s3::Credential>> Credentials::read(const meta::View& view,
 
 std::optional<s3::Credential> Credentials::as_of_now(const s3::Credential& found) const {
     const s3::Rights& rights = *found.identity.rights;
-    if (rights.expires_ms == 0 || metadata_->clocks_now() < rights.expires_ms) return found;
+    if (rights.expires_ms == 0) return found;
+    const std::uint64_t now_ms = metadata_->clocks_now();
+    const bool is_misdated =
+        rights.is_temporary && rights.issued_ms > now_ms + meta::kSessionAheadMs;
+    if (now_ms < rights.expires_ms && !is_misdated) return found;
     return rights.is_temporary ? std::optional(ended_key()) : std::nullopt;
 }
 

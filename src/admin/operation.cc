@@ -250,6 +250,8 @@ const Operation kOperations[] = {
         kChanges | kSocketOnly, release_bucket, "Let versions of a held bucket be deleted again"),
     row("AcceptTime", "POST /v1/time/accept", "admin:AcceptTime", kCluster, kChanges | kSocketOnly,
         accept_time, "Let locks count time that the clocks leapt over"),
+    row("ResetDates", "POST /v1/time/reset", "admin:ResetDates", kCluster, kChanges | kSocketOnly,
+        reset_dates, "Set dates back after a clock was ahead"),
 
     // The feed
     row("ReadEvents", "POST /v1/events", "admin:ReadEvents", kCluster,

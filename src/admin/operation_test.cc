@@ -77,7 +77,7 @@ TEST(Operations, WhatCanLoseDataOrShortenALockStaysWithTheSocket) {
               (Names{"AcceptLoss", "AcceptTime", "BeginPutBack", "GetBackup", "NoteBackupKept",
                      "PutBackPiece", "ReleaseBucket", "RemoveNode.lost", "RotateMasterKey.lost",
                      "AddDisk.same_device", "ReplaceDisk.same_device", "RemoveDisk.lost",
-                     "StartBackup", "ResolveHistory"}));
+                     "StartBackup", "ResolveHistory", "ResetDates"}));
 }
 
 // Only there is the rule looked for.

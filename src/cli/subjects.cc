@@ -193,6 +193,7 @@ constexpr Example kTroubleExamples[] = {
     {"retention release records"},
     {"accept-disk"},
     {"accept-time"},
+    {"reset-dates"},
 };
 
 constexpr Example kToolsExamples[] = {

@@ -142,8 +142,9 @@ Task<Outcome<Session>> find_session(const Call* call) {
     for (const std::string& content : call->cookies(kSessionCookie)) {
         boost::system::error_code ignored;
         auto read = admin::from_json<SessionRecord>(boost::json::parse(content, ignored));
-        if (read && call->now_ms() < read->ends_ms && shows_proof(head, *read))
-            record = std::move(*read);
+        if (!read || read->ends_ms > call->now_ms() + kIdleSessionMs + meta::kSessionAheadMs)
+            continue;
+        if (call->now_ms() < read->ends_ms && shows_proof(head, *read)) record = std::move(*read);
     }
     if (!record) co_return not_signed_in();
     trace_claim(*call, record->access_key_id);

@@ -14,7 +14,7 @@ using runtime::Task;
 namespace {
 
 NodeStream::Clocks clocks_of(const Context& context) {
-    return {.cluster_ms = [metadata = context.metadata] { return metadata->stamp_now(); },
+    return {.cluster_ms = [metadata = context.metadata] { return metadata->date_now(); },
             .steady_ms =
                 [control = context.control] {
                     return static_cast<std::uint64_t>(

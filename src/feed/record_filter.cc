@@ -67,7 +67,8 @@ bool counts_as(const FeedRecord& record, FeedRecord::Kind kind) {
 bool is_about_lock(const FeedRecord& record) {
     return counts_as(record, FeedRecord::RETENTION) || counts_as(record, FeedRecord::LEGAL_HOLD) ||
            is_of_setting(record, {"object-lock"}) || record.bypassed_governance() ||
-           record.operation() == "ReleaseBucket" || record.operation() == "AcceptTime";
+           record.operation() == "ReleaseBucket" || record.operation() == "AcceptTime" ||
+           record.operation() == "ResetDates";
 }
 
 bool is_about_policy(const FeedRecord& record) {

@@ -23,7 +23,7 @@ void write_key(Call& call, const proto::Credential& key) {
     call.xml.element("UserName", call.subject.name());
     call.xml.element("AccessKeyId", key.access_key_id());
     call.xml.element("Status", key.is_inactive() ? "Inactive" : "Active");
-    call.xml.element("CreateDate", s3::xml_time(key.created_ms()));
+    call.xml.element("CreateDate", s3::xml_time(call.view->shown_date(key.created_ms())));
 }
 
 }  // namespace

@@ -72,7 +72,7 @@ Outcome<> get_user(Call& call) {
     call.xml.open("User");
     call.xml.element("UserId", s3::kAccount);
     call.xml.element("Arn", access::root_arn(s3::kAccount));
-    call.xml.element("CreateDate", s3::xml_time(cluster.created_ms()));
+    call.xml.element("CreateDate", s3::xml_time(call.view->shown_date(cluster.created_ms())));
     call.xml.close();
     return {};
 }

@@ -24,6 +24,7 @@ hamster_room(meta
         schema/command_level.cc schema/composite.cc schema/feed.cc schema/held_buckets.cc schema/keyspace.cc
         schema/layout.cc schema/level.cc schema/level_table.cc schema/lifecycle.cc schema/node_rules.cc
         schema/object_lock.cc schema/quota.cc schema/restore.cc schema/retention_limit.cc schema/steady_time.cc
+        apply/apply_dates.cc schema/date_map.cc
         schema/origin.cc schema/replication.cc
         tables/table_check.cc tables/table_copies.cc tables/table_files.cc tables/table_transfer.cc
         transfer/accounts.cc transfer/doubts.cc transfer/site_order.cc
@@ -59,7 +60,7 @@ hamster_test(meta
         replica/row_check_test.cc replica/time_note_test.cc
         schema/held_buckets_test.cc schema/keyspace_test.cc schema/layout_test.cc schema/level_test.cc
         schema/level_table_test.cc schema/lifecycle_test.cc schema/object_lock_test.cc
-        schema/retention_limit_test.cc schema/steady_time_test.cc
+        schema/retention_limit_test.cc schema/steady_time_test.cc apply/apply_dates_test.cc
         tables/tables_test.cc
         transfer/site_test.cc transfer/transfer_test.cc view/outline_test.cc view/view_test.cc)
 hamster_fuzz(command SOURCE apply/command_fuzz.cc DEPS hamster_meta)

@@ -47,6 +47,10 @@ class Group {
     [[nodiscard]] virtual std::uint64_t master_key_changes() const = 0;
     // Cluster time, ms since 1970: the stamp the next command would get. Any loop.
     virtual std::uint64_t stamp_now() = 0;
+    // The date of that stamp (schema/date_map.h). Any loop.
+    virtual std::uint64_t date_now() { return stamp_now(); }
+    // The date from which a new retention counts: retention_start() of now. Any loop.
+    virtual std::uint64_t retention_now() { return date_now(); }
     // What most clocks of the cluster say now, as far as this node has heard: cluster time may be
     // ahead of them. Any loop.
     virtual std::uint64_t clocks_now() = 0;

@@ -178,6 +178,7 @@ std::vector<Verb> basic_verbs() {
         {"/v1/restore/begin", R"({"bucket":"second","to":"now"})"},
         {"/v1/restore", R"({"bucket":"second"})"},
         {"/v1/restore/stop", R"({"bucket":"second"})"},
+        {"/v1/time/reset", R"({"time":"2020-01-01T00:00:00Z"})"},
         {"/v1/time/accept", R"({"time":"2020-01-01T00:00:00Z"})"},
         {"/v1/objects/unsafe", R"({"at_risk":true})"},
         {"/v1/losses", "{}"},

@@ -60,6 +60,7 @@ std::string noted_lines(std::string_view text, std::string_view start, bool begi
 Result<bool> was_set_up_before(const base::NodeId& node, const transfer::Declaration& wanted,
                                const meta::View& view) {
     TRY_ASSIGN(const auto members, view.nodes());
+    TRY_ASSIGN(const meta::View::Times times, view.times());
     std::uint64_t joined_ms = 0;
     for (const proto::Node& member : members) {
         if (member.node_id() == node.view() && !member.token_id().empty())
@@ -67,7 +68,7 @@ Result<bool> was_set_up_before(const base::NodeId& node, const transfer::Declara
     }
     for (const transfer::DeclaredEntity& one : wanted.entities) {
         TRY_ASSIGN(const auto stored, view.entity(one.entity.kind(), one.entity.name()));
-        if (stored && stored->created_ms() < joined_ms) return true;
+        if (stored && stored->created_ms() < times.dates.date_of(joined_ms)) return true;
     }
     for (const transfer::DeclaredBucket& one : wanted.buckets) {
         TRY_ASSIGN(const auto stored, view.bucket(one.name));

@@ -57,7 +57,8 @@ struct Draft {
 
 Draft draft_of(meta::InspectedGroup standing) {
     Draft draft{{}, standing.last, std::move(standing.members), std::move(standing.nodes)};
-    draft.plan.state = {proto::Recovery::STORE, standing.last.index, standing.stamp_ms};
+    draft.plan.state = {proto::Recovery::STORE, standing.last.index, standing.stamp_ms,
+                        standing.date_offset_ms};
     draft.plan.is_in_doubt = standing.is_in_doubt;
     return draft;
 }

@@ -39,6 +39,18 @@ void revoke(Scene* scene, const Key& key) {
     EXPECT_EQ(status_of(scene->ask(to_control("/v1/keys/revoke", body))), 200);
 }
 
+TEST(Sessions, EndWhenTheClockThatDatedThemIsPutBack) {
+    constexpr std::int64_t kDayMs = 86'400'000;
+    Scene scene;
+    scene.start();
+    const Key key = key_in(scene.ask(scene.to_query({}, "sts", "GetSessionToken")));
+    EXPECT_TRUE(works(&scene, key));
+    scene.sim.machine("a").set_clock_offset_ms(-kDayMs);
+    scene.clock_behind_ms = kDayMs;
+    EXPECT_TRUE(works(&scene, {}));
+    EXPECT_FALSE(works(&scene, key));
+}
+
 TEST(Sessions, EndWithTheSecretOfRoot) {
     Scene scene;
     scene.start();

@@ -20,7 +20,7 @@ Result<bool> is_expiry_due(const ReconcileContext& context) {
     const meta::View view = context.metadata->here();
     TRY_ASSIGN(const auto next_ms, view.next_due());
     TRY_ASSIGN(const meta::View::Times times, view.times());
-    const std::uint64_t now_ms = meta::expiry_time(context.metadata->stamp_now(), times.lock_ms);
+    const std::uint64_t now_ms = meta::expiry_time(context.metadata->date_now(), times.lock_ms);
     return next_ms && *next_ms <= now_ms;
 }
 

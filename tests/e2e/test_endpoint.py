@@ -149,7 +149,7 @@ WATCHING = ["status", "status -check", "metrics", "metrics -history 1m", "top -f
 WATCHING += ["jobs", "report -", "disk list"]
 ON_THE_NODE = [
     *["init", "join", "serve", "hold-level", "backup-metadata", "recover", "retention release"],
-    *["accept-time", "put-back", "accept-loss", "config check", "health", "history"],
+    *["accept-time", "reset-dates", "put-back", "accept-loss", "config check", "health", "history"],
 ]
 WITHOUT_A_NODE = ["server", "plan", "bench", "completion", "manual", "version", "openapi", "help"]
 WITHOUT_A_NODE += ["audit verify", "schema"]

@@ -271,6 +271,11 @@ constexpr AlarmKind kAlarmKinds[] = {
      "dates of objects.",
      {Remedy::kSetClocks},
      "docs/guides/cluster.md#clocks"},
+    {AlarmId::kDatesAhead, "dates_ahead", kWarning,
+     "New objects and audit records get dates in the future.",
+     "Compare the clocks with one that you trust. If they are wrong, set them. Only if they are "
+     "right, run `hamster reset-dates`.",
+     "docs/guides/cluster.md#clocks"},
     {AlarmId::kClockLeapt,
      "clock_leapt",
      kWarning,

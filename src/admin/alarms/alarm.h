@@ -66,6 +66,7 @@ enum class AlarmId : std::uint8_t {
     kFastDirFailed,
     kPathUnused,
     kClockDiffers,
+    kDatesAhead,
     kClockLeapt,
     kDescriptorsLow,
     kMetadataStalls,

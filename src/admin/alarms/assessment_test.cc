@@ -287,6 +287,7 @@ const Case kCasesOfTheCluster[] = {
      [](Scene& s, bool is) {
          if (is) s.view.notes = {"n3 has another key pair of root than the other nodes: give all"};
      }},
+    {"dates_ahead:", [](Scene& s, bool is) { s.here.dates_seconds_ahead = is ? 60 : 59; }},
     {"clock_leapt:", [](Scene& s, bool is) { s.here.lock_seconds_behind = is ? kDay : kDay - 1; }},
     {"node_behind:n3", [](Scene& s, bool is) { s.n3.lag = is ? 10'000 : 9'999; }},
     {"node_behind:n3",

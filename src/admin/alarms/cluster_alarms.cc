@@ -420,6 +420,11 @@ void keep_while_uncounted(const LeaderView& cluster, const std::vector<Alarm>& s
 
 void raise_for_metadata(const NodeStatus& here, Alarms* alarms) {
     raise_for_copies(here, alarms);
+    if (here.dates_seconds_ahead >= meta::kDateToleranceMs / 1000) {
+        alarms->raise(AlarmId::kDatesAhead, "",
+                      "the store's dates are ahead of its clocks by " +
+                          base::duration_text(here.dates_seconds_ahead));
+    }
     if (here.lock_seconds_behind >= kLeapAlarmS) {
         alarms->raise(
             AlarmId::kClockLeapt, "",

@@ -84,6 +84,7 @@ LockedVersion
   retention_since: When its retention was set.
   legal_hold: It has a legal hold.
   legal_hold_since: When its legal hold was set.
+  dated_ahead: Its retention was set at a date that has not come yet, so a clock was wrong.
 RetentionPage BucketHold
   versions: Versions that have or had a retention or a legal hold.
   bypasses: Who has bypassed governance mode. Only on the last page.
@@ -107,6 +108,10 @@ Rollback
   released: When the bucket was released.
 ReleaseRequest
   rollbacks: How many rollbacks GetBucketHold has shown to you.
+DatesReset
+  seconds_back: How far dates were set back.
+  seconds_ahead: How far they are still ahead of the clocks.
+  lock_buckets: The buckets with object lock. Their retention reports mark what is dated ahead.
 TimeRequest
   time: The time to accept, as the status shows it.
 VersionCursor ObjectCursor

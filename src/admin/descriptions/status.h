@@ -50,6 +50,7 @@ NodeStatus
   recovered_to: The time that a recovery went back to, while unknown shards are still kept.
   time: The time now, by the clocks of the cluster.
   encrypts_all: All new objects are encrypted.
+  dates_seconds_ahead: How far the dates of new objects are ahead of the clocks.
   lock_seconds_behind: Time that has passed by the clocks, but does not count for locks.
   restores: The restores that are running.
   held_buckets: The buckets that wait for `hamster retention release`.

@@ -128,7 +128,8 @@ Task<void> StatusGauges::read_status() {
         as_gauge(base::parse_date(feed.oldest.value_or("")).value_or(0) / 1000));
     const meta::View view = node_->metadata->here();
     const proto::BackupState backup = view.backup_state().value_or(proto::BackupState());
-    gauges_->backup_time.set(as_gauge(backup.newest().state_ms() / 1000));
+    gauges_->backup_time.set(
+        as_gauge(node_->metadata->here().shown_date(backup.newest().state_ms()) / 1000));
     gauges_->backup_outdated.set(backup.rewritten().since_ms() != 0 ? 1 : 0);
     gauges_->certificate_end.set(as_gauge(node_->cluster->certificate_ends_ms() / 1000));
     gauges_->rotating.set(view.rotation().value_or(std::nullopt).has_value() ? 1 : 0);

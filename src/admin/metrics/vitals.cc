@@ -175,8 +175,10 @@ void Vitals::fill_in(proto::Health* health) const {
     health->set_descriptor_limit(sources_.descriptor_limit);
     health->set_clock_ahead_ms(clock_ahead_ms().value_or(0));
     health->set_tls_end_ms(sources_.tls_end_ms());
-    health->set_certificate_end_ms(node_->cluster->certificate_ends_ms());
-    health->set_ca_end_ms(ca_end_ms_);
+    // The certificates of nodes are judged by stamps.
+    const meta::View view = node_->metadata->here();
+    health->set_certificate_end_ms(view.shown_date(node_->cluster->certificate_ends_ms()));
+    health->set_ca_end_ms(view.shown_date(ca_end_ms_));
     health->set_token_end_ms(node_->key_watch->token_end_ms());
     health->set_disk_full_in_s(full_in_s().value_or(0));
     if (stalled_.empty()) return;

@@ -19,10 +19,12 @@ Task<Result<Nothing>> start_backup(BackupCall* node, Nothing /*request*/) {
 Task<Result<BackupProgress>> get_backup(BackupCall* node, Nothing /*request*/) {
     const auto report = node->backup->look();
     if (!report) co_return BackupProgress{.done = true, .error = report.error().context};
-    co_return BackupProgress{.done = !report->file.empty(),
-                             .written = BackupFile{.file = report->file,
-                                                   .log_entry = report->index,
-                                                   .time = base::iso8601(report->stamp_ms)}};
+    co_return BackupProgress{
+        .done = !report->file.empty(),
+        .written =
+            BackupFile{.file = report->file,
+                       .log_entry = report->index,
+                       .time = base::iso8601(node->metadata->here().shown_date(report->stamp_ms))}};
 }
 
 Task<Result<BackupNoted>> note_backup_kept(BackupCall* node, KeptRequest request) {
@@ -42,9 +44,10 @@ Task<Result<BackupNoted>> note_backup_kept(BackupCall* node, KeptRequest request
     co_return BackupNoted{noted.has_value()};
 }
 
-std::optional<BackupStatus> backup_status(const proto::BackupState& state) {
+std::optional<BackupStatus> backup_status(const meta::View& view) {
+    const proto::BackupState state = view.backup_state().value_or(proto::BackupState());
     if (!state.has_newest()) return std::nullopt;
-    return BackupStatus{.time = base::iso8601(state.newest().state_ms()),
+    return BackupStatus{.time = base::iso8601(view.shown_date(state.newest().state_ms())),
                         .node = state.newest().node(),
                         .log_entry = state.newest().index(),
                         .fits = state.rewritten().since_ms() == 0,

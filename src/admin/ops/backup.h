@@ -58,6 +58,6 @@ struct BackupStatus {
     }
 };
 // nullopt: no backup is known.
-std::optional<BackupStatus> backup_status(const proto::BackupState& state);
+std::optional<BackupStatus> backup_status(const meta::View& view);
 
 }  // namespace hamster::admin

@@ -115,28 +115,29 @@ MemberVitals vitals_in(const proto::Health& health, std::uint64_t now_ms) {
 }
 
 MemberStatus member_status(const proto::ClusterStatus::Member& member, const std::string& leader,
-                           const cluster::Roster& roster, std::uint64_t now_ms) {
+                           const cluster::Roster& roster, meta::Group* metadata) {
     const proto::Node& node = member.node();
     const bool leads = node.node_id() == leader;
-    MemberStatus out{.node = node.name(),
-                     .node_id = base::hex_encode(base::as_bytes(node.node_id())),
-                     .role = std::string(role_text(member, leads)),
-                     .leader = leads,
-                     .state = std::string(state_text(member)),
-                     .silent_ms = member.silent_ms(),
-                     .lag = member.lag(),
-                     .address = node.address(),
-                     .s3 = node.s3_address(),
-                     .host = node.host(),
-                     .zone = node.zone(),
-                     .capacity_bytes = node.capacity_bytes(),
-                     .version = node.version(),
-                     .blobs = member.blobs(),
-                     .leaving = node.leaving(),
-                     .slots = member.slots(),
-                     .slots_owed = member.slots_owed(),
-                     .seconds_since_join = (now_ms - std::min(now_ms, node.joined_ms())) / 1000};
-    add_health(member.health(), now_ms, &out);
+    MemberStatus out{
+        .node = node.name(),
+        .node_id = base::hex_encode(base::as_bytes(node.node_id())),
+        .role = std::string(role_text(member, leads)),
+        .leader = leads,
+        .state = std::string(state_text(member)),
+        .silent_ms = member.silent_ms(),
+        .lag = member.lag(),
+        .address = node.address(),
+        .s3 = node.s3_address(),
+        .host = node.host(),
+        .zone = node.zone(),
+        .capacity_bytes = node.capacity_bytes(),
+        .version = node.version(),
+        .blobs = member.blobs(),
+        .leaving = node.leaving(),
+        .slots = member.slots(),
+        .slots_owed = member.slots_owed(),
+        .seconds_since_join = meta::earlier_by(metadata->stamp_now(), node.joined_ms()) / 1000};
+    add_health(member.health(), metadata->clocks_now(), &out);
     out.disks = disk_statuses(member);
     // The node's own figure is that of the disks with which it began.
     if (!node.disks().empty()) out.capacity_bytes = 0;
@@ -206,9 +207,9 @@ Task<ClusterStatus> ask_for_cluster_status(const ClusterCall* node, cluster::Liv
                     .notes = notes_in(status),
                     .upgrade = releases_in(*cluster, status),
                     .missing_links = missing_links_in(status)};
-    const std::uint64_t now_ms = node->metadata->clocks_now();
     for (const auto& member : status.members()) {
-        view.members.push_back(member_status(member, status.leader(), cluster->roster(), now_ms));
+        view.members.push_back(
+            member_status(member, status.leader(), cluster->roster(), node->metadata));
         if (member.node().leaving())
             view.members.back().needed = cluster::why_needed(status, member);
     }

@@ -26,7 +26,16 @@ bool has_lock(const proto::Version& version) {
     return version.has_retention() || version.legal_hold() != proto::LEGAL_HOLD_NEVER;
 }
 
-LockedVersion locked_version(const meta::VersionEntry& entry, std::uint64_t lock_ms) {
+bool is_dated_ahead(const proto::Version& version, std::uint64_t now_ms) {
+    const proto::Retention& retention = version.retention();
+    // A copy does not say when the other store has set its retention.
+    const std::uint64_t set_ms =
+        version.has_origin() ? version.modified_ms() : retention.since_ms();
+    return set_ms >= now_ms + meta::kDateToleranceMs && retention.until_ms() > set_ms;
+}
+
+LockedVersion locked_version(const meta::VersionEntry& entry, std::uint64_t lock_ms,
+                             std::uint64_t now_ms) {
     const proto::Version& version = entry.version;
     return {.key = entry.key,
             .version_id = s3::ops::shown_version(version),
@@ -38,7 +47,8 @@ LockedVersion locked_version(const meta::VersionEntry& entry, std::uint64_t lock
             .retention_since = time_if_set(version.retention().since_ms()),
             .legal_hold = version.legal_hold() != proto::LEGAL_HOLD_NEVER &&
                           version.legal_hold() != proto::LEGAL_HOLD_OFF,
-            .legal_hold_since = time_if_set(version.held_since_ms())};
+            .legal_hold_since = time_if_set(version.held_since_ms()),
+            .dated_ahead = is_dated_ahead(version, now_ms)};
 }
 
 Result<std::vector<Bypass>> bypasses_of(const meta::View& view, const base::BucketId& bucket) {
@@ -90,8 +100,8 @@ Result<BucketHold> hold_of(const meta::View& view, const base::BucketId& bucket)
         for (const proto::BucketRelease& release : releases) {
             if (release.first() <= index && index < release.end()) released_ms = release.at_ms();
         }
-        hold.rollbacks.push_back({.time = time_if_set(recovery.at_ms()),
-                                  .to = time_if_set(recovery.state_ms()),
+        hold.rollbacks.push_back({.time = time_if_set(view.shown_date(recovery.at_ms())),
+                                  .to = time_if_set(view.shown_date(recovery.state_ms())),
                                   .node = recovery.node(),
                                   .source = std::string(source_text(recovery)),
                                   .holds = index >= counters.settled_recoveries(),
@@ -117,7 +127,8 @@ Result<RetentionPage> retention_page(const meta::View& view, const RetentionRequ
     TRY_ASSIGN(const meta::View::Times times, view.times());
     RetentionPage page;
     for (const meta::VersionEntry& entry : listed.entries) {
-        if (has_lock(entry.version)) page.versions.push_back(locked_version(entry, times.lock_ms));
+        if (has_lock(entry.version))
+            page.versions.push_back(locked_version(entry, times.lock_ms, now_ms));
     }
     if (listed.truncated) {
         const meta::VersionEntry& last = listed.entries.back();
@@ -134,10 +145,24 @@ Result<RetentionPage> retention_page(const meta::View& view, const RetentionRequ
     return page;
 }
 
+// Not for a loop.
+Result<std::vector<std::string>> buckets_with_lock(const meta::View& view) {
+    constexpr std::size_t kBucketsAtOnce = 1000;
+    std::vector<std::string> names;
+    for (std::string after;;) {
+        TRY_ASSIGN(const auto page, view.buckets(std::nullopt, "", after, kBucketsAtOnce));
+        for (const proto::Bucket& bucket : page) {
+            if (bucket.has_lock()) names.push_back(bucket.name());
+        }
+        if (page.size() < kBucketsAtOnce) return names;
+        after = page.back().name();
+    }
+}
+
 }  // namespace
 
 Task<Result<RetentionPage>> get_retention_report(Call* node, RetentionRequest request) {
-    const std::uint64_t now_ms = node->metadata->stamp_now();
+    const std::uint64_t now_ms = node->metadata->retention_now();
     return read_on_pool<RetentionPage>(node, [request, now_ms](const meta::View& view) {
         return retention_page(view, request, now_ms);
     });
@@ -168,6 +193,24 @@ Task<Result<Nothing>> accept_time(Call* node, TimeRequest request) {
     command.mutable_accept_time()->set_until_ms(*until_ms);
     auto accepted = co_await commit(node, std::move(command));
     co_return accepted;
+}
+
+Task<Result<DatesReset>> reset_dates(Call* node, TimeRequest request) {
+    const auto confirmed_ms = base::parse_date(request.time);
+    if (!confirmed_ms) co_return fail(Code::kInvalid, R"("time" is like 2026-01-31T12:00:00Z)");
+    CO_TRY_ASSIGN(const meta::View::Times before, node->metadata->here().times());
+    proto::Command command;
+    command.mutable_reset_dates()->set_confirmed_ms(*confirmed_ms);
+    auto committed = co_await commit(node, std::move(command));
+    CO_TRY(committed);
+    auto listed = co_await read_on_pool<std::vector<std::string>>(node, buckets_with_lock);
+    CO_TRY(listed);
+    CO_TRY_ASSIGN(const meta::View::Times after, node->metadata->here().times());
+    const std::uint64_t date_ms = after.dates.date_of(after.stamp_ms);
+    co_return DatesReset{
+        .seconds_back = meta::earlier_by(after.dates.offset_ms(), before.dates.offset_ms()) / 1000,
+        .seconds_ahead = meta::earlier_by(date_ms, node->metadata->clocks_now()) / 1000,
+        .lock_buckets = std::move(*listed)};
 }
 
 }  // namespace hamster::admin

@@ -1,5 +1,5 @@
 // Admin operations on object lock: the report for auditors, the release of a bucket after the
-// metadata went back, and letting locks count time that the clocks leapt over.
+// metadata went back, letting locks count time that the clocks leapt over, and resetting dates.
 #pragma once
 
 #include <cstdint>
@@ -49,6 +49,7 @@ struct LockedVersion {
     std::optional<std::string> retention_since{};
     bool legal_hold = false;
     std::optional<std::string> legal_hold_since{};
+    bool dated_ahead = false;
     Fields fields() {
         return {{"key", &key},
                 {"version_id", &version_id},
@@ -59,7 +60,8 @@ struct LockedVersion {
                 {"retain_until", &retain_until, kOrNull},
                 {"retention_since", &retention_since, kOrNull},
                 {"legal_hold", &legal_hold},
-                {"legal_hold_since", &legal_hold_since, kOrNull}};
+                {"legal_hold_since", &legal_hold_since, kOrNull},
+                {"dated_ahead", &dated_ahead}};
     }
 };
 // How one user bypassed governance mode.
@@ -123,5 +125,19 @@ struct TimeRequest {
     Fields fields() { return {{"time", &time, kRequired}}; }
 };
 runtime::Task<Result<Nothing>> accept_time(Call* node, TimeRequest request);
+
+struct DatesReset {
+    std::uint64_t seconds_back = 0;
+    std::uint64_t seconds_ahead = 0;
+    std::vector<std::string> lock_buckets{};
+    Fields fields() {
+        return {{"seconds_back", &seconds_back},
+                {"seconds_ahead", &seconds_ahead},
+                {"lock_buckets", &lock_buckets}};
+    }
+};
+// Changes nothing if dates are not ahead. kConflict: the clocks do not show `time`, a restore is
+// running, or locks have counted beyond it.
+runtime::Task<Result<DatesReset>> reset_dates(Call* node, TimeRequest request);
 
 }  // namespace hamster::admin

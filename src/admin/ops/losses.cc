@@ -50,7 +50,7 @@ void add_events(const meta::View& view, const proto::Loss& loss, LossPage* page)
         const bool is_back = event.kind() == proto::Loss::Event::PUT_BACK;
         page->losses.push_back({.version = {loss.bucket(), loss.key(), id},
                                 .action = is_back ? "put back" : "loss accepted",
-                                .time = base::iso8601(event.at_ms()),
+                                .time = base::iso8601(view.shown_date(event.at_ms())),
                                 .parts = event.blobs(),
                                 .bytes = event.bytes()});
     }
@@ -82,7 +82,7 @@ Task<Result<AcceptedLoss>> accept_loss(RepairCall* node, VersionName request) {
     CO_TRY_ASSIGN(reconcile::VersionPlace place, place_of(request));
     auto accepted = co_await node->reconciler->losses().accept(std::move(place), node->changes());
     CO_TRY(accepted);
-    co_return AcceptedLoss{base::iso8601(*accepted)};
+    co_return AcceptedLoss{base::iso8601(node->metadata->here().shown_date(*accepted))};
 }
 
 Task<Result<PutBackStep>> begin_put_back(RepairCall* node, PutBackRequest request) {

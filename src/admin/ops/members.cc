@@ -64,7 +64,9 @@ Task<Result<JoinToken>> create_join_token(ClusterCall* node, TokenRequest reques
     auto minted =
         co_await cluster.join_server().mint(request.ttl_ms, cluster.address(), node->changes());
     CO_TRY(minted);
-    co_return JoinToken{.token = minted->text, .expires = base::iso8601(minted->expires_ms)};
+    co_return JoinToken{
+        .token = minted->text,
+        .expires = base::iso8601(node->metadata->here().shown_date(minted->expires_ms))};
 }
 
 Task<Result<StopVerdict>> can_stop_node(ClusterCall* node, StopRequest request) {

@@ -48,7 +48,7 @@ Task<Result<Settings>> shown_settings(Call* node, meta::View view,
                    .drop_first_slash = switch_text(settings.drops_first_slash()),
                    .folders_as_buckets = switch_text(settings.has_folders_as_buckets())};
     if (!has_limit) co_return shown;
-    const std::uint64_t now_ms = node->metadata->stamp_now();
+    const std::uint64_t now_ms = node->metadata->date_now();
     auto work = [&] { return longer_defaults(view, settings, now_ms); };
     auto longer =
         co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kComputes);
@@ -102,7 +102,7 @@ Task<Result<void>> check_defaults_fit(Call* node, std::string limit) {
     auto viewed = co_await node->metadata->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(proto::ClusterSettings settings, view.settings());
-    const std::uint64_t now_ms = node->metadata->stamp_now();
+    const std::uint64_t now_ms = node->metadata->date_now();
     proto::Retention longest;
     longest.set_until_ms(UINT64_MAX);
     meta::cut_to_limit(settings, now_ms, &longest);
@@ -142,9 +142,8 @@ Task<Result<Settings>> set_setting(Call* node, SettingRequest request) {
     }
     SettingsChange change = [&](const meta::View& view, proto::ClusterSettings* settings) {
         const bool is_of_feed = request.name == kFeedSizeSetting || request.name == kFeedAgeSetting;
-        return is_of_feed
-                   ? change_feed_setting(view, request, node->metadata->stamp_now(), settings)
-                   : change_setting(*settings, request.name, request.value);
+        return is_of_feed ? change_feed_setting(view, request, node->metadata->date_now(), settings)
+                          : change_setting(*settings, request.name, request.value);
     };
     auto changed = co_await change_cluster_settings(node, std::move(change));
     CO_TRY(changed);

@@ -85,6 +85,7 @@ void add_times(const Backend& node, NodeStatus* status) {
     const std::uint64_t steady_ms = node.metadata->steady_now();
     const std::uint64_t clocks_ms = node.metadata->clocks_now();
     status->time = base::iso8601(clocks_ms);
+    status->dates_seconds_ahead = meta::earlier_by(node.metadata->date_now(), clocks_ms) / 1000;
     if (const auto times = node.metadata->here().times(); times && times->lock_ms > 0) {
         const std::uint64_t counted_ms = std::max(times->lock_ms, steady_ms);
         status->lock_seconds_behind = (clocks_ms - std::min(counted_ms, clocks_ms)) / 1000;
@@ -125,7 +126,7 @@ Contradictions contradictions_of(const Backend& node, const Result<void>& counte
         out = {.count = met->count,
                .recent =
                    met->count > 0 && node.metadata->stamp_now() < last_ms + kContradictionAlarmMs,
-               .last = time_if_set(last_ms),
+               .last = time_if_set(node.metadata->here().shown_date(last_ms)),
                .detail = met->last.detail()};
     }
     // Rows that are not there yet, because they come from the others, are not damaged.
@@ -143,7 +144,8 @@ Contradictions contradictions_of(const Backend& node, const Result<void>& counte
 }
 
 std::optional<std::string> recovered_to(const Backend& node) {
-    return recovered_to_ms(node).transform([](std::uint64_t ms) { return base::iso8601(ms); });
+    return recovered_to_ms(node).transform(
+        [&node](std::uint64_t ms) { return base::iso8601(node.metadata->here().shown_date(ms)); });
 }
 
 Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
@@ -163,8 +165,7 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
     add_storage(*node, &status);
     add_times(*node, &status);
     status.encrypts_all = node->key_ring->encrypts_all(node->metadata->here()).value_or(false);
-    status.metadata_backup =
-        backup_status(node->metadata->here().backup_state().value_or(proto::BackupState()));
+    status.metadata_backup = backup_status(node->metadata->here());
     status.second_histories = node->histories->notices();
     // Not in the background: a scrape of the metrics has a deadline.
     UsageSurvey usage;

@@ -115,6 +115,7 @@ struct NodeStatus {
     std::string time{};  // by the clocks of the cluster
     bool encrypts_all = false;
     std::uint64_t lock_seconds_behind = 0;  // time that passed by the clocks, but not for locks
+    std::uint64_t dates_seconds_ahead = 0;  // of new dates, against the clocks
     std::vector<RunningRestore> restores{};
     HeldBuckets held_buckets{};
     std::vector<NearlyFullQuota> nearly_full_quotas{};  // the fullest, kSurveyKeeps at most
@@ -162,6 +163,7 @@ struct NodeStatus {
                 {"time", &time},
                 {"encrypts_all", &encrypts_all},
                 {"lock_seconds_behind", &lock_seconds_behind},
+                {"dates_seconds_ahead", &dates_seconds_ahead},
                 {"restores", &restores},
                 {"held_buckets", &held_buckets},
                 {"nearly_full_quotas", &nearly_full_quotas},

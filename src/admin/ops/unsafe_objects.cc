@@ -43,15 +43,16 @@ Task<Result<UnsafePage>> list_unsafe_objects(RepairCall* node, UnsafeRequest req
     UnsafePage page;
     for (const auto& version : judged->unsafe) {
         if (!(version.risk == Risk::kAtRisk ? request.at_risk : request.lost)) continue;
-        page.objects.push_back({.bucket = version.place.bucket,
-                                .key = version.place.key,
-                                .version_id = version.origin_version.empty()
-                                                  ? version_id_text(version.place.version.view())
-                                                  : version.origin_version,
-                                .latest = version.is_latest,
-                                .size = version.size,
-                                .state = std::string(risk_text(version.risk)),
-                                .accepted = time_if_set(version.accepted_ms)});
+        page.objects.push_back(
+            {.bucket = version.place.bucket,
+             .key = version.place.key,
+             .version_id = version.origin_version.empty()
+                               ? version_id_text(version.place.version.view())
+                               : version.origin_version,
+             .latest = version.is_latest,
+             .size = version.size,
+             .state = std::string(risk_text(version.risk)),
+             .accepted = time_if_set(node->metadata->here().shown_date(version.accepted_ms))});
     }
     if (const auto& next = judged->next) {
         page.next = ObjectCursor{next->bucket, next->key, next->version.hex()};

@@ -35,7 +35,7 @@ iam::Outcome<UserKeyList> user_keys_in(const meta::View& view, const UserKeysReq
         list.keys.push_back({.access_key_id = key.access_key_id(),
                              .key_name = key.name(),
                              .user = names.at(key.user_id()),
-                             .created = base::iso8601(key.created_ms()),
+                             .created = base::iso8601(record.dates.date_of(key.created_ms())),
                              .inactive = key.is_inactive(),
                              .expires = date_of_key(key.expires_ms()),
                              .use = use_of_key(key, record)});

@@ -41,13 +41,13 @@ struct Wanted {
 
 std::string source_text(const RecoveryPlan& plan, const Wanted& wanted) {
     const std::string state =
-        fmt::format("the state of {}, up to log entry {}", base::iso8601(plan.state.stamp_ms),
+        fmt::format("the state of {}, up to log entry {}", base::iso8601(plan.state.date_ms()),
                     plan.state.index.value);
     if (!plan.rescue) {
         return fmt::format(
             "This node becomes the only voter, with its log up to entry {}: the "
             "state of {}.\n{}",
-            plan.state.index.value, base::iso8601(plan.state.stamp_ms),
+            plan.state.index.value, base::iso8601(plan.state.date_ms()),
             plan.is_in_doubt ? "Its metadata was found to differ from that of the "
                                "others. If another node can start, recover there.\n"
                              : "");
@@ -126,7 +126,7 @@ std::string loss_text(const RecoveryPlan& plan) {
         "access again.\n"
         "- Settings of buckets are as they were then, also object lock and lifecycle rules. So "
         "these rules rest until\n  `hamster recover -drop-unknown`.\n",
-        base::iso8601(plan.state.stamp_ms));
+        base::iso8601(plan.state.date_ms()));
     if (!plan.rescue) return text;
     return text +
            "- Objects that were encrypted or re-encoded since cannot be read. If the disk can be "

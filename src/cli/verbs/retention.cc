@@ -1,7 +1,7 @@
 // The verbs of object lock. `retention report` lists the locked versions of a bucket and who got
 // past a lock, a page at a time, so memory does not grow with what is stored. `retention release`
 // lets versions be deleted again after the metadata went back. `accept-time` lets locks count time
-// that the clocks leapt over.
+// that the clocks leapt over, and `reset-dates` sets dates back after a clock was ahead.
 #include <fmt/format.h>
 
 #include <boost/json/serialize.hpp>
@@ -35,6 +35,7 @@ std::string version_line(const admin::LockedVersion& version) {
         if (version.retention_since) {
             lock += fmt::format(", since {}", *version.retention_since);
         }
+        if (version.dated_ahead) lock += " (set by a clock that was ahead)";
     }
     if (version.legal_hold) {
         lock += lock.empty() ? "legal hold" : "; legal hold";
@@ -236,6 +237,82 @@ int run_accept_time(const Args& args, Terminal& terminal) {
                 fmt::format("Locks count all time until {}.", time));
 }
 
+// The locks that a wrong clock has made too long. Only the first ones are kept.
+struct LocksDatedAhead {
+    std::uint64_t count = 0;
+    json::array first;
+    std::string text;
+
+    void add(const std::string& bucket, const admin::LockedVersion& version) {
+        constexpr std::uint64_t kMostListed = 100;
+        if (!version.dated_ahead || ++count > kMostListed) return;
+        const std::string until = version.retain_until.value_or("");
+        first.push_back(json::object{{"bucket", bucket},
+                                     {"key", version.key},
+                                     {"version_id", version.version_id},
+                                     {"mode", version.mode},
+                                     {"retain_until", until}});
+        text += fmt::format("\n  {}/{}  version {}  {} until {}", bucket, shown_text(version.key),
+                            version.version_id, version.mode, until);
+    }
+};
+
+Result<LocksDatedAhead> locks_dated_ahead(const Args& args,
+                                          const std::vector<std::string>& buckets) {
+    LocksDatedAhead locks;
+    for (const std::string& bucket : buckets) {
+        admin::RetentionRequest request{.bucket = bucket};
+        do {
+            TRY_ASSIGN(const auto page, ask(args, admin::get_retention_report, request));
+            for (const admin::LockedVersion& version : page.versions) locks.add(bucket, version);
+            request.after = page.next;
+        } while (request.after);
+    }
+    return locks;
+}
+
+std::string text_of_reset(const admin::DatesReset& reset, const LocksDatedAhead& locks) {
+    std::string text =
+        reset.seconds_back == 0
+            ? "Dates are not ahead of the clocks: nothing was changed."
+            : fmt::format("Dates were set back by {}.", base::duration_text(reset.seconds_back));
+    if (reset.seconds_ahead >= meta::kDateToleranceMs / 1000) {
+        text += fmt::format(" They stay {} ahead, because locks have counted that time.",
+                            base::duration_text(reset.seconds_ahead));
+    }
+    if (locks.count == 0) return text;
+    return fmt::format(
+        "{}\nA clock that was ahead has dated {}. Nobody can shorten one in COMPLIANCE mode.{}\n"
+        "`hamster retention report BUCKET` marks all of them.",
+        text, base::count_text(locks.count, "lock"), locks.text);
+}
+
+int run_reset_dates(const Args& args, Terminal& terminal) {
+    const auto status = ask(args, admin::get_status);
+    if (!status) return report_failure(terminal, status.error());
+    const std::string& time = status->here.time;
+    const std::string question = fmt::format(
+        "The clocks of the cluster say that it is {}. Its dates are {} ahead.\n"
+        "If the clocks are behind, set them instead: new objects would expire too early.\n"
+        "Is it {}? [y/N] ",
+        time, base::duration_text(status->here.dates_seconds_ahead), time);
+    if (!args.is_on("force") && !agrees(question, "-force", terminal)) return kExitFailed;
+    const auto reset = ask(args, admin::reset_dates, {.time = time});
+    if (!reset) return report_failure(terminal, reset.error());
+    auto locks = locks_dated_ahead(args, reset->lock_buckets);
+    if (!locks) {
+        locks.error().context.insert(0, "dates are reset; run this again to list the locks: ");
+        return report_failure(terminal, locks.error());
+    }
+    return show(args, terminal,
+                json::object{{"time", time},
+                             {"seconds_back", reset->seconds_back},
+                             {"seconds_ahead", reset->seconds_ahead},
+                             {"locks_dated_ahead", locks->count},
+                             {"locks", locks->first}},
+                text_of_reset(*reset, *locks));
+}
+
 constexpr Flag kReportFlags[] = {
     kAskedNode, {"csv", "", "print CSV, for a spreadsheet", ""}, kJson};
 constexpr std::string_view kReportLesson =
@@ -249,6 +326,11 @@ constexpr std::string_view kAcceptLesson =
     "all "
     "machines are\noff, locks do not count that time and last longer. `hamster status` shows "
     "it. If the clocks are right, this\ncommand makes locks count the missing time.\n";
+constexpr std::string_view kResetDatesLesson =
+    "Dates never go back by themselves. After a clock was ahead, new objects are still dated in "
+    "the future, and\n`hamster status` shows the alarm dates_ahead. Put the clocks right, then run "
+    "this on one node.\n\nExisting versions keep their dates, their order and their locks. The "
+    "command lists the locks that the wrong\nclock has dated.\n";
 constexpr std::string_view kReleaseLesson =
     "Older metadata lacks the locks that were set since. So after `hamster recover` no version of "
     "a "
@@ -263,6 +345,8 @@ constexpr Verb kRetentionVerbs[] = {
      run_retention_release, kReleaseLesson},
     {"accept-time", "", "Let locks count time that the clocks leapt over", kAcceptFlags,
      run_accept_time, kAcceptLesson},
+    {"reset-dates", "", "Set dates back after a clock was ahead", kAcceptFlags, run_reset_dates,
+     kResetDatesLesson},
 };
 
 }  // namespace

@@ -161,6 +161,11 @@ Task<Result<MintedToken>> JoinServer::mint(std::uint64_t life_ms, std::string fi
     auto proposed = co_await meta::either(through, group_)->propose(std::move(command));
     CO_TRY_ASSIGN(const Answer answer, proposed);
     if (answer.status() != Answer::OK) co_return fail(Code::kInvalid, answer.detail());
+    // If the clocks were put back meanwhile, the token would last longer by that much.
+    constexpr std::uint64_t kClockJitterMs = 5000;
+    if (kept.expires_ms > group_->stamp_now() + life_ms + kClockJitterMs) {
+        co_return fail(Code::kUnavailable, "the clocks have just been set: try again");
+    }
     co_return MintedToken{crypto::encode(token), kept.expires_ms};
 }
 

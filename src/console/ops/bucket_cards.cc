@@ -203,7 +203,7 @@ Result<std::optional<bool>> BucketCards::is_public(const proto::Bucket& bucket) 
 }
 
 Result<void> BucketCards::add_facts(const proto::Bucket& bucket, BucketCard* card) {
-    if (is_listed(bucket)) card->created_ms = bucket.created_ms();
+    if (is_listed(bucket)) card->created_ms = view_->shown_date(bucket.created_ms());
     if (may_read(bucket, "versioning")) card->versioning = versioning_of(bucket);
     if (may_read(bucket, "object-lock")) card->has_lock = bucket.has_lock();
     TRY_ASSIGN(card->is_public, is_public(bucket));

@@ -91,7 +91,7 @@ class CopyPlanner {
         : deputy_(deputy),
           view_(view),
           request_(std::move(request)),
-          now_ms_(deputy->context()->metadata->stamp_now()) {}
+          now_ms_(deputy->context()->metadata->retention_now()) {}
 
     Task<Outcome<CopyPlan>> run() {
         CO_TRY(find_source());

@@ -163,7 +163,7 @@ Outcome<MyKeys> describe_keys(const iam::Call& call, const KeyStanding& standing
         if (answer.note.empty()) answer.note = why_not;
         answer.keys.push_back(
             {.access_key_id = key.access_key_id(),
-             .created_ms = key.created_ms(),
+             .created_ms = record.dates.date_of(key.created_ms()),
              .expires_ms = key.expires_ms(),
              .policy = key.policy(),
              .is_active = !key.is_inactive(),

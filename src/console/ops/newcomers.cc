@@ -31,7 +31,7 @@ Outcome<unsigned> ways_to_file(const Deputy& deputy, const meta::View& view,
     const s3::SentFacts given = facts_of_reading(file);
     const std::string resource = "arn:aws:s3:::" + file.bucket.name() + "/" + file.key;
     const bool is_mover = !who.is_anonymous() && who.user == deputy.who().user;
-    const std::uint64_t now_ms = context->metadata->stamp_now();
+    const std::uint64_t now_ms = context->metadata->date_now();
     const s3::RequestHead elsewhere;
     unsigned ways = 0;
     for (const s3::RequestHead* head : {&deputy.bare_head(), &elsewhere}) {

@@ -55,6 +55,8 @@ s3::SentFacts facts_of_reading(const PlacedFile& file) {
 
 Outcome<Shelter> shelter_of(const meta::View& view, PlacedFile file, std::uint64_t now_ms) {
     file.version.set_modified_ms(now_ms);
+    // A new version is later than every rule.
+    file.version.set_order(std::string(sizeof(base::VersionId), '\xFF'));
     file.version.clear_origin();
     file.version.clear_arrived_ms();
     Shelter shelter;

@@ -94,8 +94,8 @@ Task<Result<proto::ObjectLock>> Destination::write(std::string name, std::string
         .only_if_new = true};
     if (to.has_lock()) {
         meta::Replica& times = *context_->metadata;
-        file.retention =
-            meta::default_retention(to.lock(), client_ ? times.clocks_now() : times.stamp_now());
+        file.retention = meta::default_retention(
+            to.lock(), client_ ? times.clocks_now() : times.retention_now());
     }
     const auto done = co_await put(std::move(file), deadline);
     if (done || done.error().status == kIsThere) co_return lock;

@@ -89,7 +89,7 @@ Task<Result<proto::ObjectLock>> Exporter::try_out(proto::FeedTarget* target,
     const Time deadline = context_->control->clock.now() + kTryOutPatience;
     const std::string name =
         fmt::format("{}/tests/{}-{}.txt", context_->cluster.hex(),
-                    base::amz_date(context_->metadata->stamp_now()),
+                    base::amz_date(context_->metadata->date_now()),
                     context_->control->random.id<base::RequestId>().hex().substr(0, 16));
     while (true) {
         CO_TRY_ASSIGN(const auto destination, destinations_.open(*target, secrets));

@@ -23,7 +23,7 @@ bool StreamExport::has_records() const {
 // Names sort by time, and differ also if the clock stands still.
 std::string StreamExport::new_run_name() const {
     constexpr std::size_t kRandomDigits = 16;
-    return base::amz_date(context_->metadata->stamp_now()) + "-" +
+    return base::amz_date(context_->metadata->date_now()) + "-" +
            context_->control->random.id<base::RequestId>().hex().substr(0, kRandomDigits);
 }
 

@@ -18,24 +18,26 @@ bool has_same_content(const proto::Version& a, const proto::Version& b) {
 }
 
 // Whether `left` is the removed version, which has come back from another store.
-bool has_come_back(const Removal& removal, const proto::Version& left) {
+bool has_come_back(const Removal& removal, const proto::Version& left, std::uint64_t left_ms) {
     if (!left.has_origin() || left.etag() != removal.etag || removal.size != left.size())
         return false;
     const base::VersionId name =
         removal.origin_version.empty() ? removal.id : meta::name_of_origin(removal.origin_version);
     return name == meta::name_of(left) &&
-           (!name.is_zero() || removal.made_ms / 1000 == meta::made_ms_of(left) / 1000);
+           (!name.is_zero() || removal.made_ms / 1000 == left_ms / 1000);
 }
 
 // Whether the removed version was the newest at that time, or may have been. `left` is the newest
 // of the others.
-bool was_newer(const Removal& removal, const proto::Version& left, std::uint64_t at_ms) {
-    if (has_come_back(removal, left)) return false;
+bool was_newer(const Removal& removal, const proto::Version& left, const meta::DateMap& dates,
+               std::uint64_t at_ms) {
+    const std::uint64_t left_ms = dates.date_of(meta::made_stamp_of(left));
+    if (has_come_back(removal, left, left_ms)) return false;
     if (!left.former_places().empty()) {
-        const auto place = base::VersionId::from_bytes(meta::place_at(left, at_ms));
-        return !place || removal.made_ms >= meta::uuid_ms(place->view());
+        const auto place = base::VersionId::from_bytes(meta::place_at(left, dates.stamp_of(at_ms)));
+        return !place || removal.made_ms >= dates.date_of(meta::uuid_ms(place->view()));
     }
-    if (removal.made_ms != meta::made_ms_of(left)) return removal.made_ms > meta::made_ms_of(left);
+    if (removal.made_ms != left_ms) return removal.made_ms > left_ms;
     return removal.id.is_zero() || removal.id.view() > meta::place_of(left);
 }
 
@@ -58,12 +60,15 @@ Result<std::optional<PlannedKey>> RestorePlanner::judge(const meta::View& view,
                                                         meta::PastWalk* walk,
                                                         const std::string& key,
                                                         const Removal* removal) {
+    const auto made_ms = [this](const proto::Version& version) {
+        return removals_.dates().date_of(meta::made_stamp_of(version));
+    };
     std::optional<proto::Version> newest;
     std::optional<proto::Version> then;
     if (walk != nullptr) {
         TRY_ASSIGN(newest, view.newest(moment_.bucket, key));
         if (newest) cost_ += 2 + static_cast<std::size_t>(newest->parts_size());
-        if (newest && meta::made_ms_of(*newest) <= moment_.at_ms) {
+        if (newest && made_ms(*newest) <= moment_.at_ms) {
             walk->skip_key(key);
             if (removal == nullptr) return std::nullopt;
             then = newest;
@@ -73,9 +78,10 @@ Result<std::optional<PlannedKey>> RestorePlanner::judge(const meta::View& view,
         }
     }
     PlannedKey planned{.key = key, .newest = newest ? meta::place_of(*newest) : ""};
-    if (removal != nullptr && (!then || was_newer(*removal, *then, moment_.at_ms))) {
+    if (removal != nullptr &&
+        (!then || was_newer(*removal, *then, removals_.dates(), moment_.at_ms))) {
         const bool is_in_doubt = then && !then->delete_marker() && removal->id.is_zero() &&
-                                 removal->made_ms == meta::made_ms_of(*then);
+                                 removal->made_ms == made_ms(*then);
         if (!removal->is_marker || is_in_doubt) {
             planned.outcome = Restore::REMOVED;
             planned.removal = *removal;

@@ -45,21 +45,29 @@ Result<std::uint64_t> Removals::first_to_read(const meta::View& view, const prot
     if (head.last_gone_ms() != 0) {
         note_unknown_before(head.last_gone_ms());
     } else {  // its first record is of the moment at which the feed began
-        TRY_ASSIGN(const meta::View::Times times, view.times());
         const auto first = meta::FeedWalk(view, head.first()).next();
-        note_unknown_before(first && *first ? (*first)->record.time_ms() : times.stamp_ms);
+        note_unknown_before(first && *first ? dates().date_of((*first)->record)
+                                            : dates().date_of(times_.stamp_ms));
     }
     // The changes between these two times were given up, with their records.
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
     for (const proto::Recovery& recovery : meta::feed_leaps(recoveries)) {
-        if (recovery.state_ms() < moment_.at_ms) note_unknown_before(recovery.at_ms());
+        if (dates().date_of(recovery.state_ms()) < moment_.at_ms)
+            note_unknown_before(dates().date_of(recovery.at_ms()));
     }
-    return meta::first_sequence_since(view, head, moment_.at_ms + 1);
+    TRY_ASSIGN(const std::uint64_t from, meta::first_sequence_since(view, head, moment_.at_ms + 1));
+    // If a wrong clock has dated the next change, it may as well have come before the moment.
+    const auto next = meta::FeedWalk(view, from).next().value_or(std::nullopt);
+    if (next && dates().date_of(next->record) < next->record.time_ms()) {
+        note_unknown_before(dates().date_of(next->record));
+    }
+    return from;
 }
 
 Result<bool> Removals::read(const meta::View& view, std::size_t most_records) {
     TRY_ASSIGN(const auto head, meta::feed_head(view));
     if (!head) return fail(Code::kPrecondition, "the cluster has no feed yet");
+    TRY_ASSIGN(times_, view.times());
     if (next_ == 0) {
         TRY_ASSIGN(next_, first_to_read(view, *head));
     }
@@ -80,23 +88,24 @@ Result<bool> Removals::read(const meta::View& view, std::size_t most_records) {
         if (entry && *entry) take((*entry)->record);
         if (entry) continue;
         if (entry.error().code != Code::kContradiction) return std::unexpected(entry.error());
-        TRY_ASSIGN(const meta::View::Times times, view.times());
-        note_unknown_before(times.stamp_ms);  // it may have been a removal
+        note_unknown_before(dates().date_of(times_.stamp_ms));  // it may have been a removal
     }
 }
 
 void Removals::take(const proto::FeedRecord& record) {
     using proto::FeedRecord;
+    const std::uint64_t time_ms = dates().date_of(record);
     // What another store removed before its versions came here, no record tells.
     if (record.kind() == FeedRecord::BUCKET_CREATED &&
         record.bucket_id() == moment_.bucket.view()) {
-        note_unknown_before(record.time_ms());
+        note_unknown_before(time_ms);
     }
     const bool is_deleted =
         record.kind() == FeedRecord::OBJECT_DELETED || record.kind() == FeedRecord::MARKER_DELETED;
     if (!is_deleted && record.replaced_ms() == 0) return;
-    const std::uint64_t made_ms = is_deleted ? record.made_ms() : record.replaced_ms();
-    if (made_ms > moment_.at_ms || record.time_ms() <= moment_.at_ms) return;
+    const std::uint64_t made_ms =
+        std::min(time_ms, is_deleted ? record.made_ms() : record.replaced_ms());
+    if (made_ms > moment_.at_ms || time_ms <= moment_.at_ms) return;
     const std::string& key = record.key();
     if (record.bucket_id() != moment_.bucket.view() || !key.starts_with(moment_.prefix)) return;
     if (key <= behind_ || (before_ && key >= *before_)) return;
@@ -104,13 +113,13 @@ void Removals::take(const proto::FeedRecord& record) {
     Removal removal{.made_ms = made_ms,
                     .is_marker = record.kind() == FeedRecord::MARKER_DELETED ||
                                  record.value() == meta::kReplacedMarker,
-                    .removed_ms = record.time_ms(),
+                    .removed_ms = time_ms,
                     .user = record.user()};
     if (is_deleted) {
         removal.id = base::VersionId::from_bytes(record.version_id()).value_or(base::VersionId{});
         removal.origin_version = record.origin_version();
         // A second site may have moved the version up by then.
-        const std::uint64_t placed_ms = meta::uuid_ms(removal.id.view());
+        const std::uint64_t placed_ms = dates().date_of(meta::uuid_ms(removal.id.view()));
         if (!removal.origin_version.empty() && placed_ms <= moment_.at_ms) {
             removal.made_ms = std::max(made_ms, placed_ms);
         }

@@ -53,6 +53,8 @@ class Removals {
     [[nodiscard]] const std::optional<std::string>& before() const { return before_; }
     // The feed does not tell what was removed until then. 0: it does, back to the moment.
     [[nodiscard]] std::uint64_t unknown_before_ms() const { return unknown_before_ms_; }
+    // Of the view that was read last.
+    [[nodiscard]] const meta::DateMap& dates() const { return times_.dates; }
 
   private:
     Result<std::uint64_t> first_to_read(const meta::View& view, const proto::FeedHead& head);
@@ -62,6 +64,7 @@ class Removals {
 
     const BucketMoment moment_;
     const std::size_t most_bytes_;
+    meta::View::Times times_;
     std::string behind_;
     std::optional<std::string> before_;
     std::map<std::string, Removal> by_key_;

@@ -138,7 +138,7 @@ Task<PostOutcome> WebhookReceiver::post_test() {
         std::min(context_->options.answer_within_ms, kWebhookTestWithinMs));
     const std::string id = fmt::format("{:016X}", context_->control->random.next());
     http::Request request = request_for(
-        "test" + id, s3::events::test_body("", context_->metadata->stamp_now(), id, dialect_),
+        "test" + id, s3::events::test_body("", context_->metadata->date_now(), id, dialect_),
         within);
     auto response = co_await client_.open(std::move(request));
     if (!response) co_return PostOutcome{.error = why_unanswered(response.error(), within)};

@@ -136,6 +136,8 @@ Answered dispatch(Txn& txn, const Command& command) {
             return apply_expire(txn, command.expire());
         case Command::kAcceptTime:
             return apply_accept_time(txn, command.accept_time());
+        case Command::kResetDates:
+            return apply_reset_dates(txn, command.reset_dates());
         case Command::kReleaseBucket:
             return apply_release_bucket(txn, command.release_bucket());
         case Command::kNoteBackup:
@@ -315,6 +317,10 @@ std::uint64_t lock_time_after(const proto::Applied& state, const Command& comman
     return std::max(before, std::min(command.steady_ms(), stamp_ms));
 }
 
+Txn::Times times_in(const proto::Applied& state) {
+    return {.stamp_ms = state.stamp_ms(), .lock_ms = state.lock_ms(), .dates = DateMap(state)};
+}
+
 Result<proto::Applied> parse_applied(const RowValue& bytes) {
     proto::Applied state;
     if (bytes && !state.ParseFromString(*bytes)) {
@@ -360,7 +366,7 @@ Result<void> commit(Txn& txn, const EntryMark& mark, proto::Applied state) {
 
 Result<Answer> apply_nothing(Staging& staging, const EntryMark& mark) {
     TRY_ASSIGN(auto state, applied(staging));
-    Txn txn(staging, mark.index, state.stamp_ms(), state.lock_ms());
+    Txn txn(staging, mark.index, times_in(state));
     TRY(commit(txn, mark, std::move(state)));
     return Answer{};
 }
@@ -368,7 +374,7 @@ Result<Answer> apply_nothing(Staging& staging, const EntryMark& mark) {
 // Every replica has the same bytes and cannot read them.
 Result<Answer> apply_unreadable(Staging& staging, const EntryMark& mark) {
     TRY_ASSIGN(auto state, applied(staging));
-    Txn txn(staging, mark.index, state.stamp_ms(), state.lock_ms());
+    Txn txn(staging, mark.index, times_in(state));
     const std::string what = "log entry " + std::to_string(mark.index.value) + " cannot be read";
     txn.note({Code::kContradiction, what});
     TRY(commit(txn, mark, std::move(state)));
@@ -384,7 +390,7 @@ Result<Answer> apply_membership(Staging& staging, const EntryMark& mark,
         return apply_unreadable(staging, mark);
     }
     TRY_ASSIGN(auto state, applied(staging));
-    Txn txn(staging, mark.index, state.stamp_ms(), state.lock_ms());
+    Txn txn(staging, mark.index, times_in(state));
     for (const std::string& id : members.lost()) {
         proto::RemoveNode lost;
         lost.set_node_id(id);
@@ -412,7 +418,7 @@ Result<Answer> apply_membership(Staging& staging, const EntryMark& mark,
 Result<std::uint32_t> level_to_apply(Staging& staging, const Command& command,
                                      const EntryMark& mark) {
     if (command.raise_level().level() <= staging.level()) return command.level();
-    const Txn txn(staging, mark.index, 0);
+    const Txn txn(staging, mark.index, {});
     TRY_ASSIGN(const bool have_all, are_all_members(txn, command.raise_level().members()));
     return have_all ? command.raise_level().level() : command.level();
 }
@@ -456,7 +462,8 @@ Result<Answer> apply(Staging& staging, const EntryMark& mark, const Command& com
     const std::uint64_t stamp = command.stamp_ms() > kMaxStampMs
                                     ? state.stamp_ms()
                                     : std::max(state.stamp_ms(), command.stamp_ms());
-    Txn txn(staging, mark.index, stamp, lock_time_after(state, command, stamp));
+    Txn txn(staging, mark.index,
+            {stamp, lock_time_after(state, command, stamp), command.clocks_ms(), DateMap(state)});
     TRY_ASSIGN(auto answer, answer_of(txn, state, command));
     state.set_stamp_ms(stamp);
     if (changes_object(command) && answer.status() == Answer::OK) {
@@ -466,7 +473,8 @@ Result<Answer> apply(Staging& staging, const EntryMark& mark, const Command& com
             return std::unexpected(level.error());
         if (level && *level >= kRecordsRecoveriesFrom) state.set_changed_ms(stamp);
     }
-    if (txn.counts_lock_time()) state.set_lock_ms(txn.lock_ms());
+    if (txn.counts_lock_time()) state.set_lock_ms(txn.lock_ms() + txn.dates().offset_ms());
+    if (command.has_reset_dates()) txn.dates().store_in(&state);
     TRY(commit(txn, mark, std::move(state)));
     return answer;
 }

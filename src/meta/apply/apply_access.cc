@@ -196,7 +196,10 @@ Answered apply_end_session(Txn& txn, const proto::EndSession& command) {
         return refuse(Answer::INVALID_REQUEST, "malformed session");
     }
     // Cluster time may be far ahead of the clocks, by which sessions end.
-    const std::string to = ended_session_row(std::min(txn.stamp_ms(), command.now_ms()), "");
+    std::uint64_t over_ms = std::min(txn.stamp_ms(), command.now_ms());
+    // If the clocks are ahead too, a forgotten session would work again once they are put right.
+    if (txn.knows_clocks()) over_ms = std::min(over_ms, txn.lock_ms());
+    const std::string to = ended_session_row(over_ms, "");
     TRY_ASSIGN(const auto over,
                txn.scan(table_prefix(Table::kEndedSession), to, kForgetSessionsPerCommand));
     for (const Txn::Row& row : over) txn.erase(row.key);

@@ -81,7 +81,7 @@ Result<proto::ClusterSettings> load_cluster_settings(const Txn& txn) {
 Result<std::optional<Answer>> judge_retention(const Txn& txn, const proto::Retention& wanted) {
     if (wanted.until_ms() == 0) return std::nullopt;
     TRY_ASSIGN(const auto settings, load_cluster_settings(txn));
-    const auto why = why_too_long(settings, wanted, txn.stamp_ms());
+    const auto why = why_too_long(settings, wanted, txn.retention_start_ms());
     if (!why) return std::nullopt;
     return refuse(Answer::INVALID_REQUEST, *why);
 }

@@ -55,8 +55,8 @@ VersionId last_until(std::uint64_t ms) {
 
 // Since when the version below it is not the newest. A sender of replicas chooses their dates, so
 // those alone must not end anything.
-std::uint64_t covers_since_ms(const proto::Version& version) {
-    return std::max(made_ms_of(version), version.arrived_ms());
+std::uint64_t covers_since_ms(const Txn& txn, const proto::Version& version) {
+    return txn.dates().date_of(std::max(made_stamp_of(version), version.arrived_ms()));
 }
 
 // Whoever walks through a bucket gets past a key that cannot be read. `key`: empty, where the walk
@@ -102,7 +102,7 @@ class Expirer {
         std::uint64_t pairing = 0;  // as SiteExpiry takes it
         bool has_left_pairing = false;
         [[nodiscard]] std::uint64_t now_ms() const {
-            return expiry_time(txn.stamp_ms(), txn.lock_ms());
+            return expiry_time(txn.date_ms(), txn.lock_ms());
         }
         // The key is looked at again when it has arrived.
         [[nodiscard]] Result<bool> is_owed(const proto::Version& version) const {
@@ -126,7 +126,8 @@ class Expirer {
             if (level < kFollowsCurrentFrom) return false;
             TRY_ASSIGN(const proto::SiteNews news, load_site_news(txn));
             const std::uint64_t end_ms = std::max(expiry.at_ms, version.retention().until_ms());
-            if (end_ms <= news.synced_ms() && news.synced_ms() <= txn.stamp_ms() &&
+            if (end_ms <= txn.dates().date_of(news.synced_ms()) &&
+                news.synced_ms() <= txn.stamp_ms() &&
                 txn.stamp_ms() - news.synced_ms() <= kMostSiteLagMs) {
                 return false;
             }
@@ -183,7 +184,7 @@ class Expirer {
 
 Result<void> Expirer::run() {
     TRY_ASSIGN(site_, load_site(*txn_));
-    const std::string end = due_since(expiry_time(txn_->stamp_ms(), txn_->lock_ms()) + 1);
+    const std::string end = due_since(expiry_time(txn_->date_ms(), txn_->lock_ms()) + 1);
     const std::size_t time_bytes = end.size();
     std::set<std::string> seen;
     const auto it = before_->iterate_below(end);
@@ -312,18 +313,18 @@ Result<void> Expirer::end_noncurrent(Scene& scene, std::span<const proto::Versio
     const auto until_ms = noncurrent_until(scene.rules, scene.due.key, scene.now_ms());
     if (!until_ms) return {};
     const bool goes_on = !scene.at.id().empty();
-    const auto after =
-        goes_on ? VersionId::from_bytes(scene.at.id()) : std::optional(last_until(*until_ms));
+    const auto after = goes_on ? VersionId::from_bytes(scene.at.id())
+                               : std::optional(last_until(scene.txn.dates().stamp_of(*until_ms)));
     if (!after) return Txn::contradiction(due_row(scene.due));
     std::optional<std::uint64_t> since_ms;
     if (goes_on) since_ms = scene.at.since_ms();
     const std::uint32_t before = ended_;
     TRY_ASSIGN(const Page page, read_page(scene.due, *after));
-    SiteExpiry at_site(&scene.rules, scene.pairing, scene.now_ms());
+    SiteExpiry at_site(&scene.rules, scene.pairing, scene.now_ms(), &scene.txn.dates());
     for (proto::Version version : page.versions) {
         if (place_of(version) == after->view()) continue;
         at_site.pass(version);
-        const auto newer_since_ms = std::exchange(since_ms, covers_since_ms(version));
+        const auto newer_since_ms = std::exchange(since_ms, covers_since_ms(scene.txn, version));
         if (!newer_since_ms) continue;  // it may be the newest
         const auto kept = std::ranges::find(top, version.version_id(), &proto::Version::version_id);
         const auto newer = static_cast<std::size_t>(kept - top.begin()) - 1;
@@ -358,7 +359,7 @@ Result<void> Expirer::end_noncurrent(Scene& scene, std::span<const proto::Versio
     if (!page.is_last) {
         proto::Look at;
         at.set_id(place_of(page.versions.back()));
-        at.set_since_ms(covers_since_ms(page.versions.back()));
+        at.set_since_ms(covers_since_ms(scene.txn, page.versions.back()));
         scene.txn.put(due_row(scene.due), at);
     } else if (top.front().delete_marker() && ended_ > before) {
         scene.note(scene.now_ms());  // maybe it is alone now
@@ -378,7 +379,7 @@ Result<void> Expirer::end_newest(const Scene& scene, std::span<const proto::Vers
         scene.note(expiry->at_ms);
         return {};
     }
-    const SiteExpiry at_site(&scene.rules, scene.pairing, scene.now_ms());
+    const SiteExpiry at_site(&scene.rules, scene.pairing, scene.now_ms(), &scene.txn.dates());
     TRY_ASSIGN(const bool awaits_tags, scene.awaits_tags(newest, *expiry));
     if (awaits_tags || at_site.keeps_newest(newest, *expiry->rule)) {
         scene.put_off();
@@ -483,7 +484,7 @@ Result<bool> Expirer::note_versions(const Scene& scene, const std::string& prefi
         }
         at.set_key(entry->key);
         at.set_id(place_of(version));
-        at.set_since_ms(covers_since_ms(version));
+        at.set_since_ms(covers_since_ms(scene.txn, version));
     }
     return true;
 }

@@ -72,7 +72,7 @@ Answered apply_put_user(Txn& txn, const proto::PutUser& command) {
     if (holder && *holder != user.user_id()) return refuse(Answer::USER_EXISTS);
     TRY_ASSIGN(const auto old, txn.load<proto::User>(user_row(*id)));
     if (old && old->name() != user.name()) txn.erase(user_name_row(old->name()));
-    user.set_created_ms(old ? old->created_ms() : txn.stamp_ms());
+    user.set_created_ms(old ? old->created_ms() : txn.date_ms());
     if (old) {
         TRY_ASSIGN(const std::uint64_t stopped_ms,
                    next_stop(txn, old->stopped_ms(), user.stopped_ms(),

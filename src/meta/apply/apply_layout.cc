@@ -276,7 +276,7 @@ Answered apply_set_reencode(Txn& txn, const proto::SetReencode& command) {
         }
         *layout.mutable_reencode() = wanted;
         if (encrypts) layout.mutable_reencode()->set_encrypts(true);
-        layout.mutable_reencode()->set_since_ms(txn.stamp_ms());
+        layout.mutable_reencode()->set_since_ms(txn.date_ms());
     }
     TRY(put_layout(txn, layout));
     return Answer{};

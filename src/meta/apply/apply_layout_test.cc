@@ -63,7 +63,7 @@ TEST_F(LayoutTest, AScanDoesNotChangeTheSum) {
     EXPECT_EQ(replica_.status(set_layout(0, 1, 0, table)), Answer::OK);
     const auto change_after = [this](std::uint16_t from, std::uint16_t to, std::size_t limit) {
         Staging staging(replica_.store());
-        Txn txn(staging, base::LogIndex{1}, 1);
+        Txn txn(staging, base::LogIndex{1}, {.stamp_ms = 1});
         EXPECT_TRUE(txn.scan(layout_row(from), layout_row(to), limit).has_value());
         EXPECT_TRUE(txn.scan(layout_row(10), layout_row(11), limit).has_value());
         for (std::uint16_t at = 0; at < 12; ++at) txn.put(layout_row(at), "other");

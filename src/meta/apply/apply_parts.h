@@ -39,6 +39,11 @@ Answered apply_set_object_lock(Txn& txn, const proto::SetObjectLock& command);
 Answered apply_put_retention(Txn& txn, const proto::PutRetention& command);
 Answered apply_put_legal_hold(Txn& txn, const proto::PutLegalHold& command);
 Answered apply_accept_time(Txn& txn, const proto::AcceptTime& command);
+Answered apply_reset_dates(Txn& txn, const proto::ResetDates& command);
+// Refuses the store's first default retention while lock time is far ahead of the clocks, as after
+// a founding with a wrong clock. Once that lock exists, ResetDates could not help any more.
+Result<std::optional<proto::Answer>> judge_first_lock(const Txn& txn,
+                                                      const proto::BucketCounters& counters);
 
 // held_buckets.cc
 Answered apply_release_bucket(Txn& txn, const proto::ReleaseBucket& command);

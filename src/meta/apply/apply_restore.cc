@@ -28,13 +28,13 @@ void record_restore(Txn& txn, const Restore& restore, std::string_view what) {
     record.set_bucket_id(restore.bucket_id());
     record.set_key(restore.prefix());
     record.set_subject(std::string(what));
-    record.set_value(base::iso8601(std::min(restore.to_ms(), txn.stamp_ms())));
+    record.set_value(base::iso8601(std::min(restore.to_ms(), txn.date_ms())));
     record.set_count(restore.counts().restored() + restore.counts().deleted());
 }
 
 Answer end_restore(Txn& txn, const BucketId& bucket, Restore restore, Restore::State state) {
     restore.set_state(state);
-    restore.set_ended_ms(txn.stamp_ms());
+    restore.set_ended_ms(txn.date_ms());
     txn.erase(restore_row(RestoreIs::kRunning, bucket));
     txn.put(restore_row(RestoreIs::kEnded, bucket), restore);
     record_restore(txn, restore, word_for(state));
@@ -144,7 +144,8 @@ Result<Restore::Outcome> RestoreStep::bring_back(Txn& txn, const proto::StepRest
     if (!id) return Restore::REMOVED;
     const std::string row = version_row(bucket_, planned.key(), *id);
     TRY_ASSIGN(auto old, txn.load<proto::Version>(row));
-    if (!old || old->delete_marker() || first_made_ms_of(*old) > restore_->to_ms()) {
+    if (!old || old->delete_marker() ||
+        txn.dates().date_of(first_made_stamp_of(*old)) > restore_->to_ms()) {
         return Restore::REMOVED;
     }
     parts_ += old->parts_size();
@@ -178,7 +179,7 @@ Answered apply_begin_restore(Txn& txn, const proto::BeginRestore& command,
     }
     // Versions from elsewhere can be older than their bucket.
     const std::uint64_t earliest_ms = level < kHasSitesFrom ? rows->bucket.created_ms() : 0;
-    if (command.to_ms() < earliest_ms || command.to_ms() > txn.stamp_ms()) {
+    if (command.to_ms() < earliest_ms || command.to_ms() > txn.date_ms()) {
         return refuse(Answer::INVALID_REQUEST, "the bucket did not exist at that time");
     }
     std::string row = restore_row(RestoreIs::kRunning, *bucket);
@@ -197,7 +198,7 @@ Answered apply_begin_restore(Txn& txn, const proto::BeginRestore& command,
     restore.set_prefix(command.prefix());
     restore.set_asked(command.asked());
     restore.set_expected_keys(command.expected_keys());
-    restore.set_began_ms(txn.stamp_ms());
+    restore.set_began_ms(txn.date_ms());
     *restore.mutable_caller() = caller;
     restore.mutable_caller()->set_cause(proto::CAUSE_RESTORE);
     restore.mutable_caller()->clear_details();  // it would be in the record of every key
@@ -215,7 +216,7 @@ Answered apply_step_restore(Txn& txn, const proto::StepRestore& command) {
         return refuse(Answer::RESTORE_CHANGED, "the restore has ended, or has gone on");
     }
     // So that the moment at which it began lies between all earlier changes and its own.
-    if (txn.stamp_ms() <= restore->began_ms()) {
+    if (txn.date_ms() <= restore->began_ms()) {
         return refuse(Answer::RESTORE_CHANGED, "the restore began in this millisecond");
     }
     if (!are_keys_in_order(command, restore->prefix())) {
@@ -237,7 +238,7 @@ Answered apply_step_restore(Txn& txn, const proto::StepRestore& command) {
     TRY(put_counters(txn, *bucket, step.counters()));  // no quota leaves a restore half done
     restore->mutable_counts()->set_unchanged(restore->counts().unchanged() + command.unchanged());
     restore->set_unknown_before_ms(std::max(restore->unknown_before_ms(),
-                                            std::min(command.unknown_before_ms(), txn.stamp_ms())));
+                                            std::min(command.unknown_before_ms(), txn.date_ms())));
     restore->set_done_to(command.done_to());
     if (command.is_last()) return end_restore(txn, *bucket, std::move(*restore), Restore::DONE);
     txn.put(restore_row(RestoreIs::kRunning, *bucket), *restore);

@@ -145,7 +145,7 @@ Answered apply_create_upload(Txn& txn, const proto::CreateUpload& command) {
     if (too_long) return *too_long;
     TRY_ASSIGN(const auto unreachable, judge_new_key(txn, upload.key()));
     if (unreachable) return *unreachable;
-    upload.set_initiated_ms(txn.stamp_ms());
+    upload.set_initiated_ms(txn.date_ms());
     TRY(watch_key(txn, *bucket, upload));
     txn.put(upload_row(*bucket, upload.key(), *id), upload);
     txn.put(upload_id_row(*id), upload.bucket_id() + upload.key());
@@ -155,7 +155,7 @@ Answered apply_create_upload(Txn& txn, const proto::CreateUpload& command) {
         TRY(txn.attempt([&](Txn& part) { return note_upload(part, *bucket, upload); }));
     }
     Answer answer;
-    answer.set_modified_ms(txn.stamp_ms());
+    answer.set_modified_ms(txn.date_ms());
     return answer;
 }
 
@@ -171,7 +171,7 @@ Answered apply_put_part(Txn& txn, const proto::PutPart& command) {
     }
     const std::string row = part_row(found.id, part.number());
     TRY_ASSIGN(const auto old, txn.load<proto::Part>(row));
-    part.set_modified_ms(txn.stamp_ms());
+    part.set_modified_ms(txn.date_ms());
     Parts parts;
     *parts.Add() = part;
     TRY_ASSIGN(auto refusal,

@@ -65,7 +65,7 @@ Answered apply_set_object_lock(Txn& txn, const proto::SetObjectLock& command) {
         return refuse(Answer::INVALID_BUCKET_STATE, kNeedsVersioning);
     }
     TRY_ASSIGN(const auto settings, load_cluster_settings(txn));
-    const auto too_long = why_too_long(settings, command.lock(), txn.stamp_ms());
+    const auto too_long = why_too_long(settings, command.lock(), txn.retention_start_ms());
     // Some programs send their bucket's configuration again at each start.
     if (too_long &&
         command.lock().SerializeAsString() != rows->counters.lock().SerializeAsString()) {
@@ -129,7 +129,7 @@ Answered apply_put_legal_hold(Txn& txn, const proto::PutLegalHold& command) {
 }
 
 Answered apply_accept_time(Txn& txn, const proto::AcceptTime& command) {
-    const std::uint64_t until_ms = std::min(command.until_ms(), txn.stamp_ms());
+    const std::uint64_t until_ms = std::min(command.until_ms(), txn.date_ms());
     if (txn.counts_lock_time()) txn.set_lock_ms(std::max(txn.lock_ms(), until_ms));
     return Answer{};
 }

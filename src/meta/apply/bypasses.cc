@@ -10,9 +10,9 @@ Result<void> note_bypass(Txn& txn, const Bypassed& bypassed) {
         bypass_row(bypassed.bucket, UserId::from_bytes(bypassed.by).value_or(UserId{}));
     TRY_ASSIGN(const auto known, txn.load<proto::Bypass>(row));
     proto::Bypass bypass = known.value_or(proto::Bypass{});
-    if (bypass.times() == 0) bypass.set_first_ms(txn.stamp_ms());
+    if (bypass.times() == 0) bypass.set_first_ms(txn.date_ms());
     bypass.set_times(bypass.times() + 1);
-    bypass.set_last_ms(txn.stamp_ms());
+    bypass.set_last_ms(txn.date_ms());
     bypass.set_last_key(bypassed.key);
     bypass.set_last_version(bypassed.version);
     bypass.set_is_deleted(bypassed.is_deleted);

@@ -35,7 +35,7 @@ Result<void> note_newest(Txn& txn, const BucketId& bucket, const std::string& ke
         note_due(txn, {expiry->at_ms, bucket, Due::kVersions, key});
     }
     if (!has_older) return {};
-    for (const std::uint64_t at_ms : noncurrent_looks(rules, key, txn.stamp_ms())) {
+    for (const std::uint64_t at_ms : noncurrent_looks(rules, key, txn.date_ms())) {
         note_due(txn, {at_ms, bucket, Due::kVersions, key});
     }
     return {};
@@ -47,7 +47,7 @@ Result<void> note_changed(Txn& txn, const BucketId& bucket, const std::string& k
     if (const auto expiry = expiry_of(rules, key, version)) {
         note_due(txn, {expiry->at_ms, bucket, Due::kVersions, key});
     }
-    note_due(txn, {next_midnight(rules, txn.stamp_ms()), bucket, Due::kVersions, key});
+    note_due(txn, {next_midnight(rules, txn.date_ms()), bucket, Due::kVersions, key});
     return {};
 }
 

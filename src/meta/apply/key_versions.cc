@@ -70,7 +70,8 @@ FeedRecord& record_version(Txn& txn, FeedRecord::Kind kind, const BucketId& buck
     record.set_retain_until_ms(version.retention().until_ms());
     record.set_legal_hold(version.legal_hold());
     const bool is_new = kind == FeedRecord::OBJECT_PUT || kind == FeedRecord::MARKER_PUT;
-    if (!is_new || version.has_origin()) record.set_made_ms(first_made_ms_of(version));
+    if (!is_new || version.has_origin())
+        record.set_made_ms(txn.dates().date_of(first_made_stamp_of(version)));
     if (version.has_origin()) record.set_origin_version(version.origin().version());
     return record;
 }
@@ -226,14 +227,14 @@ Result<void> KeyVersions::store(const VersionId& id, const proto::Version& versi
     }
     const auto kind = version.delete_marker() ? FeedRecord::MARKER_PUT : FeedRecord::OBJECT_PUT;
     FeedRecord& record = record_version(*txn_, kind, bucket_, *key_, id, version);
-    if (replaced) record.set_replaced_ms(first_made_ms_of(*replaced));
+    if (replaced) record.set_replaced_ms(txn_->dates().date_of(first_made_stamp_of(*replaced)));
     if (replaced && replaced->delete_marker()) record.set_value(std::string(kReplacedMarker));
     return {};
 }
 
 Result<void> KeyVersions::put_newest(proto::Version* version) {
     const VersionId order = commit_order_id(txn_->stamp_ms(), txn_->index());
-    version->set_modified_ms(txn_->stamp_ms());
+    version->set_modified_ms(txn_->date_ms());
     version->clear_noncurrent();
     version->clear_order();
     VersionId id{};
@@ -277,9 +278,11 @@ Answered KeyVersions::add(proto::Version version) {
     version.clear_delete_marker();
     clear_history(&version);
     if (!version.has_retention()) {
-        if (auto retention = default_retention(counters_->lock(), txn_->stamp_ms())) {
+        if (auto retention = default_retention(counters_->lock(), txn_->retention_start_ms())) {
+            TRY_ASSIGN(const auto refusal, judge_first_lock(*txn_, *counters_));
+            if (refusal) return *refusal;
             TRY_ASSIGN(const auto settings, load_cluster_settings(*txn_));
-            cut_to_limit(settings, txn_->stamp_ms(), &*retention);
+            cut_to_limit(settings, txn_->retention_start_ms(), &*retention);
             *version.mutable_retention() = std::move(*retention);
         }
     }
@@ -520,10 +523,10 @@ Answered change_version(Txn& txn, const NamedVersion& named, FeedRecord::Kind ki
 void note_lock(proto::Version& version, const Txn& txn) {
     if (!txn.counts_lock_time()) return;  // older releases do not
     if (version.has_retention() && version.retention().since_ms() == 0) {
-        version.mutable_retention()->set_since_ms(txn.stamp_ms());
+        version.mutable_retention()->set_since_ms(txn.retention_start_ms());
     }
     if (version.legal_hold() == proto::LEGAL_HOLD_ON && version.held_since_ms() == 0) {
-        version.set_held_since_ms(txn.stamp_ms());
+        version.set_held_since_ms(txn.retention_start_ms());
     }
 }
 

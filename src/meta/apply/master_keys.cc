@@ -127,7 +127,7 @@ Answered apply_put_master_key(Txn& txn, const proto::PutMasterKey& command) {
     version.set_sealed(command.sealed());
     version.set_outside(command.outside());
     if (command.outside().empty()) version.set_secret(secret);
-    version.set_created_ms(txn.stamp_ms());
+    version.set_created_ms(txn.date_ms());
     txn.put(row, *key);
     return Answer{};
 }

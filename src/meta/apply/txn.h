@@ -8,6 +8,7 @@
 // other error comes from this node's store.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -19,25 +20,50 @@
 #include "base/ids.h"
 #include "base/result.h"
 #include "meta/apply/staging.h"
+#include "meta/schema/date_map.h"
 #include "proto/commands.pb.h"
 
 namespace hamster::meta {
 
 class Txn {
   public:
-    // `lock_ms`: as in proto::Applied.
-    Txn(Staging& staging, base::LogIndex index, std::uint64_t stamp_ms, std::uint64_t lock_ms = 0)
-        : staging_(staging), index_(index), stamp_ms_(stamp_ms), lock_ms_(lock_ms) {}
+    struct Times {
+        std::uint64_t stamp_ms = 0;
+        std::uint64_t lock_ms = 0;    // as in proto::Applied
+        std::uint64_t clocks_ms = 0;  // as in proto::Command
+        DateMap dates = {};
+    };
+    Txn(Staging& staging, base::LogIndex index, Times times)
+        : staging_(staging), index_(index), times_(std::move(times)) {}
     Txn(const Txn&) = delete;
     Txn& operator=(const Txn&) = delete;
 
     [[nodiscard]] base::LogIndex index() const { return index_; }
-    [[nodiscard]] std::uint64_t stamp_ms() const { return stamp_ms_; }
-    // The time by which locks end: not later than the stamp.
-    [[nodiscard]] std::uint64_t lock_ms() const { return lock_ms_ == 0 ? stamp_ms_ : lock_ms_; }
+    // For order and ages. The other times here are dates (date_map.h).
+    [[nodiscard]] std::uint64_t stamp_ms() const { return times_.stamp_ms; }
+    [[nodiscard]] const DateMap& dates() const { return times_.dates; }
+    [[nodiscard]] std::uint64_t date_ms() const { return dates().date_of(stamp_ms()); }
+    // Since level 20. Before that, clocks_ms() is the date.
+    [[nodiscard]] bool knows_clocks() const { return times_.clocks_ms != 0; }
+    [[nodiscard]] std::uint64_t clocks_ms() const {
+        return knows_clocks() ? times_.clocks_ms : date_ms();
+    }
+    [[nodiscard]] std::uint64_t retention_start_ms() const {
+        return retention_start(date_ms(), clocks_ms(), lock_ms());
+    }
+    // The time by which locks end: not later than the date.
+    [[nodiscard]] std::uint64_t lock_ms() const {
+        return counts_lock_time() ? earlier_by(times_.lock_ms, dates().offset_ms()) : date_ms();
+    }
     // Since level 5.
-    [[nodiscard]] bool counts_lock_time() const { return lock_ms_ != 0; }
-    void set_lock_ms(std::uint64_t lock_ms) { lock_ms_ = lock_ms; }
+    [[nodiscard]] bool counts_lock_time() const { return times_.lock_ms != 0; }
+    void set_lock_ms(std::uint64_t lock_ms) { times_.lock_ms = lock_ms + dates().offset_ms(); }
+    // Makes `to_ms` the present date. discard() does not undo it.
+    void reset_dates(std::uint64_t to_ms, std::uint64_t feed_next) {
+        const std::uint64_t kept_ms = std::min(lock_ms(), to_ms);
+        times_.dates.add({stamp_ms(), stamp_ms() - to_ms, feed_next});
+        if (counts_lock_time()) set_lock_ms(kept_ms);
+    }
 
     [[nodiscard]] Result<std::optional<std::string>> get(const std::string& row) const;
     [[nodiscard]] Result<bool> exists(const std::string& row) const;
@@ -118,11 +144,7 @@ class Txn {
   private:
     // A part of `whole`, whose changes it sees, and which stays as it is until join().
     explicit Txn(Txn* whole)
-        : staging_(whole->staging_),
-          index_(whole->index_),
-          stamp_ms_(whole->stamp_ms_),
-          lock_ms_(whole->lock_ms_),
-          whole_(whole) {}
+        : staging_(whole->staging_), index_(whole->index_), times_(whole->times_), whole_(whole) {}
     void join();
     // Never null; valid until the next change or scan.
     [[nodiscard]] Result<const RowValue*> find(const std::string& row) const;
@@ -137,8 +159,7 @@ class Txn {
     };
     Staging& staging_;
     base::LogIndex index_;
-    std::uint64_t stamp_ms_;
-    std::uint64_t lock_ms_;
+    Times times_;
     Txn* whole_ = nullptr;
     Changes changes_;
     mutable Changes read_;                // by scans: they need not be looked up again

@@ -51,7 +51,7 @@ const proto::Foreign* foreign_in(const proto::Command& command) {
 }
 
 Result<void> complete(const Txn& txn, const proto::Command& command, FeedRecord* record) {
-    record->set_time_ms(txn.stamp_ms());
+    record->set_time_ms(txn.date_ms());
     if (command.has_caller()) name_caller(command.caller(), record);
     if (command.has_expire()) record->set_cause(proto::CAUSE_LIFECYCLE);
     if (const proto::Foreign* const foreign = foreign_in(command)) {  // whatever the caller says
@@ -129,7 +129,8 @@ Result<void> continue_feed_after(Txn& txn, proto::Recovery* recovery) {
     record.set_cause(proto::CAUSE_REQUEST);
     record.set_operation("Recover");
     record.set_subject(recovery->node());
-    record.set_value(base::iso8601(std::min(recovery->state_ms(), txn.stamp_ms())));
+    record.set_value(
+        base::iso8601(txn.dates().date_of(std::min(recovery->state_ms(), txn.stamp_ms()))));
     return {};
 }
 

@@ -348,6 +348,7 @@ Result<void> record_command(Txn& txn, const Command& command) {
         case Command::kPutToken:
         case Command::kSetReencode:
         case Command::kAcceptTime:
+        case Command::kResetDates:
         case Command::kNoteBackup:
         case Command::kSetClusterSettings:
         case Command::kAdvanceRotation:

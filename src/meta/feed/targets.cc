@@ -111,7 +111,7 @@ Answered apply_put_target(Txn& txn, const proto::PutTarget& command) {
         TRY_ASSIGN(const bool has_room, has_room_for_webhook(txn));
         if (!has_room) return refuse(Answer::INVALID_REQUEST, "there are too many webhooks");
     }
-    target.set_created_ms(old ? old->created_ms() : txn.stamp_ms());
+    target.set_created_ms(old ? old->created_ms() : txn.date_ms());
     txn.put(target_row(target.name()), target);
 
     TRY_ASSIGN(auto cursor, txn.load<proto::FeedCursor>(cursor_row(target.name())));
@@ -146,7 +146,7 @@ Answered apply_move_cursor(Txn& txn, const proto::MoveCursor& command) {
     TRY_ASSIGN(const bool has_moved, move_to(txn, command, *cursor));
     if (has_moved) {
         cursor->set_done_to(command.done_to());
-        if (!command.skips()) cursor->set_done_ms(txn.stamp_ms());
+        if (!command.skips()) cursor->set_done_ms(txn.date_ms());
     }
     if (command.error().empty()) {
         cursor->clear_failing_since_ms();

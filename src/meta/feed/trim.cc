@@ -90,14 +90,14 @@ Result<void> drop_records(Txn& txn, const View& before, const FeedEntry& last,
         TRY(count_losses(txn, before, first, std::move(follower)));
     }
     head.set_first(first);
-    head.set_last_gone_ms(last.record.time_ms());
+    head.set_last_gone_ms(txn.dates().date_of(last.record));
     head.set_chain_before(last.row.chain());
     head.set_bytes_before(std::min(last.row.bytes_so_far(), head.bytes_so_far()));
     return {};
 }
 
 // A clock that leaps ahead must not end the feed.
-std::uint64_t trim_time(const Txn& txn) { return expiry_time(txn.stamp_ms(), txn.lock_ms()); }
+std::uint64_t trim_time(const Txn& txn) { return expiry_time(txn.date_ms(), txn.lock_ms()); }
 
 }  // namespace
 
@@ -125,7 +125,7 @@ Result<void> trim_feed(Txn& txn, proto::FeedHead& head) {
             return true;
         }
         return entry.record.sequence() < wanted_from &&
-               entry.record.time_ms() + limits.age_ms < now_ms;
+               txn.dates().date_of(entry.record) + limits.age_ms < now_ms;
     };
     TRY_ASSIGN(const auto last, last_entry_where(before, head, goes));
     if (last) {

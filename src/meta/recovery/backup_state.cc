@@ -34,7 +34,7 @@ Answered apply_note_backup(Txn& txn, const proto::NoteBackup& command) {
     // Such a change may have come while the copy was written.
     for (const auto what : {Outdating::kRewritten, Outdating::kMasterKey, Outdating::kSecret}) {
         proto::BackupState::Change& change = change_of(state, what);
-        change.set_since_ms(change.last_index() > backup.index() ? txn.stamp_ms() : 0);
+        change.set_since_ms(change.last_index() > backup.index() ? txn.date_ms() : 0);
     }
     txn.put(system_row("backup"), state);
     return proto::Answer{};
@@ -50,7 +50,7 @@ Result<void> outdate_backups(Txn& txn, Outdating what, std::uint64_t made_ms) {
         proto::BackupState::Change& change = change_of(state, what);
         change.set_last_index(part.index().value);
         const bool is_met = state.has_newest() && made_ms <= state.newest().state_ms();
-        if (is_met && change.since_ms() == 0) change.set_since_ms(part.stamp_ms());
+        if (is_met && change.since_ms() == 0) change.set_since_ms(part.date_ms());
         part.put(system_row("backup"), state);
         return {};
     });

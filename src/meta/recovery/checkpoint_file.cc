@@ -108,6 +108,7 @@ proto::CheckpointHead head_of(const CheckpointInfo& from) {
     head.set_chain(from.at.chain);
     *head.mutable_members() = from.members;
     head.set_stamp_ms(from.stamp_ms);
+    head.set_date_offset_ms(from.date_offset_ms);
     return head;
 }
 
@@ -116,7 +117,7 @@ Task<Result<void>> write_frames(runtime::World* world, runtime::File* file, Outg
     FrameWriter out(file);
     auto begun = co_await out.begin();
     CO_TRY(begun);
-    const CheckpointInfo info{from.at, from.members, from.stamp_ms};
+    const CheckpointInfo info{from.at, from.members, from.stamp_ms, nullptr, from.date_offset_ms};
     auto headed = co_await out.add(FrameKind::kHead, head_of(info).SerializeAsString());
     CO_TRY(headed);
     PartReader reader(world, std::move(from), pace.is_over);
@@ -231,6 +232,7 @@ Task<Result<void>> CheckpointReader::read_head() {
     info_.at = {{head.index()}, {head.term()}, head.chain()};
     info_.members = std::move(*head.mutable_members());
     info_.stamp_ms = head.stamp_ms();
+    info_.date_offset_ms = head.date_offset_ms();
     if (head.format() != kTablesFormat) co_return Result<void>{};
     co_return co_await read_tables();
 }

@@ -40,6 +40,7 @@ struct CheckpointInfo {
     proto::Membership members;
     std::uint64_t stamp_ms = 0;                                // cluster time, ms since 1970
     std::shared_ptr<const proto::TableList> tables = nullptr;  // null: the file has the rows
+    std::uint64_t date_offset_ms = 0;  // by which `stamp_ms` is ahead of its date
 };
 
 // As write_checkpoint(), of copies that lie beside `path` already.

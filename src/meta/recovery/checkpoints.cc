@@ -267,7 +267,8 @@ Task<Result<std::string>> Checkpoints::write_tables(OutgoingSnapshot from, CopyP
     copied->list.set_read_ms(plan.reads_all ? from.stamp_ms : last->read_ms());
     made->tables = std::make_shared<proto::TableList>(std::move(copied->list));
     made->is_verified = plan.reads_all || !plan.replaced;
-    const CheckpointInfo info{from.at, from.members, from.stamp_ms, made->tables};
+    const CheckpointInfo info{from.at, from.members, from.stamp_ms, made->tables,
+                              from.date_offset_ms};
     const std::string unfinished = dir() + "/" + std::string(kUnfinishedName);
     auto listed = co_await write_table_list(&world_->disk, unfinished, info);
     CO_TRY(listed);

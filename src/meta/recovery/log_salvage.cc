@@ -41,6 +41,7 @@ Task<Result<Salvaged>> salvage_log(runtime::Disk* disk, std::string dir, GroupOp
             if (auto members = raft::members_of(entry)) end.members = std::move(*members);
         } else if (const auto command = decode_command(base::as_bytes(entry.payload()))) {
             end.stamp_ms = std::max(end.stamp_ms, command->stamp_ms());
+            end.date_offset_ms = date_offset_after(end.date_offset_ms, *command);
         }
         return {};
     });

@@ -170,8 +170,9 @@ Task<Result<Mended>> mend(runtime::World* control, std::string dir, GroupOptions
         if (origin.at.index.value == 0) co_return Mended{};
         auto alone = co_await check_alone(&control->disk, dir, origin, options.self);
         if (!alone) co_return Mended{false, ". " + alone.error().context};
-        co_return Mended{false, fmt::format(". What is left is the metadata as it was at {}",
-                                            base::iso8601(origin.stamp_ms))};
+        co_return Mended{
+            false, fmt::format(". What is left is the metadata as it was at {}",
+                               base::iso8601(earlier_by(origin.stamp_ms, origin.date_offset_ms)))};
     }
     const Rescue rescue{damage.context, origin, chosen->is_complete, false};
     auto done = co_await perform_rescue(control, dir, options, metrics, rescue);

@@ -179,7 +179,7 @@ PastState state_of(const Rescue& rescue) {
     const auto source = origin.is_backup      ? proto::Recovery::BACKUP
                         : origin.path.empty() ? proto::Recovery::STORE
                                               : proto::Recovery::CHECKPOINT;
-    return {source, origin.at.index, origin.stamp_ms};
+    return {source, origin.at.index, origin.stamp_ms, origin.date_offset_ms};
 }
 
 Task<Result<void>> perform_rescue(runtime::World* control, std::string dir, GroupOptions options,

@@ -43,6 +43,7 @@ void note(InspectedGroup& standing, const Entry& entry) {
     if (!decoded) return;  // applies as nothing
     const proto::Command& command = *decoded;
     standing.stamp_ms = std::max(standing.stamp_ms, command.stamp_ms());
+    standing.date_offset_ms = date_offset_after(standing.date_offset_ms, command);
     const proto::Node* node = command.has_admit_node()    ? &command.admit_node().node()
                               : command.has_update_node() ? &command.update_node().node()
                               : command.has_found_trust() ? &command.found_trust().founder()
@@ -64,6 +65,7 @@ Task<Result<InspectedGroup>> read_standing(GroupFiles* files) {
         if (const auto id = base::NodeId::from_bytes(node.node_id())) standing.nodes[*id] = node;
     }
     standing.stamp_ms = files->state.stamp_ms();
+    standing.date_offset_ms = DateMap(files->state).offset_ms();
     standing.last = {{files->state.index()}, {files->state.term()}, 0};
     if (files->place.is_installed) co_return standing;  // the log is of no use any more
     standing.last = {files->log->last_index(), files->log->last_term(), 0};
@@ -188,7 +190,8 @@ Task<Result<void>> write_verdict(runtime::World* control, std::string dir, PastS
     CO_TRY(noted);
     proto::Recovery recovery;
     recovery.set_id(control->random.next());
-    recovery.set_at_ms(std::max({control->clock.unix_ms(), state.stamp_ms, newest_ms}));
+    recovery.set_at_ms(
+        std::max({control->clock.unix_ms() + state.date_offset_ms, state.stamp_ms, newest_ms}));
     recovery.set_state_ms(state.stamp_ms);
     recovery.set_state_index(state.index.value);
     recovery.set_source(state.source);

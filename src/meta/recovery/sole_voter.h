@@ -22,8 +22,9 @@ struct InspectedGroup {
     raft::Members members;
     NodeRows nodes;
     raft::Tail last;
-    std::uint64_t stamp_ms = 0;  // cluster time of its last command
-    bool is_in_doubt = false;    // the others had other rows than this replica
+    std::uint64_t stamp_ms = 0;        // cluster time of its last command
+    bool is_in_doubt = false;          // the others had other rows than this replica
+    std::uint64_t date_offset_ms = 0;  // by which `stamp_ms` is ahead of its date
 };
 
 // Changes nothing that opening the group would not. Errors as open_group()'s.
@@ -38,6 +39,8 @@ struct PastState {
     proto::Recovery::Source source = proto::Recovery::STORE;
     base::LogIndex index;
     std::uint64_t stamp_ms = 0;
+    std::uint64_t date_offset_ms = 0;  // by which `stamp_ms` is ahead of its date
+    [[nodiscard]] std::uint64_t date_ms() const { return earlier_by(stamp_ms, date_offset_ms); }
 };
 // From its next start on, this replica votes alone, and shards that `state` does not know are kept.
 // Durable when it returns. `newest_ms`: the latest cluster time that any node is known to have

@@ -121,6 +121,7 @@ Task<Result<StartingPoint>> examine_store(runtime::World* control, std::string d
     origin.kind = StartingPoint::Kind::kStore;
     origin.at = {{state.index()}, {state.term()}, state.chain()};
     origin.stamp_ms = state.stamp_ms();
+    origin.date_offset_ms = DateMap(state).offset_ms();
     co_return origin;
 }
 
@@ -133,6 +134,7 @@ Task<Result<StartingPoint>> examine_checkpoint(runtime::World* control, runtime:
     origin.at = info.at;
     CO_TRY_ASSIGN(origin.members, raft::members_from(info.members));
     origin.stamp_ms = info.stamp_ms;
+    origin.date_offset_ms = info.date_offset_ms;
     origin.disk = disk;
     origin.path = std::move(path);
     co_return origin;

@@ -30,6 +30,7 @@ struct StartingPoint {
     bool is_backup = false;  // the operator has named the file
     // The rows end here, and the entries up to `at` come from a damaged log (log_salvage.h).
     std::optional<raft::Tail> rows_at;
+    std::uint64_t date_offset_ms = 0;  // by which `stamp_ms` is ahead of its date
 };
 
 // Each start of a node that votes alone is a term of its own: what it wrote after it had gone back

@@ -112,7 +112,8 @@ Task<Result<CheckpointInfo>> Checkpointer::write_backup(std::string path) {
     CO_TRY(rows);
     const proto::Membership members = raft::to_proto(context_->driver->core().members());
     CO_TRY_ASSIGN(OutgoingSnapshot taken, take_snapshot(std::move(*rows), members));
-    const CheckpointInfo info{taken.at, taken.members, taken.stamp_ms};
+    const CheckpointInfo info{taken.at, taken.members, taken.stamp_ms, nullptr,
+                              taken.date_offset_ms};
     const Pace pace{&context_->is_closing, context_->options.checkpoints.reserve_bytes, 0};
     auto written =
         co_await write_checkpoint(context_->control, std::move(path), std::move(taken), pace);

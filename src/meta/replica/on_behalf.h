@@ -33,6 +33,8 @@ class OnBehalf final : public Group {
         return group_->master_key_changes();
     }
     std::uint64_t stamp_now() override { return group_->stamp_now(); }
+    std::uint64_t date_now() override { return group_->date_now(); }
+    std::uint64_t retention_now() override { return group_->retention_now(); }
     std::uint64_t clocks_now() override { return group_->clocks_now(); }
     // The group is not its own.
     runtime::Task<void> stop() override { co_return; }

@@ -27,10 +27,10 @@ class Proposal {
 
     // For the leader, when that is another node.
     [[nodiscard]] std::string unstamped() const;
-    // For the log. `steady_ms`: 0 where the cluster does not count lock time. `copy`: as in
-    // Command; only this field may stand out of order.
+    // For the log. `steady_ms`: 0 where the cluster does not count lock time. `copy` and
+    // `clocks_ms`: as in Command; only these fields may stand out of order.
     [[nodiscard]] std::string stamped(std::uint64_t stamp_ms, std::uint64_t steady_ms,
-                                      std::uint64_t copy = 0) const;
+                                      std::uint64_t copy = 0, std::uint64_t clocks_ms = 0) const;
 
   private:
     [[nodiscard]] std::string behind(proto::Command& head) const;

@@ -19,7 +19,8 @@ std::string serialized(proto::Command command, std::uint64_t stamp_ms, std::uint
 void expect_same_bytes(proto::Command command) {
     const Proposal proposal(command);
     EXPECT_TRUE(proposal.is_readable());
-    command.clear_copy();  // only the leader sets it
+    command.clear_clocks_ms();
+    command.clear_copy();  // only the leader sets these
     EXPECT_EQ(proposal.stamped(7, 0), serialized(command, 7, 0));
     EXPECT_EQ(proposal.stamped(7, 5), serialized(command, 7, 5));
     command.clear_stamp_ms();

@@ -148,9 +148,10 @@ Task<Result<Answer>> Proposer::propose_as_leader(const Proposal* proposal) {
     const bool counts_lock_time = parts_.applier->level() >= kCountsLockTimeFrom;
     const auto& copy_mark = context_->options.copy_mark;
     const bool records_moves = copy_mark && parts_.applier->level() >= kRecordsMovesFrom;
-    std::string payload =
-        proposal->stamped(stamp_ms, counts_lock_time ? parts_.clock->steady_now() : 0,
-                          records_moves ? copy_mark() : 0);
+    const bool tells_clocks = parts_.applier->level() >= kResetsDatesFrom;
+    std::string payload = proposal->stamped(
+        stamp_ms, counts_lock_time ? parts_.clock->steady_now() : 0,
+        records_moves ? copy_mark() : 0, tells_clocks ? parts_.clock->clocks_now() : 0);
     if (payload.size() > kMaxCommandBytes) {
         co_return fail(Code::kTooLarge,
                        "a change of the metadata of " + std::to_string(payload.size()) + " bytes");

@@ -5,6 +5,7 @@
 
 #include "base/log.h"
 #include "meta/replica/time_note.h"
+#include "meta/schema/date_map.h"
 
 namespace hamster::meta {
 
@@ -28,8 +29,7 @@ void ReplicaClock::note_cluster_time() {
 
 std::uint64_t ReplicaClock::next_stamp() {
     note_cluster_time();
-    const std::uint64_t now =
-        std::min(context_->driver->messenger().cluster_time_ms(), StampClock::kMaxMs);
+    const std::uint64_t now = as_stamp(context_->driver->messenger().cluster_time_ms());
     const std::uint64_t stamp = std::max(stamps_.at(context_->now()), now);
     stamps_.note(stamp, context_->now());
     return stamp;
@@ -44,7 +44,25 @@ std::uint64_t ReplicaClock::clocks_now() const {
     return std::min(now, StampClock::kMaxMs);
 }
 
-std::uint64_t ReplicaClock::stamp_now() const { return std::max(stamps_.last(), clocks_now()); }
+std::uint64_t ReplicaClock::stamp_now() const {
+    return std::max(stamps_.last(), as_stamp(clocks_now()));
+}
+
+std::uint64_t ReplicaClock::as_stamp(std::uint64_t clock_ms) const {
+    return std::min(clock_ms + date_offset_ms_, StampClock::kMaxMs);
+}
+
+std::uint64_t ReplicaClock::date_now() const {
+    return std::max(earlier_by(stamps_.last(), date_offset_ms_), clocks_now());
+}
+
+std::uint64_t ReplicaClock::lock_time_now() const {
+    return earlier_by(steady_now(), date_offset_ms_);
+}
+
+std::uint64_t ReplicaClock::retention_now() const {
+    return retention_start(date_now(), clocks_now(), lock_time_now());
+}
 
 Task<void> ReplicaClock::recall() {
     earlier_ = co_await read_time_note(&context_->control->disk, context_->dir);
@@ -54,6 +72,7 @@ Task<void> ReplicaClock::recall() {
 
 void ReplicaClock::note_applied(const proto::Applied& state) {
     const runtime::Time now = context_->now();
+    date_offset_ms_ = std::max(date_offset_ms_.load(), DateMap(state).offset_ms());
     stamps_.note(state.stamp_ms(), now);
     applied_lock_ms_ = state.lock_ms() == 0 ? state.stamp_ms() : state.lock_ms();
     steady_.note(applied_lock_ms_, now);
@@ -62,7 +81,7 @@ void ReplicaClock::note_applied(const proto::Applied& state) {
     if (earlier_ && applied_lock_ms_ >= earlier_->applied_ms()) {
         const runtime::Uptime uptime = context_->control->clock.uptime();
         const std::uint64_t proven_ms =
-            time_proven_by(*earlier_, uptime, context_->control->clock.unix_ms());
+            time_proven_by(*earlier_, uptime, as_stamp(context_->control->clock.unix_ms()));
         steady_.note(proven_ms, context_->now());
         earlier_.reset();
     }
@@ -75,7 +94,7 @@ void ReplicaClock::hear(const proto::RaftMessage& message) {
     const bool is_of_leader =
         message.has_append() && message.term() == context_->driver->core().term().value;
     if (!is_of_leader) return;
-    steady_.note(std::min(message.steady_ms(), message.clock_ms()), context_->now());
+    steady_.note(std::min(message.steady_ms(), as_stamp(message.clock_ms())), context_->now());
     maybe_save();
 }
 

@@ -19,11 +19,15 @@ class ReplicaClock {
   public:
     explicit ReplicaClock(ReplicaContext* context) : context_(context) {}
 
-    // These four as in Group and Replica.
+    // These as in Group and Replica.
     [[nodiscard]] std::uint64_t stamp_now() const;
     [[nodiscard]] std::uint64_t clocks_now() const;
-    [[nodiscard]] std::uint64_t steady_now() const { return steady_.at(context_->now()); }
+    [[nodiscard]] std::uint64_t date_now() const;
+    [[nodiscard]] std::uint64_t retention_now() const;
     [[nodiscard]] std::uint64_t last_stamp() const { return stamps_.last(); }
+    [[nodiscard]] std::uint64_t lock_time_now() const;
+    // Lock time plus the offset of dates, as commands, heartbeats and the note carry it.
+    [[nodiscard]] std::uint64_t steady_now() const { return steady_.at(context_->now()); }
     // For the command that the leader appends next.
     std::uint64_t next_stamp();
 
@@ -40,12 +44,15 @@ class ReplicaClock {
     runtime::Task<void> save_at_stop();
 
   private:
+    // The stamp that belongs to a reading of the clocks.
+    [[nodiscard]] std::uint64_t as_stamp(std::uint64_t clock_ms) const;
     void maybe_save();
     runtime::Task<void> save();
 
     ReplicaContext* context_;
     StampClock stamps_;
-    std::atomic<std::int64_t> clock_ahead_ms_{0};  // of cluster time, against Clock::now()
+    std::atomic<std::uint64_t> date_offset_ms_{0};  // as in DateMap
+    std::atomic<std::int64_t> clock_ahead_ms_{0};   // of cluster time, against Clock::now()
     SteadyTime steady_;
     SteadyTime saved_;  // as the file has it
     bool is_saving_ = false;

@@ -54,8 +54,10 @@ class ReplicaImpl final : public Replica {
                                              std::string payload) override;
 
     std::uint64_t stamp_now() override { return clock_.stamp_now(); }
+    std::uint64_t date_now() override { return clock_.date_now(); }
+    std::uint64_t retention_now() override { return clock_.retention_now(); }
     std::uint64_t clocks_now() override { return clock_.clocks_now(); }
-    std::uint64_t steady_now() override { return clock_.steady_now(); }
+    std::uint64_t steady_now() override { return clock_.lock_time_now(); }
     [[nodiscard]] std::uint64_t last_stamp() const override { return clock_.last_stamp(); }
 
     [[nodiscard]] std::uint32_t level() const override { return applier_.level(); }

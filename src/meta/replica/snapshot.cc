@@ -6,6 +6,7 @@
 #include "base/planted.h"
 #include "meta/apply/apply.h"
 #include "meta/replica/row_check.h"
+#include "meta/schema/date_map.h"
 #include "meta/schema/keyspace.h"
 #include "meta/tables/table_transfer.h"
 
@@ -53,7 +54,8 @@ Result<OutgoingSnapshot> take_snapshot(std::shared_ptr<const kv::Snapshot> rows,
     if (!members) members = std::move(otherwise);
     if (!applied || !members) return fail(Code::kUnavailable, "there is no membership yet");
     const raft::Tail at{{applied->index()}, {applied->term()}, applied->chain()};
-    return OutgoingSnapshot{std::move(rows), at, std::move(*members), applied->stamp_ms()};
+    return OutgoingSnapshot{std::move(rows),     at,      std::move(*members),
+                            applied->stamp_ms(), nullptr, DateMap(*applied).offset_ms()};
 }
 
 Task<Result<std::unique_ptr<IncomingSnapshot>>> IncomingSnapshot::begin(runtime::World* world,

@@ -32,6 +32,7 @@ struct OutgoingSnapshot {
     proto::Membership members;
     std::uint64_t stamp_ms = 0;                            // cluster time of that entry
     std::shared_ptr<const PinnedTables> tables = nullptr;  // in place of `rows`
+    std::uint64_t date_offset_ms = 0;  // by which `stamp_ms` is ahead of its date
 };
 
 // Takes one of `store`. `otherwise`: who votes where the rows do not say it, as those of a node

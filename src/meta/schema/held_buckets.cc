@@ -48,7 +48,7 @@ Answered apply_release_bucket(Txn& txn, const proto::ReleaseBucket& command) {
     proto::BucketRelease release;
     release.set_first(rows->counters.settled_recoveries());
     release.set_end(command.recoveries());
-    release.set_at_ms(txn.stamp_ms());
+    release.set_at_ms(txn.date_ms());
     release.set_bucket(rows->bucket.name());
     txn.put(release_row(*id, release.end()), release);
     rows->counters.set_settled_recoveries(release.end());

@@ -122,6 +122,9 @@ inline constexpr std::uint32_t kNamesAboveFrom = 19;
 // From this level on, the cluster remembers the keys that were deleted.
 inline constexpr std::uint32_t kRemembersDeletedKeysFrom = 19;
 
+// From this level on, commands say what the clocks showed, and dates can be set back.
+inline constexpr std::uint32_t kResetsDatesFrom = 20;
+
 // The first release that knows the level, 1 to kLevel.
 std::string_view release_of(std::uint32_t level);
 // What a release knows, as far as this one can tell: at most kLevel.

@@ -535,6 +535,12 @@ constexpr LevelRow kLevelRows[] = {
     {20, "NoteSite", "lag_ms"},
     {20, "SiteNews", "synced_ms unsynced_since_ms"},
     {20, "Version", "is_current_at_first former_places"},
+
+    {20, "Command", "clocks_ms"},
+    {20, "Command.reset_dates", "confirmed_ms"},
+    {20, "Answer.Status", "DATES_AHEAD"},
+    {20, "Applied", "date_resets"},
+    {20, "DateReset", "stamp_ms offset_ms feed_next"},
 };
 
 }  // namespace

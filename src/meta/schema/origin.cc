@@ -67,20 +67,21 @@ std::string shown_id_of(const proto::Version& version) {
     return name_of(version).is_zero() ? "" : base::hex_encode(base::as_bytes(version.version_id()));
 }
 
-std::uint64_t made_ms_of(const proto::Version& version) {
-    if (!version.has_origin() && version.former_places().empty()) return version.modified_ms();
+std::uint64_t made_stamp_of(const proto::Version& version) {
     const std::string& place = version.order().empty() ? version.version_id() : version.order();
-    return VersionId::from_bytes(place) ? uuid_ms(place) : version.modified_ms();
+    if (!VersionId::from_bytes(place)) return version.modified_ms();
+    // A null version without `order` has only its date.
+    return std::max(uuid_ms(place), version.has_origin() ? 0 : version.modified_ms());
 }
 
-std::uint64_t first_made_ms_of(const proto::Version& version) {
-    return version.former_places().empty() ? made_ms_of(version)
+std::uint64_t first_made_stamp_of(const proto::Version& version) {
+    return version.former_places().empty() ? made_stamp_of(version)
                                            : ms_of_place(version.former_places(0));
 }
 
-std::string place_at(const proto::Version& version, std::uint64_t at_ms) {
+std::string place_at(const proto::Version& version, std::uint64_t stamp_ms) {
     std::string place = version.order().empty() ? version.version_id() : version.order();
-    for (int i = version.former_places_size(); i > 0 && ms_of_place(place) > at_ms; --i) {
+    for (int i = version.former_places_size(); i > 0 && ms_of_place(place) > stamp_ms; --i) {
         place = version.former_places(i - 1);
     }
     return place;

@@ -32,12 +32,12 @@ base::VersionId name_of_origin(std::string_view origin_version);
 base::VersionId name_of(const proto::Version& version);
 // As in Origin: what clients see, but empty for null.
 std::string shown_id_of(const proto::Version& version);
-// When it counts as made in the history of its key. Its date, unless that would be out of order.
-std::uint64_t made_ms_of(const proto::Version& version);
+// The stamp at which it counts as made in the history of its key. DateMap turns it into a date.
+std::uint64_t made_stamp_of(const proto::Version& version);
 // The same before a second site has moved it up.
-std::uint64_t first_made_ms_of(const proto::Version& version);
+std::uint64_t first_made_stamp_of(const proto::Version& version);
 // The place that it had at that time. Its first one, if it was made later.
-std::string place_at(const proto::Version& version, std::uint64_t at_ms);
+std::string place_at(const proto::Version& version, std::uint64_t stamp_ms);
 inline bool is_replica(const proto::Version& version) {
     return version.has_origin() && version.origin().way() == proto::Origin::REPLICATION;
 }

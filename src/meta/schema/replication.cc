@@ -43,7 +43,7 @@ bool is_wanted(const proto::Replication& rules, std::uint64_t link, std::string_
         if (first == nullptr || rule.priority() > first->priority()) first = &rule;
     }
     if (first == nullptr) return false;
-    if (!version.has_origin() && version.modified_ms() < first->since_ms()) return false;
+    if (!version.has_origin() && made_stamp_of(version) < first->since_ms()) return false;
     return !version.delete_marker() || first->copies_markers();
 }
 

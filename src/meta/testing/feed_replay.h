@@ -72,7 +72,7 @@ class FeedReplay {
         record.set_key(split_keyed_row(row).value_or(KeyedRow()).key);
         record.set_version_id(version.version_id());
         record.set_origin_version(version.origin().version());
-        record.set_time_ms(first_made_ms_of(version));
+        record.set_time_ms(first_made_stamp_of(version));
         record.set_size(version.size());
         record.set_etag(version.etag());
         record.set_retention(version.retention().mode());

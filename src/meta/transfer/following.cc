@@ -112,7 +112,7 @@ void put_mark(Txn& txn, const proto::FollowedMark& mark) {
 void put_difference(Txn& txn, proto::Difference difference) {
     const std::string row = following_row(Followed::kDifference, difference.subject());
     if (difference.digest().empty()) return txn.erase(row);
-    difference.set_since_ms(txn.stamp_ms());
+    difference.set_since_ms(txn.date_ms());
     txn.put(row, difference);
 }
 

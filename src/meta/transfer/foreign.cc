@@ -87,6 +87,25 @@ bool is_later_than(const proto::Version& replica, const proto::Foreign& foreign)
            std::tuple(foreign.modified_ms(), std::string_view(foreign.origin().version()));
 }
 
+// Whether the sender may have made the version itself: the stamp in its id lies between its date
+// and the sender's stamp in `as_of`.
+bool has_id_of_sender(const proto::Origin& origin, std::uint64_t date_ms, std::string_view as_of) {
+    const auto id = VersionId::from_hex(origin.version());
+    return id && as_of.size() == 32 && date_ms <= uuid_ms(id->view()) &&
+           id->view() <= as_of.substr(16);
+}
+
+// After a sender has reset its dates, only its ids are still in the order of its versions.
+bool is_later_replica(const proto::Version& replica, const proto::Foreign& foreign,
+                      std::uint32_t level) {
+    const bool has_ordered_ids =
+        level >= kResetsDatesFrom && replica.as_of().starts_with(foreign.as_of().substr(0, 16)) &&
+        has_id_of_sender(replica.origin(), replica.modified_ms(), replica.as_of()) &&
+        has_id_of_sender(foreign.origin(), foreign.modified_ms(), foreign.as_of());
+    return has_ordered_ids ? replica.origin().version() > foreign.origin().version()
+                           : is_later_than(replica, foreign);
+}
+
 // For a version that was deleted here and comes back, among those of its own millisecond.
 bool was_made_just_after(const proto::Version& here, const proto::Foreign& foreign) {
     const auto id = VersionId::from_hex(foreign.origin().version());
@@ -112,7 +131,7 @@ Result<PlaceWish> below_later_replicas(const Txn& txn, const ForeignKey& at,
         const auto place = VersionId::from_bytes(below.version_id());
         if (!is_read || !place) return Txn::contradiction(rows.front().key);
         if (place->is_zero() || (neighbour && place->view() <= neighbour->view())) break;
-        if (is_replica(below) ? is_later_than(below, foreign)
+        if (is_replica(below) ? is_later_replica(below, foreign, level)
                               : level >= kHasSitesFrom && was_made_just_after(below, foreign)) {
             if (is_replica(below)) base::reached("meta.replica-placed-below-later-one");
             wish.by_date = well_below(txn, *place);
@@ -184,9 +203,10 @@ Result<VersionId> place_of_imported(const Txn& txn, const ForeignKey& at, PlaceW
 Result<std::optional<VersionId>> free_place(const Txn& txn, const ForeignKey& at,
                                             const proto::Foreign& foreign) {
     TRY_ASSIGN(const std::uint32_t level, load_level(txn));
-    const std::uint64_t date_ms = std::min(
-        level < kHasSitesFrom ? foreign.modified_ms() : exact_date_ms(foreign), txn.stamp_ms());
-    PlaceWish wish{.by_date = commit_order_id(date_ms, txn.index()),
+    const std::uint64_t date_ms =
+        level < kHasSitesFrom ? foreign.modified_ms() : exact_date_ms(foreign);
+    const std::uint64_t stamp_ms = std::min(txn.dates().stamp_of(date_ms), txn.stamp_ms());
+    PlaceWish wish{.by_date = commit_order_id(stamp_ms, txn.index()),
                    .latest = commit_order_id(txn.stamp_ms(), txn.index())};
     TRY_ASSIGN(wish.older, place_of_neighbour(txn, at, foreign.older()));
     if (!wish.older) {

@@ -230,7 +230,7 @@ Result<void> settle_copy(Txn& txn, LinkScene& scene, const Settlement::Item& ite
     TRY(rows.erase(item.key(), item.place(), *owed));
     if (item.outcome() == Settlement::DONE) {
         link.set_copied(link.copied() + 1);
-        link.set_copied_ms(txn.stamp_ms());
+        link.set_copied_ms(txn.date_ms());
     } else if (item.outcome() == Settlement::GIVEN_UP) {
         link.set_given_up(link.given_up() + 1);
         proto::FeedRecord& record = txn.record(proto::FeedRecord::CLUSTER);

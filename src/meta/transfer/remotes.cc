@@ -36,7 +36,7 @@ Answered apply_put_remote(Txn& txn, const proto::PutRemote& command) {
         if (rows.size() == kMaxRemotes)
             return refuse(proto::Answer::INVALID_REQUEST, "there are too many remotes");
     }
-    remote.set_created_ms(old ? old->created_ms() : txn.stamp_ms());
+    remote.set_created_ms(old ? old->created_ms() : txn.date_ms());
     txn.put(remote_row(remote.name()), remote);
     return proto::Answer{};
 }

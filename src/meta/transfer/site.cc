@@ -102,7 +102,7 @@ Answered set_remote(Txn& txn, const Site& site, proto::Remote remote) {
     if (remote.name() != kSiteRemote) return malformed();
     TRY_ASSIGN(const auto refusal, judge_remote(txn, remote));
     if (refusal) return *refusal;
-    remote.set_created_ms(site.paired_ms());
+    remote.set_created_ms(txn.dates().date_of(site.paired_ms()));
     txn.put(remote_row(kSiteRemote), remote);
     return Answer{};
 }

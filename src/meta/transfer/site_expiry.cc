@@ -20,7 +20,7 @@ constexpr std::uint64_t kDaysAgainstFloods = 30;
 // The days of what only this site has never begin.
 std::uint64_t SiteExpiry::here_since_ms(const proto::Version& version) const {
     if (pairing_ != 0 && version.pairing() != pairing_) return UINT64_MAX;
-    return std::max(made_ms_of(version), version.arrived_ms());
+    return dates_->date_of(std::max(made_stamp_of(version), version.arrived_ms()));
 }
 
 bool SiteExpiry::are_over(std::uint64_t since_ms, std::uint64_t days) const {

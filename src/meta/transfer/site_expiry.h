@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "meta/schema/date_map.h"
 #include "proto/records.pb.h"
 
 namespace hamster::meta {
@@ -14,10 +15,11 @@ namespace hamster::meta {
 // For one look at one key. It is asked only about versions that the rules would end elsewhere.
 class SiteExpiry {
   public:
-    // `rules` outlives it. `pairing`: 0 for any other bucket. There it only keeps what a first site
-    // has once sent from floods: a promotion must not end that.
-    SiteExpiry(const proto::Lifecycle* rules, std::uint64_t pairing, std::uint64_t now_ms)
-        : rules_(rules), pairing_(pairing), now_ms_(now_ms) {}
+    // `rules` and `dates` outlive it. `pairing`: 0 for any other bucket. There it only keeps what a
+    // first site has once sent from floods: a promotion must not end that.
+    SiteExpiry(const proto::Lifecycle* rules, std::uint64_t pairing, std::uint64_t now_ms,
+               const DateMap* dates)
+        : rules_(rules), pairing_(pairing), now_ms_(now_ms), dates_(dates) {}
 
     [[nodiscard]] bool keeps_newest(const proto::Version& version,
                                     const proto::Lifecycle::Rule& rule) const;
@@ -33,6 +35,7 @@ class SiteExpiry {
     const proto::Lifecycle* rules_;
     std::uint64_t pairing_;
     std::uint64_t now_ms_;
+    const DateMap* dates_;
     std::vector<std::uint64_t> passed_;  // here_since_ms() of each, the newest first
     bool is_from_site_ = false;          // the last of them
 };

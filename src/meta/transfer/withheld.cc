@@ -164,7 +164,7 @@ Result<void> withhold(Txn& txn, const BucketId& bucket, const proto::FollowForei
         row.set_is_refused(kinds == kWithheldMarker &&
                            change.foreign().site().rules() == state.refused_rules());
         state.set_changed(row.index());
-        if (state.waiting() == 0) state.set_since_ms(txn.stamp_ms());
+        if (state.waiting() == 0) state.set_since_ms(txn.date_ms());
     }
     *row.mutable_change() = change;
     row.set_kinds(kinds);

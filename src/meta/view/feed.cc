@@ -112,8 +112,9 @@ Result<std::optional<FeedEntry>> last_entry_where(
 
 Result<std::uint64_t> first_sequence_since(const View& view, const proto::FeedHead& head,
                                            std::uint64_t time_ms) {
-    const auto is_earlier = [time_ms](const FeedEntry& entry) {
-        return entry.record.time_ms() < time_ms;
+    TRY_ASSIGN(const View::Times times, view.times());
+    const auto is_earlier = [&times, time_ms](const FeedEntry& entry) {
+        return times.dates.date_of(entry.record) < time_ms;
     };
     TRY_ASSIGN(const auto before, last_entry_where(view, head, is_earlier));
     return before ? before->record.sequence() + 1 : head.first();
@@ -173,11 +174,11 @@ Result<bool> is_trim_due(const View& view, std::uint64_t stamp_ms) {
     TRY_ASSIGN(const auto head, feed_head(view));
     if (!head) return false;
     TRY_ASSIGN(const View::Times times, view.times());
-    const std::uint64_t now_ms = expiry_time(stamp_ms, times.lock_ms);
+    const std::uint64_t now_ms = expiry_time(times.dates.date_of(stamp_ms), times.lock_ms);
     if (now_ms < head->trim_at_ms()) return false;
     TRY_ASSIGN(const auto oldest, next_readable(FeedWalk(view, head->first())));
     TRY_ASSIGN(const proto::ClusterSettings settings, view.settings());
-    return oldest && oldest->record.time_ms() + feed_limits(settings).age_ms < now_ms;
+    return oldest && times.dates.date_of(oldest->record) + feed_limits(settings).age_ms < now_ms;
 }
 
 }  // namespace hamster::meta

@@ -55,7 +55,8 @@ Result<FeedBacklog> feed_backlog(const View& view, const proto::FeedTarget& targ
     }
     TRY_ASSIGN(const auto oldest, FeedWalk(view, from).next());
     if (!oldest) return backlog;
-    backlog.oldest_ms = oldest->record.time_ms();
+    TRY_ASSIGN(const View::Times times, view.times());
+    backlog.oldest_ms = times.dates.date_of(oldest->record);
     TRY_ASSIGN(const FeedMark before, mark_before(view, *head, from));
     backlog.feed_bytes = head->bytes_so_far() - before.bytes_so_far;
     return backlog;

@@ -16,7 +16,8 @@ Result<UseRecord> use_record(const View& view) {
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
     for (const auto& one : feed_leaps(recoveries)) since_ms = std::max(since_ms, one.at_ms());
     TRY_ASSIGN(const proto::Site site, site_of(view));
-    return UseRecord{since_ms, site.revision() != 0};
+    TRY_ASSIGN(const View::Times times, view.times());
+    return UseRecord{since_ms, site.revision() != 0, times.dates};
 }
 
 }  // namespace hamster::meta

@@ -22,7 +22,7 @@ VersionId last_id_at(std::uint64_t at_ms) {
 }  // namespace
 
 PastWalk::PastWalk(const View* view, const BucketId& bucket, std::string_view prefix)
-    : view_(view), bucket_(bucket) {
+    : view_(view), times_(view->times()), bucket_(bucket) {
     const std::string first = versions_of_bucket(bucket) + escape_prefix(prefix);
     it_ = view->rows().iterate_below(after_prefix(first));
     it_->seek(first);
@@ -63,7 +63,7 @@ Result<proto::Version> PastWalk::parse(std::string_view value) {
     return fail(Code::kCorrupt, "a version cannot be read");
 }
 
-Result<PastWalk::Displaced> PastWalk::displaced_at(const std::string& key, std::uint64_t at_ms) {
+Result<PastWalk::Displaced> PastWalk::displaced_at(const std::string& key, std::uint64_t stamp_ms) {
     // The row of the null version is the last of its key; its place in time is in its value.
     const std::string null_row = version_row(bucket_, key, VersionId{});
     std::optional<proto::Version> null;
@@ -76,13 +76,14 @@ Result<PastWalk::Displaced> PastWalk::displaced_at(const std::string& key, std::
         }
     }
     Displaced displaced;
-    const auto add = [&displaced, at_ms](const proto::Version& version) {
-        if (first_made_ms_of(version) <= at_ms) displaced[place_at(version, at_ms)] = version;
+    const auto add = [&displaced, stamp_ms](const proto::Version& version) {
+        if (first_made_stamp_of(version) <= stamp_ms)
+            displaced[place_at(version, stamp_ms)] = version;
         if (displaced.size() > kMostMarkersPassed + 1) displaced.erase(std::prev(displaced.end()));
     };
     if (null) add(*null);
     if (!has_moved_versions_) return displaced;
-    const std::string end = version_row(bucket_, key, last_id_at(at_ms));
+    const std::string end = version_row(bucket_, key, last_id_at(stamp_ms));
     for (; it_->valid() && it_->key() < end; it_->next()) {
         TRY_ASSIGN(const proto::Version later, parse(it_->value()));
         if (!later.former_places().empty()) add(later);
@@ -91,9 +92,11 @@ Result<PastWalk::Displaced> PastWalk::displaced_at(const std::string& key, std::
 }
 
 Result<KeyAtTime> PastWalk::take(const std::string& key, std::uint64_t at_ms, bool below_marker) {
-    TRY_ASSIGN(Displaced displaced, displaced_at(key, at_ms));
+    if (!times_) return std::unexpected(times_.error());
+    const std::uint64_t stamp_ms = times_->dates.stamp_of(at_ms);
+    TRY_ASSIGN(Displaced displaced, displaced_at(key, stamp_ms));
     const std::string null_row = version_row(bucket_, key, VersionId{});
-    go_to(version_row(bucket_, key, last_id_at(at_ms)));
+    go_to(version_row(bucket_, key, last_id_at(stamp_ms)));
     KeyAtTime found;
     for (std::size_t passed = 0; passed <= kMostMarkersPassed; ++passed) {
         std::optional<proto::Version> version;

@@ -48,10 +48,11 @@ class PastWalk {
     // By their places at that time: the versions that the order of the rows does not show there.
     // These are the null version, and those that were moved up later.
     using Displaced = std::map<std::string, proto::Version, std::greater<>>;
-    Result<Displaced> displaced_at(const std::string& key, std::uint64_t at_ms);
+    Result<Displaced> displaced_at(const std::string& key, std::uint64_t stamp_ms);
     void go_to(const std::string& row);
 
     const View* view_;
+    Result<View::Times> times_;
     BucketId bucket_;
     std::unique_ptr<kv::Iterator> it_;
     bool has_moved_versions_ = true;

@@ -13,6 +13,7 @@
 #include "base/ids.h"
 #include "base/result.h"
 #include "kv/store.h"
+#include "meta/schema/date_map.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/layout.h"
 #include "proto/raft.pb.h"
@@ -258,8 +259,11 @@ class View {
         std::uint64_t stamp_ms = 0;
         std::uint64_t lock_ms = 0;
         std::uint64_t changed_ms = 0;  // of the last change of an object; 0 below level 7
+        DateMap dates = {};
     };
     [[nodiscard]] Result<Times> times() const;
+    // The date of a stamp, to show it. If the row of times cannot be read, it is the stamp itself.
+    [[nodiscard]] std::uint64_t shown_date(std::uint64_t stamp_ms) const;
     // Who got past governance mode in the bucket.
     struct BypassEntry {
         base::UserId by;

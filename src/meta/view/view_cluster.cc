@@ -138,8 +138,14 @@ Result<proto::BackupState> View::backup_state() const {
 Result<View::Times> View::times() const {
     TRY_ASSIGN(const auto state, load<proto::Applied>(*snapshot_, system_row("applied")));
     if (!state) return Times{};
-    return Times{state->stamp_ms(), state->lock_ms() == 0 ? state->stamp_ms() : state->lock_ms(),
-                 state->changed_ms()};
+    const DateMap dates(*state);
+    const std::uint64_t lock_ms = state->lock_ms() == 0 ? state->stamp_ms() : state->lock_ms();
+    return Times{state->stamp_ms(), earlier_by(lock_ms, dates.offset_ms()), state->changed_ms(),
+                 dates};
+}
+
+std::uint64_t View::shown_date(std::uint64_t stamp_ms) const {
+    return times().value_or(Times{}).dates.date_of(stamp_ms);
 }
 
 }  // namespace hamster::meta

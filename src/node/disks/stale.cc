@@ -42,7 +42,8 @@ Task<Result<meta::InspectedGroup>> inspect_left(runtime::World* control, meta::G
 Task<Result<void>> go_on_alone(runtime::World* control, meta::GroupOptions group) {
     auto found = co_await inspect_left(control, std::move(group));
     CO_TRY(found);
-    const meta::PastState state{proto::Recovery::STORE, found->last.index, found->stamp_ms};
+    const meta::PastState state{proto::Recovery::STORE, found->last.index, found->stamp_ms,
+                                found->date_offset_ms};
     co_return co_await meta::write_verdict(control, std::string(kMetaDir), state, 0);
 }
 

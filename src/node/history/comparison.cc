@@ -35,8 +35,9 @@ std::string version_in_event(const base::VersionId& name, std::uint64_t made_ms)
     return name.is_zero() ? std::to_string(made_ms) : name.hex();
 }
 
-std::string version_in_event(const proto::Version& version) {
-    return version_in_event(meta::name_of(version), meta::made_ms_of(version));
+std::string version_in_event(const View& current, const proto::Version& version) {
+    return version_in_event(meta::name_of(version),
+                            current.shown_date(meta::first_made_stamp_of(version)));
 }
 
 bool is_same_write(const proto::Version& a, const proto::Version& b) {
@@ -261,7 +262,8 @@ Result<RestorePlan> HistoryComparison::decide(const View& current, const OtherVe
         TRY_ASSIGN(planned, plan_shared(current, one, *here));
         // Only a copy can get the lock then.
         if (planned.kind == kLock && bucket && !bucket->has_lock()) planned = {kApart};
-    } else if (has(Event::kRemoved, one.bucket.name(), one.key, version_in_event(one.version))) {
+    } else if (has(Event::kRemoved, one.bucket.name(), one.key,
+                   version_in_event(current, one.version))) {
         planned = {kNothing};
     } else if (!bucket) {
         TRY_ASSIGN(const bool is_created, may_create(current, one.bucket));
@@ -279,7 +281,7 @@ Result<RestorePlan> HistoryComparison::decide(const View& current, const OtherVe
 Result<RestorePlan> HistoryComparison::plan_shared(const View& current, const OtherVersion& one,
                                                    const proto::Version& here) const {
     const auto was = [&](Event event) {
-        return has(event, one.bucket.name(), one.key, version_in_event(here));
+        return has(event, one.bucket.name(), one.key, version_in_event(current, here));
     };
     const proto::Retention& wanted = one.version.retention();
     RestorePlan planned{RestorePlan::Kind::kLock};
@@ -289,7 +291,7 @@ Result<RestorePlan> HistoryComparison::plan_shared(const View& current, const Ot
         wanted.mode() != here.retention().mode()) {
         TRY_ASSIGN(const View::Times times, current.times());
         planned.extends_retention =
-            wanted.until_ms() > times.stamp_ms &&
+            wanted.until_ms() > times.lock_ms &&
             meta::may_retain(here, &wanted, times.lock_ms, false) &&
             (wanted.mode() == proto::RETENTION_COMPLIANCE || !was(Event::kRetentionChanged));
     }

@@ -136,7 +136,7 @@ class Scene {
         crash();
     }
     void run_on_node(Task<void> task) { sim.run_on(machine_, std::move(task)); }
-    [[nodiscard]] std::uint64_t now_ms() { return sim.harness().clock.unix_ms(); }
+    [[nodiscard]] std::uint64_t now_ms() { return sim.harness().clock.unix_ms() - clock_behind_ms; }
 
     std::string ask(Request request) { return ask_at_once({std::move(request)}).front(); }
     std::vector<std::string> ask_at_once(std::vector<Request> requests) {
@@ -187,6 +187,7 @@ class Scene {
     }
 
     runtime::sim::Simulator sim{11};
+    std::uint64_t clock_behind_ms = 0;  // of the client
     Options options;
     Reads reads;
     std::unique_ptr<Node> node;

@@ -158,6 +158,7 @@ class RightsReader {
         identity_.bytes_per_s = quota.bytes_per_s();
         rights_.person = *person;
         rights_.created_ms = key.created_ms();
+        rights_.issued_ms = key.session().issued_ms();
         rights_.expires_ms = key.expires_ms();
         identity_.access_key_id = key.access_key_id();
         identity_.rights = std::make_shared<const Rights>(std::move(rights_));

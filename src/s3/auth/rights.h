@@ -53,6 +53,7 @@ struct Rights {
     // Of a role: who has assumed the first one of its chain. A user's name, or PROVIDER:SUBJECT.
     std::string person_of_role;
     std::uint64_t created_ms = 0;  // of the key
+    std::uint64_t issued_ms = 0;   // of a temporary key, by the clocks
     std::uint64_t expires_ms = 0;  // 0: never
     // When its user or lasting key was last switched off or on; 0: never. Older links have ended.
     std::uint64_t stopped_ms = 0;

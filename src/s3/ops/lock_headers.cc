@@ -69,7 +69,7 @@ S3Result<WantedLock> wanted_lock(const RequestHead& head, const BucketAccess& ac
     if (mode) {
         const auto known = parse_retention_mode(*mode);
         if (!known) return invalid_argument(kMode, *mode, "Unknown wormMode directive.");
-        const std::uint64_t now_ms = access.group->stamp_now();
+        const std::uint64_t now_ms = access.group->retention_now();
         TRY_ASSIGN(proto::Retention retention, retention_until(*known, *until, now_ms));
         const auto settings = access.view.settings();
         if (!settings) return std::unexpected(from_error(settings.error()));

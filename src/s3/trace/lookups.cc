@@ -83,7 +83,7 @@ Result<std::string> which_lock(const Context& context, const Traced& request) {
     if (!version) return text;
     if (meta::has_legal_hold(*version)) text += " It has a legal hold.";
     const proto::Retention& retention = version->retention();
-    if (retention.until_ms() <= context.metadata->stamp_now()) return text;
+    if (retention.until_ms() <= context.metadata->retention_now()) return text;
     const bool yields = retention.mode() == proto::RETENTION_GOVERNANCE;
     return fmt::format("{} It has {} retention until {}. {}", text,
                        yields ? "GOVERNANCE" : "COMPLIANCE", base::iso8601(retention.until_ms()),

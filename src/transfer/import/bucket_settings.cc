@@ -120,7 +120,7 @@ class BucketSettingsPlanner {
             return;
         }
         if (const auto why =
-                meta::why_too_long(cluster_, wanted, context_->metadata->stamp_now())) {
+                meta::why_too_long(cluster_, wanted, context_->metadata->retention_now())) {
             lose("default retention: " + *why);
             if (here_.has_lock()) return;
             wanted.Clear();

@@ -69,8 +69,9 @@ bool is_as_recovered(const meta::View& view, const proto::Version& version) {
     const auto setbacks = meta::feed_leaps(view.recoveries().value_or(proto::Recoveries()));
     if (setbacks.empty()) return false;
     const proto::ChangeDates& dates = version.changed();
-    return std::max({version.modified_ms(), dates.tags_ms(), dates.hold_ms(),
-                     dates.retention_ms()}) < setbacks.back().at_ms();
+    return std::max({version.has_origin() ? version.modified_ms() : meta::made_stamp_of(version),
+                     dates.tags_ms(), dates.hold_ms(), dates.retention_ms()}) <
+           setbacks.back().at_ms();
 }
 
 // Whether it is here now.
@@ -260,7 +261,8 @@ void VersionCopier::name_losses(const VersionFetch& fetch, const s3client::Liste
             proto::Finding::DIFFERENT, listed,
             "its key cannot be used here, so no client can read it: see `hamster kms key list`");
     }
-    for (const NotKept& lost : read_back(fetch.version().version, *here, metadata->stamp_now())) {
+    for (const NotKept& lost :
+         read_back(fetch.version().version, *here, metadata->retention_now())) {
         tally->find(proto::Finding::NOT_KEPT, listed, lost.text, lost.difference);
     }
 }

@@ -234,7 +234,7 @@ Fetched<> VersionFetch::check_named_key() const {
     meta::Group* const metadata = place_->run->context().metadata;
     const proto::Version& there = version_.version;
     if (there.retention().mode() != proto::RETENTION_COMPLIANCE ||
-        there.retention().until_ms() <= metadata->stamp_now() ||
+        there.retention().until_ms() <= metadata->retention_now() ||
         place_->run->accepts(difference::kEncryption)) {
         return {};
     }
@@ -291,7 +291,8 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::follow(proto::Version here) {
     CO_TRY(adopted);
     if (was_owed || is_owed(here))
         co_return s3::ops::Taken{.result = s3::ops::Taken::Result::kUnchanged};
-    if (outlasts_compliance(here, version_.version, place_->run->context().metadata->stamp_now())) {
+    if (outlasts_compliance(here, version_.version,
+                            place_->run->context().metadata->retention_now())) {
         left_out_ = fmt::format(
             "its retention is COMPLIANCE until {} at the source. Here it is GOVERNANCE until a "
             "later date, which an import never shortens. Give it the date of the source here, and "

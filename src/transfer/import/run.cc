@@ -98,7 +98,7 @@ bool ImportRun::goes_in_circles() const {
 Task<bool> ImportRun::back_off(std::uint32_t failures, std::string why, std::string object) {
     note_error(failures, why);
     if (!object.empty()) why = std::move(object) + ": " + why;
-    if (trouble_.empty()) trouble_since_ms_ = context_->metadata->stamp_now();
+    if (trouble_.empty()) trouble_since_ms_ = context_->metadata->date_now();
     trouble_ = base::as_valid_utf8(why.substr(0, meta::kMaxFailureBytes));
     ++backing_off_;
     const bool goes_on = co_await pause(context_->retry_after(failures));

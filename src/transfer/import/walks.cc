@@ -183,7 +183,7 @@ Task<const ComparedVersion*> OwnWalk::peek() {
             break;
         }
         run_->note_success();
-        const std::uint64_t now_ms = run_->context().metadata->stamp_now();
+        const std::uint64_t now_ms = run_->context().metadata->retention_now();
         for (const meta::VersionEntry& entry : page->entries) {
             ComparedVersion& version = page_.emplace_back(compared_of(entry));
             version.provenance = provenance_of(entry.version, mark_);

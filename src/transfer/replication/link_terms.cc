@@ -60,7 +60,7 @@ Difference difference_of_risk(reconcile::Risk risk) {
 
 Outcome<LinkTerms> LinkTerms::read(const meta::View& view, const LinkParts& parts, For use) {
     LinkTerms terms;
-    terms.now_ms_ = parts.context->metadata->stamp_now();
+    terms.now_ms_ = parts.context->metadata->retention_now();
     TRY_ASSIGN(const auto link, outcome_here(meta::link_numbered(view, parts.link)));
     if (link) terms.link_ = *link;
     TRY_ASSIGN(const auto remote, outcome_here(meta::remote_named(view, terms.link_.remote())));
@@ -125,7 +125,7 @@ std::string_view LinkTerms::why_left_out(const std::string& key,
 
 bool LinkTerms::has_old_tags(const proto::Version& version) const {
     return recovered_to_ms_ != 0 &&
-           std::max(meta::made_ms_of(version), version.changed().tags_ms()) <= recovered_to_ms_;
+           std::max(meta::made_stamp_of(version), version.changed().tags_ms()) <= recovered_to_ms_;
 }
 
 bool LinkTerms::hardens(const proto::Version& here, const proto::Version& there) const {

@@ -292,7 +292,8 @@ Task<Outcome<bool>> is_extra_there(const Yardstick* by, s3client::ListedVersion 
     const s3client::Described shown =
         described.value_or(std::nullopt).value_or(s3client::Described{});
     if (const auto id = base::VersionId::from_hex(mark_in(shown.version)))
-        there.set_modified_ms(meta::uuid_ms(id->view()));
+        there.set_modified_ms(
+            by->parts->context->metadata->here().shown_date(meta::uuid_ms(id->view())));
     if (shown.tags > 0) {
         const auto tags = co_await s3client::tags_of(by->parts->client, name);
         CO_TRY(tags);

@@ -125,7 +125,8 @@ Result<std::optional<Shipment>> shipment_for(const meta::View& view, const proto
     // What was not owed from its first moment may have gone by an earlier link to the same bucket.
     const proto::Owed& owed = entry.owed;
     const bool is_untried = owed.ticket() > tried_to && owed.changes() == 0 &&
-                            owed.failure().empty() && owed.since_ms() == version->modified_ms() &&
+                            owed.failure().empty() &&
+                            owed.since_ms() == meta::made_stamp_of(*version) &&
                             meta::copy_of(*version, link.number()) == nullptr;
     Shipment shipment{
         .key = entry.key, .version = std::move(*version), .may_be_there = !is_untried};

@@ -135,6 +135,8 @@ Result<SiteStanding> standing_in(const meta::View& view, base::Metrics* metrics,
     SiteStanding here;
     TRY_ASSIGN(here.site, meta::site_of(view));
     if (here.site.role() == proto::Site::ALONE) return here;
+    TRY_ASSIGN(const meta::View::Times times, view.times());
+    here.dates = times.dates;
     TRY_ASSIGN(here.news, meta::site_news_of(view));
     // An empty report promises nothing, and the next message replaces it.
     if (!here.report.ParseFromString(here.news.report())) here.report.Clear();

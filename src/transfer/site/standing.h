@@ -16,6 +16,7 @@ struct SiteStanding {
     proto::Site site;
     proto::SiteNews news;
     proto::SiteReport report;
+    meta::DateMap dates = {};
 };
 // It may read a row of each bucket: not for a loop. `now_ms`: cluster time.
 Result<SiteStanding> standing_in(const meta::View& view, base::Metrics* metrics,

@@ -121,8 +121,6 @@ void SimCluster::intrude() {
     Member* const from = any_serving();
     if (from == nullptr) return;
     const std::uint64_t kind = below(3);
-    // Cluster time stands still while it is ahead of all clocks: then nothing expires.
-    if (kind == 1 && clock_jumped) return;
     if (kind == 0 && !used_token_.empty()) return intrude_with(used_token_, "used");
     const std::uint64_t life_ms = kind == 1 ? 1 : kTokenLifeMs;
     auto errand = std::make_shared<Errand>();
@@ -145,7 +143,6 @@ void SimCluster::intrude_with(std::string token, std::string_view kind) {
         report_->reached(fmt::format("token.{}", kind));
         member->token = std::move(token);
         member->has_bad_token = true;
-        member->has_expired_token = kind == "expired";
         member->has_begun = true;
         member->boot_at = now() + std::chrono::milliseconds(10);
         return;

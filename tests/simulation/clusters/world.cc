@@ -256,8 +256,6 @@ void SimCluster::tend(Member& member) {
     if (process->is_ended) return power_off(member, member.is_stopping ? some(0, 1000) : Micros(0));
     if (process->node == nullptr) return;
     if (process->is_superseded && !member.is_stopping) return member.stop();
-    // The time of a cluster stands still while it is ahead of all clocks: then nothing expires.
-    if (member.has_expired_token && clock_jumped) member.has_bad_token = false;
     if (member.has_bad_token) {
         return report_->violation("I13", member.name() + " got in with a token that must not do");
     }

@@ -25,7 +25,7 @@ iam::Outcome<> check_retention_limit(const Attempt& at, const ClusterSettings& n
                                      const ClusterSettings& goal) {
     if (transfer::are_alike(now.max_retention(), goal.max_retention())) return {};
     if (at.caller != nullptr) return wrong(needs_socket("the setting max-retention").context);
-    const std::uint64_t now_ms = at.node->metadata->stamp_now();
+    const std::uint64_t now_ms = at.node->metadata->date_now();
     proto::ObjectLock longest;
     longest.set_mode(proto::RETENTION_COMPLIANCE);
     longest.set_days(now.max_retention().days());
@@ -57,7 +57,7 @@ iam::Outcome<> check_settings(Attempt& at, const transfer::DeclaredCluster& want
             .agreed = at.is_forced,
             .caller = at.caller};
         ClusterSettings tried = now;
-        TRY(change_feed_setting(at.view, request, at.node->metadata->stamp_now(), &tried));
+        TRY(change_feed_setting(at.view, request, at.node->metadata->date_now(), &tried));
     }
     at.line = wanted.line;
     return {};

@@ -239,7 +239,7 @@ Task<Result<AuditExportState>> get_audit_export(FeedCall* node, Nothing /*reques
         .waiting_since = time(backlog.oldest_ms),
         .lost = stored.cursor.lost(),
         .error = stored.cursor.error(),
-        .failing_since = time(stored.cursor.failing_since_ms()),
+        .failing_since = time(view.shown_date(stored.cursor.failing_since_ms())),
         .stream_error = stored.is_on() ? node->feed->exporter().stream_error() : ""};
 }
 

@@ -60,7 +60,8 @@ Result<std::optional<std::string>> time_of_record_at(const meta::View& view,
 }
 
 // nullopt: the reader can go on.
-std::optional<Events> break_at(const meta::FeedPosition& position, std::uint64_t from) {
+std::optional<Events> break_at(const meta::View& view, const meta::FeedPosition& position,
+                               std::uint64_t from) {
     Events events{.next = position.next, .more = !position.is_ahead};
     const std::string gone =
         fmt::format("{} from sequence {} on left the feed before you read them",
@@ -80,8 +81,9 @@ std::optional<Events> break_at(const meta::FeedPosition& position, std::uint64_t
             .message = fmt::format(
                 "sequence {} is from before a recovery. At {} the metadata went back to its state "
                 "of {}: the changes that you have read from sequence {} on are undone{}",
-                from, base::iso8601(recovery->at_ms()), base::iso8601(recovery->state_ms()),
-                recovery->feed_end(), position.missed == 0 ? "" : ". Also, " + gone)};
+                from, base::iso8601(view.shown_date(recovery->at_ms())),
+                base::iso8601(view.shown_date(recovery->state_ms())), recovery->feed_end(),
+                position.missed == 0 ? "" : ". Also, " + gone)};
     } else if (position.missed > 0) {
         events.broken = {
             .reason = "gap", .missed = position.missed, .message = "there is a gap: " + gone};
@@ -123,7 +125,7 @@ Result<Events> events_in(const meta::View& view, const EventsRequest& request) {
     TRY_ASSIGN(const feed::SearchLimits limits, limits_for_records(request.limit));
     const std::uint64_t from = request.from_now ? head.next() : request.from;
     TRY_ASSIGN(const meta::FeedPosition position, meta::feed_position(view, head, from));
-    if (auto broken = break_at(position, from)) return std::move(*broken);
+    if (auto broken = break_at(view, position, from)) return std::move(*broken);
     TRY_ASSIGN(const feed::FoundRecords found,
                find_events(view, request.bucket, {position.next, head.next()}, limits));
     Events events{.next = found.stopped_at.value_or(head.next())};
@@ -251,7 +253,7 @@ Result<AuditPage> audit_page_in(const meta::View& view, const AuditRequest& requ
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
     for (const proto::Recovery& recovery : meta::feed_leaps(recoveries)) {
         if (recovery.feed_next() < among.from) continue;
-        page.recoveries.push_back(base::iso8601(recovery.at_ms()));
+        page.recoveries.push_back(base::iso8601(view.shown_date(recovery.at_ms())));
     }
     return page;
 }
@@ -339,7 +341,7 @@ Result<void> check_audit_request(const AuditRequest& request) {
 }
 
 Task<Result<AuditPage>> search_audit(EventsCall* node, AuditRequest request) {
-    const std::uint64_t now_ms = node->metadata->stamp_now();
+    const std::uint64_t now_ms = node->metadata->date_now();
     return read_on_pool<AuditPage>(node,
                                    [request = std::move(request), now_ms](const meta::View& view) {
                                        return audit_page_in(view, request, now_ms);

@@ -92,7 +92,8 @@ Result<bool> had_any_version(const meta::View& view, const feed::BucketMoment& m
 Task<Result<void>> check_history_reaches(FeedCall* node, const meta::View* view,
                                          const BucketToRestore* bucket,
                                          const feed::BucketMoment* moment) {
-    if (moment->at_ms >= bucket->row.created_ms()) co_return Result<void>();
+    const std::uint64_t created_ms = view->shown_date(bucket->row.created_ms());
+    if (moment->at_ms >= created_ms) co_return Result<void>();
     auto work = [view, moment] { return had_any_version(*view, *moment); };
     const auto had_any =
         co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kBackground);
@@ -106,7 +107,7 @@ Task<Result<void>> check_history_reaches(FeedCall* node, const meta::View* view,
     co_return fail(
         Code::kInvalid,
         fmt::format("bucket {} did not exist at {}: it was made at {}. {}", bucket->row.name(),
-                    base::iso8601(moment->at_ms), base::iso8601(bucket->row.created_ms()), advice));
+                    base::iso8601(moment->at_ms), base::iso8601(created_ms), advice));
 }
 
 RestoreCounts counts_of_restore(const proto::Restore::Counts& counts) {
@@ -142,11 +143,11 @@ RestoreJob job_of_restore(const std::string& bucket, const proto::Restore& resto
     return job;
 }
 
-RestoreKey key_of_preview(const feed::PlannedKey& planned) {
+RestoreKey key_of_preview(const meta::View& view, const feed::PlannedKey& planned) {
     RestoreKey key{.key = planned.key, .outcome = std::string(meta::word_for(planned.outcome))};
     if (planned.then) {
         key.version_id = s3::ops::shown_version(*planned.then);
-        key.modified = base::iso8601(meta::first_made_ms_of(*planned.then));
+        key.modified = base::iso8601(view.shown_date(meta::first_made_stamp_of(*planned.then)));
         key.size = planned.then->size();
     }
     if (planned.removal) {
@@ -184,7 +185,7 @@ Result<RestorePreview> preview_of(const meta::View& view, const BucketToRestore&
     preview.keys.reserve(page.keys.size());
     for (const feed::PlannedKey& planned : page.keys) {
         meta::count_outcome(planned.outcome, planned.then ? planned.then->size() : 0, &counts);
-        preview.keys.push_back(key_of_preview(planned));
+        preview.keys.push_back(key_of_preview(view, planned));
         if (expires_soon(rules, planned, now_ms)) ++preview.expiring;
         if (planned.outcome == proto::Restore::RESTORED && planned.then &&
             meta::is_locked(*planned.then, now_ms, false)) {
@@ -208,7 +209,7 @@ Result<RestorePreview> preview_of(const meta::View& view, const BucketToRestore&
 // No version is later than this.
 Result<std::uint64_t> now_for_restore(FeedCall* node, const meta::View& view) {
     TRY_ASSIGN(const meta::View::Times times, view.times());
-    return std::max(node->metadata->stamp_now(), times.stamp_ms);
+    return times.dates.date_of(std::max(node->metadata->stamp_now(), times.stamp_ms));
 }
 
 Result<std::optional<proto::Restore>> restore_asked_for(const meta::View& view,

@@ -60,7 +60,7 @@ void show_contact(const SiteStanding& here, std::uint64_t now_ms, SiteStatus* st
     status->failing_seconds = news.error().empty() ? first.link_failing_ms() / 1000
                                                    : seconds_since(news.failing_since_ms(), now_ms);
     if (news.heard_ms() == 0) return;
-    status->last_heard = base::iso8601(news.heard_ms());
+    status->last_heard = base::iso8601(here.dates.date_of(news.heard_ms()));
     const Site::Role of_second = here.report.is_ended() ? Site::ALONE : Site::SECOND;
     const Site::Role peer = meta::is_second_site(here.site) ? first.role() : of_second;
     status->peer_role = name_of(peer);
@@ -258,7 +258,7 @@ SiteStatus judge_sites(const transfer::SiteStanding& here, std::uint64_t now_ms)
         status.verdict = {"neutral", "Not paired", ""};
     } else if (site.role() == proto::Site::REPLACED) {
         status.peer_role = "first";
-        status.last_heard = base::iso8601(site.role_ms());
+        status.last_heard = base::iso8601(here.dates.date_of(site.role_ms()));
         status.reasons = {
             "The other site was promoted. To make this one its second site, run `hamster site pair "
             "URL` there, and `hamster site pair -token TOKEN` here."};

@@ -74,8 +74,8 @@ Result<ImportJob> job_of_import(const meta::View& view, const proto::Import& row
                   .parallel = row.parallel(),
                   .state = base::lower_case(proto::Import::State_Name(row.state())),
                   .user = row.caller().user(),
-                  .began = base::iso8601(row.began_ms()),
-                  .ended = time_if_set(row.ended_ms()),
+                  .began = base::iso8601(view.shown_date(row.began_ms())),
+                  .ended = time_if_set(view.shown_date(row.ended_ms())),
                   .stage = base::lower_case(proto::ImportProgress::Stage_Name(progress.stage())),
                   .bucket = text_from_source(progress.bucket()),
                   .bucket_count = progress.buckets(),
@@ -384,7 +384,8 @@ Task<bool> source_looks_like_this_cluster(TransferCall* node, proto::Remote sour
     const meta::View view = node->metadata->here();
     for (const auto& [name, created] : listed->created | std::views::take(kSourceBucketsTried)) {
         const auto here = view.bucket(name).value_or(std::nullopt);
-        if (!here || created != base::iso8601(here->created_ms() / 1000 * 1000)) co_return false;
+        if (!here || created != base::iso8601(view.shown_date(here->created_ms()) / 1000 * 1000))
+            co_return false;
     }
     co_return true;
 }

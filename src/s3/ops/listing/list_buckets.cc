@@ -112,6 +112,9 @@ runtime::Task<S3Result<Reply>> list_buckets(Context* context, const VerifiedRequ
         buckets.resize(listing.limit);
         next = make_token({buckets.back().name(), false});
     }
+    const auto times = view->times();
+    if (!times) co_return std::unexpected(from_error(times.error()));
+    for (proto::Bucket& one : buckets) one.set_created_ms(times->dates.date_of(one.created_ms()));
     CO_TRY_ASSIGN(const Owner owner, owner_named(*view, request->identity().owner().view()));
     co_return xml_reply(render_buckets(listing, owner, buckets, region, next));
 }

@@ -74,7 +74,7 @@ S3Result<std::optional<proto::Retention>> parse_retention(std::string_view text,
 S3Result<> check_mode_change(const Locked& locked, const proto::Retention& wanted,
                              const RequestHead& head) {
     const proto::Retention& present = locked.version.retention();
-    const bool holds = present.until_ms() > locked.access.group->stamp_now();
+    const bool holds = present.until_ms() > locked.access.group->retention_now();
     if (!holds || present.mode() == wanted.mode() || asks_to_bypass(head)) return {};
     return refuse(ErrorCode::kAccessDenied,
                   "Access Denied because object protected by object lock.");
@@ -119,7 +119,7 @@ runtime::Task<S3Result<Reply>> put_object_retention(Context* context,
     CO_TRY(opened);
     auto text = co_await read_all(body, kMaxSettingBytes);
     CO_TRY(text);
-    CO_TRY_ASSIGN(auto wanted, parse_retention(*text, opened->group->stamp_now()));
+    CO_TRY_ASSIGN(auto wanted, parse_retention(*text, opened->group->retention_now()));
     SentFacts sent;
     if (wanted) {
         sent = facts_of_retention(name_of(wanted->mode()), wanted->until_ms(),

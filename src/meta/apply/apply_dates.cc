@@ -1,0 +1,99 @@
+// Applies ResetDates, and judges locks while dates are ahead of the clocks (docs/adr/0113).
+#include <algorithm>
+
+#include "base/encoding.h"
+#include "meta/apply/apply_parts.h"
+#include "meta/apply/usage_counts.h"
+#include "meta/feed/append.h"
+#include "meta/schema/keyspace.h"
+#include "meta/schema/lifecycle.h"
+
+namespace hamster::meta {
+
+namespace {
+
+// The operator may take so long to confirm the time.
+constexpr std::uint64_t kConfirmedWithinMs = 15ULL * 60 * 1000;
+
+// Whether a bucket with object lock has a version. It reads a row of each bucket, so it is called
+// only while lock time is ahead of the clocks.
+Result<bool> is_lock_time_in_use(const Txn& txn) {
+    TRY_ASSIGN(const auto rows, txn.rows_before());
+    const std::string all = table_prefix(Table::kBucketCounters);
+    const auto it = rows->iterate_below(after_prefix(all));
+    for (it->seek(all); it->valid(); it->next()) {
+        proto::BucketCounters counters;
+        if (!counters.ParseFromString(std::string(it->value()))) return true;
+        if (counters.has_lock() && counters.versions() > 0) return true;
+    }
+    TRY(it->status());
+    return false;
+}
+
+// Returns the sequence of the next record.
+Result<std::uint64_t> reset_dates_of_feed(Txn& txn, std::uint64_t date_ms) {
+    TRY_ASSIGN(auto head, load_feed_head(txn));
+    if (!head) return 0;
+    head->set_trim_at_ms(std::min(head->trim_at_ms(), date_ms));
+    head->set_last_gone_ms(std::min(head->last_gone_ms(), date_ms));
+    txn.put(system_row("feed"), *head);
+    return head->next();
+}
+
+// Otherwise new locks would not count in the usage of their buckets.
+Result<void> count_locked_bytes_anew(Txn& txn) {
+    TRY_ASSIGN(proto::UsageProgress progress, load_usage_progress(txn));
+    progress.clear_unlocked_to();
+    txn.put(system_row("usage"), progress);
+    return {};
+}
+
+}  // namespace
+
+Answered apply_reset_dates(Txn& txn, const proto::ResetDates& command) {
+    std::uint64_t date_ms = txn.clocks_ms();
+    if (earlier_by(txn.date_ms(), date_ms) < kDateToleranceMs) return proto::Answer{};
+    if (earlier_by(date_ms, command.confirmed_ms()) > kConfirmedWithinMs ||
+        earlier_by(command.confirmed_ms(), date_ms) > kConfirmedWithinMs) {
+        return refuse(proto::Answer::INVALID_REQUEST,
+                      "the clocks do not show the confirmed time: check them, and try again");
+    }
+    if (txn.lock_ms() > date_ms) {
+        // A lock with a date before lock time would have ended when it is set.
+        TRY_ASSIGN(const bool is_in_use, is_lock_time_in_use(txn));
+        if (is_in_use) {
+            date_ms = txn.lock_ms();
+        } else {
+            TRY(count_locked_bytes_anew(txn));
+        }
+    }
+    if (earlier_by(txn.date_ms(), date_ms) < kDateToleranceMs) {
+        return refuse(proto::Answer::INVALID_REQUEST,
+                      "locks have counted the time until " + base::iso8601(date_ms) +
+                          ", and dates cannot go back further. If the clocks are behind, set them. "
+                          "Else see docs/guides/cluster.md#clocks");
+    }
+    // The moment to which a restore goes back is a date, which would change its meaning.
+    const std::string restores = restores_that_run();
+    TRY_ASSIGN(const auto running, txn.scan(restores, after_prefix(restores), 1));
+    if (!running.empty()) {
+        return refuse(proto::Answer::INVALID_REQUEST,
+                      "a restore is running: try again when it has ended");
+    }
+    TRY_ASSIGN(const std::uint64_t feed_next, reset_dates_of_feed(txn, date_ms));
+    txn.reset_dates(date_ms, feed_next);
+    return proto::Answer{};
+}
+
+Result<std::optional<proto::Answer>> judge_first_lock(const Txn& txn,
+                                                      const proto::BucketCounters& counters) {
+    const bool is_far_ahead = earlier_by(txn.lock_ms(), txn.clocks_ms()) > kDayMs;
+    if (!is_far_ahead || counters.versions() > 0) return std::nullopt;
+    TRY_ASSIGN(const bool is_in_use, is_lock_time_in_use(txn));
+    if (is_in_use) return std::nullopt;
+    return refuse(proto::Answer::DATES_AHEAD,
+                  "The store's time is ahead of its clocks, so the default retention would be too "
+                  "long. `hamster status` tells the operator what to do.");
+}
+
+}  // namespace hamster::meta
