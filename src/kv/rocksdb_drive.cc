@@ -27,6 +27,19 @@ using rocksdb::IOStatus;
 using runtime::real::DriveCalls;
 using runtime::real::Fd;
 
+// RocksDB takes only ENOSPC for a lack of space, and stops for good after any other error. Its
+// status does not keep the errno, so this runs on the thread that makes the call.
+template <class Fn>
+IOStatus minding_quota(Fn& fn) {
+    errno = 0;
+    IOStatus status = fn();
+    if (!status.IsIOError() || errno != EDQUOT) return status;
+    runtime::real::note_quota_refusal();
+    IOStatus full = IOStatus::NoSpace(status.getState() == nullptr ? "" : status.getState());
+    full.SetRetryable(true);  // as RocksDB does for ENOSPC
+    return full;
+}
+
 struct WayToDrive {
     std::shared_ptr<DriveCalls> calls;
     std::string root;  // as RocksDB and people know it
@@ -38,8 +51,8 @@ struct WayToDrive {
     // `fn` owns all that it uses.
     template <class Fn>
     IOStatus run(Fn fn) const {
-        if (!calls->is_needed()) return readable(fn());
-        auto status = calls->call(std::move(fn));
+        if (!calls->is_needed()) return readable(minding_quota(fn));
+        auto status = calls->call([fn = std::move(fn)]() mutable { return minding_quota(fn); });
         if (!status) return IOStatus::IOFenced(calls->refusal().error().context);
         return readable(*std::move(status));
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <memory>
 #include <string>
 #include <utility>
@@ -10,6 +11,7 @@
 #include "base/bytes.h"
 #include "base/log.h"
 #include "node/data_dir.h"
+#include "runtime/disk_quota.h"
 #include "runtime/drives.h"
 
 namespace hamster::node {
@@ -33,6 +35,8 @@ constexpr runtime::Micros kLogTakesWithin = std::chrono::seconds(5);
 constexpr std::uint64_t kNoisePieceBytes = kStartBytes;
 // ZFS frees blocks after a few transaction groups, each of which may take 5 s.
 constexpr runtime::Micros kSpaceShowsWithin = std::chrono::seconds(15);
+// Nothing tells that a quota was raised, or that files under it were deleted.
+constexpr runtime::Micros kMeasureQuotaEvery = std::chrono::seconds(5);
 
 // Where the whole pieces of noise end, from `at` on. An older release has put zeros behind them.
 Task<std::uint64_t> end_of_noise(runtime::File* file, std::uint64_t at) {
@@ -58,12 +62,48 @@ std::uint64_t Reserve::free_bytes() const {
     return space ? space->free_bytes : UINT64_MAX;
 }
 
-Task<void> Reserve::make_room_to_start() { co_await give(kStartBytes, 0); }
+Task<void> Reserve::follow_quota() {
+    runtime::DiskQuota* const quota = control_->disk.quota();
+    if (quota == nullptr) co_return;
+    const bool is_old = quota->limit() != runtime::DiskQuota::kNoLimit &&
+                        control_->clock.now() >= next_measurement_;
+    if (is_old || quota->refusals() != quota_refusals_) co_await measure_quota();
+}
+
+// It finds at least half of what is left. An exact search would take the last bytes from the log.
+Task<void> Reserve::measure_quota() {
+    runtime::DiskQuota* const quota = control_->disk.quota();
+    co_await one_change_.acquire(1);
+    // With so much, the reserve can grow back and leave room to work.
+    const std::uint64_t enough = bytes_ - held_ + log_file_bytes_ + 2 * kWorkBytes;
+    std::uint64_t left = enough;
+    while (left > 0) {
+        const bool fits = co_await quota->allows(left);
+        if (fits) break;
+        left = left > kStartBytes ? std::bit_floor(left - 1) : 0;
+    }
+    if (left < enough && quota->limit() == runtime::DiskQuota::kNoLimit) {
+        LOG_WARN("node", "a quota of the file system is used up: the disk counts as full");
+    }
+    quota->set_limit(left < enough ? left : runtime::DiskQuota::kNoLimit);
+    quota_refusals_ = quota->refusals();
+    next_measurement_ = control_->clock.now() + kMeasureQuotaEvery;
+    one_change_.release(1);
+}
+
+Task<void> Reserve::make_room_to_start() {
+    if (runtime::DiskQuota* const quota = control_->disk.quota(); quota != nullptr && bytes_ > 0) {
+        const bool has_room = co_await quota->allows(kWorkBytes);
+        if (!has_room) co_await measure_quota();
+    }
+    co_await give(kStartBytes, 0);
+}
 
 Task<bool> Reserve::make_room_for_log() {
     if (bytes_ == 0) co_return false;
     co_await one_for_log_.acquire(1);
     if (control_->clock.now() >= next_for_log_) {
+        co_await follow_quota();
         // Where the disk copies on write, the log takes its space write by write.
         const std::uint64_t bytes = control_->disk.copies_on_write() ? kWorkBytes : log_file_bytes_;
         co_await give(bytes + kLogSlackBytes, kForStartsBytes);
@@ -83,6 +123,7 @@ void Reserve::start(std::function<bool()> log_waits) {
 }
 
 jobs::Step Reserve::follow(bool log_waits) {
+    co_await follow_quota();
     if (log_waits) {
         (void)co_await make_room_for_log();
     } else if (free_bytes() < kWorkBytes / 2) {
@@ -110,7 +151,7 @@ Task<void> Reserve::give(std::uint64_t wanted, std::uint64_t floor) {
 Task<Result<void>> Reserve::shrink(std::uint64_t wanted, std::uint64_t floor) {
     auto opened =
         co_await control_->disk.open(std::string(kReserveFile), runtime::Disk::Mode::kReadWrite);
-    CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file, opened);
+    CO_TRY_ASSIGN(std::unique_ptr<runtime::File> file, opened);
     CO_TRY_ASSIGN(const std::uint64_t size, file->size());
     // Too little for a file of the log is not kept for it: a flush can still use that.
     if (size < log_file_bytes_) floor = std::min(floor, kForStartsBytes);
@@ -123,6 +164,11 @@ Task<Result<void>> Reserve::shrink(std::uint64_t wanted, std::uint64_t floor) {
         piece = size - std::min(noise, (size - piece) / kNoisePieceBytes * kNoisePieceBytes);
     }
     auto cut = co_await file->truncate(size - piece);
+    if (!cut && cut.error().code == Code::kNoSpace) {
+        file.reset();
+        auto remade = co_await remake(size - piece);
+        co_return remade;
+    }
     CO_TRY(cut);
     held_ = std::min(held_, size - piece);
     has_given_ = true;
@@ -130,8 +176,33 @@ Task<Result<void>> Reserve::shrink(std::uint64_t wanted, std::uint64_t floor) {
              piece >> 10U, (size - piece) >> 10U);
     // Some file systems hand the blocks out again only when this is durable.
     auto synced = co_await file->sync();
+    runtime::DiskQuota* const quota = control_->disk.quota();
+    if (quota != nullptr && quota->limit() != runtime::DiskQuota::kNoLimit) {
+        quota->set_limit(quota->limit() + piece);
+    }
     if (control_->disk.copies_on_write()) co_await wait_for_space(free);
     co_return synced;
+}
+
+// At the limit of a qgroup, btrfs refuses to shorten a file, but still removes it.
+Task<Result<void>> Reserve::remake(std::uint64_t most_bytes) {
+    auto removed = co_await control_->disk.remove(std::string(kReserveFile));
+    CO_TRY(removed);
+    held_ = 0;
+    has_given_ = true;
+    LOG_WARN("node", "the disk is full: the reserve is made anew with less space");
+    (void)co_await control_->disk.settle_space();
+    runtime::DiskQuota* const quota = control_->disk.quota();
+    if (quota == nullptr) co_return Result<void>{};
+    if (quota->limit() < kWorkBytes) quota->set_limit(kWorkBytes);
+    for (std::uint64_t size = most_bytes; size >= kStartBytes;
+         size -= std::min(size / 2, kWorkBytes)) {
+        const bool leaves_room = co_await quota->allows(size + kWorkBytes);
+        if (!leaves_room) continue;
+        auto grown = co_await grow_to(size);
+        co_return grown;
+    }
+    co_return Result<void>{};
 }
 
 // Without this it would give piece after piece before the first one shows.
@@ -165,10 +236,14 @@ Task<Result<void>> Reserve::grow() {
     const std::uint64_t free = free_bytes();
     const std::uint64_t spare = free - std::min(free, log_file_bytes_ + kWorkBytes);
     if (spare < kStartBytes) co_return Result<void>{};
+    auto grown = co_await grow_to(held_ + std::min(spare, bytes_ - held_));
+    co_return grown;
+}
+
+Task<Result<void>> Reserve::grow_to(std::uint64_t size) {
     auto opened =
         co_await control_->disk.open(std::string(kReserveFile), runtime::Disk::Mode::kCreate);
     CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file, opened);
-    const std::uint64_t size = held_ + std::min(spare, bytes_ - held_);
     if (control_->disk.copies_on_write()) {
         auto filled = co_await fill_with_noise(file.get(), size);
         CO_TRY(filled);
@@ -177,6 +252,7 @@ Task<Result<void>> Reserve::grow() {
         CO_TRY(taken);
         held_ = size;
     }
+    next_measurement_ = control_->clock.now();  // a quota leaves less now
     if (held_ == bytes_ && std::exchange(has_given_, false)) {
         LOG_INFO("node", "the reserve is whole again");
     }

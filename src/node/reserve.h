@@ -6,6 +6,8 @@
 //
 // Where the disk copies on write, the file is noise, written in small pieces: ZFS allocates nothing
 // ahead and compresses zeros, and btrfs frees what it allocated at once only as a whole.
+//
+// It also measures what a quota leaves, so that a quota counts as a full disk (disk_quota.h).
 #pragma once
 
 #include <cstdint>
@@ -36,10 +38,15 @@ class Reserve {
 
   private:
     jobs::Step follow(bool log_waits);
+    // Measures if a quota has refused a write, and now and then while one limits the space.
+    runtime::Task<void> follow_quota();
+    runtime::Task<void> measure_quota();
     // Shrinks until `wanted` bytes of the disk are free, but not below `floor`.
     runtime::Task<void> give(std::uint64_t wanted, std::uint64_t floor);
     runtime::Task<Result<void>> shrink(std::uint64_t wanted, std::uint64_t floor);
     runtime::Task<Result<void>> grow();
+    runtime::Task<Result<void>> grow_to(std::uint64_t size);
+    runtime::Task<Result<void>> remake(std::uint64_t most_bytes);
     runtime::Task<Result<void>> fill_with_noise(runtime::File* file, std::uint64_t size);
     runtime::Task<void> wait_for_space(std::uint64_t free_before);
     // A disk that does not say counts as having space.
@@ -53,6 +60,8 @@ class Reserve {
     runtime::Semaphore one_change_{1};
     runtime::Semaphore one_for_log_{1};
     runtime::Time next_for_log_{INT64_MIN};
+    std::uint64_t quota_refusals_ = 0;  // at the last measurement
+    runtime::Time next_measurement_{INT64_MIN};
     jobs::Group jobs_;
 };
 

@@ -131,7 +131,8 @@ struct Inode {
     bool is_foreign = false;         // its owner is neither the user of this process nor root
 };
 
-class Drive;  // drives.h
+class DiskQuota;  // disk_quota.h
+class Drive;      // drives.h
 
 // The data directory. Paths are relative to it, '/'-separated, and never contain user input.
 // Directory operations (create, rename, remove) are durable once sync_dir(parent) returned.
@@ -154,6 +155,8 @@ class Disk {
     // when another process has it.
     virtual Result<void> lock(std::string path) = 0;
     virtual Result<DiskSpace> space() = 0;
+    // Null for a Disk that is not one directory of a file system.
+    virtual DiskQuota* quota() { return nullptr; }
     // As btrfs and ZFS do. Then each write needs free space, also over old bytes; zeros may take
     // none; and what one call wrote may come back only as a whole.
     virtual bool copies_on_write() = 0;

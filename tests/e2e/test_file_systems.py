@@ -4,6 +4,7 @@ import contextlib
 import errno
 import os
 import signal
+import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -141,3 +142,40 @@ def test_an_idle_node_spares_btrfs(tmp_path):
             return disk.counts().written_bytes == before
 
         wait_for("a time without writes", is_quiet, 120)
+
+
+def test_a_quota_is_a_full_disk(tmp_path):
+    with node_on(tmp_path, "btrfs", mib=2048) as (node, disk):
+
+        def btrfs(*words):
+            subprocess.run(["btrfs", *words, disk.path], check=True, capture_output=True)
+
+        def upload():
+            path, body = f"/data/more-{len(stored)}", os.urandom(2 * MIB)
+            status = node.client().request("PUT", path, body=body)[0]
+            if status == 200:
+                stored[path] = body
+            return status
+
+        stored = put_many(node, 30, 200_000)
+        btrfs("quota", "enable")
+        disk.sync()
+        btrfs("quota", "rescan", "-w")
+        btrfs("qgroup", "limit", "160M")
+        wait_for("uploads are refused", lambda: upload() == 507)
+        wait_for("the alarm", lambda: "disk_full" in str(node.status()["alarms"]))
+        delete_a_third(node, stored)
+
+        node.kill()
+        for n in range(3):
+            with pytest.raises(OSError) as caught, open(disk.path / f"other-{n}", "wb", 0) as other:
+                while True:
+                    other.write(os.urandom(4096))
+            assert caught.value.errno == errno.EDQUOT
+            disk.sync()
+        node.start()
+        delete_a_third(node, stored)
+
+        btrfs("qgroup", "limit", "none")
+        wait_for("uploads work again", lambda: upload() == 200)
+        all_there(node, stored)

@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "runtime/disk_quota.h"
 #include "runtime/real/file.h"
 #include "runtime/real/os.h"
 #include "runtime/real/space.h"
@@ -211,7 +212,7 @@ Result<void> write_tag(const Root& root, const std::string& name, const std::str
     return {};
 }
 
-class RealDisk final : public Disk {
+class RealDisk final : public Disk, public DiskQuota {
   public:
     RealDisk(RootPtr root, Runner runner, std::weak_ptr<Drive> drive)
         : root_(std::move(root)), runner_(std::move(runner)), drive_(std::move(drive)) {}
@@ -248,6 +249,9 @@ class RealDisk final : public Disk {
     }
     Result<void> lock(std::string path) override;
     Result<DiskSpace> space() override;
+    DiskQuota* quota() override { return this; }
+    std::uint64_t refusals() override { return quota_refusals(); }
+    Task<bool> allows(std::uint64_t bytes) override;
     bool copies_on_write() override { return root_->copies_on_write; }
     // btrfs hands blocks out again when its transaction ends, which no fsync brings about.
     Task<Result<void>> settle_space() override {
@@ -296,8 +300,15 @@ Result<void> RealDisk::lock(std::string path) {
 }
 
 Result<DiskSpace> RealDisk::space() {
-    if (runner_.is_guarded()) return runner_.calls->space();
-    return space_of(root_->fd.get());
+    return limited(runner_.is_guarded() ? runner_.calls->space() : space_of(root_->fd.get()));
+}
+
+Task<bool> RealDisk::allows(std::uint64_t bytes) {
+    auto probe = [root = root_, bytes]() -> Result<bool> {
+        return quota_allows(root->fd.get(), bytes);
+    };
+    const auto allowed = co_await runner_.run(std::move(probe), kChangesSpace);
+    co_return allowed.value_or(true);
 }
 
 Result<void> make_root(const std::string& root) {

@@ -1,5 +1,6 @@
 #include "runtime/real/os.h"
 
+#include <atomic>
 #include <system_error>
 
 #include "base/reason.h"
@@ -7,6 +8,8 @@
 namespace hamster::runtime::real {
 
 namespace {
+
+std::atomic<std::uint64_t> refused_by_quota = 0;
 
 Code code_of(int error) {
     switch (error) {
@@ -65,7 +68,12 @@ Reason reason_of(int error) {
 
 }  // namespace
 
+void note_quota_refusal() { ++refused_by_quota; }
+
+std::uint64_t quota_refusals() { return refused_by_quota; }
+
 std::unexpected<Error> os_error(int error, std::string_view what) {
+    if (error == EDQUOT) note_quota_refusal();
     return fail(code_of(error), reason_of(error),
                 std::string(what) + ": " + std::system_category().message(error));
 }

@@ -7,6 +7,7 @@
 #include "base/assert.h"
 #include "base/hash.h"
 #include "base/reason.h"
+#include "runtime/disk_quota.h"
 
 namespace hamster::runtime::sim {
 
@@ -84,6 +85,7 @@ std::unexpected<Error> no_space(const Handle& handle, FileChange change) {
         cut_to_fit(handle, change);
         if (change.length != 0) apply(handle, std::move(change));
     }
+    handle.disk->note_no_space();
     handle.disk->trace("no space", 0, 0);
     return fail(Code::kNoSpace, "the disk is full");
 }
@@ -121,6 +123,7 @@ Task<Result<void>> change_file(HandlePtr handle, FileChange change, const char* 
     }
     if (needs_space && !fits(*handle, change)) {
         if (change.kind == FileChange::Kind::kWrite) co_return no_space(*handle, std::move(change));
+        handle->disk->note_no_space();
         co_return fail(Code::kNoSpace, "the disk is full");
     }
     apply(*handle, std::move(change));
@@ -388,7 +391,7 @@ Task<Result<std::vector<std::string>>> list_names(Tree disk, std::string path) {
     co_return names;
 }
 
-class SimDisk final : public Disk {
+class SimDisk final : public Disk, public DiskQuota {
   public:
     explicit SimDisk(Tree state) : state_(std::move(state)) {}
 
@@ -437,7 +440,13 @@ class SimDisk final : public Disk {
         return {};
     }
     Result<DiskSpace> space() override {
-        return DiskSpace{state_->free_pages() * kPage, state_->faults().capacity_bytes};
+        const std::uint64_t capacity = state_->faults().capacity_bytes;
+        return limited(DiskSpace{state_->free_pages_within(capacity) * kPage, capacity});
+    }
+    DiskQuota* quota() override { return this; }
+    std::uint64_t refusals() override { return state_->quota_refusals(); }
+    Task<bool> allows(std::uint64_t bytes) override {
+        co_return bytes <= state_->free_pages_within(state_->faults().quota_bytes) * kPage;
     }
     bool copies_on_write() override { return state_->faults().copies_on_write; }
     Task<Result<void>> settle_space() override { co_return Result<void>(); }  // never late here

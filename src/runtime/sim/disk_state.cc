@@ -182,7 +182,11 @@ void DiskState::fail_sync(const NodePtr& directory, std::uint64_t mark) {
 }
 
 std::uint64_t DiskState::free_pages() const {
-    const std::uint64_t capacity = faults_.capacity_bytes / kPage;
+    return free_pages_within(std::min(faults_.capacity_bytes, faults_.quota_bytes));
+}
+
+std::uint64_t DiskState::free_pages_within(std::uint64_t bytes) const {
+    const std::uint64_t capacity = bytes / kPage;
     return capacity > used_pages_ ? capacity - used_pages_ : 0;
 }
 

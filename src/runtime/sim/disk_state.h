@@ -63,7 +63,12 @@ class DiskState {
 
     // --- space: pages mapped by files that have a name or are open
     [[nodiscard]] std::uint64_t used_bytes() const { return used_pages_ * kPage; }
-    [[nodiscard]] std::uint64_t free_pages() const;
+    [[nodiscard]] std::uint64_t free_pages() const;  // within the capacity and the quota
+    [[nodiscard]] std::uint64_t free_pages_within(std::uint64_t bytes) const;
+    void note_no_space() {
+        quota_refusals_ += faults_.quota_bytes < faults_.capacity_bytes ? 1 : 0;
+    }
+    [[nodiscard]] std::uint64_t quota_refusals() const { return quota_refusals_; }
     // To be called around each change of a file: accounts for the difference.
     template <class Change>
     void account(Node& node, Change change) {
@@ -140,6 +145,7 @@ class DiskState {
     // In order of creation, so that a crash draws in a fixed order.
     std::vector<std::weak_ptr<Node>> nodes_;
     std::uint64_t used_pages_ = 0;
+    std::uint64_t quota_refusals_ = 0;
     struct {
         NodePtr root;  // null: never used
         std::vector<std::weak_ptr<Node>> nodes;

@@ -70,6 +70,7 @@ class SimDrive final : public Drive, public Disk, public std::enable_shared_from
         TRY(check());
         return inner_->space();
     }
+    DiskQuota* quota() override { return inner_->quota(); }
     bool copies_on_write() override { return inner_->copies_on_write(); }
     Task<Result<void>> settle_space() override { return call(inner_->settle_space()); }
     std::uint64_t durable_writes() override { return inner_->durable_writes(); }

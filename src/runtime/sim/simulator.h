@@ -109,6 +109,8 @@ struct DiskFaults {
     // Not 0: durable and direct writes pass at this rate, one behind the other.
     std::uint64_t written_bytes_per_s = 0;
     std::uint64_t capacity_bytes = 1ULL << 40;
+    // Writes beyond it answer kNoSpace, although the disk reports free space (disk_quota.h).
+    std::uint64_t quota_bytes = UINT64_MAX;
     bool copies_on_write = false;  // allocate() reserves nothing, and overwriting needs space
     // Opening more answers kUnavailable, as out of descriptors.
     std::size_t max_open_files = SIZE_MAX;

@@ -185,7 +185,7 @@ void Scenario::hurt_metadata() {
 }
 
 void Scenario::end_windows() {
-    if (disk_.capacity_bytes < kCapacity) reached("full-disk.freed");
+    if (lacks_space()) reached("full-disk.freed");
     metadata_scans_.arm(0);
     index_scans_.arm(0);
     cuts_scans_ = false;
@@ -221,6 +221,10 @@ void Scenario::inject() {
         case Fault::kFullDisk:
             lingers_ = true;
             disk_.capacity_bytes = machine_.allocated_bytes() + random_.below(3ULL << 20);
+            if (disk_.capacity_bytes % 4 == 0) {
+                reached("full-disk.by-quota");
+                disk_.quota_bytes = std::exchange(disk_.capacity_bytes, kCapacity);
+            }
             break;
         case Fault::kClockJump: {
             constexpr std::array<std::int64_t, 5> kSpans = {20'000, 3'600'000, 10'000'000,

@@ -78,7 +78,7 @@ void Scenario::init() {
 
 // Errors that the faults of this moment explain.
 bool Scenario::excused_refusal(const Error& error) {
-    if (error.code == Code::kNoSpace) return disk_.capacity_bytes < kCapacity;
+    if (error.code == Code::kNoSpace) return lacks_space();
     if (error.context.contains("a scan has missed rows")) return cuts_scans_;
     if (error.code == Code::kIo)
         return disk_.read_eio_ppm + disk_.write_eio_ppm + disk_.sync_eio_ppm > 0;
@@ -90,7 +90,7 @@ bool Scenario::try_start() {
     keys_.emplace(&world.random);
     open_error_.reset();
     errors_at_boot_ = stage_.server_errors;
-    if (disk_.capacity_bytes < kCapacity) reached("full-disk.at-start");
+    if (lacks_space()) reached("full-disk.at-start");
     if (plan_.crash_in_recovery && !stage_.healthy && chance(35)) {
         reached("crash.armed-in-recovery");
         arm(60);

@@ -83,6 +83,9 @@ class Scenario {
     Task<void> work(int number, int operations);
     void workload();
     void inject();
+    [[nodiscard]] bool lacks_space() const {
+        return std::min(disk_.capacity_bytes, disk_.quota_bytes) < kCapacity;
+    }
     void end_windows();
     void heal();
     void verify();
