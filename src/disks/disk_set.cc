@@ -173,6 +173,7 @@ proto::MirrorHealth DiskSetImpl::health(bool can_rebuild_store) const {
         return !std::ranges::contains(record().mirrors(), seat->number);
     });
     proto::MirrorHealth out;
+    out.set_wants_own_devices(!record().allows_same_device());
     out.set_wanted(std::min(keeper_.wanted(), static_cast<std::uint32_t>(record().disks_size())));
     out.set_current(static_cast<std::uint32_t>(mirrors.size()));
     if (can_rebuild_store && !mirrors.empty())

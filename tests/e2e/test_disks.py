@@ -104,6 +104,20 @@ def test_minios_line_makes_one_node_whose_disks_can_change_places(tmp_path: Path
         assert [disk["health"] for disk in node.disks().values()] == ["ok"] * 4
 
 
+@pytest.mark.skipif(not can_make_disks(), reason="needs root and a loop device")
+def test_a_store_that_lies_on_one_device_starts_with_an_alarm(tmp_path: Path) -> None:
+    mount = tmp_path / "mount"
+    with DiskNode(tmp_path, "n1", [str(tmp_path / "first"), str(mount / "second")]) as node:
+        node.flags = node.disk_flags
+        with own_disk(str(mount), "512M"):
+            node.found().stop()
+            shutil.copytree(mount, tmp_path / "moved")
+        (tmp_path / "moved").rename(mount)
+        node.start()
+        alarm = "n1/d2 lies on the same device as n1/d1"
+        wait_for("the alarm", lambda: alarm in str(node.status()["alarms"]))
+
+
 def test_a_new_store_needs_empty_paths_on_devices_of_their_own(tmp_path: Path) -> None:
     with node_on(tmp_path, 3) as node:
         run = node.verb("init", *node.disk_flags)

@@ -251,6 +251,11 @@ constexpr AlarmKind kAlarmKinds[] = {
      "When it is full, the node takes no new data.",
      {Remedy::kFreeSpace, "You can also delete objects, or add a disk or a node."},
      "docs/guides/recover-node.md#the-disk-is-full"},
+    {AlarmId::kDisksShareDevice, "disks_share_device", kWarning,
+     "They fail together, so the store survives less than its profile suggests.",
+     "Move the disk to a drive of its own with `hamster disk replace DISK PATH`. If you want it "
+     "where it is, start the node with -same-device.",
+     "docs/reference/alarms.md#disks_share_device"},
     {AlarmId::kFastDirFailed,
      "fast_dir_failed",
      kWarning,

@@ -63,6 +63,7 @@ enum class AlarmId : std::uint8_t {
     kCertificateEnds,
     kDiskNearlyFull,
     kDiskFullSoon,
+    kDisksShareDevice,
     kFastDirFailed,
     kPathUnused,
     kClockDiffers,

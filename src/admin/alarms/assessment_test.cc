@@ -96,6 +96,11 @@ const Case kCasesOfDisks[] = {
      [](Scene& s, bool is) {
          s.n3.mirrors = MirrorStatus{.wanted = 2, .current = 1, .trouble = is ? "no room" : ""};
      }},
+    {"disks_share_device:n3/d2",
+     [](Scene& s, bool is) {
+         s.second_disk().same_device_as = {"n3/d1"};
+         s.other.mutable_mirrors()->set_wants_own_devices(is);
+     }},
     {"fast_dir_failed:n3",
      [](Scene& s, bool is) { s.other.mutable_mirrors()->set_fast_dir_trouble(is ? "EIO" : ""); }},
     {"path_unused:n3",

@@ -34,6 +34,17 @@ void raise_for_mirrors(const MemberStatus& member, const MirrorStatus& mirrors, 
                       fmt::format("{} works without its fast directory {}: {}", member.node,
                                   mirrors.fast_dir, mirrors.fast_dir_trouble));
     }
+    std::vector<std::string> staying;  // the first disk on each device
+    for (const DiskStatus& disk : member.disks) {
+        if (!mirrors.wants_own_devices || disk.is_out()) continue;
+        const auto first = std::ranges::find_first_of(staying, disk.same_device_as);
+        if (first == staying.end()) {
+            staying.push_back(disk.disk);
+        } else {
+            alarms->raise(AlarmId::kDisksShareDevice, disk.disk,
+                          fmt::format("{} lies on the same device as {}", disk.disk, *first));
+        }
+    }
     for (const auto& [path, why] : mirrors.unused_paths) {
         // The disk that is missed there has the alarm.
         if (std::ranges::count(member.disks, path, &DiskStatus::path) > 0) continue;

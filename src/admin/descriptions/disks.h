@@ -72,6 +72,7 @@ MirrorStatus
   survives: So many more devices may fail, and the metadata is kept.
   starts_without: So many more may fail, and the node still starts by itself.
   trouble: Why there are fewer copies than wanted.
+  wants_own_devices: The node was not given -same-device, so disks on one device raise an alarm.
   fast_dir: The fast directory. Empty: there is none.
   fast_dir_trouble: Why it is not used. Empty: it is.
   unused_paths: The paths in its settings that are no disks of the node, each with the reason.

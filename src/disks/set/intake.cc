@@ -228,6 +228,7 @@ Task<Result<void>> found_set(SetParts* set, std::vector<Sight> sights) {
     }
     SetRecord record = co_await first_record(set, drives);
     for (Entry& entry : *record.mutable_disks()) entry.set_is_new(true);
+    record.set_allows_same_device(set->options.allows_same_device);
     for (const Entry& entry : record.disks()) {
         auto seat = co_await open_seat(drives[entry.number() - 1], entry, record);
         if (!seat) co_return fail(seat.error(), entry.path());
@@ -294,6 +295,7 @@ Task<Result<std::string>> add_disk(SetParts* set, NewDisk disk) {
     Ledger::Change how = [&](SetRecord* record) {
         *record->add_disks() = entry;
         record->set_last_number(entry.number());
+        if (disk.allows_same_device) record->set_allows_same_device(true);
         ledger.seat(*seat);
     };
     done = co_await ledger.change(std::move(how));

@@ -159,6 +159,7 @@ std::optional<proto::MirrorHealth> NodeDisks::mirrors() const {
     if (!set_->has_labels() && !lists_disks && unused.empty() && options_->disks.fast_dir.empty())
         return std::nullopt;
     proto::MirrorHealth health = set_->health(set_->has_labels() && metadata_->can_rebuild_store());
+    if (options_->disks.allows_same_device) health.clear_wants_own_devices();
     for (const disks::UnusedPath& one : unused) {
         proto::Pair& pair = *health.add_unused_paths();
         pair.set_name(one.path);

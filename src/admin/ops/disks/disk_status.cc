@@ -210,6 +210,7 @@ MirrorStatus mirror_status(const proto::MirrorHealth& told) {
                      .survives = told.survives(),
                      .starts_without = told.starts_without(),
                      .trouble = told.trouble(),
+                     .wants_own_devices = told.wants_own_devices(),
                      .fast_dir = told.fast_dir(),
                      .fast_dir_trouble = told.fast_dir_trouble()};
     for (const proto::Pair& path : told.unused_paths())

@@ -98,6 +98,7 @@ struct MirrorStatus {
     std::uint32_t survives = 0;
     std::uint32_t starts_without = 0;
     std::string trouble{};
+    bool wants_own_devices = false;
     std::string fast_dir{};
     std::string fast_dir_trouble{};
     std::map<std::string, std::string> unused_paths{};  // with the reasons
@@ -107,6 +108,7 @@ struct MirrorStatus {
                 {"survives", &survives},
                 {"starts_without", &starts_without},
                 {"trouble", &trouble},
+                {"wants_own_devices", &wants_own_devices},
                 {"fast_dir", &fast_dir},
                 {"fast_dir_trouble", &fast_dir_trouble},
                 {"unused_paths", &unused_paths}};

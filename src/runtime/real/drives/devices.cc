@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <filesystem>
 #include <fstream>
@@ -153,7 +154,7 @@ void add_mount_units(const std::string& top, std::vector<DeclaredMount>* declare
     }
 }
 
-// Through partitions, encryption, logical volumes and RAID.
+// Through partitions, encryption, logical volumes, RAID, multipath and bcache.
 void add_whole_disks(const SystemPath& link, std::set<SystemPath>* disks, int depth = 0) {
     constexpr int kMostLayers = 8;
     std::error_code error;
@@ -195,10 +196,16 @@ std::set<SystemPath> disks_of_zfs_pool(const std::string& pool, const std::strin
     return disks;
 }
 
-std::set<SystemPath> disks_under(const MountLine& mount, const std::string& top) {
+std::set<SystemPath> disks_under(const MountLine& mount, const std::string& top,
+                                 const std::string& btrfs_id = "") {
     if (mount.type == "zfs") return disks_of_zfs_pool(zfs_pool_of(mount), top);
     std::set<SystemPath> disks;
     if (!mount.number.empty()) add_whole_disks(top + "/sys/dev/block/" + mount.number, &disks);
+    // The source of a mount may be a name that only the host has, such as one in /dev/mapper.
+    if (!btrfs_id.empty()) {
+        for (const SystemPath& one : entries_of(top + "/sys/fs/btrfs/" + btrfs_id + "/devices"))
+            add_whole_disks(one, &disks);
+    }
     if (disks.empty() && mount.source.starts_with("/dev/")) {
         std::error_code error;
         const SystemPath node = std::filesystem::weakly_canonical(top + mount.source, error);
@@ -219,19 +226,46 @@ std::string file_system_of(const MountLine& mount) {
     return mount.type == "zfs" ? "zfs:" + zfs_pool_of(mount) : mount.number;
 }
 
+// Hypervisors and storage networks show independent volumes as namespaces of one controller.
+bool is_physical_nvme(const SystemPath& controller) {
+    // The PCI vendors Microsoft, VMware, Google, Red Hat (QEMU), Amazon, Alibaba and VirtualBox.
+    constexpr std::array<std::string_view, 7> kHypervisors{"0x1414", "0x15ad", "0x1ae0", "0x1b36",
+                                                           "0x1d0f", "0x1ded", "0x80ee"};
+    return read_fact(controller / "transport") == "pcie" &&
+           !std::ranges::contains(kHypervisors, read_fact(controller / "device/vendor"));
+}
+
+// One name for all block devices of a drive: its NVMe namespaces, or the paths that lead to it.
+std::string physical_drive_of(const SystemPath& disk) {
+    std::string name = disk.filename().string();
+    if (name.starts_with("nvme")) {
+        // A namespace lies in its controller, or in a subsystem that links to its controllers.
+        const SystemPath owner = disk.parent_path();
+        const bool is_drive =
+            is_physical_nvme(owner) || std::ranges::any_of(entries_of(owner), is_physical_nvme);
+        return is_drive ? owner.filename().string() : name;
+    }
+    // Some USB enclosures give all their drives the same identifier.
+    std::string wwid = read_fact(disk / "device/wwid");
+    return wwid.starts_with("naa.") && !disk.string().contains("/usb") ? wwid : name;
+}
+
 std::string failure_key(const MountLine& mount, const std::set<SystemPath>& disks) {
+    std::set<std::string> drives;
+    for (const SystemPath& disk : disks) drives.insert(physical_drive_of(disk));
     std::string key;
-    for (const SystemPath& disk : disks) key += (key.empty() ? "" : "+") + disk.filename().string();
+    for (const std::string& drive : drives) key += (key.empty() ? "" : "+") + drive;
     return key.empty() ? file_system_of(mount) : key;
 }
 
 }  // namespace
 
-Device device_of(const std::string& path, const std::string& number, const std::string& top) {
+Device device_of(const std::string& path, const std::string& number, const std::string& top,
+                 const std::string& btrfs_id) {
     const std::vector<MountLine> mounts = read_mount_lines(top);
     const MountLine mount = mount_over(mounts, path, number);
     const MountLine root = mount_over(mounts, "/", "");
-    const std::set<SystemPath> disks = disks_under(mount, top);
+    const std::set<SystemPath> disks = disks_under(mount, top, btrfs_id);
     Device device;
     device.key = failure_key(mount, disks);
     device.is_system = device.key == failure_key(root, disks_under(root, top));

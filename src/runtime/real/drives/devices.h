@@ -10,8 +10,10 @@
 namespace hamster::runtime::real {
 
 // `path`: absolute, without symbolic links. `number`: of its file system, as "8:17". `top` stands
-// before the paths of the system's files; tests have their own.
-Device device_of(const std::string& path, const std::string& number, const std::string& top = "");
+// before the paths of the system's files; tests have their own. `btrfs_id`: the UUID of its
+// file system, if that is a btrfs.
+Device device_of(const std::string& path, const std::string& number, const std::string& top = "",
+                 const std::string& btrfs_id = "");
 
 // Changes when something else is mounted at the path, or above it.
 std::string mount_id_of(const std::string& path);

@@ -75,6 +75,43 @@ TEST_F(DeviceFacts, AVolumeOnSeveralDisksNamesThemAll) {
     EXPECT_EQ(of("/mnt/b", "0:40").key, "sda+sdb");
 }
 
+TEST_F(DeviceFacts, ABtrfsIsFoundWithoutTheNameOfItsDevice) {
+    put("proc/self/mountinfo", "4 1 0:40 / /mnt/b rw - btrfs /dev/mapper/of-the-host rw\n");
+    link("sys/fs/btrfs/id/devices/dm-0", "dm-0");
+    link("sys/fs/btrfs/id/devices/sda2", "sda/sda2");
+    EXPECT_EQ(device_of("/mnt/b", "0:41", top_.path(), "id").key, "sda+sdb");
+}
+
+TEST_F(DeviceFacts, APartitionOfARaidOnABcacheEndsOnItsDisks) {
+    put("sys/block/md0/md0p1/partition", "1\n");
+    link("sys/dev/block/259:9", "md0/md0p1");
+    link("sys/block/md0/slaves/bcache0", "bcache0");
+    link("sys/block/bcache0/slaves/dm-0", "dm-0");
+    link("sys/block/bcache0/slaves/sda2", "sda/sda2");
+    EXPECT_EQ(of("/x", "259:9").key, "sda+sdb");
+}
+
+TEST_F(DeviceFacts, TheNamespacesOfAPhysicalNvmeDriveAreOne) {
+    put("sys/block/nvme0/transport", "pcie\n");
+    put("sys/block/nvme0/nvme0n1/dev", "");
+    link("sys/dev/block/259:1", "nvme0/nvme0n1");
+    put("sys/block/nvme-subsys0/nvme0n2/dev", "");
+    link("sys/block/nvme-subsys0/nvme0", "nvme0");
+    link("sys/dev/block/259:2", "nvme-subsys0/nvme0n2");
+    EXPECT_EQ(of("/x", "259:1").key, "nvme0");
+    EXPECT_EQ(of("/x", "259:2").key, "nvme-subsys0");
+    put("sys/block/nvme0/device/vendor", "0x1ae0\n");
+    EXPECT_EQ(of("/x", "259:1").key, "nvme0n1");
+    EXPECT_EQ(of("/x", "259:2").key, "nvme0n2");
+}
+
+TEST_F(DeviceFacts, TwoPathsToADriveAreOne) {
+    put("sys/block/sda/device/wwid", "naa.5000c500a1b2c3d4\n");
+    EXPECT_NE(of("/home", "8:2").key, of("/mnt/b", "0:40").key);
+    put("sys/block/sdb/device/wwid", "naa.5000c500a1b2c3d4\n");
+    EXPECT_EQ(of("/home", "8:2").key, of("/mnt/b", "0:40").key);
+}
+
 TEST_F(DeviceFacts, WhatSharesItsSpaceHasOneFileSystem) {
     EXPECT_NE(of("/x", "8:1").file_system, of("/home", "8:2").file_system);
     EXPECT_EQ(of("/mnt/b", "0:40").file_system, of("/mnt/b/subvolume", "0:41").file_system);

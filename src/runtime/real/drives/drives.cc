@@ -1,14 +1,17 @@
 #include "runtime/real/drives/drives.h"
 
 #include <fcntl.h>
+#include <linux/btrfs.h>
 #include <poll.h>
 #include <pthread.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
 #include <algorithm>
 #include <thread>
 
+#include "base/encoding.h"
 #include "base/log.h"
 #include "runtime/real/cgroup.h"
 #include "runtime/real/disk.h"
@@ -82,6 +85,16 @@ struct LinuxDrive final : Drive {
     std::string mount_id;
 };
 
+// As /sys/fs/btrfs names it; empty for other file systems. It needs no privilege, and blocks.
+std::string btrfs_id_of(const std::string& path) {
+    const Fd directory(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    btrfs_ioctl_fs_info_args info{};
+    if (!directory || ::ioctl(directory.get(), BTRFS_IOC_FS_INFO, &info) != 0) return "";
+    std::string id = base::hex_encode(std::as_bytes(std::span(info.fsid)));
+    for (const std::size_t at : {8U, 13U, 18U, 23U}) id.insert(at, "-");
+    return id;
+}
+
 // Blocks.
 Result<void> open_drive(const std::shared_ptr<LinuxDrive>& drive, bool create,
                         const Runner& runner) {
@@ -91,7 +104,8 @@ Result<void> open_drive(const std::shared_ptr<LinuxDrive>& drive, bool create,
     struct stat facts{};
     if (::stat((anchor.empty() ? path : anchor).c_str(), &facts) != 0) return os_error(errno, path);
     drive->facts = device_of(
-        path, std::to_string(major(facts.st_dev)) + ":" + std::to_string(minor(facts.st_dev)));
+        path, std::to_string(major(facts.st_dev)) + ":" + std::to_string(minor(facts.st_dev)), "",
+        btrfs_id_of(anchor.empty() ? path : anchor));
     drive->mount_id = mount_id_of(path);
     return {};
 }
