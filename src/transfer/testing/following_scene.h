@@ -116,7 +116,7 @@ class BareSite final : public meta::Group {
         proto::Recoveries all = here().recoveries().value();
         all.add_all()->set_at_ms(rows.now++);
         meta::Staging staging(rows.store());
-        meta::Txn txn(staging, base::LogIndex{rows.index()}, rows.now);
+        meta::Txn txn(staging, base::LogIndex{rows.index()}, {.stamp_ms = rows.now});
         txn.put(meta::system_row("recoveries"), all);
         EXPECT_TRUE(txn.commit());
         EXPECT_TRUE(staging.write());
