@@ -221,7 +221,7 @@ void Scenario::inject() {
         case Fault::kFullDisk:
             lingers_ = true;
             disk_.capacity_bytes = machine_.allocated_bytes() + random_.below(3ULL << 20);
-            if (disk_.capacity_bytes % 4 == 0) {
+            if (plan_.seed % 5 == 2) {
                 reached("full-disk.by-quota");
                 disk_.quota_bytes = std::exchange(disk_.capacity_bytes, kCapacity);
             }
