@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,18 @@ class DiskControl {
         std::string failure;
         std::string degraded;
     };
+    // What the scrub knows of the log, the checkpoints and the secrets.
+    struct FileDamage {
+        std::uint64_t found = 0;           // damaged files since the start
+        std::set<std::string> unrepaired;  // the paths of those that have no intact copy now
+        std::string failure;  // why the last pass has not left all intact; empty: it has
+
+        [[nodiscard]] std::string unrepaired_text() const {
+            if (unrepaired.empty()) return {};
+            return *unrepaired.begin() + (unrepaired.size() > 1 ? " and other files are" : " is") +
+                   " damaged, and not replaced yet";
+        }
+    };
     struct NewDisk {
         std::string path;  // absolute
         std::optional<base::DiskId> replaces;
@@ -41,6 +54,7 @@ class DiskControl {
     [[nodiscard]] virtual std::vector<proto::DiskHealth> health() const = 0;
     // Nullopt: the node has only the disk with which it began, and no fast directory.
     [[nodiscard]] virtual std::optional<proto::MirrorHealth> mirrors() const = 0;
+    [[nodiscard]] virtual const FileDamage& file_damage() const = 0;
 
     // What the command line names as disks; absolute.
     [[nodiscard]] virtual std::vector<std::string> named_paths() const = 0;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "disks/mirror/mirror_scrub.h"
 #include "disks/set/former.h"
 #include "disks/set/intake.h"
 #include "disks/set/keeper.h"
@@ -59,6 +60,8 @@ class DiskSetImpl final : public DiskSet {
     void want_mirrors(std::uint32_t count) override { keeper_.want_mirrors(count); }
     void avoid(std::vector<base::DiskId> disks) override;
     Task<void> tend() override;
+    Task<void> remember_essentials() override { return scrub_.remember_essentials(); }
+    Task<Result<ScrubFindings>> scrub() override;
     std::string take_unreadable_checkpoint() override {
         return set_.resync.take_unreadable_checkpoint();
     }
@@ -76,6 +79,7 @@ class DiskSetImpl final : public DiskSet {
 
     SetParts set_;
     Keeper keeper_{&set_};
+    MirrorScrub scrub_{&set_.ledger, &set_.fan, &set_.resync};
     runtime::World world_;
     runtime::Semaphore keeping_{1};  // before the other one, where both are needed
     runtime::Semaphore admitting_{1};
@@ -301,6 +305,13 @@ Task<void> DiskSetImpl::tend() {
     if (!has_labels() || !keeping_.try_acquire(1)) co_return;
     co_await keeper_.tend();
     keeping_.release(1);
+}
+
+Task<Result<ScrubFindings>> DiskSetImpl::scrub() {
+    co_await keeping_.acquire(1);
+    auto found = co_await scrub_.run();
+    keeping_.release(1);
+    co_return found;
 }
 
 bool DiskSetImpl::must_reopen() const {

@@ -79,6 +79,12 @@ struct NewDisk {
     std::uint32_t after_number = 0;   // Node.last_disk_number
 };
 
+// What a scrub of the mirrored files has found, as paths in the data directory.
+struct ScrubFindings {
+    std::set<std::string> repaired;
+    std::set<std::string> unrepaired;  // no disk has an intact copy
+};
+
 class DiskSet {
   public:
     // Finds the disks, locks them, and makes the mirrors equal. One path without a label is passed
@@ -131,9 +137,15 @@ class DiskSet {
     virtual void want_mirrors(std::uint32_t count) = 0;
     // Disks that drain or are degraded: mirrors only if there are no others.
     virtual void avoid(std::vector<base::DiskId> disks) = 0;
-    // Makes and drops mirrors, and compares them once a day. About once a second while the metadata
+    // Makes and drops mirrors. About once a second while the metadata
     // is open. Mostly it does no I/O, but it may take minutes: give it a job of its own.
     virtual runtime::Task<void> tend() = 0;
+    // Reads identity, secrets and vote into memory, from where scrub() restores them. Call it each
+    // time that the node has opened, and so has found them usable.
+    virtual runtime::Task<void> remember_essentials() = 0;
+    // Reads every copy of the labels and the mirrored files from its device, and repairs it. It
+    // also works on one disk. Checkpoints whose copies are equal are left to the caller to verify.
+    virtual runtime::Task<Result<ScrubFindings>> scrub() = 0;
     // The path of one that has kept a mirror from being made since the last call; empty: none.
     // Only a new checkpoint helps.
     virtual std::string take_unreadable_checkpoint() = 0;

@@ -4,6 +4,7 @@
 
 #include "admin/backend.h"
 #include "cluster/cluster.h"
+#include "reconcile/reconciler.h"
 #include "runtime/sim/volume.h"
 
 namespace hamster::node {
@@ -170,6 +171,83 @@ TEST_F(ServiceTest, TheLastMirrorReplacesCheckpointsThatItCannotRead) {
     sim_.run_for(60s);
     EXPECT_TRUE(health(3).is_mirror());
     EXPECT_GT(volume(3).durable_names("checkpoints"), names);
+}
+
+// The parameter is the number of disks.
+class MetadataScrubTest : public ServiceTest, public ::testing::WithParamInterface<std::uint32_t> {
+  protected:
+    void SetUp() override { start(GetParam()); }
+
+    // Returns how many damaged files it has found.
+    std::uint64_t scrub() {
+        const std::uint64_t before = damage().found;
+        const std::uint64_t pass = backend().reconciler->scrub_now();
+        EXPECT_TRUE(sim_.run_until(
+            [&] { return backend().reconciler->report().scrub_passes >= pass; }, 1min));
+        return damage().found - before;
+    }
+    const admin::DiskControl::FileDamage& damage() { return backend().disks->file_damage(); }
+    std::string newest_in(const std::string& dir) {
+        const auto names = volume(1).durable_names(dir);
+        return dir + "/" +
+               *std::ranges::find_if(names.rbegin(), names.rend(),
+                                     [](const auto& name) { return name.starts_with('0'); });
+    }
+    void damage_all_copies(const std::string& path, int kind) {
+        const std::uint64_t offset = path.ends_with(".wal") ? base::kBlock + 40 : 10;
+        for (std::uint32_t n = 1; n <= GetParam(); ++n) {
+            if (kind == 0) volume(n).flip_bit(path, 8 * offset);
+            if (kind == 1) volume(n).make_unreadable(path, offset);
+            if (kind == 2) volume(n).cut_file(path, offset);
+            if (kind == 3) volume(n).remove_file(path);
+        }
+    }
+};
+INSTANTIATE_TEST_SUITE_P(Disks, MetadataScrubTest, ::testing::Values(1U, 2U));
+
+TEST_P(MetadataScrubTest, FilesWithoutAnIntactCopyAreWrittenAnew) {
+    for (int kind = 0; kind < 4; ++kind) {
+        for (std::string path : {"meta/log", "checkpoints", "cluster.secret", "meta/vote"}) {
+            if (path == "meta/log" || path == "checkpoints") path = newest_in(path);
+            SCOPED_TRACE(fmt::format("{}, kind {}", path, kind));
+            damage_all_copies(path, kind);
+            EXPECT_EQ(scrub(), 1U);
+            EXPECT_EQ(damage().failure, "");
+            EXPECT_EQ(scrub(), 0U);
+        }
+        // Only the files that were scrubbed can bring the store back now.
+        const auto applied = backend().metadata->driver().applied();
+        crash();
+        for (const std::string& name : volume(1).durable_names("meta")) {
+            if (name.starts_with("store")) volume(1).flip_bit("meta/" + name + "/content", 100);
+        }
+        start(GetParam());
+        EXPECT_GT(backend().metadata->driver().applied(), applied);
+    }
+}
+
+TEST_P(MetadataScrubTest, DamageCountsUntilThereIsSpaceToRepairIt) {
+    damage_all_copies(newest_in("meta/log"), 0);
+    for (std::uint32_t n = 1; n <= GetParam(); ++n)
+        volume(n).set_faults({.capacity_bytes = volume(n).allocated_bytes() + (256U << 10U)});
+    EXPECT_EQ(scrub(), 1U);
+    EXPECT_NE(damage().failure, "");
+    EXPECT_EQ(backend().disks->mirrors().value_or(proto::MirrorHealth()).survives(), 0U);
+    for (std::uint32_t n = 1; n <= GetParam(); ++n) volume(n).set_faults({});
+    EXPECT_TRUE(sim_.run_until([this] { return damage().failure.empty(); }, 1h));
+    EXPECT_EQ(damage().found, 1U);
+}
+
+TEST_F(ServiceTest, LabelsAndSecretsAreScrubbedInTheBackground) {
+    start(3);
+    volume(3).flip_bit("cluster.secret", 1);
+    volume(3).flip_bit("disk.label", 8 * (2 * base::kBlock + 20));
+    sim_.run_for(11min);
+    EXPECT_GE(backend().disks->file_damage().found, 1U);
+    EXPECT_EQ(volume(3).durable_content("cluster.secret"),
+              volume(1).durable_content("cluster.secret"));
+    EXPECT_EQ(volume(3).durable_content("disk.label")->substr(2 * base::kBlock, 64),
+              volume(3).durable_content("disk.label")->substr(18 * base::kBlock, 64));
 }
 
 TEST_F(ServiceTest, OnlyALastingReturnGivesADiskItsTimeAnew) {

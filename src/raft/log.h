@@ -105,6 +105,8 @@ class Log {
     // Nor those up to `base`, which is an entry of this log and committed: what follows it can
     // still be cut off.
     runtime::Task<Result<void>> drop_up_to(Tail base);
+    // As wal::Wal::abandon_file().
+    void abandon_file(std::string_view name) { wal_->abandon_file(name); }
     runtime::Task<void> stop();
 
   private:

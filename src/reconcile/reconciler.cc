@@ -121,7 +121,12 @@ Scrubber::Findings Reconciler::findings_on(base::DiskId disk) {
     return findings;
 }
 
+void Reconciler::note_metadata_scrubbed() {
+    if (std::exchange(awaits_metadata_scrub_, false)) count_scrub_pass();
+}
+
 void Reconciler::count_scrub_pass() {
+    if (awaits_metadata_scrub_) return;
     const std::vector<DiskWorkPtr> disks = disks_.all();
     if (disks.empty() || !std::ranges::all_of(disks, &DiskWork::is_scrubbed)) return;
     ++scrub_passes_;
@@ -132,6 +137,8 @@ void Reconciler::count_scrub_pass() {
 
 std::uint64_t Reconciler::scrub_now() {
     is_scrub_asked_ = true;
+    awaits_metadata_scrub_ = scrub_metadata_ != nullptr;
+    if (scrub_metadata_) scrub_metadata_();
     for (const DiskWorkPtr& disk : disks_.all()) {
         disk->is_scrubbed = false;
         disk->scrubber.begin_now();

@@ -57,6 +57,10 @@ class Reconciler : public objects::Repair {
     // Begins to read every shard of this node anew, at the rate of repair. Answers what
     // ReconcileReport::scrub_passes will be when that is done.
     std::uint64_t scrub_now();
+    // From now on scrub_now() also calls `begin`, and its pass ends only after the next
+    // note_metadata_scrubbed().
+    void scrub_metadata_with(std::function<void()> begin) { scrub_metadata_ = std::move(begin); }
+    void note_metadata_scrubbed();
     // What it has to do and has done, on all disks that are in use.
     [[nodiscard]] ReconcileReport report();
     // These two are empty for a disk that is not in use.
@@ -109,6 +113,8 @@ class Reconciler : public objects::Repair {
     std::uint64_t scrub_passes_ = 0;   // over all disks
     std::uint32_t disks_since_scrub_ = 0;
     bool is_scrub_asked_ = false;  // the present one
+    std::function<void()> scrub_metadata_;
+    bool awaits_metadata_scrub_ = false;
     bool has_doubted_ = false;
     base::Gauge& missing_gauge_;
     base::Gauge& moving_gauge_;

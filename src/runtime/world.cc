@@ -112,6 +112,8 @@ Task<Result<void>> write_temporary(Disk* disk, std::string path, std::string con
 
 }  // namespace
 
+Task<Result<void>> File::drop_cache() { co_return Result<void>{}; }
+
 Task<Result<void>> write_file(Disk* disk, std::string path, std::string content) {
     const std::string temporary = path + ".tmp";
     auto written = co_await write_temporary(disk, temporary, std::move(content));

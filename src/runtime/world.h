@@ -111,6 +111,8 @@ class File {
     // Gives the space back; the range reads as zeros. Not durable until sync().
     virtual Task<Result<void>> punch(std::uint64_t offset, std::uint64_t length) = 0;
     virtual Task<Result<void>> truncate(std::uint64_t size) = 0;
+    // Drops its clean pages from the page cache, so that the next read tests the device.
+    virtual Task<Result<void>> drop_cache();
     virtual Result<std::uint64_t> size() = 0;
 };
 

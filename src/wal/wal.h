@@ -67,6 +67,9 @@ class Wal {
     virtual runtime::Task<Result<void>> drop_from(std::uint64_t seq) = 0;
     // Empties the log and continues at `seq` (Raft: after a snapshot install).
     virtual runtime::Task<Result<void>> reset(std::uint64_t seq) = 0;
+    // The file with this name is damaged. The next append goes to a later file, so that
+    // drop_before() can remove this one, and it is not recycled. Other names are ignored.
+    virtual void abandon_file(std::string_view name) = 0;
     // Waits for pending appends; later calls fail with kClosed.
     virtual runtime::Task<void> stop() = 0;
 };

@@ -242,6 +242,16 @@ runtime::Task<void> Writer::write_group() {
     if (group_.empty()) {
         co_return;
     }
+    if (log_.back()->epoch <= abandoned_epoch_ && log_.back()->has_groups) {
+        const auto left = co_await advance();
+        // A full disk must still take deletes, so the log then stays in this file.
+        if (!left) abandoned_epoch_ = 0;
+        if (!left && left.error().code != Code::kNoSpace) {
+            poison(left.error());
+            answer_group(left);
+            co_return;
+        }
+    }
     // The longest record fills a file of its own, which the trailer then makes longer.
     const bool is_new_file = offset_ == base::kBlock && log_.back()->size >= options_.file_bytes;
     if (bytes > room_for_groups() && !is_new_file) {
@@ -406,6 +416,14 @@ runtime::Task<Result<void>> Writer::drop_before(std::uint64_t seq) {
     }
     dropping_.release(1);
     co_return outcome;
+}
+
+void Writer::abandon_file(std::string_view name) {
+    const std::uint64_t epoch = epoch_of(name).value_or(0);
+    abandoned_epoch_ = std::max(abandoned_epoch_, epoch);
+    for (const std::shared_ptr<LogFile>& file : log_) {
+        if (file->epoch == epoch) file->flaw = "it is damaged";
+    }
 }
 
 runtime::Task<void> Writer::stop() {

@@ -42,6 +42,7 @@ class Writer final : public Wal {
     runtime::Task<Result<void>> drop_before(std::uint64_t seq) override;
     runtime::Task<Result<void>> drop_from(std::uint64_t seq) override;
     runtime::Task<Result<void>> reset(std::uint64_t seq) override;
+    void abandon_file(std::string_view name) override;
     runtime::Task<void> stop() override;
 
   private:
@@ -108,7 +109,8 @@ class Writer final : public Wal {
     base::Buffer buffer_;
     std::optional<Error> poisoned_;
     bool preparing_ = false;
-    std::uint64_t refused_epoch_ = 0;  // a file that found no space when it was made ahead
+    std::uint64_t refused_epoch_ = 0;    // a file that found no space when it was made ahead
+    std::uint64_t abandoned_epoch_ = 0;  // the newest file that is known to be damaged
     runtime::Stop stop_;
     runtime::Signal written_;
     runtime::Signal wake_;

@@ -3,6 +3,7 @@
 import shutil
 from pathlib import Path
 
+import pytest
 from hamster_process import wait_for
 from test_disks import check, do, fill, node_on
 
@@ -33,6 +34,39 @@ def test_every_file_is_mirrored_and_mended_from_its_mirror(tmp_path: Path) -> No
                 with open(Path(disk, name), "r+b") as file:
                     file.write(b"rot")
             check(node.start())
+
+
+def damage_log(disk: str, block: int) -> None:
+    with open(min(Path(disk, "meta", "log").glob("*.wal")), "r+b") as file:
+        file.seek(block * 4096)
+        file.write(b"rot")
+
+
+def test_a_scrub_repairs_and_reports_damage_on_both_mirrors(tmp_path: Path) -> None:
+    with node_on(tmp_path, 3) as node:
+        fill(node.found())
+        damage_log(node.paths[0], 1)
+        damage_log(node.paths[1], 0)
+        assert "of the metadata, all repaired: 1." in do(node, "scrub")
+        assert "1 damaged metadata file" in node.verb("status", "-check").stdout
+        node.kill()
+        shutil.rmtree(node.data_dir)
+        check(node.start())
+
+
+@pytest.mark.full
+def test_a_scrub_replaces_the_damaged_log_of_each_member(tmp_path: Path) -> None:
+    with node_on(tmp_path, 1) as n1, node_on(tmp_path, 1, "n2") as n2:
+        n2.start(token=n1.found().token())
+        wait_for("n2 votes", lambda: "voter" in n1.verb("status").stdout)
+        fill(n1)
+        for node in n1, n2:
+            damage_log(node.data_dir, 1)
+            assert node.json("scrub")["damaged_files"] == 1
+        for node in n1, n2:
+            node.kill()
+            check(node.start())
+            assert not Path(node.data_dir, "meta", "damaged-log").exists()
 
 
 def test_a_disk_that_has_missed_a_rotation_gets_the_new_secret(tmp_path: Path) -> None:

@@ -195,8 +195,8 @@ constexpr AlarmKind kAlarmKinds[] = {
     {AlarmId::kDataDamaged,
      "data_damaged",
      kWarning,
-     "No client gets wrong bytes. They are restored from other disks; with only one disk the "
-     "objects are lost.",
+     "No client gets wrong bytes. They are restored from other disks; with only one disk, "
+     "objects with a damaged slice are lost.",
      {Remedy::kCheckDisk, Remedy::kScrub, "The alarm ends 24 hours after the last find."},
      "docs/guides/recover-node.md#data-on-a-disk-is-damaged"},
     {AlarmId::kWrongParity, "wrong_parity", kWarning,

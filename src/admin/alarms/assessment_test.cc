@@ -162,6 +162,9 @@ const Case kCasesOfNodes[] = {
          s.other.set_corrupt_slices(7);
          s.other.set_uptime_s(is ? kDay : 2 * kDay);
      }},
+    {"data_damaged:n3", [](Scene& s, bool is) { s.concerns().set_damaged_files(is ? 1 : 0); }},
+    {"mirrors_lacking:n3",
+     [](Scene& s, bool is) { s.concerns().set_unrepaired_files(is ? "a file is damaged" : ""); }},
     {"wrong_parity:n3", [](Scene& s, bool is) { s.concerns().set_wrong_stripes(is ? 1 : 0); }},
     {"metadata_contradiction:n3",
      [](Scene& s, bool is) { s.concerns().set_contradictions(is ? "one" : ""); }},

@@ -138,6 +138,8 @@ void NodeJudge::judge_disk() const {
           member_.vitals || !is_recent ? vitals_.corrupt_slices : member_.corrupt_slices,
           "corrupt slice");
     found(AlarmId::kDataDamaged, vitals_.missing_slices, "missing slice");
+    found(AlarmId::kDataDamaged, vitals_.damaged_files, "damaged metadata file");
+    quote(AlarmId::kMirrorsLacking, vitals_.unrepaired_files);
     if (vitals_.wrong_stripes > 0) {
         raise(AlarmId::kWrongParity,
               "has found wrong parity in " + base::count_text(vitals_.wrong_stripes, "stripe"));

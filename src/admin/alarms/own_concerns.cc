@@ -46,6 +46,9 @@ void OwnConcerns::count_faults(std::uint64_t uptime_s) {
     found_.set_missing_slices(missing_slices_.update(missing, uptime_s));
     found_.set_failed_writes(failed_writes_.update(failed, uptime_s));
     found_.set_wrong_stripes(wrong_stripes_.update(wrong_stripes_total_->value(), uptime_s));
+    const DiskControl::FileDamage& files = node_->disks->file_damage();
+    found_.set_damaged_files(damaged_files_.update(files.found, uptime_s));
+    found_.set_unrepaired_files(files.unrepaired_text());
 }
 
 void OwnConcerns::look() {

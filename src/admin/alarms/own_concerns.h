@@ -27,6 +27,7 @@ class OwnConcerns {
     const Backend* node_;
     const base::Counter* wrong_stripes_total_;
     RecentCount wrong_stripes_;
+    RecentCount damaged_files_;
     RecentFaults corrupt_slices_;
     RecentFaults missing_slices_;
     RecentFaults failed_writes_;

@@ -104,6 +104,8 @@ MemberVitals
   development: It runs with `-development`.
   corrupt_slices: Damaged slices found in the last 24 hours.
   missing_slices: Slices found missing in the last 24 hours.
+  damaged_files: Files of the metadata found damaged in the last 24 hours.
+  unrepaired_files: Which of them have no intact copy on this node now. Empty if all have one.
   failed_writes: Writes to its disk that failed in the last 24 hours.
   wrong_stripes: Stripes with wrong parity found in the last 24 hours.
   lacking_seconds: How long objects have lacked shards while it has restored none.

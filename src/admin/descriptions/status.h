@@ -69,6 +69,8 @@ NodeStatus RepairStatus
   scrub_passes: Scrubs that the node has finished since its start.
   scrub_percent: How far the current scrub is.
   disks_since_scrub: Disks that came into use after the last scrub ended. It may not have read them.
+  scrub_damaged_files: Damaged files of the metadata that scrubs have found since the start.
+  scrub_failure: Why the last scrub of the metadata has not left it intact. Empty if it has.
 Scrub
   scrub_passes: What the status will say when this scrub is over.
 Contradictions

@@ -96,6 +96,8 @@ MemberVitals vitals_in(const proto::Health& health, std::uint64_t now_ms) {
                      .development = concerns.is_for_development(),
                      .corrupt_slices = concerns.corrupt_slices(),
                      .missing_slices = concerns.missing_slices(),
+                     .damaged_files = concerns.damaged_files(),
+                     .unrepaired_files = concerns.unrepaired_files(),
                      .failed_writes = concerns.failed_writes(),
                      .wrong_stripes = concerns.wrong_stripes(),
                      .lacking_seconds = concerns.lacking_s(),

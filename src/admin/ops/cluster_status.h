@@ -68,6 +68,8 @@ struct MemberVitals {
     // These four: in the last 24 hours.
     std::uint64_t corrupt_slices = 0;
     std::uint64_t missing_slices = 0;
+    std::uint64_t damaged_files = 0;
+    std::string unrepaired_files{};
     std::uint64_t failed_writes = 0;
     std::uint64_t wrong_stripes = 0;
     std::uint64_t lacking_seconds = 0;  // objects have lacked shards, and it has restored none
@@ -98,6 +100,8 @@ struct MemberVitals {
                 {"development", &development},
                 {"corrupt_slices", &corrupt_slices},
                 {"missing_slices", &missing_slices},
+                {"damaged_files", &damaged_files},
+                {"unrepaired_files", &unrepaired_files},
                 {"failed_writes", &failed_writes},
                 {"wrong_stripes", &wrong_stripes},
                 {"lacking_seconds", &lacking_seconds},

@@ -67,6 +67,8 @@ void add_storage(const Backend& node, NodeStatus* status) {
     status->scrub_passes = reconciled.scrub_passes;
     status->scrub_percent = reconciled.scrub_percent;
     status->disks_since_scrub = reconciled.disks_since_scrub;
+    status->scrub_damaged_files = node.disks->file_damage().found;
+    status->scrub_failure = node.disks->file_damage().failure;
     status->scrub_damaged_shards = reconciled.scrub_damaged;
     status->repair_damaged_shards = reconciled.damaged.blobs;
     status->shards_beyond_repair = reconciled.beyond_repair;

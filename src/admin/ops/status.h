@@ -106,6 +106,8 @@ struct NodeStatus {
     std::uint64_t scrub_passes = 0;  // since the start
     std::uint32_t scrub_percent = 0;
     std::uint32_t disks_since_scrub = 0;
+    std::uint64_t scrub_damaged_files = 0;
+    std::string scrub_failure{};
     std::uint64_t scrub_damaged_shards = 0;               // found since the start
     std::uint64_t repair_damaged_shards = 0;              // now, and not looked at by repair yet
     std::optional<std::uint64_t> shards_beyond_repair{};  // older releases do not say
@@ -155,6 +157,8 @@ struct NodeStatus {
                 {"scrub_passes", &scrub_passes},
                 {"scrub_percent", &scrub_percent},
                 {"disks_since_scrub", &disks_since_scrub},
+                {"scrub_damaged_files", &scrub_damaged_files},
+                {"scrub_failure", &scrub_failure},
                 {"scrub_damaged_shards", &scrub_damaged_shards},
                 {"repair_damaged_shards", &repair_damaged_shards},
                 {"shards_beyond_repair", &shards_beyond_repair},

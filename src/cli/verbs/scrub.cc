@@ -1,4 +1,4 @@
-// scrub: the node that is asked reads and verifies all its shards.
+// scrub: the node that is asked reads and verifies all its shards, and the files of its metadata.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -30,6 +30,10 @@ std::string outcome_text(const admin::NodeStatus& status) {
     if (lost > 0) text += fmt::format(" Beyond repair: {}.", lost);
     if (damaged > 0 && status.shards_beyond_repair && waiting + lost == 0) {
         text += " All are restored, or not needed any more.";
+    }
+    if (status.scrub_damaged_files > 0) {
+        text += fmt::format(" Damaged files of the metadata, all repaired: {}. The log names them.",
+                            status.scrub_damaged_files);
     }
     return text;
 }
@@ -111,14 +115,25 @@ int run_scrub(const Args& args, Terminal& terminal) {
                                               "{}. Damaged shards found since the node started: {}",
                                               unread, done->scrub_damaged_shards)});
     }
-    return show(args, terminal, json::object{{"damaged_shards", done->scrub_damaged_shards}},
+    if (!done->scrub_failure.empty()) {
+        return report_error(
+            terminal,
+            {Code::kCorrupt,
+             fmt::format("the scrub of the metadata has failed: {}. The node tries again. Keep it "
+                         "running, and run `hamster backup-metadata FILE` now",
+                         done->scrub_failure)});
+    }
+    return show(args, terminal,
+                json::object{{"damaged_shards", done->scrub_damaged_shards},
+                             {"damaged_files", done->scrub_damaged_files}},
                 outcome_text(*done));
 }
 
 constexpr Flag kScrubFlags[] = {kAskedNode, kNoWait, kJson};
 constexpr std::string_view kScrubLesson =
-    "Reads and verifies every shard of this node. Damaged shards are restored from the other "
-    "disks. Each node\ndoes this by itself once a week. Use this command when you do not trust a "
+    "Reads and verifies every shard of this node, and every copy of its metadata log,\n"
+    "checkpoints and secrets. What is damaged is restored. Each node does this by itself: for\n"
+    "shards once a week, for the rest once a day. Use this command when you do not trust a\n"
     "disk: it reads faster.\n";
 
 constexpr Verb kScrubVerbs[] = {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/summed.h"
+#include "disks/mirror/log_merge.h"
 #include "disks/mirror/reach.h"
 #include "wal/format.h"
 #include "wal/patient_read.h"
@@ -14,8 +15,6 @@ namespace hamster::disks {
 using runtime::Task;
 
 namespace {
-
-constexpr std::size_t kMostLogFileBytes = 128 << 20;  // twice the largest
 
 // More is better. Whatever was acknowledged lies in the groups from the beginning without a gap.
 struct LogWorth {

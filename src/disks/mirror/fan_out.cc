@@ -72,6 +72,14 @@ std::vector<std::shared_ptr<OpenCopies>> FanOut::open_files() {
     return open;
 }
 
+std::set<std::string> FanOut::written_files() {
+    std::set<std::string> paths;
+    for (const auto& file : open_files()) {
+        if (file->is_writable && !file->path.empty()) paths.insert(file->path);
+    }
+    return paths;
+}
+
 void FanOut::note_open(const std::shared_ptr<OpenCopies>& file) {
     files_.remove_if([](const auto& weak) { return weak.expired(); });
     files_.push_back(file);
@@ -82,6 +90,9 @@ void FanOut::note_write(const std::string& path, std::uint64_t offset,
     // As runtime::write_file() does it.
     if (offset == 0 && pieces.size() == 1 && is_tallied(path)) {
         tally_.sums[sum_of(path)] = sum_of(base::as_text(pieces.front()));
+        const std::string_view target = std::string_view(path).substr(0, path.rfind(".tmp"));
+        if (std::ranges::contains(kEssentialFiles, target))
+            essentials_[path] = base::as_text(pieces.front());
     }
     if (!ledger_->has_labels()) return;
     std::uint64_t end = offset;
@@ -103,6 +114,7 @@ void FanOut::note_reshaped(const std::string& path) {
 }
 
 void FanOut::note_removed(const std::string& path) {
+    essentials_.erase(path);
     note_reshaped(path);
     // A power cut can bring the content back, which is no rot.
     if (auto old = tally_.sums.extract(sum_of(path))) tally_.sums[~old.key()] = old.mapped();
@@ -114,6 +126,9 @@ void FanOut::note_removed(const std::string& path) {
 void FanOut::note_renamed(const std::string& from, const std::string& to) {
     note_removed(to);
     note_reshaped(from);
+    auto essential = essentials_.extract(from);
+    if (essential && std::ranges::contains(kEssentialFiles, to))
+        essentials_[to] = std::move(essential.mapped());
     if (auto moved = tally_.sums.extract(sum_of(from))) tally_.sums[sum_of(to)] = moved.mapped();
     for (const auto& file : open_files()) {
         if (is_within(file->path, from)) file->path.replace(0, from.size(), to);

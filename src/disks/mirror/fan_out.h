@@ -40,6 +40,11 @@ class FanOut {
     // Raises the tally on all mirrors.
     runtime::Task<Result<void>> count();
     Tally& tally() { return tally_; }
+    // The content of kEssentialFiles by path, as they were last written. The scrub restores them
+    // from here, so that needs no second disk.
+    std::map<std::string, std::string>& essentials() { return essentials_; }
+    // The paths of the files that are open for writing.
+    std::set<std::string> written_files();
     // Whether run() was called since the last call.
     bool take_activity() { return std::exchange(is_active_, false); }
 
@@ -65,6 +70,7 @@ class FanOut {
     runtime::Semaphore turns_{kAllTurns};
     runtime::Semaphore one_count_{1};
     Tally tally_;
+    std::map<std::string, std::string> essentials_;
     bool is_active_ = false;
     std::list<std::weak_ptr<OpenCopies>> files_;
 };

@@ -150,6 +150,13 @@ Task<Result<void>> create_label(runtime::Disk* disk, proto::DiskLabel label) {
     co_return done;
 }
 
+Task<bool> is_label_intact(runtime::File* file) {
+    (void)co_await file->drop_cache();
+    const std::string first = co_await read_frame(file, kLabelsAt, kLabelRoom);
+    const std::string second = co_await read_frame(file, kLabelsAt + kLabelRoom, kLabelRoom);
+    co_return unframed(first) && unframed(second);
+}
+
 // One copy is whole at any time, also after several power cuts: a torn one is written first.
 Task<Result<void>> write_label(runtime::File* file, proto::DiskLabel label) {
     const std::string bytes = encode_label(label);

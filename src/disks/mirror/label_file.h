@@ -44,7 +44,8 @@ runtime::Task<Result<std::unique_ptr<runtime::File>>> prepare_label(runtime::Dis
 // Atomically, in the place of any other. It sets the birth.
 runtime::Task<Result<void>> create_label(runtime::Disk* disk, proto::DiskLabel label);
 
-// These three take the open file.
+// These four take the open file. A label is intact if both of its copies are.
+runtime::Task<bool> is_label_intact(runtime::File* file);
 runtime::Task<Result<void>> write_label(runtime::File* file, proto::DiskLabel label);
 runtime::Task<Tally> read_tally(runtime::File* file);
 runtime::Task<Result<void>> write_tally(runtime::File* file, Tally tally);

@@ -163,6 +163,17 @@ Task<Result<void>> Ledger::settle() {
     co_return done;
 }
 
+Task<Seats> Ledger::find_damaged_labels() {
+    Seats damaged;
+    co_await one_change_.acquire(1);
+    for (const SeatPtr& seat : seats()) {
+        const bool is_intact = co_await is_label_intact(seat->label.get());
+        if (!is_intact && seat->works()) damaged.push_back(seat);
+    }
+    one_change_.release(1);
+    co_return damaged;
+}
+
 std::unexpected<Error> Ledger::give_up(std::string why) {
     if (!failure_) {
         if (std::exchange(logged_, why) != why)

@@ -57,6 +57,8 @@ class Ledger {
     // Whether no record that a start could believe names a mirror which is none any more.
     [[nodiscard]] bool is_settled() const;
     runtime::Task<Result<void>> settle();
+    // The disks whose label is damaged. The next change() repairs them.
+    runtime::Task<Seats> find_damaged_labels();
 
     // Why nothing can be written until resume().
     [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }

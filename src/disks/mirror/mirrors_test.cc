@@ -120,7 +120,7 @@ void harm_and_cure(std::uint32_t number, std::string path, Harm harm, Cure cure)
     UsedScene scene(1, 3);
     ASSERT_EQ(scene.run(scene.put("checkpoints", "1.checkpoint", base::with_sum("rows"))), "");
     ASSERT_EQ(scene.run(scene.put("checkpoints", "a-1.sst", base::with_sum("table"))), "");
-    if (cure != Cure::kStart) scene.sim.run_for(cure == Cure::kScrub ? 25h : 1h);
+    if (cure != Cure::kStart) scene.sim.run_for(1h);
     const std::uint64_t offset = path.empty() ? base::kBlock + 40 : 0;  // in the last group
     if (path.empty()) path = log_file(scene);
     runtime::sim::Volume& volume = scene.volume(number);
@@ -132,6 +132,10 @@ void harm_and_cure(std::uint32_t number, std::string path, Harm harm, Cure cure)
     if (harm == Harm::kCut) volume.cut_file(path, offset);
     if (harm == Harm::kGone) volume.remove_file(path);
     if (cure == Cure::kNewMirror) scene.set->avoid({scene.member(3 - number).id});
+    if (cure == Cure::kScrub) {
+        ASSERT_EQ(scene.run(scene.set->scrub()), "");
+        EXPECT_EQ(scene.mirrors(), "12");
+    }
     ASSERT_EQ(cure == Cure::kStart ? scene.start() : scene.run(scene.tend()), "");
     for (const Member& one : scene.set->members()) {
         if (!one.is_mirror) continue;
@@ -148,6 +152,60 @@ TEST(Mirrors, DamageIsMendedAndNeverSpreads) {
                 fmt::format("{} on {}, harm {}, cure {}", path, 1 + i % 2, i / 2 % 4, i / 8));
             harm_and_cure(1 + i % 2, path, static_cast<Harm>(i / 2 % 4), static_cast<Cure>(i / 8));
         }
+    }
+}
+
+TEST(Mirrors, LogsThatAreDamagedAtDifferentPlacesRepairEachOther) {
+    constexpr std::uint64_t kBlocks = 4;  // the header, a group of two blocks, and one more group
+    for (std::uint64_t i = 0; i < 4 * kBlocks * kBlocks; ++i) {
+        const bool is_start = i % 2 == 0;
+        const bool is_readable = i / 2 % 2 == 0;
+        const std::array blocks{i / 4 % kBlocks, i / 4 / kBlocks};
+        if (blocks[0] == blocks[1]) continue;
+        SCOPED_TRACE(i);
+        testing::SetScene scene(1, 2);
+        ASSERT_EQ(scene.start(), "");
+        ASSERT_EQ(scene.run(scene.log->append(std::string(6000, 'a'))), "");
+        ASSERT_EQ(scene.run(scene.append(1)), "");
+        scene.sim.run_for(1s);
+        const std::string path = "meta/log/0000000000000001.wal";
+        const std::string right = scene.volume(1).durable_content(path).value();
+        for (const std::uint32_t n : {1U, 2U}) {
+            const std::uint64_t offset = blocks.at(n - 1) * base::kBlock + 40;
+            if (is_readable) scene.volume(n).flip_bit(path, 8 * offset);
+            if (!is_readable) scene.volume(n).make_unreadable(path, offset);
+        }
+        ASSERT_EQ(is_start ? scene.start() : scene.run(scene.set->scrub()), "");
+        EXPECT_EQ(scene.mirrors(), "12");
+        for (const std::uint32_t n : {1U, 2U})
+            EXPECT_TRUE(scene.volume(n).durable_content(path) == right);
+    }
+}
+
+Task<Result<void>> expect_no_findings(DiskSet* set) {
+    for (int pass = 0; pass < 5; ++pass) {
+        const auto found = co_await set->scrub();
+        CO_TRY(found);
+        EXPECT_EQ(found->repaired, std::set<std::string>());
+        EXPECT_EQ(found->unrepaired, std::set<std::string>());
+    }
+    co_return Result<void>{};
+}
+
+Task<Result<void>> scrub_beside_writes(UsedScene* scene) {
+    std::vector<Task<Result<void>>> tasks;
+    tasks.push_back(scene->work(20));
+    tasks.push_back(expect_no_findings(scene->set.get()));
+    const auto results = co_await runtime::when_all(std::move(tasks));
+    co_return results[0] ? results[1] : results[0];
+}
+
+TEST(Mirrors, TheScrubTakesNoWriteForDamage) {
+    for (std::uint32_t seed = 1; seed <= 30; ++seed) {
+        SCOPED_TRACE(seed);
+        UsedScene scene(seed, 1 + seed % 3);
+        EXPECT_EQ(scene.run(scrub_beside_writes(&scene)), "");
+        EXPECT_EQ(scene.start(), "");
     }
 }
 

@@ -20,6 +20,22 @@ inline constexpr std::string_view kPartSuffix = ".part";
 Reach reach_of(std::string_view path);
 // What the node has put aside, often for its bad sectors. It runs without these files.
 bool is_kept_for_people(std::string_view path);
+// The small files without which a node does not start as what it was: identity, secrets and vote.
+// Only the node writes them while it runs, and always with runtime::write_file().
+inline constexpr std::string_view kEssentialFiles[] = {"ca.crt",
+                                                       "ca.other.crt",
+                                                       "cluster.acquaintances",
+                                                       "cluster.epoch",
+                                                       "cluster.secret",
+                                                       "cluster.secret.other",
+                                                       "cluster.secret.past",
+                                                       "hamster.format",
+                                                       "meta/current",
+                                                       "meta/footing",
+                                                       "meta/vote",
+                                                       "node.crt",
+                                                       "node.key",
+                                                       "node.told"};
 // Whether names in this directory can have Reach::kStore.
 bool may_hold_stores(std::string_view dir);
 

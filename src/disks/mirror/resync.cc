@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/planted.h"
+#include "disks/mirror/log_merge.h"
 
 namespace hamster::disks {
 
@@ -48,11 +50,18 @@ Task<Blamed<Standing>> standing_of(SeatPtr seat) {
     co_return standing;
 }
 
-// The disks that have this file, the mirrors first.
-Seats holders_of(const Ledger& ledger, std::string_view path) {
-    Seats seats = ledger.seats(reach_of(path) == Reach::kAll ? Role::kIdentity : Role::kMirror);
-    std::ranges::stable_sort(seats, std::ranges::greater(), &Seat::role);
+Seats scrubbed_holders_of(const Ledger& ledger, std::string_view path) {
+    Seats seats = holders_of(ledger, path);
+    if (seats.size() > 1 && base::planted(base::Bug::kScrubSkipsMirror)) seats.pop_back();
     return seats;
+}
+
+Task<bool> any_has_file(Seats seats, std::string path) {
+    for (const SeatPtr& seat : seats) {
+        const auto file = co_await seat->disk()->open(path, runtime::Disk::Mode::kRead);
+        if (file) co_return true;
+    }
+    co_return false;
 }
 
 Seats two_of(SeatPtr a, SeatPtr b) { return {std::move(a), std::move(b)}; }
@@ -141,6 +150,12 @@ Task<bool> is_spare_checkpoint(SeatPtr seat, std::string path, CheckpointCheck i
 }
 
 }  // namespace
+
+Seats holders_of(const Ledger& ledger, std::string_view path) {
+    Seats seats = ledger.seats(reach_of(path) == Reach::kAll ? Role::kIdentity : Role::kMirror);
+    std::ranges::stable_sort(seats, std::ranges::greater(), &Seat::role);
+    return seats;
+}
 
 // Mirrors with the same tally differ only in what was not acknowledged, or in what one has lost.
 Task<std::vector<Standing>> rank_mirrors(Seats seats) {
@@ -256,9 +271,43 @@ Task<Blamed<>> Resync::level_tree(Seats mirrors, Reach reach, bool is_thorough) 
     co_return Blamed<>{};
 }
 
+// The first of `mirrors` has the best copy. Nothing else writes meanwhile.
+Task<Blamed<Resync::Mended>> Resync::mend_log(Seats mirrors, std::string path) {
+    const std::optional<MergedLog> merged = co_await merge_log_file(mirrors, path);
+    if (!merged) co_return Mended::kNoIntactCopy;
+    const std::string_view content = merged->content;
+    Blamed<Mended> outcome = Mended::kNothingToDo;
+    for (const SeatPtr& seat : mirrors) {
+        auto changed = co_await patch_content(seat, path, content);
+        if (changed && !*changed) continue;
+        // If the file was missing, the log still writes to the removed one.
+        Result<void> done = changed.transform([](bool) {});
+        if (done) done = co_await fan_->open_on(seat, Role::kMirror);
+        // The others are repaired all the same: they may need what only this mirror has.
+        if (!done) outcome = std::unexpected(Fault{seat, done.error()});
+        if (!done) continue;
+        if (outcome) outcome = Mended::kRepaired;
+        LOG_WARN(
+            "disks",
+            "{}/{} is made equal to its other copies. Unless the node has crashed, check the disk",
+            seat->drive->path(), path);
+    }
+    co_return outcome;
+}
+
 // `is_open`: the node runs, and may hold the file or remove it.
-Task<Blamed<>> Resync::mend(Seats mirrors, std::string path, bool is_open) {
+Task<Blamed<Resync::Mended>> Resync::mend(Seats mirrors, std::string path, bool is_open) {
     const SeatPtr best = co_await best_copy(mirrors, path, fan_->tally(), is_whole_);
+    if (is_log_file(path)) {
+        std::iter_swap(mirrors.begin(), std::ranges::find(mirrors, best));
+        auto merged = co_await mend_log(mirrors, path);
+        if (!merged || *merged != Mended::kNoIntactCopy) co_return merged;
+    } else if (is_open && is_of_checkpoint(path) && is_whole_ && best == mirrors.front()) {
+        // The node writes a new one then. No mirror is worse than another, so none is dropped.
+        const bool is_intact = co_await is_whole_(best->disk(), path);
+        if (!is_intact) co_return Mended::kNoIntactCopy;
+    }
+    Mended outcome = Mended::kNothingToDo;
     for (const SeatPtr& seat : mirrors) {
         if (seat == best) continue;
         const bool agree = co_await copies_agree(two_of(best, seat), path, UINT64_MAX, &is_over_);
@@ -267,18 +316,22 @@ Task<Blamed<>> Resync::mend(Seats mirrors, std::string path, bool is_open) {
         const Copying what{best, seat, path, &is_over_};
         const bool is_large =
             is_log_file(path) || is_of_checkpoint(path) || size > kMostSmallFileBytes;
-        // A patch makes no file. Those of the identity are written under another name.
-        const bool is_lost = size == 0 && reach_of(path) == Reach::kAll && !path.ends_with(".tmp");
+        // A patch makes no file, and a writer that has the file open would not see a new one.
+        const bool is_lost = size == 0 && !fan_->written_files().contains(path);
         auto copying =
             (is_open && !is_lost) || (is_large && size > 0) ? patch_copy(what) : replace_copy(what);
         auto copied = co_await std::move(copying);
+        // Even the best copy has bad sectors, so dropping its mirror would gain nothing.
+        if (!copied && is_open && is_log_file(path) && copied.error().seat == best)
+            co_return Mended::kNoIntactCopy;
         CO_TRY(copied);
         LOG_WARN(
             "disks",
             "{}/{} is made equal to its copy on {}. Unless the node has crashed, check the disk",
             seat->drive->path(), path, best->drive->path());
+        outcome = Mended::kRepaired;
     }
-    co_return Blamed<>{};
+    co_return outcome;
 }
 
 Task<Result<void>> Resync::renew_tally() {
@@ -414,7 +467,32 @@ Task<Result<void>> Resync::promote(SeatPtr seat) {
     co_return std::unexpected(fault.error);
 }
 
-Task<Result<void>> Resync::scrub() {
+Task<Resync::Mended> Resync::scrub_file(std::string path) {
+    // These comparisons run beside the writes, so they can find a difference where there is none.
+    for (int tries = is_log_file(path) ? 3 : 1; tries > 0; --tries) {
+        const bool agree =
+            co_await copies_agree(scrubbed_holders_of(*ledger_, path), path, UINT64_MAX, &is_over_);
+        if (agree || is_over_) co_return Mended::kNothingToDo;
+    }
+    // A checkpoint never changes, and may take long.
+    const bool pauses = !is_of_checkpoint(path);
+    if (pauses) co_await fan_->pause();
+    const Seats holders = scrubbed_holders_of(*ledger_, path);
+    Blamed<Mended> done = Mended::kNothingToDo;
+    if (!holders.empty()) done = co_await mend(holders, path, true);
+    if (!pauses) co_await fan_->pause();
+    // The node may have removed the file meanwhile.
+    Seats others = holders;
+    if (!done) std::erase(others, done.error().seat);
+    const bool exists = co_await any_has_file(others, path);
+    // A mirror that cannot be repaired is dropped, and DiskSet::tend() makes a new one.
+    if (exists && !done && drop_culprit(done.error())) done = Mended::kRepaired;
+    fan_->go_on();
+    if (!exists || is_over_) co_return Mended::kNothingToDo;
+    co_return done.value_or(Mended::kNoIntactCopy);
+}
+
+Task<Result<void>> Resync::scrub(ScrubFindings* found) {
     std::set<std::string> paths;
     for (const SeatPtr& seat : ledger_->seats(Role::kMirror)) {
         for (const Reach reach : {Reach::kAll, Reach::kMirrors}) {
@@ -428,24 +506,15 @@ Task<Result<void>> Resync::scrub() {
             if (is_as_tallied(fan_->tally(), path, sum)) paths.insert(path);
         }
     }
-    for (const std::string& path : paths) {
-        // The first look is beside the changes, and may be wrong. A checkpoint never changes.
-        const bool pauses = !is_of_checkpoint(path);
-        if (pauses && is_within(path, "checkpoints")) continue;
-        const bool agree =
-            co_await copies_agree(holders_of(*ledger_, path), path, UINT64_MAX, &is_over_);
-        if (agree || is_over_) continue;
-        if (pauses) co_await fan_->pause();
-        const Seats holders = holders_of(*ledger_, path);
-        Blamed<> done;
-        if (!holders.empty()) done = co_await mend(holders, path, true);
-        if (!pauses) co_await fan_->pause();
-        for (const SeatPtr& seat : holders) {  // unless the file was removed meanwhile
-            if (done || seat == done.error().seat) continue;
-            const std::uint64_t size = co_await size_on(seat, path);
-            if (size > 0 && drop_culprit(done.error())) break;
-        }
-        fan_->go_on();
+    // A checkpoint verifies only with its tables, so these come first.
+    std::vector<std::string> in_order(paths.begin(), paths.end());
+    std::ranges::stable_partition(in_order, is_copied_table);
+    for (const std::string& path : in_order) {
+        if (is_part(path) || (is_within(path, "checkpoints") && !is_of_checkpoint(path))) continue;
+        const Mended outcome = co_await scrub_file(path);
+        if (found == nullptr || is_kept_for_people(path) || path.ends_with(".tmp")) continue;
+        if (outcome == Mended::kRepaired) found->repaired.insert(path);
+        if (outcome == Mended::kNoIntactCopy) found->unrepaired.insert(path);
     }
     co_return co_await ledger_->settle();
 }

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "disks/disk_set.h"
 #include "disks/mirror/best_copy.h"
 #include "disks/mirror/fan_out.h"
 #include "disks/mirror/tree.h"
@@ -21,6 +22,9 @@ struct Standing {
 // The one that has come furthest first. Those that cannot be read are left out.
 runtime::Task<std::vector<Standing>> rank_mirrors(Seats seats);
 
+// The disks that should have this file, the mirrors first.
+Seats holders_of(const Ledger& ledger, std::string_view path);
+
 class Resync {
   public:
     Resync(Ledger* ledger, FanOut* fan, CheckpointCheck is_whole)
@@ -34,7 +38,9 @@ class Resync {
     runtime::Task<Result<void>> promote(SeatPtr seat);
     // Of a disk that no record names as a mirror.
     static runtime::Task<Blamed<>> wipe_mirror(SeatPtr seat);
-    runtime::Task<Result<void>> scrub();
+    // Compares all copies while the node writes, and repairs those that differ. `found` may be
+    // null.
+    runtime::Task<Result<void>> scrub(ScrubFindings* found = nullptr);
     // While the store is closed. `to` has none.
     runtime::Task<Blamed<>> copy_store(SeatPtr from, SeatPtr to);
 
@@ -47,7 +53,10 @@ class Resync {
   private:
     runtime::Task<Blamed<>> level_once(bool is_thorough);
     runtime::Task<Blamed<>> level_tree(Seats mirrors, Reach reach, bool is_thorough);
-    runtime::Task<Blamed<>> mend(Seats mirrors, std::string path, bool is_open);
+    enum class Mended : std::uint8_t { kNothingToDo, kRepaired, kNoIntactCopy };
+    runtime::Task<Blamed<Mended>> mend(Seats mirrors, std::string path, bool is_open);
+    runtime::Task<Blamed<Mended>> mend_log(Seats mirrors, std::string path);
+    runtime::Task<Mended> scrub_file(std::string path);
     // Both answer how many bytes they had to look at.
     runtime::Task<Blamed<std::uint64_t>> catch_up(SeatPtr seat, Reach reach, bool is_paused);
     runtime::Task<Blamed<std::uint64_t>> catch_up_file(Seats mirrors, SeatPtr seat,

@@ -104,6 +104,24 @@ Task<Result<void>> drop_file(Disk* disk, std::string path, std::string successor
     co_return done;
 }
 
+// Returns whether the file had other content.
+Task<Result<bool>> overwrite(File* file, std::string_view content) {
+    bool has_changed = file->size() != content.size();
+    Result<void> done;
+    for (std::uint64_t at = 0; done && at < content.size(); at += kChunkBytes) {
+        const std::string_view wanted = content.substr(at, kChunkBytes);
+        auto old = co_await read_chunk(file, at / kChunkBytes, content.size());
+        if (old && *old == wanted) continue;
+        has_changed = true;
+        done = co_await write_differences(file, at, std::string(wanted), old.value_or(""));
+        if (done && at / kChunkBytes % kChunksBetweenSyncs == 0) done = co_await file->sync();
+    }
+    if (done && file->size() != content.size()) done = co_await file->truncate(content.size());
+    if (done && has_changed) done = co_await file->sync();
+    CO_TRY(done);
+    co_return has_changed;
+}
+
 }  // namespace
 
 Task<Blamed<Tree>> list_tree(SeatPtr seat, Reach reach) {
@@ -200,6 +218,26 @@ Task<Blamed<>> patch_copy(Copying what, std::set<std::uint64_t> chunks) {
     std::string target = what.path;
     return copy_chunks(std::move(what), std::move(target), Disk::Mode::kReadWrite,
                        std::move(chunks));
+}
+
+Task<Result<void>> replace_content(SeatPtr seat, std::string path, std::string_view content) {
+    const std::string part = path + std::string(kPartSuffix);
+    auto file = co_await seat->disk()->open(part, Disk::Mode::kCreate);
+    CO_TRY(file);
+    const auto written = co_await overwrite(file->get(), content);
+    Result<void> done = written.transform([](bool) {});
+    if (done) done = co_await (*file)->sync();
+    if (done) done = co_await drop_file(seat->disk(), std::move(path), part);
+    if (!done) (void)co_await seat->disk()->remove(part);
+    co_return done;
+}
+
+Task<Result<bool>> patch_content(SeatPtr seat, std::string path, std::string_view content) {
+    auto file = co_await seat->disk()->open(path, Disk::Mode::kReadWrite);
+    if (file) co_return co_await overwrite(file->get(), content);
+    auto made = co_await replace_content(seat, std::move(path), content);
+    CO_TRY(made);
+    co_return true;
 }
 
 }  // namespace hamster::disks

@@ -49,5 +49,10 @@ runtime::Task<Blamed<>> replace_copy(Copying what);
 // In place, so open files see it. It writes only blocks that differ: a power cut tears nothing that
 // was right. No `chunks`: all.
 runtime::Task<Blamed<>> patch_copy(Copying what, std::set<std::uint64_t> chunks = {});
+// These two do the same with bytes from memory, which outlive the call. The second makes a missing
+// file, and returns whether it has changed anything.
+runtime::Task<Result<void>> replace_content(SeatPtr seat, std::string path,
+                                            std::string_view content);
+runtime::Task<Result<bool>> patch_content(SeatPtr seat, std::string path, std::string_view content);
 
 }  // namespace hamster::disks

@@ -15,7 +15,6 @@ namespace {
 // While the node writes. A mirror that is set back further than this is known for it, even if no
 // other mirror is left.
 constexpr runtime::Micros kRenewRecordEvery = std::chrono::minutes(1);
-constexpr runtime::Micros kScrubMirrorsEvery = std::chrono::hours(24);
 // Moving the store pauses the node, so the reserve and the operator get their chance first.
 constexpr runtime::Micros kStoreBearsFullFor = std::chrono::seconds(30);
 constexpr runtime::Micros kStoreMovesAgainAfter = std::chrono::minutes(10);
@@ -26,7 +25,6 @@ Keeper::Keeper(SetParts* set)
     : set_(set),
       ledger_(&set->ledger),
       next_renewal_(now()),
-      next_scrub_(now() + kScrubMirrorsEvery),
       store_stays_until_(now() + kStoreBearsFullFor) {}
 
 std::uint32_t Keeper::wanted() const {
@@ -229,9 +227,6 @@ Task<void> Keeper::tend() {
     (void)co_await arrange_mirrors(nullptr);
     co_await remove_leftovers();
     watch_store();
-    if (now() < next_scrub_) co_return;
-    next_scrub_ = now() + kScrubMirrorsEvery;
-    (void)co_await set_->resync.scrub();
 }
 
 Task<Result<void>> Keeper::remove(Entry entry) {

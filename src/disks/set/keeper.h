@@ -40,7 +40,6 @@ class Keeper {
     std::uint64_t checkpoint_bytes_ = 0;
     std::string shunned_;  // the key of a place that the store is to leave
     runtime::Time next_renewal_;
-    runtime::Time next_scrub_;
     runtime::Time store_stays_until_;
 };
 

@@ -133,10 +133,30 @@ void Checkpoints::note_unreadable(const std::string& path) {
     }
 }
 
+Task<void> Checkpoints::wait_until_idle(const std::atomic<bool>* is_over) {
+    while (making_ && !*is_over) co_await world_->clock.sleep(std::chrono::milliseconds(20));
+}
+
+Task<std::vector<std::string>> Checkpoints::find_damaged(const std::atomic<bool>* is_over) {
+    std::vector<std::string> damaged;
+    const std::vector<Checkpoint> all = kept_;
+    const Pace pace{is_over, 0, 1};
+    for (const Checkpoint& one : all) {
+        const auto read = co_await verify_checkpoint(world_, &world_->disk, one.path, pace);
+        // A newer checkpoint may have replaced it during the read.
+        if (read || *is_over || !std::ranges::contains(kept_, one.path, &Checkpoint::path))
+            continue;
+        LOG_WARN("meta", "{}. Check the disk", read.error().context);
+        damaged.push_back(one.path);
+    }
+    co_return damaged;
+}
+
 bool Checkpoints::is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
                          const std::function<std::uint64_t()>& metadata_bytes) {
     const runtime::Time now = world_->clock.now();
     if (making_ || now < not_before_) return false;
+    if (std::exchange(is_asked_for_, false)) return true;
     // The log of an older release, or one that was given up: nothing is safe until there is one.
     if (kept_.empty() && !has_whole_log_) return true;
     if (!unusable_.empty() || !unreadable_.empty()) return true;

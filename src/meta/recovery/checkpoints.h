@@ -62,6 +62,12 @@ class Checkpoints {
     // Makes another one due. The error may pass, so this one and its log stay until then. `path`
     // may be that of one of its tables.
     void note_unreadable(const std::string& path);
+    // The next is_due() says yes, unless one is being made or has just failed.
+    void make_due() { is_asked_for_ = true; }
+    // Returns when none is being made, or *is_over is set.
+    runtime::Task<void> wait_until_idle(const std::atomic<bool>* is_over);
+    // As Replica::damaged_checkpoints().
+    runtime::Task<std::vector<std::string>> find_damaged(const std::atomic<bool>* is_over);
     // Of the newest one; 0: there is none.
     [[nodiscard]] base::LogIndex newest() const {
         return kept_.empty() ? base::LogIndex{} : kept_.front().at.index;
@@ -120,6 +126,7 @@ class Checkpoints {
     std::set<std::uint32_t> doubted_sides_;  // the next checkpoint there reads all
     std::set<std::string> spared_copies_;  // one that is unusable or ahead of the log may need them
     bool is_one_ahead_ = false;
+    bool is_asked_for_ = false;
     bool may_have_copies_ = false;
     runtime::Time next_look_{};   // at the free space
     std::uint64_t wanted_bytes_;  // of the log, for the next one, as far as is known

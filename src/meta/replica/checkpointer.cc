@@ -40,6 +40,20 @@ void Checkpointer::replace_checkpoint(const std::string& path, std::uint64_t sta
     maybe_checkpoint(stamp_ms);
 }
 
+Task<void> Checkpointer::write_now(std::uint64_t stamp_ms, const std::atomic<bool>* is_over) {
+    if (!checkpoints_) co_return;
+    Checkpoints& checkpoints = *checkpoints_;
+    co_await checkpoints.wait_until_idle(is_over);
+    checkpoints.make_due();
+    maybe_checkpoint(stamp_ms);
+    co_await checkpoints.wait_until_idle(is_over);
+}
+
+Task<std::vector<std::string>> Checkpointer::find_damaged(const std::atomic<bool>* is_over) {
+    if (!checkpoints_) co_return std::vector<std::string>();
+    co_return co_await checkpoints_->find_damaged(is_over);
+}
+
 Task<void> Checkpointer::note_new_rows() {
     if (checkpoints_) co_await checkpoints_->forget();
 }

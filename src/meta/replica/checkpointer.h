@@ -28,6 +28,10 @@ class Checkpointer {
     [[nodiscard]] bool needs_flush() const;
     // Begins one if it is due. `stamp_ms`: cluster time of the last applied entry.
     void maybe_checkpoint(std::uint64_t stamp_ms);
+    // Writes one that has all that is applied now, if this replica keeps any. A failure is logged.
+    runtime::Task<void> write_now(std::uint64_t stamp_ms, const std::atomic<bool>* is_over);
+    // As Replica::damaged_checkpoints().
+    runtime::Task<std::vector<std::string>> find_damaged(const std::atomic<bool>* is_over);
     // The log must keep what follows this entry. nullopt: it is not kept for checkpoints.
     runtime::Task<std::optional<raft::Tail>> log_to_keep(raft::Tail flushed);
     // Gives up checkpoints as far as a nearly full disk needs the space.

@@ -28,6 +28,7 @@ class Flusher {
     void reset() { unflushed_bytes_ = 0; }
     // Begins a flush if one is due and none is under way.
     void maybe_flush();
+    [[nodiscard]] bool is_busy() const { return flushing_; }
 
   private:
     runtime::Task<void> flush();

@@ -3,9 +3,11 @@
 // loop, unless a method says otherwise.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -92,6 +94,15 @@ class Replica : public Group {
     virtual bool can_rebuild_store() { return false; }
     // This one cannot be read. It stays until a new one is written.
     virtual void replace_checkpoint(const std::string& /*path*/) {}
+    // Reads the checkpoints that are kept, and returns the paths of those that are damaged or
+    // missing. This call and the next one return early once *is_over is set.
+    virtual runtime::Task<std::vector<std::string>> damaged_checkpoints(
+        const std::atomic<bool>* is_over) = 0;
+    // Makes these checkpoints and log files unnecessary, and removes them: it writes both
+    // checkpoints anew from the store, and truncates the log up to them. That needs a leader and
+    // free space, so the caller must verify the outcome.
+    virtual runtime::Task<void> replace_files(std::set<std::string> damaged,
+                                              const std::atomic<bool>* is_over) = 0;
     // From here on nobody waits for a leader: who has none is answered at once. Nor does a snapshot
     // wait for space on the disk. Before stop().
     virtual void end_waiting() = 0;

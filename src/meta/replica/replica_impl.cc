@@ -38,6 +38,7 @@ Task<Result<void>> ReplicaImpl::start(std::unique_ptr<raft::Log> log, raft::Appl
     const raft::Tail flushed = applied.at;
     store_.set_last_applied(flushed);
     context_.replayed_to = log->last_index().value;
+    log_ = log.get();
     co_await checkpointer_.open(log.get());
     co_await clock_.recall();
     raft::DriverOptions options;
@@ -157,6 +158,34 @@ Task<Result<void>> ReplicaImpl::change_members(raft::Members next) {
     context_.is_alone = false;  // the new member may take part before this is answered
     auto changed = co_await context_.driver->change_members(std::move(next));
     co_return changed;
+}
+
+Task<void> ReplicaImpl::replace_files(std::set<std::string> damaged,
+                                      const std::atomic<bool>* is_over) {
+    constexpr runtime::Micros kPollEvery = std::chrono::milliseconds(20);
+    for (const std::string& path : damaged) {
+        if (path.starts_with(context_.dir)) {
+            log_->abandon_file(path.substr(path.rfind('/') + 1));
+        } else {
+            replace_checkpoint(path);
+        }
+    }
+    // The log is kept from the older of two checkpoints on, so both must be new.
+    for (int round = 0; round < 2 && !*is_over; ++round) {
+        // This command changes nothing. Its entry begins the next log file, and gives the
+        // checkpoint an index of its own.
+        proto::Command nothing;
+        nothing.mutable_drop_garbage();
+        const auto proposed = co_await propose(std::move(nothing));
+        if (!proposed) co_return;
+        const auto applied = co_await view();
+        if (!applied) co_return;
+        co_await checkpointer_.write_now(last_stamp(), is_over);
+    }
+    if (!state_.is_sound() || store_.is_installing()) co_return;
+    flusher_.make_due();
+    flusher_.maybe_flush();
+    while (flusher_.is_busy() && !*is_over) co_await context_.control->clock.sleep(kPollEvery);
 }
 
 }  // namespace hamster::meta

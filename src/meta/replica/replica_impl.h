@@ -45,6 +45,12 @@ class ReplicaImpl final : public Replica {
     void replace_checkpoint(const std::string& path) override {
         checkpointer_.replace_checkpoint(path, clock_.last_stamp());
     }
+    runtime::Task<std::vector<std::string>> damaged_checkpoints(
+        const std::atomic<bool>* is_over) override {
+        return checkpointer_.find_damaged(is_over);
+    }
+    runtime::Task<void> replace_files(std::set<std::string> damaged,
+                                      const std::atomic<bool>* is_over) override;
     bool can_rebuild_store() override {
         return checkpointer_.can_rebuild_store(clock_.last_stamp());
     }
@@ -118,6 +124,7 @@ class ReplicaImpl final : public Replica {
     SnapshotReceiver receiver_;
     Proposer proposer_;
     DriverPort port_;
+    raft::Log* log_ = nullptr;  // the driver owns it
 };
 
 }  // namespace hamster::meta

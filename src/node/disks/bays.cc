@@ -155,6 +155,7 @@ void Bays::start(reconcile::Reconciler* reconciler) {
     for (const BayPtr& bay : in_use()) start_one(bay);
     if (set_ == nullptr) return;
     watch_fast_dir();
+    metadata_scrub_.start(set_, metadata_, reconciler, &jobs_);
     jobs_.add({.name = "disks",
                .is_chore = true,
                .every = options_->disks.look_every,
@@ -179,6 +180,7 @@ void Bays::watch_fast_dir() {
 }
 
 void Bays::end() {
+    metadata_scrub_.end();
     jobs_.end();
     deputy_->give({});
     if (set_ != nullptr) set_->interrupt();

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "node/disks/metadata_scrub.h"
 #include "node/disks/open_disk.h"
 #include "runtime/deputy.h"
 
@@ -74,6 +75,7 @@ class Bays {
     // Of new blobs.
     [[nodiscard]] std::uint32_t parity() const { return parity_; }
     void read_parity();
+    [[nodiscard]] const MetadataScrub& metadata_scrub() const { return metadata_scrub_; }
 
   private:
     jobs::Step look();
@@ -110,6 +112,7 @@ class Bays {
     runtime::Time started_;
     std::vector<base::DiskId> made_;  // they have a store, and the set is to note that
     runtime::Semaphore one_record_{1};
+    MetadataScrub metadata_scrub_;
     runtime::Gate changes_;
     jobs::Group jobs_;
 };

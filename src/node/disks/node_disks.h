@@ -32,6 +32,9 @@ class NodeDisks final : public admin::DiskControl {
     [[nodiscard]] std::optional<shards::Stats> stats_of(base::DiskId disk) const override;
     [[nodiscard]] std::vector<proto::DiskHealth> health() const override;
     [[nodiscard]] std::optional<proto::MirrorHealth> mirrors() const override;
+    [[nodiscard]] const FileDamage& file_damage() const override {
+        return bays_->metadata_scrub().damage();
+    }
     [[nodiscard]] std::vector<std::string> named_paths() const override {
         return options_->disks.paths;
     }

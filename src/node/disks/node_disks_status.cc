@@ -160,6 +160,11 @@ std::optional<proto::MirrorHealth> NodeDisks::mirrors() const {
         return std::nullopt;
     proto::MirrorHealth health = set_->health(set_->has_labels() && metadata_->can_rebuild_store());
     if (options_->disks.allows_same_device) health.clear_wants_own_devices();
+    if (!file_damage().unrepaired.empty()) {
+        health.set_survives(0);
+        health.set_starts_without(0);
+        health.set_trouble(file_damage().unrepaired_text());
+    }
     for (const disks::UnusedPath& one : unused) {
         proto::Pair& pair = *health.add_unused_paths();
         pair.set_name(one.path);

@@ -448,6 +448,13 @@ class RealFile final : public FramingFile {
     Task<Result<void>> truncate(std::uint64_t size) override {
         return runner_.run([file = file_, size] { return file->truncate(size); }, kChangesSpace);
     }
+    Task<Result<void>> drop_cache() override {
+        return runner_.run([file = file_]() -> Result<void> {
+            const int error = ::posix_fadvise(file->buffered.get(), 0, 0, POSIX_FADV_DONTNEED);
+            if (error != 0) return os_error(error, "drop cached pages");
+            return {};
+        });
+    }
     Result<std::uint64_t> size() override {
         if (!runner_.is_guarded()) return file_->size();
         if (runner_.calls->is_cut_off()) return runner_.calls->refusal();

@@ -1,0 +1,24 @@
+// Verifies one file of the log, and merges its copies: each group is taken from a copy in which it
+// verifies. So mirrors that are damaged at different places repair each other. The log may append
+// to the file meanwhile. Control loop.
+#pragma once
+
+#include <optional>
+
+#include "disks/mirror/seat.h"
+
+namespace hamster::disks {
+
+inline constexpr std::size_t kMostLogFileBytes = 128 << 20;  // twice the largest
+
+struct MergedLog {
+    std::string content;
+    std::uint64_t first_group = 0;  // these two are 0 if it has no group
+    std::uint64_t last_group = 0;
+};
+
+// The first of `mirrors` is preferred where several copies verify. Nullopt: something that was
+// written is intact in no copy. A torn last group is no damage, because it was never acknowledged.
+runtime::Task<std::optional<MergedLog>> merge_log_file(Seats mirrors, std::string path);
+
+}  // namespace hamster::disks

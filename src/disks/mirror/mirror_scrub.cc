@@ -1,0 +1,152 @@
+#include "disks/mirror/mirror_scrub.h"
+
+#include <ranges>
+#include <utility>
+
+#include "base/log.h"
+#include "disks/mirror/log_merge.h"
+#include "wal/patient_read.h"
+
+namespace hamster::disks {
+
+using runtime::Disk;
+using runtime::Task;
+
+namespace {
+
+// If all copies have changed, an operator may have put them there, so the content is not destroyed.
+Task<void> keep_as_damaged(Seats holders, std::string path) {
+    const auto content =
+        co_await runtime::read_file(holders.front()->disk(), path, kMostSmallFileBytes);
+    if (!content) co_return;
+    for (const SeatPtr& seat : holders) {
+        (void)co_await replace_content(seat, path + ".damaged", *content);
+    }
+}
+
+}  // namespace
+
+Task<void> MirrorScrub::remember_essentials() {
+    co_await fan_->pause();
+    for (const std::string_view name : kEssentialFiles) {
+        const std::string path(name);
+        fan_->essentials().erase(path);
+        const Seats mirrors = ledger_->seats(Role::kMirror);
+        if (mirrors.empty()) continue;
+        // This fails for a symbolic link. A secret that lies elsewhere must stay off this disk.
+        const auto inode = co_await mirrors.front()->disk()->inode(path);
+        if (!inode) continue;
+        auto content =
+            co_await runtime::read_file(mirrors.front()->disk(), path, kMostSmallFileBytes);
+        if (!content) continue;
+        const auto sum = fan_->tally().sums.find(sum_of(path));
+        if (sum == fan_->tally().sums.end() || sum->second == sum_of(*content))
+            fan_->essentials()[path] = std::move(*content);
+    }
+    fan_->go_on();
+}
+
+Task<Result<void>> MirrorScrub::drop_caches() {
+    for (const SeatPtr& seat : ledger_->seats(Role::kIdentity)) {
+        for (const Reach reach : {Reach::kAll, Reach::kMirrors}) {
+            const auto tree = co_await list_tree(seat, reach);
+            if (!tree) co_return fail(tree.error().error, seat->drive->path());
+            for (const std::string& path : tree->files) {
+                const auto file = co_await seat->disk()->open(path, Disk::Mode::kRead);
+                if (file) (void)co_await (*file)->drop_cache();
+            }
+        }
+    }
+    co_return Result<void>{};
+}
+
+Task<Result<void>> MirrorScrub::scrub_labels(ScrubFindings* found) {
+    const Seats damaged = co_await ledger_->find_damaged_labels();
+    for (const SeatPtr& seat : damaged) {
+        LOG_WARN("disks", "{}/{} is damaged, and is written anew. Check the disk",
+                 seat->drive->path(), kLabelFile);
+        found->repaired.emplace(kLabelFile);
+    }
+    Result<void> done;
+    if (!damaged.empty()) done = co_await ledger_->change(nullptr);
+    // The two blocks of the tally are written in turn, so this renews both.
+    co_await fan_->enter();
+    if (done) done = co_await fan_->count();
+    if (done) done = co_await fan_->count();
+    fan_->leave();
+    co_return done;
+}
+
+Task<Seats> MirrorScrub::find_wrong_copies(std::string path) {
+    Seats wrong;
+    if (!fan_->essentials().contains(path)) co_return wrong;
+    const std::string right = fan_->essentials().at(path);
+    for (const SeatPtr& seat : holders_of(*ledger_, path)) {
+        const auto content =
+            co_await wal::read_file_patiently(seat->disk(), path, kMostSmallFileBytes);
+        if (content != right && seat->works()) wrong.push_back(seat);
+    }
+    co_return wrong;
+}
+
+Task<void> MirrorScrub::scrub_essential(std::string path, ScrubFindings* found) {
+    Seats wrong = co_await find_wrong_copies(path);
+    if (wrong.empty()) co_return;
+    // The node may just have replaced the file, so it is compared again while nothing writes.
+    co_await fan_->pause();
+    wrong = co_await find_wrong_copies(path);
+    if (!wrong.empty() && wrong == holders_of(*ledger_, path))
+        co_await keep_as_damaged(wrong, path);
+    for (const SeatPtr& seat : wrong) {
+        const auto written = co_await replace_content(seat, path, fan_->essentials().at(path));
+        (written ? found->repaired : found->unrepaired).insert(path);
+        LOG_WARN("disks", "{}/{} is damaged or missing: {}. Check the disk", seat->drive->path(),
+                 path, written ? "it is written anew" : written.error().context);
+    }
+    fan_->go_on();
+}
+
+// The log keeps all its files open, so this also finds one that has vanished. The newest comes
+// first: its first group says where the one before it must end.
+Task<void> MirrorScrub::verify_log(ScrubFindings* found) {
+    const std::set<std::string> paths = fan_->written_files();
+    std::uint64_t next_group = 0;
+    for (const std::string& path : std::views::reverse(paths)) {
+        if (!is_log_file(path) || resync_->is_interrupted()) continue;
+        const auto log = co_await merge_log_file(ledger_->seats(Role::kMirror), path);
+        const bool is_intact = log && log->last_group + 1 >= next_group;
+        next_group = log ? log->first_group : 0;
+        if (is_intact) continue;
+        co_await fan_->pause();
+        if (fan_->written_files().contains(path)) {  // else the log has dropped it meanwhile
+            LOG_WARN("disks", "{} has no intact copy. Check the disks", path);
+            found->unrepaired.insert(path);
+            // The log fails if a file that it drops does not exist.
+            for (const SeatPtr& seat : ledger_->seats(Role::kMirror)) {
+                (void)co_await seat->disk()->open(path, Disk::Mode::kCreate);
+            }
+        }
+        fan_->go_on();
+    }
+}
+
+Task<Result<ScrubFindings>> MirrorScrub::run() {
+    if (const auto& failure = ledger_->failure()) co_return std::unexpected(*failure);
+    ScrubFindings found;
+    // A disk that fails here must not keep the others from being repaired.
+    const auto listed = co_await drop_caches();
+    for (const std::string_view path : kEssentialFiles) {
+        co_await scrub_essential(std::string(path), &found);
+    }
+    if (ledger_->has_labels()) {
+        auto done = co_await resync_->scrub(&found);
+        if (done) done = co_await scrub_labels(&found);
+        CO_TRY(done);
+    }
+    co_await verify_log(&found);
+    if (resync_->is_interrupted()) co_return fail(Code::kUnavailable, "the node stops");
+    CO_TRY(listed);
+    co_return found;
+}
+
+}  // namespace hamster::disks

@@ -1,0 +1,40 @@
+// The job that scrubs the log, the checkpoints and the secrets of this node: once a day, and as a
+// part of `hamster scrub`. What no mirror can repair is written anew from the metadata store.
+// Control loop. docs/internals/mirrors.md#the-scrub
+#pragma once
+
+#include <atomic>
+
+#include "admin/disk_control.h"
+#include "disks/disk_set.h"
+#include "jobs/runner.h"
+#include "meta/replica/replica.h"
+#include "reconcile/reconciler.h"
+
+namespace hamster::node {
+
+class MetadataScrub {
+  public:
+    // The pointers outlive the job, which runs in `group`.
+    void start(disks::DiskSet* set, meta::Replica* metadata, reconcile::Reconciler* reconciler,
+               jobs::Group* group);
+    // Makes a pass that is under way return soon.
+    void end() { is_over_ = true; }
+
+    [[nodiscard]] const admin::DiskControl::FileDamage& damage() const { return damage_; }
+
+  private:
+    jobs::Step step(jobs::Job* job);
+    runtime::Task<Result<void>> pass();
+    runtime::Task<Result<void>> verify();
+
+    disks::DiskSet* set_ = nullptr;
+    meta::Replica* metadata_ = nullptr;
+    reconcile::Reconciler* reconciler_ = nullptr;
+    admin::DiskControl::FileDamage damage_;
+    bool has_begun_ = false;
+    bool is_asked_ = false;  // for a pass that has not begun yet
+    std::atomic<bool> is_over_{false};
+};
+
+}  // namespace hamster::node
