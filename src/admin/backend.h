@@ -67,6 +67,7 @@ struct Backend {
     meta::Replica* metadata = nullptr;
     cluster::Cluster* cluster = nullptr;
     const cluster::Witness* witness = nullptr;
+    const std::string* less_redundancy = nullptr;  // cluster::RedundancyWatch::loss()
     DiskControl* disks = nullptr;
     objects::DataPath* data_path = nullptr;
     reconcile::Reconciler* reconciler = nullptr;

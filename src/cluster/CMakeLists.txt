@@ -5,7 +5,7 @@ hamster_room(cluster
         layout/disk_facts.cc layout/disk_roles.cc layout/disk_verbs.cc layout/drain_plan.cc
         layout/durability.cc layout/durability_keeper.cc
         layout/encryption_verbs.cc layout/layout_facts.cc layout/layout_keeper.cc layout/layout_policy.cc
-        layout/crowding.cc layout/join_cost.cc layout/kept_shards.cc layout/layout_verbs.cc layout/outlook.cc
+        layout/crowding.cc layout/join_cost.cc layout/kept_shards.cc layout/layout_verbs.cc layout/outlook.cc layout/redundancy_watch.cc
         membership/duplicate_nodes.cc membership/epoch.cc membership/homecoming.cc membership/join.cc
         membership/join_server.cc membership/keeper.cc membership/keeper_return.cc membership/keeper_verbs.cc
         membership/labels.cc membership/level_keeper.cc membership/level_policy.cc membership/mixup_keeper.cc

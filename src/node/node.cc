@@ -17,6 +17,7 @@
 #include "base/advice.h"
 #include "base/assert.h"
 #include "base/log.h"
+#include "cluster/layout/redundancy_watch.h"
 #include "cluster/membership/copy_guard.h"
 #include "cluster/membership/witness.h"
 #include "cluster/membership/witness_file.h"
@@ -161,6 +162,7 @@ class NodeImpl final : public Node {
     Declarations declarations_{&backend_, &options_};
     cluster::CopyGuard copy_guard_{control_};
     Histories histories_{&backend_, &options_};
+    cluster::RedundancyWatch redundancy_;
     Bays bays_{control_, &runner_, &options_, &metrics_};
     std::unique_ptr<cluster::Secrets> secrets_;
     std::unique_ptr<cluster::Cluster> cluster_;
@@ -450,6 +452,7 @@ Task<Result<void>> NodeImpl::open_cluster() {
     CO_TRY(kept);
     auto loaded = co_await forming_.load();
     CO_TRY(loaded);
+    co_await redundancy_.start(control_, group_.get(), &cluster_chores_);
     auto opened = cluster_->open(std::move(self), listen, as_host(), forming_.desk());
     if (!opened) co_return fail(std::move(opened).error(), kWhere);
     admin::export_durability(&cluster_->keeper().durability(), &metrics_);
@@ -478,6 +481,7 @@ void NodeImpl::complete_backend(std::string name) {
     backend_.metadata = group_.get();
     backend_.cluster = cluster_.get();
     backend_.witness = witness_.get();
+    backend_.less_redundancy = &redundancy_.loss();
     disks_ = std::make_unique<NodeDisks>(control_, &options_, &bays_, identity_.node, group_.get(),
                                          cluster_.get());
     backend_.disks = disks_.get();

@@ -203,6 +203,11 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Some node has computed wrong bytes. The object is repaired, or the log says why not.",
      "Read the log of this node, and test the memory of the machines.",
      "docs/reference/alarms.md#wrong_parity"},
+    {AlarmId::kRedundancyLowered, "redundancy_lowered", kWarning,
+     "Nothing is lost, but fewer hosts or zones may fail than before.",
+     "If the setting host or zone of a node is wrong, correct it and restart that node. Else "
+     "follow the notes of `hamster status`. The alarm ends after 24 hours.",
+     "docs/guides/cluster.md#zones"},
     {AlarmId::kRepairStuck, "repair_stuck", kWarning,
      "These objects survive fewer losses than their profile says.",
      "Look for `could not be restored` in the logs of the nodes, and for a full or failing disk.",

@@ -52,6 +52,7 @@ enum class AlarmId : std::uint8_t {
     kWriteFailed,
     kDataDamaged,
     kWrongParity,
+    kRedundancyLowered,
     kRepairStuck,
     kLayoutStuck,
     kMetadataContradiction,

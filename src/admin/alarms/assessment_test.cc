@@ -165,6 +165,8 @@ const Case kCasesOfNodes[] = {
     {"data_damaged:n3", [](Scene& s, bool is) { s.concerns().set_damaged_files(is ? 1 : 0); }},
     {"mirrors_lacking:n3",
      [](Scene& s, bool is) { s.concerns().set_unrepaired_files(is ? "a file is damaged" : ""); }},
+    {"redundancy_lowered:",
+     [](Scene& s, bool is) { s.other.set_less_redundancy(is ? "no zone" : ""); }},
     {"wrong_parity:n3", [](Scene& s, bool is) { s.concerns().set_wrong_stripes(is ? 1 : 0); }},
     {"metadata_contradiction:n3",
      [](Scene& s, bool is) { s.concerns().set_contradictions(is ? "one" : ""); }},

@@ -213,6 +213,9 @@ void raise_for_node(const MemberStatus& member, Alarms* alarms) {
     if (member.vitals && !member.vitals->other_cluster.empty()) {
         alarms->raise(AlarmId::kOtherCluster, "", member.vitals->other_cluster);
     }
+    if (member.vitals && !member.vitals->less_redundancy.empty()) {
+        alarms->raise(AlarmId::kRedundancyLowered, "", member.vitals->less_redundancy);
+    }
     const NodeJudge judge(&member, alarms);
     judge.judge_metadata();
     judge.judge_past();

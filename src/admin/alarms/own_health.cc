@@ -93,6 +93,7 @@ proto::Health own_health(const Backend& node) {
         health.set_trouble(failure->context);
     }
     node.witness->fill_in(&health);
+    health.set_less_redundancy(*node.less_redundancy);
     health.set_key_alarm(node.key_watch->alarm());
     health.set_audit_stream_error(node.feed->exporter().stream_error());
     node.key_alarms->fill_in(&health);

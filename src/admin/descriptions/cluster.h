@@ -13,6 +13,7 @@ NodeRequest DrainRequest RemoveRequest
 Drain Undrain LostNodeRemoval EmptyNodeRemoval AcceptedDisk UnusedCapacity
   node: The name of the node.
   nodes_left: How many nodes stay.
+  warning: How objects survive fewer hosts or zones without the node. It does not stop the drain.
   draining: The node now gives its shards away.
   question: If it is there, nothing was done. Send the request again with `agreed` to go on.
   removed: The name of the node that was removed.
@@ -106,6 +107,7 @@ MemberVitals
   missing_slices: Slices found missing in the last 24 hours.
   damaged_files: Files of the metadata found damaged in the last 24 hours.
   unrepaired_files: Which of them have no intact copy on this node now. Empty if all have one.
+  less_redundancy: What a change of a host, a zone or the profile has cost in the last 24 hours.
   failed_writes: Writes to its disk that failed in the last 24 hours.
   wrong_stripes: Stripes with wrong parity found in the last 24 hours.
   lacking_seconds: How long objects have lacked shards while it has restored none.

@@ -98,6 +98,7 @@ MemberVitals vitals_in(const proto::Health& health, std::uint64_t now_ms) {
                      .missing_slices = concerns.missing_slices(),
                      .damaged_files = concerns.damaged_files(),
                      .unrepaired_files = concerns.unrepaired_files(),
+                     .less_redundancy = health.less_redundancy(),
                      .failed_writes = concerns.failed_writes(),
                      .wrong_stripes = concerns.wrong_stripes(),
                      .lacking_seconds = concerns.lacking_s(),

@@ -70,6 +70,7 @@ struct MemberVitals {
     std::uint64_t missing_slices = 0;
     std::uint64_t damaged_files = 0;
     std::string unrepaired_files{};
+    std::string less_redundancy{};
     std::uint64_t failed_writes = 0;
     std::uint64_t wrong_stripes = 0;
     std::uint64_t lacking_seconds = 0;  // objects have lacked shards, and it has restored none
@@ -102,6 +103,7 @@ struct MemberVitals {
                 {"missing_slices", &missing_slices},
                 {"damaged_files", &damaged_files},
                 {"unrepaired_files", &unrepaired_files},
+                {"less_redundancy", &less_redundancy},
                 {"failed_writes", &failed_writes},
                 {"wrong_stripes", &wrong_stripes},
                 {"lacking_seconds", &lacking_seconds},

@@ -140,6 +140,7 @@ Task<Result<Drain>> drain_node(ClusterCall* node, DrainRequest request) {
     CO_TRY_ASSIGN(const cluster::DrainPlan plan, drained);
     answer.nodes_left = plan.nodes;
     answer.draining = !plan.must_ask() || request.agreed;
+    answer.warning = plan.notice;
     if (!answer.draining) {
         node->waive_record();
         MemberRows members = node->cluster->roster().nodes();

@@ -126,12 +126,10 @@ struct Drain {
     std::uint64_t nodes_left = 0;
     bool draining = false;
     std::optional<DrainQuestion> question{};
+    std::string warning{};
     Fields fields() {
-        return {{"node", &node},
-                {"node_id", &node_id},
-                {"nodes_left", &nodes_left},
-                {"draining", &draining},
-                {"question", &question}};
+        return {{"node", &node},         {"node_id", &node_id},         {"nodes_left", &nodes_left},
+                {"draining", &draining}, {"warning", &warning, kIfSet}, {"question", &question}};
     }
 };
 // If the drain changes the profile and nobody has agreed, nothing is done, and a question comes

@@ -75,6 +75,11 @@ int run_drain(const Args& args, Terminal& terminal) {
     }
     admin::DrainRequest wanted{.node = args.operands()[0], .agreed = args.is_on("force")};
     auto answer = ask(args, admin::drain_node, wanted);
+    if (answer && !answer->warning.empty()) {
+        terminal.err << fmt::format(
+            "Warning: without {0}, {1}. `hamster undrain {0}` takes a drain back.\n", answer->node,
+            answer->warning);
+    }
     if (answer && answer->question) {
         if (!agrees(question_text(*answer), "-force", terminal)) return kExitFailed;
         wanted.agreed = true;
@@ -97,11 +102,33 @@ int run_undrain(const Args& args, Terminal& terminal) {
 
 // ---- optimize -------------------------------------------------------------------------------
 
+// Says so if storing all objects in the current profile takes parity from some.
+void warn_of_less_parity(const Args& args, Terminal& terminal) {
+    const auto status = ask(args, admin::get_status);
+    if (!status || !status->cluster || !status->cluster->view || !status->cluster->view->layout)
+        return;
+    const admin::LayoutStatus& layout = *status->cluster->view->layout;
+    const auto parity_of = [](const std::string& profile) {
+        return base::parse_u64(profile.substr(profile.find('+') + 1)).value_or(0);
+    };
+    const std::uint64_t then = parity_of(layout.current.profile);
+    std::uint64_t now = 0;
+    for (const admin::StoredInProfile& stored : layout.stored) {
+        if (stored.blobs > 0) now = std::max(now, parity_of(stored.profile));
+    }
+    if (now <= then) return;
+    terminal.err << fmt::format(
+        "Warning: older objects survive the loss of {}. After `hamster optimize` they survive "
+        "{}.\n",
+        base::count_text(now, "disk"), then);
+}
+
 int run_optimize(const Args& args, Terminal& terminal) {
     if (args.is_on("stop")) {
         return ask_and_show(args, terminal, admin::optimize, {.action = "stop"},
                             [](const auto&) { return "No more objects are stored anew."; });
     }
+    warn_of_less_parity(args, terminal);
     auto now = ask(args, admin::optimize, {.action = "start"});
     if (!now) return report_failure(terminal, now.error());
     const admin::WorkLeft begun = now->left.value_or(admin::WorkLeft{});
@@ -149,6 +176,7 @@ int run_set_profile(const Args& args, Terminal& terminal) {
         if (args.is_on("json")) terminal.err << waits << "\n";
         return show(args, terminal, now->as_sent, waits);
     }
+    warn_of_less_parity(args, terminal);
     return show(
         args, terminal, now->as_sent,
         fmt::format("New objects are stored as {}: {} % of the capacity is usable; they survive "

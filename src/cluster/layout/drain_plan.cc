@@ -90,6 +90,8 @@ Result<DrainPlan> plan_for(const LayoutRows& rows, DrainPlan plan, const std::st
     if (rows.lists_disks()) {
         plan.disks = left.size();
         plan.warning = drain_warning(rows, left, plan.to);
+    } else {
+        plan.notice = drain_warning(rows, left, plan.to);
     }
     return plan;
 }

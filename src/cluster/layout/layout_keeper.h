@@ -31,6 +31,8 @@ struct DrainPlan {
     bool is_leaving = false;  // it has been told already
     std::size_t disks = 0;    // that are left; 0: no member lists disks
     std::string warning{};    // for people: what else survives less; empty: nothing
+    // The same where no member lists disks. Scripts rely on such a drain asking no question.
+    std::string notice{};
     // New objects bear less or need more, or old ones must be stored anew.
     [[nodiscard]] bool must_ask() const {
         return !is_leaving && (from != to || bytes > 0 || !warning.empty());

@@ -94,7 +94,14 @@ void Bays::read_parity() {
     const auto layout = metadata_->here().layout();
     if (!layout || layout->version() == 0) return;
     parity_ = layout->m();
-    set_->want_mirrors(std::max(parity_, 1U) + 1);
+    // An object is lost with its metadata, so the one with the most parity sets the number.
+    const auto stored = metadata_->here().geometries();
+    if (!stored) return;
+    std::uint32_t most = std::max(parity_, 1U);
+    for (const meta::GeometryEntry& one : *stored) {
+        if (one.count.blobs() > 0) most = std::max(most, one.m);
+    }
+    set_->want_mirrors(most + 1);
 }
 
 Task<void> Bays::prepare(base::NodeId node) {

@@ -1,0 +1,51 @@
+// Notices when stored objects survive fewer hosts or zones because a member has got another host or
+// zone, or because another profile was chosen. A join or a drain says beforehand what it costs.
+// These changes cannot: a node that has moved must start, and the layout follows later.
+// Each node watches for itself, in memory. Control loop.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "jobs/runner.h"
+#include "meta/replica/replica.h"
+
+namespace hamster::cluster {
+
+class RedundancyWatch {
+  public:
+    // Before this node announces its own host and zone. The pointers outlive the job.
+    runtime::Task<void> start(runtime::World* control, meta::Replica* replica, jobs::Group* group);
+
+    // For people. It is empty again when the objects survive as much as before, or after a day.
+    [[nodiscard]] const std::string& loss() const { return loss_; }
+
+  private:
+    struct Survived {
+        std::uint32_t hosts = 0;
+        std::uint32_t zones = 0;
+    };
+    using ByProfile = std::map<std::string, Survived>;
+    // The rows that the outcome depends on, in a form that is only compared.
+    struct Inputs {
+        std::string members;  // with their disks
+        std::string choices;  // hosts, zones and the chosen profile
+        std::string layout;   // with the profiles of the stored objects
+        bool operator==(const Inputs&) const = default;
+    };
+
+    static Result<Inputs> read_inputs(const meta::View& view);
+    static Result<ByProfile> measure(const meta::View& view);
+    jobs::Step look();
+    [[nodiscard]] std::string describe_loss() const;
+
+    runtime::World* control_ = nullptr;
+    meta::Replica* replica_ = nullptr;
+    Inputs inputs_;
+    ByProfile now_;
+    ByProfile before_;  // the last changes of `choices`
+    runtime::Time forget_at_;
+    std::string loss_;
+};
+
+}  // namespace hamster::cluster
