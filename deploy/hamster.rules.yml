@@ -23,7 +23,7 @@ groups:
           unless (
             job_subject:hamster_alarm:raised{name=~"objects_at_risk|repair_stuck"}
             and on (job)
-            count by (job) (max by (job, subject) (job_subject:hamster_alarm:raised{name=~"node_down|disk_down|disk_full|disk_failed"})) == 1
+            count by (job) (max by (job, subject) (job_subject:hamster_alarm:raised{name=~"node_down|disk_down|disk_read_only|disk_full|disk_failed"})) == 1
           )
           unless (
             job_subject:hamster_alarm:raised{name="target_failing"}
@@ -34,7 +34,7 @@ groups:
       # The same alarm on several nodes becomes one, except that each bad disk is a fault of its own.
       - record: job_subject:hamster_alarm:merged
         expr: |
-          job_subject:hamster_alarm:causes{name=~"disk_down|disk_dying|disk_failed|write_failed|data_damaged"}
+          job_subject:hamster_alarm:causes{name=~"disk_down|disk_read_only|disk_dying|disk_failed|write_failed|data_damaged"}
           or on (job, name)
           max by (job, name, severity) (job_subject:hamster_alarm:causes)
 

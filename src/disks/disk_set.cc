@@ -8,6 +8,7 @@
 #include "disks/set/former.h"
 #include "disks/set/intake.h"
 #include "disks/set/keeper.h"
+#include "disks/set/read_only.h"
 #include "disks/set/renewal.h"
 #include "disks/set/start.h"
 #include "proto/cluster.pb.h"
@@ -56,6 +57,11 @@ class DiskSetImpl final : public DiskSet {
         return disks::find_former_disks(&set_, std::move(paths), searches_machine);
     }
     Task<void> note_stop() override;
+    Task<std::shared_ptr<runtime::Drive>> open_read_only(base::DiskId disk) override {
+        const Entry* const entry = set_.entry_of(disk);
+        if (entry == nullptr || set_.working(entry->key())) co_return nullptr;
+        co_return co_await find_read_only(&set_, *entry);
+    }
 
     void want_mirrors(std::uint32_t count) override { keeper_.want_mirrors(count); }
     void avoid(std::vector<base::DiskId> disks) override;
@@ -141,9 +147,11 @@ Member DiskSetImpl::member_of(const Entry& entry) const {
         member.has_store = seat == set_.disk.store();
     } else if (seat) {
         member.why_out = seat->drive->why_cut_off();
+        member.may_be_read_only = seat->has_failed_to_write;
     } else if (absence != set_.absences.end()) {
         member.why_out = absence->second.why;
         member.is_missing = absence->second.is_missing;
+        member.may_be_read_only = !member.is_missing && !absence->second.is_unreadable;
     }
     return member;
 }
@@ -248,9 +256,12 @@ void DiskSetImpl::take_out(base::DiskId disk, std::string why) {
     if (entry == nullptr || !has_labels()) return;
     const SeatPtr seat = set_.ledger.seat_with(entry->key());
     if (!seat) return;
+    const bool may_hang =
+        !seat->works() || seat->drive->stuck_for() >= set_.options.hang_limit / 10;
     if (seat->works()) seat->drive->cut_off(std::move(why));
     // Its file system can be unmounted only when nothing is open there.
-    set_.absences[seat->key] = {seat->drive->why_cut_off(), false};
+    set_.absences[seat->key] = {seat->drive->why_cut_off(), false,
+                                may_hang && !seat->has_failed_to_write};
     set_.ledger.unseat(seat->key);
     set_.fan.close_stale();
 }

@@ -50,8 +50,9 @@ struct Member {
     base::DiskId replaces;                  // as given to add()
     std::shared_ptr<runtime::Drive> drive;  // locked. Null: it is out of use
     std::string why_out;
-    bool is_missing = false;  // no path has its label
-    bool is_new = false;      // until note_ready(): its store of shards may have to be made
+    bool is_missing = false;        // no path has its label
+    bool may_be_read_only = false;  // it is out of use, but neither hangs nor is missing
+    bool is_new = false;            // until note_ready(): its store of shards may have to be made
     bool is_mirror = false;
     bool has_store = false;
     bool is_unnamed = false;  // not among SetOptions::paths
@@ -132,6 +133,9 @@ class DiskSet {
                                                                      bool searches_machine) = 0;
     // After the node has closed: marks the labels as later than any backup that was made so far.
     virtual runtime::Task<void> note_stop() = 0;
+    // A new drive for a disk that is out of use, if it shows its label and refuses writes. Else
+    // null. It is not locked, and the disk stays out of use for the set.
+    virtual runtime::Task<std::shared_ptr<runtime::Drive>> open_read_only(base::DiskId disk) = 0;
 
     // m + 1. It is remembered; a new store begins with what its number of disks suggests.
     virtual void want_mirrors(std::uint32_t count) = 0;

@@ -8,7 +8,7 @@ hamster_room(node
         disks/shard_space.cc disks/lost_disks.cc blocked_member.cc
         inventory.cc
         history/body_copier.cc history/comparison.cc history/examination.cc history/histories.cc history/places.cc
-        history/restorer.cc disks/metadata_scrub.cc
+        history/restorer.cc disks/metadata_scrub.cc disks/bays_read_only.cc disks/read_only_disk.cc
     COLD .
     DEPS hamster_console hamster_mcadmin)
 set_source_files_properties(version.cc PROPERTIES

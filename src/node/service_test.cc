@@ -266,6 +266,22 @@ TEST_F(ServiceTest, OnlyALastingReturnGivesADiskItsTimeAnew) {
     EXPECT_EQ(state(4), proto::Disk::DEAD);
 }
 
+TEST_F(ServiceTest, ItGoesOnWhenAllMirrorsTurnReadOnly) {
+    start(4);
+    const auto applied = backend().metadata->driver().applied();
+    for (const std::uint32_t n : {1U, 2U})
+        volume(n).set_faults({.write_eio_ppm = 1'000'000, .sync_eio_ppm = 1'000'000});
+    sim_.run_for(15s);
+    ASSERT_NE(service_->node(), nullptr);
+    EXPECT_GT(backend().metadata->driver().applied(), applied);
+    EXPECT_TRUE(health(1).is_read_only() && health(2).is_read_only());
+    volume(1).set_faults({});
+    volume(2).die();
+    sim_.run_for(10s);
+    EXPECT_FALSE(health(1).is_read_only() || health(2).is_read_only());
+    EXPECT_NE(health(1).state(), proto::DiskHealth::FAILED);
+}
+
 TEST_F(ServiceTest, DisksThatVanishTogetherAreNotRebuilt) {
     start(4);
     for (const std::uint32_t number : {3U, 4U}) volume(number).die();

@@ -79,7 +79,7 @@ Result<Target> TargetChooser::choose_from(const LayoutTable& table, std::uint64_
     if (target) return with_doubtful_disks(std::move(*target), *health_);
     const Chooser second{draw, [this](base::DiskId disk) {
                              const LocalDiskPtr own = node_->disks.find(disk);
-                             return own ? !own->shards->is_full()
+                             return own ? !own->shards->is_full() && !own->shards->is_read_only()
                                         : node_->is_disk_up(disk) && health_->has_space(disk);
                          }};
     target = choose(table, size, second);

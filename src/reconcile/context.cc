@@ -71,7 +71,11 @@ ReconcileContext::DiskCount ReconcileContext::count_disks() const {
     DiskCount count;
     const auto disks = disks_of_members(metadata->here());
     if (!disks || disks->empty()) return {.up = 1};
-    for (const base::DiskId& one : *disks) ++(is_disk_up(one) ? count.up : count.down);
+    for (const base::DiskId& one : *disks) {
+        const objects::LocalDiskPtr own = node->disks.find(one);
+        const bool is_read_only = own != nullptr && own->shards->is_read_only();
+        ++(is_disk_up(one) && !is_read_only ? count.up : count.down);
+    }
     return count;
 }
 

@@ -355,6 +355,7 @@ Task<Result<void>> Repairer::restore_alone(const DiskContext* disk, objects::Blo
     if (disk->is_stopping()) co_return fail(Code::kUnavailable, "the node is stopping");
     // Nothing is fetched that finds no place: the next round comes when there may be space.
     if (disk->shards->is_full()) co_return fail(Code::kNoSpace, "the disk is full");
+    if (disk->shards->is_read_only()) co_return fail(Code::kUnavailable, "the disk is read-only");
     const shards::ShardId shard{blob.blob, slot};
     const std::uint64_t bytes = blob.shape.shard_bytes();
     const std::size_t memory = memory_to_repair(blob.shape);

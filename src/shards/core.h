@@ -28,13 +28,16 @@ struct Core {
                       world->random,   place.disk != nullptr ? *place.disk : world->disk,
                       world->network,  world->pool},
           index_dir(place.disk != nullptr ? place.dir : dir_in + "/index"),
-          tie(place.disk != nullptr ? std::make_unique<IndexTie>(world, dir_in + "/index")
-                                    : nullptr),
+          tie(place.disk != nullptr && !options_in.is_read_only
+                  ? std::make_unique<IndexTie>(world, dir_in + "/index")
+                  : nullptr),
           options(options_in),
           meters(metrics),
           files(world_in, &directory, share.open_segments, &meters),
           table(&meters),
-          space(world_in, options_in) {}
+          space(world_in, options_in) {
+        if (options.is_read_only) files.open_only_to_read();
+    }
 
     runtime::World* const world;
     const std::string segments_dir;

@@ -54,7 +54,7 @@ runtime::Task<Result<OpenFile>> Files::open_here(SegmentFileRef file) {
 
 runtime::Task<Result<OpenFile>> Files::open_again(SegmentFileRef file) {
     std::string path = segment_path(directory_->path(), file->name_.id, file->name_.lane);
-    auto opened = co_await open_counted(std::move(path), runtime::Disk::Mode::kReadWrite);
+    auto opened = co_await open_counted(std::move(path), mode_);
     if (!opened) {
         // A missing file, above all, must not read as a shard that was never there.
         const Code code = opened.error().code == Code::kIo ? Code::kIo : Code::kUnavailable;

@@ -63,6 +63,7 @@ class Files {
     // Its name is gone. The space comes back once nobody holds it any more.
     void forget(const SegmentFileRef& file);
     void set_limit(std::size_t limit);
+    void open_only_to_read() { mode_ = runtime::Disk::Mode::kRead; }
 
     [[nodiscard]] Directory* directory() const { return directory_; }
     [[nodiscard]] std::size_t count() const {
@@ -81,6 +82,7 @@ class Files {
     Directory* directory_;
     std::size_t limit_;
     Meters* meters_;
+    runtime::Disk::Mode mode_ = runtime::Disk::Mode::kReadWrite;
     // Each open file has a copy: so a place is free as soon as the file is closed, wherever that
     // is.
     const std::shared_ptr<const char> places_ = std::make_shared<char>();

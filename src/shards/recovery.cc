@@ -47,11 +47,9 @@ bool has_hole(const Geometry& geometry, const std::vector<Hole>& holes) {
 
 }  // namespace
 
-runtime::Task<Result<void>> Recovery::run() {
+runtime::Task<Result<void>> Recovery::make_directory() {
     const std::string dir = core_->segments_dir.substr(0, core_->segments_dir.rfind('/'));
     const std::size_t slash = dir.rfind('/');
-    auto marked = co_await find_mark();
-    CO_TRY(marked);
     auto made = co_await core_->world->disk.make_dir(core_->segments_dir);
     CO_TRY(made);
     auto named = co_await core_->world->disk.sync_dir(dir);
@@ -59,7 +57,12 @@ runtime::Task<Result<void>> Recovery::run() {
     named = co_await core_->world->disk.sync_dir(slash == std::string::npos ? ""
                                                                             : dir.substr(0, slash));
     CO_TRY(named);
-    marked = co_await make_mark();
+    co_return co_await make_mark();
+}
+
+runtime::Task<Result<void>> Recovery::run() {
+    auto marked = co_await find_mark();
+    if (marked && !core_->options.is_read_only) marked = co_await make_directory();
     CO_TRY(marked);
     auto done = co_await attempt();
     if (!done && done.error().code == Code::kCorrupt) {
@@ -236,6 +239,7 @@ runtime::Task<Result<void>> Recovery::open_segments() {
     CO_TRY_ASSIGN(const std::vector<std::string> names, listed);
     for (const std::string& name : names) {
         if (name.ends_with(kNewSuffix)) {
+            if (core_->options.is_read_only) continue;
             auto removed = co_await core_->world->disk.remove(core_->segments_dir + "/" + name);
             CO_TRY(removed);
             continue;
@@ -636,7 +640,8 @@ runtime::Task<Result<void>> Recovery::settle_all() {
     for (const auto& [id, segment] : core_->table.all()) {
         if (segment->sealed) continue;
         Result<void> settled;
-        if (segment->pins > 0) {  // it may hold what could not be read
+        // A pinned one may hold what could not be read.
+        if (segment->pins > 0 || core_->options.is_read_only) {
             core_->table.set_disk(segment.get(), size_[id]);
         } else if (segment->lane == Lane::kSmall) {
             settled = co_await settle_small(segment);

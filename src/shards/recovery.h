@@ -36,6 +36,7 @@ class Recovery {
     };
     runtime::Task<Result<void>> find_mark();
     runtime::Task<Result<void>> make_mark();
+    runtime::Task<Result<void>> make_directory();
     runtime::Task<Result<void>> check_disk();
     runtime::Task<Result<void>> attempt();
     runtime::Task<Result<void>> open_index();

@@ -73,6 +73,7 @@ runtime::Task<Result<void>> StoreImpl::start() {
     auto recovered = co_await recovery.run();
     if (!recovered) core_.meters.withdraw();
     CO_TRY(recovered);
+    if (is_read_only()) co_return Result<void>();
     core_.space.refresh();
     small_.start();
     runtime::spawn(core_.world->executor, core_.gate, "shards housekeeping", housekeeping());
@@ -208,6 +209,7 @@ std::vector<ShardId> StoreImpl::take_damaged(std::size_t limit) {
 }
 
 Result<void> StoreImpl::check_space(std::size_t bytes) {
+    if (is_read_only()) return fail(Code::kIo, "the disk is read-only");
     core_.space.refresh(bytes);
     if (!core_.space.is_full()) return {};
     chores_.notify_all();
@@ -292,6 +294,7 @@ runtime::Task<Result<void>> StoreImpl::remove_here(std::vector<ShardId> ids) {
 
 // What it leaves is deleted even if nobody writes or removes anything afterwards.
 runtime::Task<Result<bool>> StoreImpl::compact_here() {
+    if (is_read_only()) co_return false;
     co_await note_index_damage(&core_);  // the one call that comes regularly
     core_.space.refresh();               // others fill the disk too, while nobody writes here
     auto done = co_await compactor_.run();
@@ -310,6 +313,7 @@ Result<void> StoreImpl::remove_chunk(std::span<const ShardId> ids) {
     }
     if (erased == 0) return {};
     TRY_ASSIGN(auto freed, change.commit());
+    if (is_read_only()) return {};
     reclaimer_.add(std::move(freed));
     reclaimer_.note_removals(erased);
     reclaimer_.note_death();

@@ -70,6 +70,10 @@ struct Options {
     kv::ScanFaults* scan_faults = nullptr;
     // The stores of this node. Files and caches above are for all of them: each takes its share.
     std::size_t stores = 1;
+    // The disk of the segments is never written to. The IndexPlace must be on another disk, and
+    // hold a copy of the index or nothing. New shards are refused with kIo; remove() only forgets
+    // them.
+    bool is_read_only = false;
 };
 
 // For an index on another drive than its segments. It is rebuilt if it does not fit them: when it
@@ -213,6 +217,7 @@ class Store {
     [[nodiscard]] virtual Stats stats() const = 0;
     // True while new shards are refused for lack of space.
     [[nodiscard]] virtual bool is_full() const = 0;
+    [[nodiscard]] virtual bool is_read_only() const { return false; }
     // True while shards wait for the disk, and it has finished no write for a second.
     [[nodiscard]] virtual bool hangs() const = 0;
     virtual runtime::Task<void> stop() = 0;

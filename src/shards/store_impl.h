@@ -54,7 +54,8 @@ class StoreImpl final : public Store {
         out.is_index_damaged = core_.index->store()->is_damaged();
         return out;
     }
-    [[nodiscard]] bool is_full() const override { return core_.space.is_full(); }
+    [[nodiscard]] bool is_full() const override { return !is_read_only() && core_.space.is_full(); }
+    [[nodiscard]] bool is_read_only() const override { return core_.options.is_read_only; }
     [[nodiscard]] bool hangs() const override {
         return core_.hang_watch.hangs(core_.world->clock.now());
     }

@@ -160,6 +160,12 @@ constexpr AlarmKind kAlarmKinds[] = {
       {When::kDiskBroken, Remedy::kReplaceDisk},
       "Erase no disk until then."},
      "docs/guides/change-disks.md#replace-a-disk"},
+    {AlarmId::kDiskReadOnly, "disk_read_only", kWarning,
+     "Its shards are still read, but it gets no new ones.",
+     "Leave it mounted. Mount a new disk at another path, and run `hamster disk replace DISK "
+     "PATH`, which copies its shards. Only if dmesg shows no errors, remount it for writing "
+     "instead.",
+     "docs/reference/alarms.md#disk_read_only"},
     {AlarmId::kNodeSetBack,
      "node_set_back",
      kWarning,

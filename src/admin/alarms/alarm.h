@@ -45,6 +45,7 @@ enum class AlarmId : std::uint8_t {
     kLinkMissing,
     kNodeDown,
     kDiskDown,
+    kDiskReadOnly,
     kNodeSetBack,
     kObjectsAtRisk,
     kMirrorsLacking,

@@ -85,6 +85,11 @@ struct Case {
 const Case kCasesOfDisks[] = {
     {"disk_down:n3/d2",
      [](Scene& s, bool is) { s.second_disk().health = is ? "hangs" : "opening"; }},
+    {"disk_read_only:n3/d2",
+     [](Scene& s, bool is) {
+         s.second_disk().health = is ? "failed" : "ok";
+         s.n3.disks[1].read_only = is;
+     }},
     {"disk_dying:n3/d2",
      [](Scene& s, bool is) { s.second_disk().health = is ? "degraded" : "ok"; }},
     {"disk_nearly_full:n3",

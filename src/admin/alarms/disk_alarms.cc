@@ -11,7 +11,8 @@ namespace hamster::admin {
 namespace {
 
 std::string disk_down_text(const DiskStatus& disk) {
-    const std::string_view what = disk.health == "hangs"     ? "hangs"
+    const std::string_view what = disk.read_only             ? "can only be read"
+                                  : disk.health == "hangs"   ? "hangs"
                                   : disk.health == "missing" ? "is missing"
                                                              : "has failed";
     const std::string fate = fate_text(disk);
@@ -59,7 +60,10 @@ void raise_for_disks(const MemberStatus& member, Alarms* alarms) {
     if (member.mirrors) raise_for_mirrors(member, *member.mirrors, alarms);
     if (!member.has_several_disks()) return;
     for (const DiskStatus& disk : member.disks) {
-        if (disk.is_out()) alarms->raise(AlarmId::kDiskDown, disk.disk, disk_down_text(disk));
+        if (disk.is_out()) {
+            alarms->raise(disk.read_only ? AlarmId::kDiskReadOnly : AlarmId::kDiskDown, disk.disk,
+                          disk_down_text(disk));
+        }
         if (disk.health != "degraded") continue;
         alarms->raise(AlarmId::kDiskDying, disk.disk,
                       fmt::format("disk {} is degraded: {}", whereabouts_text(disk), disk.reason));

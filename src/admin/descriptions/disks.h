@@ -61,6 +61,7 @@ DiskStatus AddedDisk DiskDrain DiskRemoval FreePath
   mirror: It has a current copy of the node's metadata.
   has_store: The metadata store lies on it.
   unnamed: The settings of its node do not name its path. The node remembers it all the same.
+  read_only: It counts as failed because it takes no writes, but its shards are read.
   draining: The disk now gives its shards away.
   removed: The disk was removed.
   question: If it is there, nothing was done. Send the request again with `agreed` to go on.

@@ -38,11 +38,11 @@ std::string disk_table(const std::vector<admin::DiskStatus>& disks) {
     std::vector<figures::Row> rows{
         {"DISK", "HEALTH", "STATE", "PATH", "DEVICE", "SERIAL", "CAPACITY", "STORED", "FREE"}};
     for (const admin::DiskStatus& disk : disks) {
-        rows.push_back({disk_cell(disk.disk),
-                        disk.is_out() ? base::upper_case(disk.health) : disk.health, disk.state,
-                        disk_cell(disk.path), disk_cell(disk.device), disk_cell(disk.serial),
-                        disk_cell(disk.capacity_bytes), disk_cell(disk.stored_bytes),
-                        disk_cell(disk.free_bytes)});
+        const std::string health = disk.read_only ? "read-only" : disk.health;
+        rows.push_back({disk_cell(disk.disk), disk.is_out() ? base::upper_case(health) : health,
+                        disk.state, disk_cell(disk.path), disk_cell(disk.device),
+                        disk_cell(disk.serial), disk_cell(disk.capacity_bytes),
+                        disk_cell(disk.stored_bytes), disk_cell(disk.free_bytes)});
     }
     const std::vector<std::string> lines = figures::aligned(rows, 6);
     std::string out = lines[0] + "\n";
@@ -181,7 +181,7 @@ std::string down_disks_text(const admin::MemberStatus& member) {
 std::vector<std::string> unread_disks(const std::vector<admin::DiskStatus>& disks) {
     std::vector<std::string> names;
     for (const admin::DiskStatus& disk : disks) {
-        const bool is_unread = disk.is_out() || disk.health == "opening";
+        const bool is_unread = (disk.is_out() && !disk.read_only) || disk.health == "opening";
         if (is_unread && !disk.is_empty() && disks.size() > 1) names.push_back(disk.disk);
     }
     return names;

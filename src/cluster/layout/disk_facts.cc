@@ -69,7 +69,8 @@ void note_disks(const proto::Node& node, const proto::Health& health, NodeFacts*
                                 .is_full = its.is_full(),
                                 .may_lack_shards = may_lack_shards(health, its),
                                 .may_hold_shards = may_hold_shards(its),
-                                .is_last_mirror = is_last_mirror(health, its)});
+                                .is_last_mirror = is_last_mirror(health, its),
+                                .is_read_only = its.is_read_only()});
     }
     facts->has_new_disks = std::ranges::any_of(health.disks(), [&node](const auto& one) {
         return one.disk().number() > std::max(node.last_disk_number(), 1U);

@@ -76,6 +76,12 @@ Result<void> judge_lost_disk(const proto::ClusterStatus& status,
                             "then remove it without -lost",
                             entry.name));
         }
+        if (member.is_reachable() && its.is_read_only()) {
+            return fail(Code::kPrecondition,
+                        fmt::format("{0} can still be read, so nothing of it is lost: `hamster "
+                                    "disk replace {0} PATH` copies its shards",
+                                    entry.name));
+        }
         const bool is_told = member.is_reachable() && its.state() != proto::DiskHealth::OPENING;
         if (is_told || entry.is_dead()) return {};
     }

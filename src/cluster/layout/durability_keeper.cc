@@ -191,9 +191,9 @@ Result<std::vector<ShardHolder>> DurabilityKeeper::members() const {
         }
         for (const DiskFacts& disk : node.disks) {
             const auto its = heard.by_disk.find(disk.id);
-            all.push_back({disk.id, node.host, node.zone, is_up && disk.is_in_use,
-                           its == heard.by_disk.end() ? heard.gaps : its->second, node.id,
-                           disk.device});
+            all.push_back(
+                {disk.id, node.host, node.zone, is_up && (disk.is_in_use || disk.is_read_only),
+                 its == heard.by_disk.end() ? heard.gaps : its->second, node.id, disk.device});
         }
     }
     return all;

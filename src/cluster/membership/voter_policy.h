@@ -28,6 +28,7 @@ struct DiskFacts {
     bool may_lack_shards = false;  // these two as in NodeFacts
     bool may_hold_shards = true;
     bool is_last_mirror = false;
+    bool is_read_only = false;  // it is not in use, but its shards can be read
 };
 
 // A member by the metadata, and what the leader sees of it.

@@ -278,6 +278,7 @@ Task<bool> Ledger::write_to(SeatPtr seat, const SetRecord* record) {
     if (done) co_return true;
     demote(seat, done.error());
     if (done.error().code != Code::kNoSpace && seat->works()) {
+        seat->has_failed_to_write = true;
         seat->drive->cut_off("its label cannot be written: " + done.error().context);
     }
     co_return false;

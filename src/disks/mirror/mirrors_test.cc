@@ -79,6 +79,21 @@ TEST(Mirrors, AFullOneIsLeftAndTakenAgain) {
     EXPECT_EQ(scene.mirrors(), "12");
 }
 
+TEST(Mirrors, ReadOnlyOnesAreCopiedDespitePowerCuts) {
+    for (std::uint64_t cut_at = 0; cut_at < 400; cut_at += 3) {
+        SCOPED_TRACE(cut_at);
+        UsedScene scene(cut_at, 4);
+        scene.crash();
+        scene.volume(1).die();
+        scene.volume(2).set_faults({.write_eio_ppm = 1'000'000, .sync_eio_ppm = 1'000'000});
+        if (cut_at > 0) scene.start(cut_at);
+        ASSERT_EQ(scene.start(), "");
+        ASSERT_EQ(scene.run(scene.work()), "");
+        EXPECT_EQ(scene.mirrors(), "34");
+        EXPECT_FALSE(scene.set->may_be_stale());
+    }
+}
+
 TEST(Mirrors, AllStayIfAllAreFull) {
     UsedScene scene(1, 2);
     fill(scene.volume(1));

@@ -29,7 +29,8 @@ struct Seat {
     std::unique_ptr<runtime::File> label;
     proto::FileBirth birth;  // as its label says
     Role role = Role::kNone;
-    bool is_leaving = false;  // the record does not count it again
+    bool is_leaving = false;           // the record does not count it again
+    bool has_failed_to_write = false;  // its label, with an error and not by hanging
     // While it gets a role: the files that it has, each with the chunks that have changed since.
     std::map<std::string, std::set<std::uint64_t>> copied;
     bool has_leftovers = true;  // perhaps, of a mirror or a store

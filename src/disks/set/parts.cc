@@ -67,7 +67,7 @@ void SetParts::note_absence(const Entry& entry, const std::vector<Sight>& sights
     }
     const std::optional<Error>& error = there->error;
     absences[entry.key()] = {why_no_disk(*there, ledger.record()),
-                             !error || error->code == Code::kNotFound};
+                             !error || error->code == Code::kNotFound, true};
 }
 
 Task<Result<void>> lock_drive(std::shared_ptr<runtime::Drive> drive) {
@@ -98,6 +98,8 @@ Task<Result<SeatPtr>> open_seat(std::shared_ptr<runtime::Drive> drive, Entry ent
     }
     auto file =
         co_await drive->disk().open(std::string(kLabelFile), runtime::Disk::Mode::kReadWrite);
+    if (!file && file.error().reason == Reason::kReadOnlyFileSystem)
+        file = co_await drive->disk().open(std::string(kLabelFile), runtime::Disk::Mode::kRead);
     CO_TRY(file);
     const auto inode = co_await drive->disk().inode(std::string(kLabelFile));
     CO_TRY(inode);
@@ -112,6 +114,9 @@ Task<Result<SeatPtr>> open_seat(std::shared_ptr<runtime::Drive> drive, Entry ent
 
 Task<Result<SeatPtr>> seat_again(Sight sight, Entry entry, proto::SetRecord record) {
     auto done = co_await lock_drive(sight.drive);
+    // Its label and its copy of the metadata still count for this start: see read_only.h.
+    if (!done && done.error().reason == Reason::kReadOnlyFileSystem)
+        done = sight.drive->disk().lock("lock");
     CO_TRY(done);
     std::optional<proto::SetRecord> fresh;
     bool has_other_history = true;

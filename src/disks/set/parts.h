@@ -10,6 +10,7 @@ namespace hamster::disks {
 struct Absence {
     std::string why;
     bool is_missing = false;
+    bool is_unreadable = false;  // it hangs, or its label was not found
 };
 
 struct SetParts {

@@ -9,6 +9,7 @@
 #include "base/reached.h"
 #include "disks/mirror/lineage.h"
 #include "disks/set/intake.h"
+#include "disks/set/read_only.h"
 #include "disks/set/renewal.h"
 
 namespace hamster::disks {
@@ -319,6 +320,9 @@ Task<Result<void>> start_labelled(SetParts* set, Survey found, SetRecord newest)
     const bool are_enough = ledger.has_written(newest) ? suffices_to_write(newest, there)
                                                        : suffices_to_start(newest, there);
     Result<void> done;
+    const bool is_recovery = set->options.accepts_too_few && !has_run;
+    if (are_enough || is_recovery) done = co_await replace_read_only_mirrors(set, is_recovery);
+    CO_TRY(done);
     const bool are_too_few = !are_enough || ledger.seats(Role::kMirror).empty();
     if (are_too_few && (!set->options.accepts_too_few || has_run)) co_return too_few_disks(set);
     if (are_too_few || !returned.empty()) done = co_await accept_what_is_left(set);

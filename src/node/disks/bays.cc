@@ -116,6 +116,8 @@ Task<void> Bays::prepare(base::NodeId node) {
         }
         bay->state = Bay::State::kOpening;
         bay->disk = std::make_shared<OpenDisk>(control_, runner_, options_, member);
+        if (members.size() > 1)  // a crash may have left them
+            (void)co_await remove_tree(&member.drive->disk(), std::string(kIndexCopiesDir));
         co_await bay->disk->reserve().make_room_to_start();
     }
 }
@@ -131,17 +133,25 @@ Task<Result<void>> Bays::open(meta::Replica* metadata, objects::DataPath* data_p
     }
     read_parity();
     const auto is_opening = [](const auto& bay) {
-        return bay.second->state == Bay::State::kOpening;
+        return bay.second->state == Bay::State::kOpening || bay.second->state == Bay::State::kTried;
     };
-    for (const auto& bay : bays_) {
-        if (is_opening(bay))
-            runtime::spawn(control_->executor, changes_, "open disk", open_one(bay.second));
+    for (const auto& [number, bay] : bays_) {
+        if (bay->state == Bay::State::kOpening) {
+            runtime::spawn(control_->executor, changes_, "open disk", open_one(bay));
+        } else if (bay->member.may_be_read_only) {
+            bay->state = Bay::State::kTried;
+            runtime::spawn(control_->executor, changes_, "open disk", open_read_only(bay));
+        }
     }
     Waiting waiting(control_, options_);
     const runtime::Time late = now() + options_->disks.hangs_after;
     while (std::ranges::any_of(bays_, is_opening)) {
         const std::size_t used = in_use().size();
         if (now() >= late && used > 0 && bays_.size() - used <= parity_) break;
+        // A read-only disk is not waited for while the others have enough shards.
+        const bool is_last = std::ranges::none_of(
+            bays_, [](const auto& bay) { return bay.second->state == Bay::State::kOpening; });
+        if (is_last && (now() >= late || bays_.size() - used <= parity_)) break;
         const std::string why = now() < late ? "" : "its disks rebuild their indexes";
         auto paused = co_await waiting.pause(why, kLookAtBayEvery);
         CO_TRY(paused);
@@ -203,6 +213,9 @@ Task<void> Bays::stop_stores() {
 }
 
 Task<void> Bays::stop() {
+    for (const auto& [number, bay] : bays_) {
+        if (bay->read_only) bay->read_only->drive()->cut_off("the node stops");
+    }
     // Nothing else ends the scan of a disk that rebuilds its index.
     const runtime::Time late = now() + options_->disks.hangs_after / kMirrorHangsAfterPart;
     while (changes_.count() > 0 && now() < late) co_await control_->clock.sleep(kLookAtBayEvery);
@@ -213,6 +226,7 @@ Task<void> Bays::stop() {
     co_await changes_.close();
     for (const auto& [number, bay] : bays_) {
         if (bay->disk) co_await bay->disk->stop();
+        if (bay->read_only) co_await bay->read_only->close();
     }
 }
 
@@ -325,6 +339,7 @@ void Bays::follow_set() {
         bay->member = without_drive(member);
         if (bay->state == Bay::State::kOut && member.drive) begin_opening(bay, member);
     }
+    follow_read_only(members);
     const auto member_in = [&members](const Bay& bay) {
         return std::ranges::find(members, bay.member.number, &disks::Member::number);
     };
@@ -434,12 +449,14 @@ Task<void> Bays::close_one(BayPtr bay) {
         // The set lets go of the drive too, so that it can be unmounted.
         if (member.id == bay->member.id && !member.drive) set_->take_out(member.id, member.why_out);
     }
-    bay->state = Bay::State::kOut;
+    bay->state = Bay::State::kTried;
+    co_await open_read_only(bay);
 }
 
 Task<void> Bays::try_again(BayPtr bay) {
     const auto found = co_await set_->retry(bay->member.id);
-    bay->state = Bay::State::kOut;
+    follow_set();
+    co_await open_read_only(bay);
     bay->retry_at = now() + options_->disks.retry_after;
     if (!found) bay->open_error = found.error();
     follow_set();
@@ -447,13 +464,15 @@ Task<void> Bays::try_again(BayPtr bay) {
 
 Task<Result<void>> Bays::wait_for(BayPtr bay) {
     const runtime::Time late = now() + options_->disks.hangs_after;
-    while (!bay->is_in_use() && bay->state != Bay::State::kOut && now() < late &&
-           !jobs_.is_ending()) {
+    const auto stays_out = [&bay] {
+        return bay->state == Bay::State::kOut || bay->state == Bay::State::kReadOnly;
+    };
+    while (!bay->is_in_use() && !stays_out() && now() < late && !jobs_.is_ending()) {
         co_await control_->clock.sleep(kLookAtBayEvery);
     }
     if (jobs_.is_ending()) co_return fail(Code::kUnavailable, "the node is stopping");
     if (bay->is_in_use()) co_return Result<void>{};
-    if (bay->state != Bay::State::kOut) {
+    if (!stays_out()) {
         co_return fail(
             Code::kUnavailable,
             fmt::format("disk {} is still being opened: see `hamster disk list`", bay->text()));
@@ -464,6 +483,10 @@ Task<Result<void>> Bays::wait_for(BayPtr bay) {
 }
 
 Task<Result<void>> Bays::retry_now(BayPtr bay) {
+    if (bay->state == Bay::State::kReadOnly) {
+        co_await check_read_only(bay);
+        follow_set();
+    }
     auto settled = co_await wait_for(bay);
     if (bay->state != Bay::State::kOut || jobs_.is_ending()) co_return settled;
     bay->failures = 1;

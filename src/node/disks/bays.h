@@ -9,6 +9,7 @@
 
 #include "node/disks/metadata_scrub.h"
 #include "node/disks/open_disk.h"
+#include "node/disks/read_only_disk.h"
 #include "runtime/deputy.h"
 
 namespace hamster::objects {
@@ -19,11 +20,13 @@ namespace hamster::node {
 
 // The place of one disk, whatever becomes of it.
 struct Bay {
-    enum class State : std::uint8_t { kOpening, kInUse, kClosing, kOut, kTried };
+    // kReadOnly counts as out of use, except that the shards are read.
+    enum class State : std::uint8_t { kOpening, kInUse, kClosing, kOut, kTried, kReadOnly };
     disks::Member member;  // as the set said last; without its drive, which must be let go
     State state = State::kOut;
-    std::shared_ptr<OpenDisk> disk;  // null while kOut and kTried
-    runtime::Time since;             // in use, or not
+    std::shared_ptr<OpenDisk> disk;  // null while kOut, kTried and kReadOnly
+    std::shared_ptr<ReadOnlyDisk> read_only;
+    runtime::Time since;  // in use, or not
     // For -rebuild-after. It stays through a return that does not last.
     std::optional<runtime::Time> out_since;
     runtime::Time retry_at;
@@ -93,6 +96,13 @@ class Bays {
     runtime::Task<void> try_again(BayPtr bay);
     disks::Watch::Links links_of(base::DiskId disk);
     [[nodiscard]] runtime::Time now() const { return control_->clock.now(); }
+
+    // bays_read_only.cc
+    [[nodiscard]] std::shared_ptr<runtime::Drive> host_for_index() const;
+    runtime::Task<void> open_read_only(BayPtr bay);
+    runtime::Task<void> check_read_only(BayPtr bay);
+    void follow_read_only(const std::vector<disks::Member>& members);
+    runtime::Task<void> close_read_only(BayPtr bay);
 
     runtime::World* control_;
     jobs::Runner* runner_;

@@ -97,6 +97,9 @@ std::string NodeDisks::why_not_rebuilt(runtime::Micros lasts) const {
     Absence absence{.lasts = lasts, .parity = bays_->parity()};
     if (const proto::Node* const self = cluster_->self()) {
         for (const proto::Disk& row : self->disks()) {
+            // A disk that can still be read is no sign of a failed controller or a missing mount.
+            const BayPtr bay = bays_->find(meta::disk_id_of(row));
+            if (bay && bay->state == Bay::State::kReadOnly) continue;
             if (row.state() == proto::Disk::ACTIVE && out_for(row)) ++absence.undecided;
         }
     }
@@ -118,6 +121,7 @@ proto::DiskHealth NodeDisks::health_of(const Bay& bay) const {
     if (bay.is_out() || !cut.empty()) {
         one.set_state(member.is_missing ? proto::DiskHealth::MISSING : proto::DiskHealth::FAILED);
         one.set_reason(bay.is_out() ? member.why_out : cut);
+        one.set_is_read_only(bay.state == Bay::State::kReadOnly && bay.read_only->works());
     } else if (bay.is_in_use()) {
         describe_use(bay.disk.get(), &one);
     } else {

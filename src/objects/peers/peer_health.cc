@@ -15,11 +15,15 @@ namespace {
 // A node that has missed two probes is frozen as a whole.
 constexpr runtime::Micros kFrozenAfter = std::chrono::milliseconds(2500);
 
+bool is_writable(const LocalDisk& disk) {
+    return !disk.shards->is_full() && !disk.shards->is_read_only();
+}
+
 }  // namespace
 
 bool PeerHealth::takes_shards(const base::DiskId& disk) const {
     if (const LocalDiskPtr own = node_->disks.find(disk)) {
-        return !own->shards->is_full() && !own->hangs() && !avoided_.has(own->id, node_->now());
+        return is_writable(*own) && !own->hangs() && !avoided_.has(own->id, node_->now());
     }
     return node_->is_disk_up(disk) && !avoided_.has(disk, node_->now()) &&
            !stops(node_->node_of(disk));
@@ -32,7 +36,7 @@ Error PeerHealth::why_left_out(const base::DiskId& disk) const {
 
 bool PeerHealth::is_worth_a_try(const base::DiskId& disk) const {
     if (hangs(disk) || is_degraded(disk)) return false;
-    if (const LocalDiskPtr own = node_->disks.find(disk)) return !own->shards->is_full();
+    if (const LocalDiskPtr own = node_->disks.find(disk)) return is_writable(*own);
     return node_->is_disk_up(disk) && has_space(disk) && !avoided_.is_stuck(disk, node_->now()) &&
            !stops(node_->node_of(disk));
 }
@@ -44,6 +48,8 @@ bool PeerHealth::has_space(const base::DiskId& disk) const {
 }
 
 bool PeerHealth::has_good_disk(const base::DiskId& disk) const {
+    const LocalDiskPtr own = node_->disks.find(disk);
+    if (own != nullptr && own->shards->is_read_only()) return false;
     return has_space(disk) && !is_degraded(disk) &&
            !avoided_.is_failing(node_->disks.named(disk), node_->now());
 }
@@ -100,8 +106,8 @@ Intake PeerHealth::intake() const {
     std::vector<DiskIntake> all;
     for (const LocalDiskPtr& disk : node_->disks.all()) {
         all.push_back({disk->id, disk->shards->is_full(),
-                       avoided_.is_failing(disk->id, node_->now()), disk->hangs(),
-                       disks_.of(disk->id)});
+                       disk->shards->is_read_only() || avoided_.is_failing(disk->id, node_->now()),
+                       disk->hangs(), disks_.of(disk->id)});
     }
     if (node_->disks.has_several() || all.empty()) {
         return {.is_stopping = is_stopping_.load(), .several = std::move(all)};
@@ -113,7 +119,7 @@ Intake PeerHealth::intake() const {
 // A disk that is nearly full takes something now and then: people hear a little longer that it is.
 std::string PeerHealth::refusal(const base::DiskId& disk) const {
     const LocalDiskPtr own = node_->disks.find(disk);
-    if (own == nullptr) return "its disk fails";
+    if (own == nullptr || own->shards->is_read_only()) return "its disk fails";
     if (own->hangs()) return "its disk hangs";
     const bool is_full = own->shards->is_full();
     if (!is_full && avoided_.is_failing(own->id, node_->now())) return "its disk fails";

@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/reason.h"
 #include "runtime/disk_quota.h"
 #include "runtime/real/file.h"
 #include "runtime/real/os.h"
@@ -278,7 +279,10 @@ class RealDisk final : public Disk, public DiskQuota {
 };
 
 Result<Fd> take_lock(const Root& root, const std::string& name) {
-    TRY_ASSIGN(Fd fd, open_at(root, name, O_RDWR | O_CREAT));
+    auto opened = open_at(root, name, O_RDWR | O_CREAT);
+    if (!opened && opened.error().reason == Reason::kReadOnlyFileSystem)
+        opened = open_at(root, name, O_RDONLY);
+    TRY_ASSIGN(Fd fd, opened);
     if (retry([&] { return ::flock(fd.get(), LOCK_EX | LOCK_NB); }) == 0) return fd;
     if (errno == EWOULDBLOCK) return fail(Code::kConflict, root.path + "/" + name + " is locked");
     return os_error(errno, "lock " + name);

@@ -54,6 +54,7 @@ void add_disk_health(const proto::DiskHealth& told, DiskStatus* out) {
     out->mirror = told.is_mirror();
     out->has_store = told.has_store();
     out->unnamed = told.is_unnamed();
+    out->read_only = told.is_read_only();
     if (out->is_out()) return;
     out->full = told.is_full();
     if (told.total_bytes() > 0) {

@@ -50,7 +50,8 @@ struct DiskStatus {
     std::vector<std::string> same_device_as{};
     bool mirror = false;
     bool has_store = false;
-    bool unnamed = false;  // the command line of its node does not name its path
+    bool unnamed = false;    // the command line of its node does not name its path
+    bool read_only = false;  // it has failed, but its shards are read
 
     [[nodiscard]] bool is_out() const {
         return health == "hangs" || health == "failed" || health == "missing";
@@ -87,6 +88,7 @@ struct DiskStatus {
                 {"same_device_as", &same_device_as},
                 {"mirror", &mirror},
                 {"has_store", &has_store},
+                {"read_only", &read_only},
                 {"unnamed", &unnamed}};
     }
 };

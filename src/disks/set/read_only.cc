@@ -1,0 +1,165 @@
+#include "disks/set/read_only.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+#include "base/reached.h"
+#include "disks/set/choice.h"
+
+namespace hamster::disks {
+
+using runtime::Task;
+
+namespace {
+
+Task<Result<void>> try_a_write(runtime::Disk* disk) {
+    const std::string path = std::string(kLabelFile) + ".tmp";  // every release ignores this name
+    auto file = co_await disk->open(path, runtime::Disk::Mode::kCreate);
+    CO_TRY(file);
+    const base::Buffer block = base::Buffer::copy_of(base::as_bytes(std::string(base::kBlock, 0)));
+    std::vector<base::Bytes> pieces{block.bytes()};
+    auto written = co_await (*file)->write_durable(0, std::move(pieces));
+    (void)co_await disk->remove(path);
+    co_return written;
+}
+
+// A worn-out SSD answers writes with EIO, so that counts like EROFS if it happens again.
+Task<bool> refuses_writes(runtime::Drive* drive) {
+    for (int tries = 0; tries < 2; ++tries) {
+        const auto written = co_await try_a_write(&drive->disk());
+        if (written || (written.error().code != Code::kDenied && written.error().code != Code::kIo))
+            co_return false;
+    }
+    co_return drive->why_cut_off().empty();
+}
+
+// The tally comes last, because it makes the copy count.
+Task<Blamed<>> clone_mirror(Standing from, SeatPtr to, bool accepts_loss) {
+    const bool is_over = false;
+    auto done = co_await Resync::wipe_mirror(to);
+    CO_TRY(done);
+    for (const Reach reach : {Reach::kAll, Reach::kMirrors}) {
+        auto wanted = co_await list_tree(from.seat, reach);
+        CO_TRY(wanted);
+        auto has = co_await list_tree(to, reach);
+        CO_TRY(has);
+        for (const std::string& dir : wanted->dirs) {
+            auto made = co_await to->disk()->make_dir(dir);
+            CO_TRY(blame(to, made));
+        }
+        for (const std::string& path : has->files) {
+            // The target may have the last intact copy of a secret.
+            const auto sum = from.tally.sums.find(sum_of(path));
+            const auto own = co_await runtime::read_file(to->disk(), path, kMostSmallFileBytes);
+            if (own && sum != from.tally.sums.end() && sum->second == sum_of(*own)) {
+                wanted->files.erase(path);
+            } else if (!wanted->files.contains(path)) {
+                (void)co_await to->disk()->remove(path);
+            }
+        }
+        for (const std::string& path : wanted->files) {
+            // Zeros in place of the log's last group could pass for a write that never happened.
+            const Copying what{from.seat, to, path, &is_over, accepts_loss || !is_log_file(path)};
+            done = co_await replace_copy(what);
+            CO_TRY(done);
+        }
+        done = co_await prune_tree(to, Tree(), std::move(*wanted));
+        CO_TRY(done);
+    }
+    auto counted = co_await write_tally(to->label.get(), from.tally);
+    co_return blame(to, counted);
+}
+
+// Tries the disks of `targets` in turn, and removes those from it that it has used.
+Task<Result<void>> clone_to_any(Standing from, Seats* targets, bool accepts_loss) {
+    Result<void> outcome;
+    while (const SeatPtr to = choose_store(*targets, Wishes())) {
+        const auto cloned = co_await clone_mirror(from, to, accepts_loss);
+        if (!cloned) (void)co_await Resync::wipe_mirror(to);
+        if (!cloned && cloned.error().seat != to) co_return std::unexpected(cloned.error().error);
+        std::erase(*targets, to);
+        if (!cloned) {
+            outcome = fail(cloned.error().error, to->drive->path());
+            continue;
+        }
+        to->role = from.seat->role;
+        base::reached("disks.read-only-mirror-copied");
+        LOG_WARN("disks", "{} is read-only: its metadata is copied to {}", from.seat->drive->path(),
+                 to->drive->path());
+        co_return Result<void>{};
+    }
+    co_return outcome;
+}
+
+Task<Result<void>> clone_all(Ledger* ledger, Seats read_only, Seats targets, bool may_accept) {
+    const auto is_mirror = [](const SeatPtr& seat) { return seat->role == Role::kMirror; };
+    const Seats writable = targets;
+    std::erase_if(targets, is_mirror);
+    std::vector<Standing> sources = co_await rank_mirrors(ledger->seats(Role::kMirror));
+    if (sources.empty() && may_accept) {  // the recovery takes the best outdated copy
+        sources = co_await rank_mirrors(ledger->seats());
+        std::erase_if(sources, [](const Standing& one) { return !one.has_log; });
+        sources.resize(std::min<std::size_t>(sources.size(), 1));
+    }
+    for (const Standing& source : sources) {
+        if (!std::ranges::contains(read_only, source.seat)) continue;
+        const auto cloned = co_await clone_to_any(source, &targets, may_accept);
+        if (cloned) continue;
+        const std::string what =
+            fmt::format("{} is read-only, and its metadata cannot be copied ({})",
+                        source.seat->drive->path(), cloned.error().context);
+        if (cloned.error().code == Code::kNoSpace && std::ranges::none_of(writable, is_mirror))
+            co_return fail(Code::kNoSpace, what + ". Free space on another disk of this node");
+        LOG_WARN("disks", "{}", what);
+    }
+    co_return Result<void>{};
+}
+
+}  // namespace
+
+Task<std::shared_ptr<runtime::Drive>> find_read_only(SetParts* set, Entry entry) {
+    // It cannot tell the record if it has got another path, so the named ones are tried too.
+    std::vector<std::string> paths;
+    if (!entry.is_elsewhere()) paths.push_back(entry.path());
+    for (const std::string& path : set->options.paths) {
+        const auto is_there = [&](const SeatPtr& seat) { return seat->drive->path() == path; };
+        if (!std::ranges::contains(paths, path) &&
+            std::ranges::none_of(set->ledger.seats(), is_there))
+            paths.push_back(path);
+    }
+    for (const std::string& path : paths) {
+        const Sight sight = co_await set->search.look_at(path);
+        if (path == entry.path() && sight.error && sight.error->code != Code::kNotFound) break;
+        const Entry* const found = identify(sight, set->ledger.record(), {});
+        if (found == nullptr || found->key() != entry.key()) continue;
+        const bool is_read_only = co_await refuses_writes(sight.drive.get());
+        co_return is_read_only ? sight.drive : nullptr;
+    }
+    co_return nullptr;
+}
+
+Task<Result<void>> replace_read_only_mirrors(SetParts* set, bool may_accept) {
+    const Seats seats = set->ledger.seats();
+    std::vector<Task<bool>> tests;
+    tests.reserve(seats.size());
+    for (const SeatPtr& seat : seats) tests.push_back(refuses_writes(seat->drive.get()));
+    const std::vector<bool> refuses = co_await runtime::when_all(std::move(tests));
+    Seats read_only;
+    Seats writable;
+    for (std::size_t i = 0; i < seats.size(); ++i)
+        (refuses[i] ? read_only : writable).push_back(seats[i]);
+    Result<void> done;
+    const bool goes_on =
+        may_accept || suffices_to_write(set->ledger.record(), numbers_of(writable));
+    if (!read_only.empty() && goes_on)
+        done = co_await clone_all(&set->ledger, read_only, writable, may_accept);
+    for (const SeatPtr& seat : read_only) {
+        seat->drive->cut_off("it is read-only");
+        set->absences[seat->key] = {seat->drive->why_cut_off(), false};
+        set->ledger.unseat(seat->key);
+    }
+    co_return done;
+}
+
+}  // namespace hamster::disks
