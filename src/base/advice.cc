@@ -61,7 +61,7 @@ std::string_view words_for(Remedy remedy) {
             return "free or enlarge the file system or its quota, but delete nothing in the data "
                    "directory";
         case Remedy::kSetClocks:
-            return "set the clocks right, and run NTP on all machines";
+            return "compare the clocks with one that you trust, and run NTP on all machines";
         case Remedy::kScrub:
             return "run `hamster scrub` on that node";
         case Remedy::kCopyDisk:
@@ -109,6 +109,11 @@ std::string_view words_for(Remedy remedy) {
             return "run `hamster confirm-move`";
         case Remedy::kAcceptTime:
             return "run `hamster accept-time`: locks that end by it do not come back";
+        case Remedy::kResetDates:
+            return "run `hamster reset-dates`";
+        case Remedy::kVerifySite:
+            return "run `hamster site verify` at the first site, which names the differences and "
+                   "says what to do";
         case Remedy::kPromoteSite:
             return "run `hamster site promote` here";
     }

@@ -61,6 +61,8 @@ enum class Remedy : std::uint8_t {
     kReleaseBuckets,
     kConfirmMove,
     kAcceptTime,
+    kResetDates,
+    kVerifySite,
     kPromoteSite,
 };
 

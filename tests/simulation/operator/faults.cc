@@ -107,7 +107,13 @@ void inject(Site& site, Fault fault) {
             }
             return disturb(site, disk, Ailment::kReadOnly);
         case Fault::kQuota:
-            return disturb(site, disk, Ailment::kFull);
+            disturb(site, disk, Ailment::kFull);
+            if (rack.chance(70)) {
+                runtime::sim::DiskFaults faults{.capacity_bytes = disk.bytes};
+                faults.quota_bytes = disk.volume->allocated_bytes();
+                disk.volume->set_faults(faults);
+            }
+            return;
         case Fault::kOldImage:
             return roll_back(site, disk);
         case Fault::kSnapshot:

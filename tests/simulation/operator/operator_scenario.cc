@@ -160,7 +160,7 @@ void OperatorRun::damage() {
     const bool has_read_all =
         std::ranges::all_of(site.hosts, [&site](const Host* host) { return site.scrub(*host); });
     rack_.pass(std::chrono::seconds(12));
-    if (!has_read_all || site.hosts.front()->bays.size() == 1) return;
+    if (!has_read_all || site.parity == 0) return;
     site.harmed.clear();
     rack_.report.reached("damage.scrubbed");
 }

@@ -7,6 +7,7 @@
 #include "admin/ops/locks.h"
 #include "admin/ops/members.h"
 #include "admin/ops/status.h"
+#include "admin/ops/transfer/link_comparison.h"
 #include "cluster/membership/epoch.h"
 #include "node/disks/lost_disks.h"
 #include "node/disks/open_set.h"
@@ -233,6 +234,23 @@ Result<void> release_bucket(const Site& site, const Host& host) {
         fmt::format(R"({{"bucket":"{}","rollbacks":{}}})", kLockedBucket, hold.rollbacks.size()));
 }
 
+// At the second site this is refused. The operator of the first site has the same alarm.
+Result<void> verify_second_site(const Site& site, const Host& host) {
+    admin::LinkComparisonRequest request{.link = {.bucket = std::string(kLockedBucket)}};
+    bool differs = false;
+    do {
+        TRY_ASSIGN(auto page, site.rack->ask<admin::LinkComparison>(
+                                  host, "POST /v1/replication/verify",
+                                  boost::json::serialize(admin::to_json(request))));
+        differs = differs || std::ranges::any_of(page.differences, &admin::LinkDifference::matters);
+        request.after = page.next;
+        request.totals = std::move(page.totals);
+    } while (!request.after.empty());
+    if (!differs) return {};
+    return send(site, host, "POST /v1/replication/mend",
+                fmt::format(R"({{"bucket":"{}"}})", kLockedBucket));
+}
+
 Result<void> confirm_time(const Site& site, const Host& host, std::string_view route) {
     TRY_ASSIGN(const auto status, site.rack->ask<admin::Status>(host, "GET /v1/status"));
     return send(site, host, route, fmt::format(R"({{"time":"{}"}})", status.here.time));
@@ -300,6 +318,10 @@ Result<void> carry_out(Site& site, Remedy remedy, const Symptom& symptom) {
             return send(site, host, "POST /v1/confirm-move");
         case Remedy::kAcceptTime:
             return confirm_time(site, host, "POST /v1/time/accept");
+        case Remedy::kResetDates:
+            return confirm_time(site, host, "POST /v1/time/reset");
+        case Remedy::kVerifySite:
+            return verify_second_site(site, host);
         case Remedy::kPromoteSite:
             return send(site, host, "POST /v1/site/promote", R"({"agreed":true})");
     }

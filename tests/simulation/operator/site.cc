@@ -137,11 +137,13 @@ bool Site::wait_until_well() const {
 bool Site::scrub(const Host& host) const {
     const auto begun = rack->ask<admin::Scrub>(host, "POST /v1/scrub", "{}");
     if (!begun) return false;
+    bool has_failed = false;
     const auto lack = [&]() -> std::string {
         const auto status = rack->ask<admin::Status>(host, "GET /v1/status");
+        has_failed = status && !status->here.scrub_failure.empty();
         return status && status->here.scrub_passes >= begun->scrub_passes ? "" : "the scrub";
     };
-    return rack->until_nothing_lacks(lack, std::chrono::seconds(30)).empty();
+    return rack->until_nothing_lacks(lack, std::chrono::seconds(30)).empty() && !has_failed;
 }
 
 }  // namespace hamster::simulation::racks
