@@ -143,6 +143,18 @@ TEST_F(ServiceTest, AMirrorThatHangsGoesSoonerThanAnotherDisk) {
     EXPECT_EQ(gate_->count(), 0U);
 }
 
+TEST_F(ServiceTest, AStoreThatHangsIsMadeFromItsCheckpointWithinFiveSeconds) {
+    options_.meta.checkpoints.after_bytes = 1;
+    start(4);
+    ASSERT_TRUE(health(1).has_store());
+    volume(1).hang();
+    runtime::Drive* const drive = backend().control->disk.drive_of("meta/store").get();
+    ASSERT_TRUE(sim_.run_until([drive] { return drive->stuck_for() > 0s; }, 2s));
+    EXPECT_TRUE(sim_.run_until([this] { return parities_.size() == 2; }, 5s));
+    // Only a store that was made from a checkpoint is named in this file.
+    EXPECT_TRUE(volume(2).durable_content("meta/current"));
+}
+
 TEST_F(ServiceTest, EqualPartitionsOfADeviceHaveTheirOwnRoom) {
     constexpr std::uint64_t kBytes = 64ULL << 30U;
     options_.disks.allows_same_device = true;

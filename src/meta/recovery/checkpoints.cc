@@ -19,6 +19,10 @@ constexpr std::size_t kCheckpointsKept = 2;
 // Each start reads it: some seconds.
 constexpr std::uint64_t kMostLogBetween = 1ULL << 30;
 constexpr std::uint64_t kMostLogBetweenTables = 512ULL << 20;  // they cost only what has changed
+// A node that loses the disk of its store serves nobody until it has applied the log after the
+// newest checkpoint. This much takes about a second.
+constexpr std::uint64_t kLogBetweenVital = 16ULL << 20;
+constexpr std::uint64_t kVitalShareOfStore = 4;  // a large store waits for a quarter of its size
 // Files that do not change can still rot. In units of CheckpointOptions::after_ms.
 constexpr std::uint64_t kReadAllAfterDays = 7;
 constexpr runtime::Micros kTryCheckpointAgain = std::chrono::minutes(10);
@@ -152,6 +156,11 @@ Task<std::vector<std::string>> Checkpoints::find_damaged(const std::atomic<bool>
     co_return damaged;
 }
 
+std::uint64_t Checkpoints::least_log_between() const {
+    return are_vital(options_) ? std::min(options_.after_bytes, kLogBetweenVital)
+                               : options_.after_bytes;
+}
+
 bool Checkpoints::is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
                          const std::function<std::uint64_t()>& metadata_bytes) {
     const runtime::Time now = world_->clock.now();
@@ -168,10 +177,11 @@ bool Checkpoints::is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
         next_look_ = now + std::chrono::seconds(1);
         if (affordable() < kCheckpointsKept) return true;
     }
-    if (log_bytes <= wanted_bytes_) return false;
+    if (log_bytes <= std::max(wanted_bytes_, least_log_between())) return false;
     const bool has_tables = !kept_.empty() && kept_.front().tables;
     const std::uint64_t most = has_tables ? kMostLogBetweenTables : kMostLogBetween;
-    wanted_bytes_ = std::max(options_.after_bytes, std::min(metadata_bytes(), most));
+    const std::uint64_t share = has_tables && are_vital(options_) ? kVitalShareOfStore : 1;
+    wanted_bytes_ = std::max(least_log_between(), std::min(metadata_bytes() / share, most));
     return log_bytes > wanted_bytes_;
 }
 
@@ -185,7 +195,7 @@ Task<Result<void>> Checkpoints::make(Result<OutgoingSnapshot> from,
     if (!written && written.error().code == Code::kNoSpace) co_await read_newest_for_room(is_over);
     if (std::exchange(is_making_void_, false)) co_await keep(0);
     making_.reset();
-    wanted_bytes_ = options_.after_bytes;
+    wanted_bytes_ = 0;
     const auto rest = are_vital(options_) ? kTryVitalCheckpointAgain : kTryCheckpointAgain;
     if (!written) not_before_ = world_->clock.now() + rest;
     co_return written;

@@ -50,7 +50,7 @@ inline bool are_vital(const CheckpointOptions& options) {
 class Checkpoints {
   public:
     Checkpoints(runtime::World* world, CheckpointOptions options)
-        : world_(world), options_(std::move(options)), wanted_bytes_(options_.after_bytes) {}
+        : world_(world), options_(std::move(options)) {}
 
     // What is there; removes what `log` does not go on from, but nothing that is ahead of it. Once,
     // before all else.
@@ -101,6 +101,7 @@ class Checkpoints {
     runtime::Task<void> keep(std::size_t count);   // the newest ones
     runtime::Task<Result<void>> write(OutgoingSnapshot from, const std::atomic<bool>* is_over);
     [[nodiscard]] std::uint64_t kept_free() const;
+    [[nodiscard]] std::uint64_t least_log_between() const;  // two checkpoints, in bytes
     [[nodiscard]] CopyPlan plan_copy(const Checkpoint& made, const kv::TableSet& tables,
                                      std::size_t* count) const;
     // Answers what it has cost, for people.
@@ -128,8 +129,8 @@ class Checkpoints {
     bool is_one_ahead_ = false;
     bool is_asked_for_ = false;
     bool may_have_copies_ = false;
-    runtime::Time next_look_{};   // at the free space
-    std::uint64_t wanted_bytes_;  // of the log, for the next one, as far as is known
+    runtime::Time next_look_{};       // at the free space
+    std::uint64_t wanted_bytes_ = 0;  // of the log, for the next one, as far as is known
     std::uint64_t since_ms_ = 0;  // cluster time of the newest, or when there was none; 0: not yet
     runtime::Time not_before_{};  // after a failure
 };

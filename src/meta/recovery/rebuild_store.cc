@@ -105,6 +105,25 @@ Task<Result<GroupFiles>> open_with_store(runtime::World* control, std::string di
     co_return std::unexpected(**damage);
 }
 
+// A lost store opens as an empty one while the log still begins with entry 1. The log alone would
+// fill it, but the newest checkpoint does that much sooner.
+Task<Result<GroupFiles>> open_from_newest_state(runtime::World* control, std::string dir,
+                                                GroupOptions options, base::Metrics* metrics,
+                                                std::optional<Error>* damage) {
+    {
+        auto opened = co_await open_with_store(control, dir, options, metrics, damage);
+        if (!opened || opened->state.index() != 0 || !are_vital(options.checkpoints))
+            co_return opened;
+        const auto found =
+            co_await list_checkpoints(&control->disk, std::string(options.checkpoints.dir));
+        if (!found || found->empty()) co_return opened;
+        co_await opened->log->stop();
+    }
+    // If this fails, the empty store is still there.
+    (void)co_await replace_lost_store(control, dir, options, metrics);
+    co_return co_await open_with_store(control, dir, options, metrics, damage);
+}
+
 // Of files that could be opened; they live in the frame that awaits this. Sets *is_usable when a
 // part of the store is damaged that perhaps nobody reads.
 Task<Result<void>> check_sound(runtime::World* control, std::string dir, GroupFiles* files,
@@ -206,7 +225,7 @@ Task<Result<GroupFiles>> open_or_rebuild_files(runtime::World* control, std::str
         CO_TRY(renewed);
     }
     std::optional<Error> damage;
-    auto opened = co_await open_with_store(control, dir, options, metrics, &damage);
+    auto opened = co_await open_from_newest_state(control, dir, options, metrics, &damage);
     if (damage && are_vital(options.checkpoints)) {
         auto replaced = co_await replace_lost_store(control, dir, options, metrics);
         CO_TRY(replaced);

@@ -66,7 +66,10 @@ void Checkpointer::maybe_checkpoint(std::uint64_t stamp_ms) {
     if (!may_checkpoint()) return;
     const raft::Driver& driver = *context_->driver;
     const auto metadata_bytes = [this] { return parts_.store->get()->disk_bytes(); };
-    const std::uint64_t log_bytes = driver.log().bytes_behind(checkpoints_->newest());
+    // During the replay at a start, a checkpoint would delay clients and be outdated at once.
+    const bool is_replaying = parts_.store->last_applied().index.value < context_->replayed_to;
+    const std::uint64_t log_bytes =
+        is_replaying ? 0 : driver.log().bytes_behind(checkpoints_->newest());
     if (!checkpoints_->is_due(stamp_ms, log_bytes, metadata_bytes)) return;
     auto taken = take_snapshot(parts_.store->snapshot(), raft::to_proto(driver.core().members()));
     // An older release did not say where in the log it was: soon an entry does.
