@@ -26,6 +26,11 @@ def alarms(node: DiskNode) -> set[str]:
     return {alarm["name"] for alarm in node.status()["alarms"]}
 
 
+def unreadable(node: DiskNode) -> int | None:
+    """The count follows the disks about a second later."""
+    return node.status()["cluster"]["durability"].get("unreadable", {}).get("objects")
+
+
 def test_the_only_current_metadata_is_on_a_read_only_disk(tmp_path: Path) -> None:
     with own_disk(str(tmp_path / "n1-2"), "512M"), node_on(tmp_path, 4) as node:
         fill(node.found())
@@ -35,8 +40,8 @@ def test_the_only_current_metadata_is_on_a_read_only_disk(tmp_path: Path) -> Non
         shutil.rmtree(other["path"])
         remount(node.paths[1], "ro")
         check(node.start())
-        wait_for(node.status, lambda: "unreadable" in node.status()["cluster"]["durability"])
-        assert "disk_read_only" in alarms(node) and "objects_unreadable" not in alarms(node)
+        wait_for(node.status, lambda: unreadable(node) == 0)
+        assert "disk_read_only" in alarms(node)
         remount(node.paths[1], "rw")
         wait_until(node, "d2", "health", "ok")
         check(node)

@@ -162,6 +162,8 @@ TEST(RecentFaults, LeaveOutOnlyADiskThatIsDownOrGone) {
 }
 
 struct ToldDisks final : DiskControl {
+    FileDamage damage;
+    [[nodiscard]] const FileDamage& file_damage() const override { return damage; }
     [[nodiscard]] Sums sums() const override { return {}; }
     [[nodiscard]] std::optional<shards::Stats> stats_of(base::DiskId /*disk*/) const override {
         return {};
