@@ -150,7 +150,7 @@ void begin_reads(Follower& node, int readers, Reads* reads) {
 TEST(Replica, AReaderJoinsNoRoundThatBeganBeforeItCame) {
     Reads early;
     Reads late;
-    Follower node("");
+    Follower node(Reason::kNone);
     node.sim.run_for(runtime::Micros(125'000));  // until the term is durable
     begin_reads(node, 3, &early);
     ASSERT_EQ(node.wire.questions.size(), 1U);
@@ -170,7 +170,7 @@ TEST(Replica, AReaderJoinsNoRoundThatBeganBeforeItCame) {
 
 TEST(Replica, AllReadersOfARoundHearThatItFailed) {
     Reads reads;
-    Follower node("");
+    Follower node(Reason::kNone);
     begin_reads(node, 3, &reads);
     node.sim.run_for(runtime::Micros(7'000'000));
     EXPECT_EQ(reads.refused, 3);
