@@ -168,3 +168,24 @@ def test_a_second_site_keeps_the_order(tmp_path):
         wait_site(first, ready=True)
         assert not clock_alarms(second)
         assert ahead in said(second, "reset-dates -force")
+
+
+def test_a_second_site_follows_a_backup_from_before_the_wrong_clock(tmp_path):
+    with Cluster(tmp_path / "a", size=1) as here, Cluster(tmp_path / "b", size=1) as there:
+        (first,), (second,) = here.nodes, there.nodes
+        make_bucket(first)
+        pair_sites(first, second)
+        put(first)
+        wait_site(first, ready=True)
+        first.stop()
+        shutil.copytree(first.data_dir, tmp_path / "backup")
+        first.start()
+        ahead = write_with_wrong_clocks([first])
+        wait_for("its copy", lambda: ahead in versions_at(second))
+        first.stop()
+        shutil.rmtree(first.data_dir)
+        os.rename(tmp_path / "backup", first.data_dir)
+        first.start().json("confirm-move", "-force")
+        put(first)
+        wait_for("the current version", lambda: versions_at(second)[0] == versions_at(first)[0])
+        assert ahead in versions_at(second)

@@ -534,7 +534,8 @@ constexpr LevelRow kLevelRows[] = {
     {20, "FromSite", "is_current"},
     {20, "NoteSite", "lag_ms"},
     {20, "SiteNews", "synced_ms unsynced_since_ms"},
-    {20, "Version", "is_current_at_first former_places"},
+    {20, "Version", "is_current_at_first former_places sender_timeline"},
+    {20, "Foreign", "timeline"},
 
     {20, "Command", "clocks_ms"},
     {20, "Command.reset_dates", "confirmed_ms"},

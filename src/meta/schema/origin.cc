@@ -94,6 +94,7 @@ void clear_history(proto::Version* version) {
     version->clear_copies();
     version->clear_is_of_lifecycle();
     version->clear_as_of();
+    version->clear_sender_timeline();
     version->clear_arrived_ms();
     version->clear_pairing();
     version->clear_changed();

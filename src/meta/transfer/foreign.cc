@@ -99,7 +99,8 @@ bool has_id_of_sender(const proto::Origin& origin, std::uint64_t date_ms, std::s
 bool is_later_replica(const proto::Version& replica, const proto::Foreign& foreign,
                       std::uint32_t level) {
     const bool has_ordered_ids =
-        level >= kResetsDatesFrom && replica.as_of().starts_with(foreign.as_of().substr(0, 16)) &&
+        level >= kResetsDatesFrom && !is_of_other_timeline(replica, foreign) &&
+        replica.as_of().starts_with(foreign.as_of().substr(0, 16)) &&
         has_id_of_sender(replica.origin(), replica.modified_ms(), replica.as_of()) &&
         has_id_of_sender(foreign.origin(), foreign.modified_ms(), foreign.as_of());
     return has_ordered_ids ? replica.origin().version() > foreign.origin().version()
@@ -453,7 +454,7 @@ Answered apply_follow_foreign(Txn& txn, const proto::FollowForeign& command) {
     TRY_ASSIGN(auto here, load_named(txn, *bucket, command.key(), name));
     if (!here) return refuse(Answer::NO_SUCH_VERSION);
     if (here->etag() != foreign.etag()) return refuse(Answer::VERSION_DIFFERS);
-    const bool changes_nothing = here->delete_marker() || is_outdated(*here, foreign.as_of());
+    const bool changes_nothing = here->delete_marker() || is_outdated(*here, foreign);
     if (changes_nothing && !foreign.has_site()) return Answer{};
 
     if (!here->has_origin()) terms->clear_follows_unlocks();  // it was made here

@@ -119,7 +119,7 @@ Answered follow_from_site(Txn& txn, const BucketId& bucket, proto::FollowForeign
                           proto::Version here, bool is_accepted) {
     TRY_ASSIGN(const std::uint32_t undoing, harms_to_own_changes(txn, bucket, here, change));
     TRY(from_site::share(txn, bucket, change, &here));
-    if (is_outdated(here, change.foreign().as_of())) return proto::Answer{};
+    if (is_outdated(here, change.foreign())) return proto::Answer{};
     std::uint32_t kinds = 0;
     if (!is_accepted && !here.delete_marker()) {
         TRY_ASSIGN(kinds, harms_of(txn, bucket, here, change));
@@ -156,7 +156,7 @@ Answered retry_withheld(Txn& txn, const BucketId& bucket, const proto::Withheld&
     TRY_ASSIGN(auto here, load_named(txn, bucket, change.key(), name));
     if (!here) return refuse(proto::Answer::NO_SUCH_VERSION);
     TRY_ASSIGN(const proto::Site site, load_site(txn));
-    if (!is_second_site(site) && is_outdated(*here, change.foreign().as_of())) {
+    if (!is_second_site(site) && is_outdated(*here, change.foreign())) {
         return refuse(proto::Answer::SETTING_CHANGED);  // ordinary replication has told of it since
     }
     return follow_from_site(txn, bucket, change, std::move(*here), is_accepted);

@@ -20,12 +20,19 @@ proto::ChangeDates dates_told(const proto::Version& here, const proto::Foreign& 
 
 }  // namespace
 
-bool is_outdated(const proto::Version& here, const std::string& as_of) {
-    return is_of_same_sender(here, as_of) && as_of < here.as_of();
+bool is_of_other_timeline(const proto::Version& here, const proto::Foreign& foreign) {
+    return foreign.timeline() != 0 && foreign.timeline() != here.sender_timeline();
+}
+
+bool is_outdated(const proto::Version& here, const proto::Foreign& foreign) {
+    return is_of_same_sender(here, foreign.as_of()) && foreign.as_of() < here.as_of() &&
+           !is_of_other_timeline(here, foreign);
 }
 
 bool has_recovered_since(const proto::Version& here, const proto::Foreign& foreign) {
     const std::string_view told = here.as_of();
+    if (is_of_same_sender(here, foreign.as_of()) && foreign.as_of() < told)
+        return is_of_other_timeline(here, foreign);
     return told.size() == 32 && foreign.recovered_ms() > uuid_ms(told.substr(16));
 }
 
@@ -35,7 +42,9 @@ News news_of(const proto::Version& here, const proto::Foreign& foreign) {
     const proto::ChangeDates& has = foreign.changed();
     // Changes below level 13 have no date. A recovery may have lost one.
     const bool doubts_undated = foreign.recovered_ms() > foreign.modified_ms();
-    const auto is_current = [doubts_undated](std::uint64_t has_ms, std::uint64_t told_ms) {
+    const auto is_current = [&](std::uint64_t has_ms, std::uint64_t told_ms) {
+        // What was changed after the last recovery is the newest, whatever its stamp is.
+        if (foreign.timeline() != 0 && has_ms > foreign.timeline()) return true;
         return has_ms >= told_ms && (has_ms != 0 || !doubts_undated);
     };
     return {.has_tags = is_current(has.tags_ms(), told.tags_ms()),
@@ -54,6 +63,7 @@ void note_news(const proto::Foreign& foreign, const proto::Retention& retention,
         told.set_retention_ms(std::max(told.retention_ms(), has.retention_ms()));
     }
     here->set_as_of(foreign.as_of());
+    here->set_sender_timeline(foreign.timeline());
     here->clear_followed();
     if (told.ByteSizeLong() > 0) *here->mutable_followed() = told;
 }

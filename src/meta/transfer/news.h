@@ -9,7 +9,10 @@
 namespace hamster::meta {
 
 // Whether the same sender has read the version later, and has told of that already.
-bool is_outdated(const proto::Version& here, const std::string& as_of);
+bool is_outdated(const proto::Version& here, const proto::Foreign& foreign);
+// Whether the sender may have gone back to older metadata, and lower stamps, since it told of
+// `here`.
+bool is_of_other_timeline(const proto::Version& here, const proto::Foreign& foreign);
 
 // False: the sender may have forgotten a change of it.
 struct News {

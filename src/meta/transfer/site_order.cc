@@ -24,12 +24,12 @@ Result<std::optional<PlaceWish>> higher_place(const Txn& txn, const ForeignKey& 
                                               const proto::Foreign& foreign) {
     const VersionId now = commit_order_id(txn.stamp_ms(), txn.index());
     const PlaceWish on_top{.by_date = now, .latest = now};
-    if (foreign.site().is_current() && !is_outdated(top, foreign.as_of())) return on_top;
+    if (foreign.site().is_current() && !is_outdated(top, foreign)) return on_top;
     // A version that the first site has fetched back can lie below one that was moved past it.
     TRY_ASSIGN(const auto older, place_of_neighbour(txn, at, foreign.older()));
     if (!older || *older <= place_id(here)) return std::nullopt;
     if (*older == place_id(top)) {
-        if (top.is_current_at_first() && is_outdated(top, foreign.as_of())) return std::nullopt;
+        if (top.is_current_at_first() && is_outdated(top, foreign)) return std::nullopt;
         return on_top;
     }
     TRY_ASSIGN(const auto newer, place_of_neighbour(txn, at, foreign.newer()));
@@ -76,7 +76,7 @@ Result<PlaceWish> keep_current_on_top(const Txn& txn, const ForeignKey& at,
     TRY_ASSIGN(const auto top, at.versions.newest());
     if (!top) return wish;
     const VersionId top_place = site_order::place_id(*top);
-    if (!is_outdated(*top, foreign.as_of())) {
+    if (!is_outdated(*top, foreign)) {
         if (!foreign.site().is_current()) return wish;
         wish.older = top_place;
         wish.newer.reset();
@@ -93,11 +93,14 @@ Result<void> follow_order(Txn& txn, const BucketId& bucket, const std::string& k
     if (level < kFollowsCurrentFrom) return {};
     TRY_ASSIGN(auto counters, load_counters(txn, bucket));
     TRY_ASSIGN(auto here, load_named(txn, bucket, key, name_of_origin(foreign.origin().version())));
-    if (!counters || !here || is_outdated(*here, foreign.as_of())) return {};
+    if (!counters || !here || is_outdated(*here, foreign)) return {};
     KeyVersions versions(&txn, bucket, &key, &*counters);
     const ForeignKey at{bucket, key, *counters, versions};
     here->set_is_current_at_first(foreign.site().is_current());
-    if (here->delete_marker()) here->set_as_of(foreign.as_of());  // an object has it already
+    if (here->delete_marker()) {  // an object has them already
+        here->set_as_of(foreign.as_of());
+        here->set_sender_timeline(foreign.timeline());
+    }
     TRY(site_order::rewrite(txn, at, *here));
     return site_order::move_if_covered(txn, at, *here, foreign);
 }

@@ -267,6 +267,8 @@ Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const Replic
         version.foreign.clear_changed();
         version.foreign.clear_recovered_ms();
     }
+    version.foreign.set_timeline(
+        level.level() < meta::kResetsDatesFrom ? 0 : version.foreign.recovered_ms());
     if (level.level() < meta::kScalesFrom) version.foreign.clear_below();
     if (level.level() < meta::kNamesAboveFrom) version.foreign.clear_above();
     const bool counts = level.level() >= meta::kAccountsForReplicasFrom;
