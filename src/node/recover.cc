@@ -53,12 +53,14 @@ struct Draft {
     raft::Members members;
     meta::NodeRows nodes;
     bool may_be_stale = false;  // it has too few of its disks, and does not vote as it is
+    bool has_lost_log = false;
 };
 
 Draft draft_of(meta::InspectedGroup standing) {
     Draft draft{{}, standing.last, std::move(standing.members), std::move(standing.nodes)};
     draft.plan.state = {proto::Recovery::STORE, standing.last.index, standing.stamp_ms,
                         standing.date_offset_ms};
+    draft.has_lost_log = standing.has_lost_log;
     draft.plan.is_in_doubt = standing.is_in_doubt;
     return draft;
 }
@@ -150,9 +152,10 @@ Awaited awaited_of(const cluster::Surveyed& other, const Draft& draft) {
     return awaited;
 }
 
-// After nodes were set back in time: it answers, but makes no majority with this node.
+// After a rollback, or the loss of its log: it answers, but makes no majority with this node.
 bool is_out_of_step(const cluster::Surveyed& other) {
     if (!other.health) return false;
+    if (other.health->has_lost_log()) return true;
     const proto::SetBack& set_back = other.health->set_back();
     return set_back.state() == proto::SetBack::LACKS_ENTRIES || !set_back.parted().empty();
 }
@@ -161,7 +164,8 @@ bool is_out_of_step(const cluster::Surveyed& other) {
 Result<RecoveryPlan> judge(Draft draft, const std::vector<cluster::Surveyed>& others,
                            const base::NodeId& self) {
     RecoveryPlan plan = std::move(draft.plan);
-    std::size_t votes = !plan.rescue && !draft.may_be_stale && draft.members.is_voter(self) ? 1 : 0;
+    const bool can_vote = !plan.rescue && !draft.may_be_stale && !draft.has_lost_log;
+    std::size_t votes = can_vote && draft.members.is_voter(self) ? 1 : 0;
     const proto::Node* voter = nullptr;
     for (const cluster::Surveyed& other : others) {
         const proto::Node& node = other.node;

@@ -170,6 +170,26 @@ def test_it_names_the_survivor_with_newer_metadata(tmp_path):
         all_there(stale, stored)
 
 
+def test_a_voter_that_has_lost_its_log_does_not_prevent_a_recovery(tmp_path):
+    with Cluster(tmp_path) as cluster:
+        cluster.wait_profile("2+1")
+        whole, damaged, _ = cluster.nodes
+        stored = fill(whole)
+        for node in cluster.nodes:
+            node.kill()
+        with open(min(Path(damaged.data_dir, "meta", "log").glob("*.wal")), "r+b") as log:
+            log.seek(4096)
+            log.write(b"rot")
+        for node in whole, damaged:
+            node.start(wait=False)
+        wait_for(damaged.log, lambda: "has lost its log" in whole.verb("status").stdout)
+        whole.stop()
+        recovered(whole)
+        whole.start()
+        wait_for(damaged.log, lambda: whole.client(30).request("GET", "/bucket/k1")[0] == 200)
+        all_there(whole, stored)
+
+
 def test_one_member_loses_its_metadata_and_keeps_its_shards(tmp_path):
     with Cluster(tmp_path) as cluster:
         cluster.wait_profile("2+1")

@@ -214,6 +214,8 @@ proto::Health Keeper::health() const {
     health.set_has_leader(!core.leader().is_zero());
     health.set_log_term(core.log().last().term.value);
     health.set_log_index(core.log().last().index.value);
+    // One of two voters may still vote for the other (raft::Vote::only_peer).
+    health.set_has_lost_log(!core.has_caught_up() && core.members().voters.size() > 2);
     health.set_stamp_ms(replica_->last_stamp());
     health.mutable_links();
     return health;

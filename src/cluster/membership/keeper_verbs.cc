@@ -58,6 +58,8 @@ Error no_leader(const raft::Driver& driver, const Roster& roster, const Links& l
         const auto said = seen.find(voter);
         if (said != seen.end() && said->second.answers) {
             const proto::Health& health = said->second.health;
+            if (health.has_lost_log() && !health.has_leader())
+                cause = name + " has lost its log, and cannot vote";
             if (health.has_leader() || health.set_back().state() != proto::SetBack::LACKS_ENTRIES)
                 continue;
             cause = name + " was set back in time, and its vote counts only while all voters run";

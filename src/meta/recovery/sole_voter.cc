@@ -162,6 +162,8 @@ Task<Result<InspectedGroup>> inspect_group(runtime::World* control, std::string 
     auto in_doubt = co_await is_noted_in_doubt(&control->disk, dir);
     CO_TRY(in_doubt);
     standing->is_in_doubt = *in_doubt;
+    const raft::Vote& vote = files.log->vote();
+    standing->has_lost_log = files.log->last_term() < vote.rejoin && vote.only_peer.is_zero();
     co_return standing;
 }
 

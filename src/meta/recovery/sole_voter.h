@@ -25,6 +25,7 @@ struct InspectedGroup {
     std::uint64_t stamp_ms = 0;        // cluster time of its last command
     bool is_in_doubt = false;          // the others had other rows than this replica
     std::uint64_t date_offset_ms = 0;  // by which `stamp_ms` is ahead of its date
+    bool has_lost_log = false;         // so it cannot vote
 };
 
 // Changes nothing that opening the group would not. Errors as open_group()'s.
