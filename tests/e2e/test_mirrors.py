@@ -54,6 +54,22 @@ def test_a_scrub_repairs_and_reports_damage_on_both_mirrors(tmp_path: Path) -> N
         check(node.start())
 
 
+def test_a_scrub_finds_damage_in_the_store(tmp_path: Path) -> None:
+    with node_on(tmp_path, 1) as node:
+        fill(node.found())
+        assert node.stop() == 0
+        check(node.start())
+        for table in Path(node.data_dir, "meta").glob("store*/*.sst"):
+            with open(table, "r+b") as file:
+                file.seek(100)
+                file.write(b"rot")
+        assert "`hamster status` says what to do" in node.verb("scrub").stderr
+        assert "metadata_damaged" in node.verb("status").stdout
+        node.stop()
+        check(node.start())
+        assert "Everything was read" in do(node, "scrub")
+
+
 @pytest.mark.full
 def test_a_scrub_replaces_the_damaged_log_of_each_member(tmp_path: Path) -> None:
     with node_on(tmp_path, 1) as n1, node_on(tmp_path, 1, "n2") as n2:

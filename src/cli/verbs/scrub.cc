@@ -115,6 +115,10 @@ int run_scrub(const Args& args, Terminal& terminal) {
                                               "{}. Damaged shards found since the node started: {}",
                                               unread, done->scrub_damaged_shards)});
     }
+    if (done->contradictions.recent && done->contradictions.count == 0) {
+        return report_error(terminal, {Code::kCorrupt, done->contradictions.detail +
+                                                           ". `hamster status` says what to do"});
+    }
     if (!done->scrub_failure.empty()) {
         return report_error(
             terminal,
@@ -131,10 +135,10 @@ int run_scrub(const Args& args, Terminal& terminal) {
 
 constexpr Flag kScrubFlags[] = {kAskedNode, kNoWait, kJson};
 constexpr std::string_view kScrubLesson =
-    "Reads and verifies every shard of this node, and every copy of its metadata log,\n"
-    "checkpoints and secrets. What is damaged is restored. Each node does this by itself: for\n"
-    "shards once a week, for the rest once a day. Use this command when you do not trust a\n"
-    "disk: it reads faster.\n";
+    "Reads and verifies every shard of this node, its metadata store, and every copy of its\n"
+    "metadata log, checkpoints and secrets. What is damaged is restored; the store of a node\n"
+    "alone needs a restart for that. Each node scrubs by itself: shards once a week, the rest\n"
+    "once a day. Use this command when you do not trust a disk: it reads faster.\n";
 
 constexpr Verb kScrubVerbs[] = {
     {"scrub", "", "Verify everything that is stored on this node", kScrubFlags, run_scrub,

@@ -94,8 +94,8 @@ class Replica : public Group {
     virtual bool can_rebuild_store() { return false; }
     // This one cannot be read. It stays until a new one is written.
     virtual void replace_checkpoint(const std::string& /*path*/) {}
-    // Reads the checkpoints that are kept, and returns the paths of those that are damaged or
-    // missing. This call and the next one return early once *is_over is set.
+    // Reads the kept checkpoints, and returns the paths of damaged or missing ones. It also reads
+    // their source, the store, which notes its own damage. *is_over ends this call and the next.
     virtual runtime::Task<std::vector<std::string>> damaged_checkpoints(
         const std::atomic<bool>* is_over) = 0;
     // Makes these checkpoints and log files unnecessary, and removes them: it writes both

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "meta/tables/table_files.h"
 
 namespace hamster::meta {
 
@@ -158,6 +159,12 @@ Task<Result<void>> ReplicaImpl::change_members(raft::Members next) {
     context_.is_alone = false;  // the new member may take part before this is answered
     auto changed = co_await context_.driver->change_members(std::move(next));
     co_return changed;
+}
+
+Task<std::vector<std::string>> ReplicaImpl::damaged_checkpoints(const std::atomic<bool>* is_over) {
+    if (!store_.is_installing())
+        co_await scrub_tables(context_.control, store_.get(), store_.dir(), is_over);
+    co_return co_await checkpointer_.find_damaged(is_over);
 }
 
 Task<void> ReplicaImpl::replace_files(std::set<std::string> damaged,

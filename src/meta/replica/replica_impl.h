@@ -46,9 +46,7 @@ class ReplicaImpl final : public Replica {
         checkpointer_.replace_checkpoint(path, clock_.last_stamp());
     }
     runtime::Task<std::vector<std::string>> damaged_checkpoints(
-        const std::atomic<bool>* is_over) override {
-        return checkpointer_.find_damaged(is_over);
-    }
+        const std::atomic<bool>* is_over) override;
     runtime::Task<void> replace_files(std::set<std::string> damaged,
                                       const std::atomic<bool>* is_over) override;
     bool can_rebuild_store() override {

@@ -59,6 +59,32 @@ Task<void> examine_original(runtime::World* world, std::shared_ptr<const PinnedT
     tables->store->snapshot()->note_damage();
 }
 
+Task<void> scrub_tables(runtime::World* world, std::shared_ptr<kv::Store> store, std::string dir,
+                        const std::atomic<bool>* is_over) {
+    if (world->disk.real_path(dir).empty() || store->is_damaged()) co_return;
+    kv::PlacedTables placed(&world->disk, dir, nullptr);
+    auto open = [&]() -> Result<std::unique_ptr<kv::TableReader>> {
+        TRY_ASSIGN(placed.set, store->pin_tables());
+        return kv::TableReader::open(placed);
+    };
+    const auto tables =
+        co_await runtime::run_blocking(&world->pool, open, runtime::WorkKind::kBackground);
+    bool is_whole = tables.has_value();
+    for (std::size_t i = 0; is_whole && i < placed.set->tables.size() && !*is_over; ++i) {
+        const kv::TableFile* const table = &placed.set->tables[i];
+        const auto file =
+            co_await world->disk.open(dir + "/" + table->name, runtime::Disk::Mode::kRead);
+        if (file) (void)co_await (*file)->drop_cache();
+        auto verify = [&tables, table] { return (*tables)->verify(*table).has_value(); };
+        is_whole =
+            co_await runtime::run_blocking(&world->pool, verify, runtime::WorkKind::kBackground);
+    }
+    if (is_whole || *is_over) co_return;
+    // The store's own check cannot be interrupted, but it tells damage from other errors.
+    const auto verified = co_await store->verify();
+    if (!verified) LOG_ERROR("meta", "{}. Check the disk", verified.error().context);
+}
+
 proto::TableList list_of(const kv::TableSet& set) {
     proto::TableList list;
     list.set_manifest(set.manifest);

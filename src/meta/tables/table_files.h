@@ -29,6 +29,9 @@ runtime::Task<Result<OutgoingSnapshot>> take_tables(runtime::World* world,
 runtime::Task<void> examine_original(runtime::World* world,
                                      std::shared_ptr<const PinnedTables> tables, Error error,
                                      const std::atomic<bool>* is_over);
+// Reads every block of the store's tables from the device. Damage leaves the store damaged.
+runtime::Task<void> scrub_tables(runtime::World* world, std::shared_ptr<kv::Store> store,
+                                 std::string dir, const std::atomic<bool>* is_over);
 
 proto::TableList list_of(const kv::TableSet& set);
 // With the names that the files have in a store.
