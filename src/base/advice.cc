@@ -29,10 +29,12 @@ std::string_view words_for(When when) {
             return "if a disk of a node alone is broken, ";
         case When::kDisksLost:
             return "if they are lost for good, ";
+        case When::kMostDisksBroken:
+            return "only if most disks of the node are broken, ";
         case When::kNodeLost:
             return "only if all its disks are lost, ";
         case When::kVotersLost:
-            return "only if half of the voters or more are lost for good, ";
+            return "only if half of the voters or more are lost for good or cannot vote, ";
         case When::kNothingNewer:
             return "only if no newer metadata will be restored, ";
         case When::kOriginalGone:
@@ -166,6 +168,10 @@ Advice advice_for(Reason reason) {
             return {kReconnectDisks,
                     {kDiskReadOnly, kCopyDisk},
                     {kDisksLost, kAcceptLostDisks, kLater}};
+        case Reason::kPathUnreadable:
+            return {kReconnectDisks,
+                    "If this path has no disk of the node, start without it. The directory with "
+                    "which a node began comes first."};
         case Reason::kMetadataDamaged:
             // A member rejoins by itself as soon as the others have a leader.
             return {kCheckDisk,
@@ -176,7 +182,9 @@ Advice advice_for(Reason reason) {
         case Reason::kEpochDamaged:
             return {kCheckDisk, {kItStaysInCluster, kRejoin}, {kItStaysAlone, kRenameEpochFile}};
         case Reason::kIdentityDamaged:
-            return {kRestoreFile, {kItStaysInCluster, kReplaceNode}};
+            return {kRestoreFile,
+                    "Only cluster.secret can also be copied from another member.",
+                    {kItStaysInCluster, kReplaceNode}};
         case Reason::kSegmentsMissing:
             return {kCheckDisk,
                     {kItStays, kAcceptLostSegments, Loss::kMissingShards},

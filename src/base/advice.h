@@ -25,6 +25,7 @@ enum class When : std::uint8_t {
     kDiskBroken,
     kDiskBrokenAlone,
     kDisksLost,
+    kMostDisksBroken,
     kNodeLost,
     kVotersLost,
     kNothingNewer,

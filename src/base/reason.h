@@ -13,6 +13,7 @@ enum class Reason : std::uint8_t {
     // Why a node does not start. Each of these has advice in base/advice.cc.
     kTooFewDisks,      // the missing disks could have newer metadata than those that are there
     kNoCurrentMirror,  // only the missing disks have the current metadata
+    kPathUnreadable,   // no disk has a label, and this path could have one
     kMetadataDamaged,
     kEpochDamaged,     // the file that lists the recoveries
     kIdentityDamaged,  // hamster.format, a key, a certificate or the cluster secret

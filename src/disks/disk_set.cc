@@ -54,7 +54,14 @@ class DiskSetImpl final : public DiskSet {
     Task<Result<Member>> retry(base::DiskId disk) override;
     Task<std::vector<FormerDisk>> find_former_disks(std::set<std::string> paths,
                                                     bool searches_machine) override {
-        return disks::find_former_disks(&set_, std::move(paths), searches_machine);
+        auto found = co_await disks::find_former_disks(&set_, std::move(paths), searches_machine);
+        std::vector<Member> failed = members();
+        std::erase_if(failed, [](const Member& one) { return !one.may_be_read_only; });
+        for (const Member& member : failed) {
+            auto disk = co_await find_history_on_failed_disk(&set_, member);
+            if (disk) found.push_back(std::move(*disk));
+        }
+        co_return found;
     }
     Task<void> note_stop() override;
     Task<std::shared_ptr<runtime::Drive>> open_read_only(base::DiskId disk) override {

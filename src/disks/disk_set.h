@@ -23,6 +23,14 @@ namespace hamster::disks {
 
 inline constexpr std::string_view kLabelFile = "disk.label";
 
+struct NewDisk {
+    std::string path;  // absolute; an empty directory, or a disk that this node had
+    base::DiskId replaces;
+    bool allows_same_device = false;  // as another disk, or as the system
+    bool may_create = false;          // the directory
+    std::uint32_t after_number = 0;   // Node.last_disk_number
+};
+
 struct SetOptions {
     std::vector<std::string> paths;  // absolute: -data-dir, then -disks
     std::string fast_dir;            // absolute; empty: none
@@ -31,6 +39,8 @@ struct SetOptions {
     bool allows_same_device = false;  // for a new store
     // `hamster recover -lost-disks`: goes on with the disks that are there. See may_be_stale().
     bool accepts_too_few = false;
+    // The missing disks are given up only if add() would take this one.
+    std::optional<NewDisk> replacement;
     runtime::Micros hang_limit = std::chrono::seconds(10);  // for Drive::guard()
     // Whether this copy of a checkpoint is whole. Asked only where mirrors differ.
     std::function<runtime::Task<bool>(runtime::Disk*, std::string path)> is_whole_checkpoint;
@@ -70,14 +80,6 @@ struct FormerDisk {
     std::shared_ptr<runtime::Drive> drive;  // not locked
     bool has_other_history = false;         // its meta/ may have changes that the node lacks
     bool outranks = false;                  // a start that finds it prefers its record
-};
-
-struct NewDisk {
-    std::string path;  // absolute; an empty directory, or a disk that this node had
-    base::DiskId replaces;
-    bool allows_same_device = false;  // as another disk, or as the system
-    bool may_create = false;          // the directory
-    std::uint32_t after_number = 0;   // Node.last_disk_number
 };
 
 // What a scrub of the mirrored files has found, as paths in the data directory.

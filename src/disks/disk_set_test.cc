@@ -124,6 +124,17 @@ TEST(DiskSet, OfTwoHistoriesInOneEraNeitherIsOverwritten) {
     }
 }
 
+TEST(DiskSet, OfTwoDisksOnlyTheOneThatRanLastStartsAlone) {
+    UsedScene scene(1, 2);
+    scene.volume(1).die();
+    ASSERT_EQ(scene.run(scene.put("meta", "side", "second")), "");
+    EXPECT_EQ(scene.start(), "");
+    scene.crash();
+    scene.volume(1).revive();
+    scene.volume(2).die();
+    EXPECT_TRUE(scene.start().contains("finds 1 of its 2 disks"));
+}
+
 TEST(DiskSet, ADiskThatWasOnlyAwayHasNoOtherHistory) {
     UsedScene scene(1, 3);
     scene.volume(1).die();

@@ -28,9 +28,10 @@ bool is_about_disks(const Error& error) {
            !base::advice_for(error.reason).steps().empty();
 }
 
-Task<Result<bool>> do_others_have_leader(runtime::World* control, DiskOptions disks) {
+Task<Result<bool>> can_rejoin(runtime::World* control, DiskOptions disks) {
     const auto left = co_await look_at_remaining_disks(disks);
-    if (!left) co_return false;
+    // A start from such a disk would be a recovery of its own, which the others could follow.
+    if (!left || left->has_disk_of_lone_node) co_return false;
     runtime::Disk* const disk = &left->drive->disk();
     auto identity = co_await claim_data_dir(disk);
     CO_TRY(identity);
@@ -51,10 +52,8 @@ Task<bool> BlockedMember::wait(Error error) {
     const bool is_locked = pauses_ > 0 && error.code == Code::kConflict;
     if (options_->is_isolated || (!is_about_disks(error) && !is_locked)) co_return false;
     auto left = co_await look_at_remaining_disks(options_->disks);
-    const bool is_member = left ? left->members.size() > 1 && !left->is_isolated
-                                : pauses_ > 0 || options_->peers.addresses.size() > 1;
-    if (!is_member) co_return false;
-    const bool has_labels = !left || left->record.has_value();
+    if (left && left->members.size() > 1 && !left->is_isolated) has_seen_member_ = true;
+    if (!has_seen_member_ && (left || options_->peers.addresses.size() <= 1)) co_return false;
     left.reset();
     base::reached("node.member-waits");
     if (pauses_ == 0) LOG_ERROR("node", "this member cannot start, and waits: {}", error.context);
@@ -62,17 +61,16 @@ Task<bool> BlockedMember::wait(Error error) {
     // The first pause is the chance for a disk that is mounted late.
     if (pauses_ > 0) done = co_await take_metadata_of_others(error);
     if (!done) LOG_WARN("node", "it cannot rejoin yet: {}", done.error().context);
-    done = co_await pause(std::move(error), has_labels);
+    done = co_await pause(std::move(error));
     co_return true;
 }
 
-Task<Result<void>> BlockedMember::pause(Error error, bool has_labels) {
+Task<Result<void>> BlockedMember::pause(Error error) {
     runtime::World* const control = process_->control;
     const DiskOptions& disks = options_->disks;
-    // A socket is a file, and must not be made in an empty mount point.
-    const std::string socket = has_labels && disks.spare_address
-                                   ? disks.spare_address(disks.paths.front())
-                                   : options_->control_address;
+    // A socket in the data directory would keep its disk mounted, or lie in an empty mount point.
+    const std::string socket =
+        disks.spare_address ? disks.spare_address(disks.paths.front()) : options_->control_address;
     std::list<admin::HttpServer> servers;
     for (const std::string& address : {options_->admin_address, socket}) {
         if (address.empty()) continue;
@@ -91,9 +89,9 @@ Task<Result<void>> BlockedMember::take_metadata_of_others(Error error) {
     const bool is_damaged = error.reason == Reason::kMetadataDamaged && !has_rejoined_;
     if (!is_damaged && !has_too_few_disks(error)) co_return Result<void>{};
     runtime::World* const control = process_->control;
-    auto has_leader = co_await do_others_have_leader(control, options_->disks);
-    CO_TRY(has_leader);
-    if (!*has_leader) co_return Result<void>{};
+    auto is_safe = co_await can_rejoin(control, options_->disks);
+    CO_TRY(is_safe);
+    if (!*is_safe) co_return Result<void>{};
     LOG_WARN(
         "node",
         "the other members have a leader: this node takes their metadata, and keeps its shards");

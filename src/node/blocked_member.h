@@ -19,14 +19,17 @@ class BlockedMember {
     // Called after a failed start, with all disks closed. Returns true when it is time to start
     // again or to stop. Returns false at once for a node alone, and for an error in the settings.
     runtime::Task<bool> wait(Error error);
+    // From then on, an empty directory is a disk that is not mounted, and no new node.
+    [[nodiscard]] bool has_seen_member() const { return has_seen_member_; }
 
   private:
-    runtime::Task<Result<void>> pause(Error error, bool has_labels);
+    runtime::Task<Result<void>> pause(Error error);
     runtime::Task<Result<void>> take_metadata_of_others(Error error);
 
     const Process* process_;
     const Options* options_;
     Waiting waiting_;
+    bool has_seen_member_ = false;
     int pauses_ = 0;
     bool has_rejoined_ = false;
 };

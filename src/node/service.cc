@@ -93,6 +93,7 @@ class ServiceImpl final : public Service {
 
     const Process process_;
     Options options_;
+    BlockedMember blocked_{&process_, &options_};
     const Beginning beginning_;
     const std::function<void()> on_ready_;
     std::unique_ptr<runtime::Stop> end_;  // of this run of the node
@@ -105,7 +106,6 @@ class ServiceImpl final : public Service {
 };
 
 Task<Result<void>> ServiceImpl::run() {
-    BlockedMember blocked(&process_, &options_);
     while (true) {
         Result<void> done = co_await run_on_disks();
         if (done) co_return done;
@@ -113,7 +113,7 @@ Task<Result<void>> ServiceImpl::run() {
         options_.disks.set = nullptr;
         set_.reset();
         if (!is_stop_asked_) renew_end();
-        const bool has_waited = co_await blocked.wait(error);
+        const bool has_waited = co_await blocked_.wait(error);
         if (!has_waited) co_return std::unexpected(error);
         if (is_stop_asked_) co_return Result<void>{};
     }
@@ -121,7 +121,7 @@ Task<Result<void>> ServiceImpl::run() {
 
 Task<Result<void>> ServiceImpl::run_on_disks() {
     Result<void> done = co_await open_disks();
-    if (done) done = co_await make_node();
+    if (done && !blocked_.has_seen_member()) done = co_await make_node();
     if (!done && !has_ended(done.error())) co_return done;
     int failures = 0;
     for (bool is_again = false; !is_stop_asked_; is_again = true) {
@@ -147,7 +147,7 @@ Task<Result<void>> ServiceImpl::run_on_disks() {
 
 Task<Result<void>> ServiceImpl::open_disks() {
     disks::SetOptions wanted = set_options(process_.control, options_.disks);
-    wanted.may_make = beginning_.makes_node(options_);
+    wanted.may_make = beginning_.makes_node(options_) && !blocked_.has_seen_member();
     wanted.check_mounted = process_.check_mounted;
     const bool takes_folders = wanted.may_make && options_.founds_like_minio;
     if (takes_folders) {

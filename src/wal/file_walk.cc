@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/reason.h"
 #include "wal/patient_read.h"
 
 namespace hamster::wal {
@@ -72,6 +73,8 @@ Task<bool> ends_in_zeros(runtime::File* file, std::uint64_t bytes, std::uint64_t
 Task<Result<WalkedFile>> walk_file(runtime::Disk* disk, std::string path, std::uint64_t epoch,
                                    std::uint64_t file_bytes, Replay* replay) {
     auto opened = co_await disk->open(path, runtime::Disk::Mode::kReadWrite);
+    if (!opened && opened.error().reason == Reason::kReadOnlyFileSystem)
+        opened = co_await disk->open(path, runtime::Disk::Mode::kRead);
     CO_TRY_ASSIGN(auto file, opened);
     CO_TRY_ASSIGN(const std::uint64_t size, file->size());
     auto header = co_await read_header(file.get(), epoch);

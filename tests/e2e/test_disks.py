@@ -203,6 +203,8 @@ def test_a_node_that_saw_one_of_two_disks_die_starts_without_it(tmp_path: Path) 
         node.kill()
         empty(node.data_dir)
         check(node.start("-init"))
+        wait_for("the alarm", lambda: "uploads fail" in node.verb("status", "-check").stdout)
+        assert "d1 is the one that is down" in node.verb("disk", "replace", "d2").stderr
         do(node, "disk", "replace", "d1")
         wait_for("all is well", lambda: node.verb("status", "-check").returncode == 0)
 
@@ -217,6 +219,8 @@ def test_one_command_replaces_one_of_two_disks_that_died_unseen(tmp_path: Path, 
         empty(node.paths[dead])
         assert "no missing disk" in node.verb(*words, f"d{2 - dead}", "-force").stderr
         assert "nothing has been changed" in node.verb(*words, f"d{dead + 1}").stderr
+        unfit = node.verb(*words, f"d{dead + 1}", str(tmp_path), "-force")
+        assert "Nothing has been changed" in unfit.stderr
         assert "hamster disk replace DISK PATH" in refusal(node)
         do(node, *words, f"n1/d{dead + 1}", "-force")
         check(node.start())

@@ -13,6 +13,8 @@ from bodies import content
 from botocore.exceptions import ClientError
 from marks import only_full
 from paired_sites import client_at
+from s3_client import OffClient
+from test_dates import AHEAD_S, WRONG, restart
 from test_disks import do, node_on, quick_disks  # noqa: F401
 from test_recovery_keeps_shards import fill, recovered
 
@@ -286,3 +288,33 @@ def test_the_alarm_stays_when_its_disk_is_replaced(node, tmp_path):
     wait_for(node.log, lambda: "is removed" in node.log())
     restore(node)
     all_there(node, stored)
+
+
+def test_what_a_disabled_master_key_had_closed_is_restored_only_for_root(node):
+    s3 = client_at(node)
+    s3.create_bucket(Bucket="box")
+    with only_on_the_second_disk(node):
+        do(node, "kms", "key", "create", "closed")
+        s3.put_object(
+            Bucket="box", Key="k", Body=b"x", ServerSideEncryption="aws:kms", SSEKMSKeyId="closed"
+        )
+        do(node, "kms", "key", "disable", "closed")
+    bring_back(node.paths[1])
+    wait_for(node.log, lambda: alarm(node))
+    assert "closed" in do(node, "history")
+    assert restore(node)["k"].startswith("recovered-box-")
+
+
+@pytest.mark.skipif(os.uname().machine != "x86_64", reason="wrong_clock.py is for x86-64")
+def test_a_reset_of_the_dates_hides_no_write_of_a_second_history(node):
+    restart([node], WRONG)
+    assert OffClient(node.port, AHEAD_S).request("PUT", "/box")[0] == 200
+    restart([node])
+    s3 = client_at(node)
+    s3.put_object(Bucket="box", Key="k", Body=b"shared")
+    with only_on_the_second_disk(node):
+        s3.put_object(Bucket="box", Key="k", Body=b"there")
+    do(node, "reset-dates", "-force")
+    s3.delete_object(Bucket="box", Key="k")
+    bring_back(node.paths[1])
+    assert body(s3, restore(node)["k"], "k") == b"there"

@@ -1,5 +1,6 @@
 // disk list, add, replace, drain, undrain and remove, and accept-disk: single disks of any member.
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -73,6 +74,12 @@ std::string all_disk_work_text(const admin::DiskList& list) {
 // Until the disk is empty; with an `heir`, until it is removed.
 Result<void> wait_for_disk(const Args& args, Terminal& terminal, const std::string& name,
                            const std::string& heir) {
+    constexpr int kLooksUntilHint = 15;
+    constexpr std::string_view kHint =
+        ". If this does not end, see `hamster objects -lost` and "
+        "docs/guides/change-disks.md#too-many-disks-are-lost";
+    std::string last;
+    int equal_looks = 0;
     // The outcome says why it will not get there. Empty: it has.
     const auto look = [&](ProgressLine& line) -> Look<std::string> {
         TRY_ASSIGN(const auto list, ask(args, admin::list_disks));
@@ -86,8 +93,12 @@ Result<void> wait_for_disk(const Args& args, Terminal& terminal, const std::stri
                          : disk->replaced_by.empty()) {
             return name + " was told to stay meanwhile";
         }
-        line.show(shown_text(
-            fmt::format("{}: {}{}", name, disk_work_text(*disk), all_disk_work_text(list))));
+        const std::string text =
+            fmt::format("{}: {}{}", name, disk_work_text(*disk), all_disk_work_text(list));
+        equal_looks = std::exchange(last, text) == text ? equal_looks + 1 : 0;
+        // The shards of a dead disk cannot be rebuilt if other shards are damaged too.
+        const bool may_be_stuck = disk->is_out() && equal_looks >= kLooksUntilHint;
+        line.show(shown_text(text) + std::string(may_be_stuck ? kHint : ""));
         return std::nullopt;
     };
     TRY_ASSIGN(const std::string why_not, watch<std::string>(terminal, look));
@@ -136,9 +147,36 @@ int run_disk_add(const Args& args, Terminal& terminal) {
     return kExitOk;
 }
 
+// Empty unless the named disk works, while another disk of its node is down and has no replacement.
+std::string likely_mixup(const Args& args) {
+    const auto list = ask(args, admin::list_disks, {owner_in(args)});
+    if (!list) return {};
+    const std::string typed = disk_in(args);
+    for (const admin::NodeDisks& node : list->nodes) {
+        const auto named = std::ranges::find_if(node.disks, [&](const admin::DiskStatus& disk) {
+            return disk.disk == typed || (list->nodes.size() == 1 &&
+                                          (disk.path == typed || disk.disk.ends_with("/" + typed)));
+        });
+        if (named == node.disks.end() || named->is_out()) continue;
+        for (const admin::DiskStatus& other : node.disks) {
+            if (other.is_out() && other.replaced_by.empty())
+                return fmt::format("{} works, and {} is the one that is down.", named->disk,
+                                   other.disk);
+        }
+    }
+    return {};
+}
+
 int run_disk_replace(const Args& args, Terminal& terminal) {
     const std::string path =
         args.operands().size() > 1 ? path_for_node(args, args.operands()[1]) : "";
+    // Scripts only get a warning, because earlier releases did not ask.
+    if (const std::string mixup = likely_mixup(args); !mixup.empty()) {
+        terminal.err << "hamster: warning: " << mixup << "\n";
+        if (::isatty(STDIN_FILENO) == 1 && !args.is_on("force") &&
+            !agrees("Replace the working disk? [y/N] ", "-force", terminal))
+            return kExitFailed;
+    }
     const auto added = ask(args, admin::replace_disk,
                            {owner_in(args), disk_in(args), path, args.is_on("same-device")});
     if (!added && added.error().code == Code::kUnavailable && !args.endpoint)
@@ -255,15 +293,14 @@ constexpr std::string_view kDiskAddLesson =
     "Disks can differ in size. Shards move to the new disk while clients go on.\n\n"
     "With -endpoint, or for another node, PATH must be one of `hamster disk list -free`.\n"
     "/mnt/disk{5...8} adds four. With -json, each disk gets a line.\n";
-constexpr Flag kDiskReplaceFlags[] = {
-    kAskedNode,
-    kOwnerOfDisk,
-    kMayShareDevice,
-    kNoWait,
-    kFurtherDisks,
-    kFastDir,
-    {"force", "", "for a node that does not start without the old disk: do not ask", ""},
-    kJson};
+constexpr Flag kDiskReplaceFlags[] = {kAskedNode,
+                                      kOwnerOfDisk,
+                                      kMayShareDevice,
+                                      kNoWait,
+                                      kFurtherDisks,
+                                      kFastDir,
+                                      {"force", "", "do not ask", ""},
+                                      kJson};
 constexpr std::string_view kDiskReplaceLesson =
     "PATH is the new disk, as for `disk add`. Leave it out if you have mounted the new disk\n"
     "where the old one was. The new disk gets the shards of the old one, which is then removed.\n"

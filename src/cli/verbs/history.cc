@@ -57,10 +57,12 @@ std::string history_answer_text(const admin::HistoryAnswer& answer) {
 Result<HistoryReply> work_on_history(const Args& args, Terminal& terminal,
                                      admin::ResolveRequest request) {
     TRY(ask(args, admin::resolve_history, std::move(request)));
-    return watch<HistoryReply>(terminal, [&args](ProgressLine& line) -> Look<HistoryReply> {
+    int looks = 0;
+    return watch<HistoryReply>(terminal, [&](ProgressLine& line) -> Look<HistoryReply> {
         TRY_ASSIGN(HistoryReply reply, ask(args, admin::resolve_history));
         if (!reply.working) return reply;
-        if (line.is_on_terminal()) line.show("The node is working. `hamster jobs` says how far.");
+        if (++looks > 2)
+            line.show("The node is working, or waits for a leader. `hamster jobs` says which.");
         return std::nullopt;
     });
 }

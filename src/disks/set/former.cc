@@ -103,6 +103,18 @@ Task<std::vector<FormerDisk>> find_former_disks(SetParts* set, std::set<std::str
     co_return found;
 }
 
+Task<std::optional<FormerDisk>> find_history_on_failed_disk(SetParts* set, Member member) {
+    const Sight sight = co_await set->search.look_at(member.path);
+    const proto::SetRecord& record = set->ledger.record();
+    const Entry* const entry = identify(sight, record, {});
+    if (entry == nullptr || entry->number() != member.number || set->working(entry->key()) ||
+        !sight.label || !std::ranges::contains(sight.names, "meta") ||
+        !may_have_other_history(*sight.label, record)) {
+        co_return std::nullopt;
+    }
+    co_return FormerDisk{.id = member.id, .drive = sight.drive, .has_other_history = true};
+}
+
 Task<Result<std::string>> set_aside_on(FormerDisk disk) {
     auto done = co_await lock_drive(disk.drive);
     // A later start must not choose a record whose mirror has no metadata any more.

@@ -18,4 +18,7 @@ runtime::Task<std::vector<FormerDisk>> find_former_disks(SetParts* set, std::set
 // Locks a former disk, and sets its metadata aside. Answers the folder.
 runtime::Task<Result<std::string>> set_aside_on(FormerDisk disk);
 
+// Nothing can be set aside on a read-only disk, so its metadata is compared where it lies.
+runtime::Task<std::optional<FormerDisk>> find_history_on_failed_disk(SetParts* set, Member member);
+
 }  // namespace hamster::disks

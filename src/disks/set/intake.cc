@@ -153,22 +153,6 @@ Task<Result<std::shared_ptr<runtime::Drive>>> claim(SetParts* set, Sight sight) 
     co_return sight.drive;
 }
 
-Task<Result<void>> check_new_disk(SetParts* set, NewDisk disk, Sight sight) {
-    const SetRecord& record = set->ledger.record();
-    CO_TRY(check_not_unmounted(set->options, sight));
-    const bool was_removed =
-        sight.label && sight.is_of(record) && sight.label->key() != record.set_id();
-    if (!was_removed && !is_vacant(sight, disk.may_create))
-        co_return refuse_path(disk.path, why_no_disk(sight, record));
-    if (record.disks_size() >= kMostDisksInSet) co_return too_many_disks();
-    const auto device = co_await set->search.device_of(disk.path);
-    CO_TRY(device);
-    std::vector<Place> places = place_of_fast_dir(set->options);
-    for (const SeatPtr& seat : set->ledger.seats())
-        places.push_back({seat->drive->path(), seat->drive->device()});
-    co_return check_place({disk.path, *device}, places, disk.allows_same_device);
-}
-
 Task<Result<void>> check_fast_dir(SetParts* set, Sight sight) {
     const SetRecord record = set->ledger.record();
     CO_TRY(check_not_unmounted(set->options, sight));
@@ -260,6 +244,22 @@ Task<Result<void>> take_back(SetParts* set, Sight sight, Entry entry) {
     (void)co_await set->ledger.change(nullptr);  // it may take more disks; they come one by one
     if (!(*seat)->works()) co_return fail(Code::kIo, (*seat)->drive->why_cut_off());
     co_return Result<void>{};
+}
+
+Task<Result<void>> check_new_disk(SetParts* set, NewDisk disk, Sight sight) {
+    const SetRecord& record = set->ledger.record();
+    CO_TRY(check_not_unmounted(set->options, sight));
+    const bool was_removed =
+        sight.label && sight.is_of(record) && sight.label->key() != record.set_id();
+    if (!was_removed && !is_vacant(sight, disk.may_create))
+        co_return refuse_path(disk.path, why_no_disk(sight, record));
+    if (record.disks_size() >= kMostDisksInSet) co_return too_many_disks();
+    const auto device = co_await set->search.device_of(disk.path);
+    CO_TRY(device);
+    std::vector<Place> places = place_of_fast_dir(set->options);
+    for (const SeatPtr& seat : set->ledger.seats())
+        places.push_back({seat->drive->path(), seat->drive->device()});
+    co_return check_place({disk.path, *device}, places, disk.allows_same_device);
 }
 
 Task<Result<std::string>> add_disk(SetParts* set, NewDisk disk) {

@@ -13,6 +13,8 @@ Result<void> check_not_unmounted(const SetOptions& options, const Sight& sight);
 
 // Labels the directories of a new store. It writes nothing unless all are fit.
 runtime::Task<Result<void>> found_set(SetParts* set, std::vector<Sight> sights);
+// Whether add_disk() would take a directory that is no disk of the record. It changes nothing.
+runtime::Task<Result<void>> check_new_disk(SetParts* set, NewDisk disk, Sight sight);
 // Answers its key.
 runtime::Task<Result<std::string>> add_disk(SetParts* set, NewDisk disk);
 // A disk of the record that is out of use.

@@ -8,6 +8,7 @@
 #include "base/planted.h"
 #include "base/reached.h"
 #include "disks/mirror/lineage.h"
+#include "disks/set/former.h"
 #include "disks/set/intake.h"
 #include "disks/set/read_only.h"
 #include "disks/set/renewal.h"
@@ -37,10 +38,9 @@ Task<Result<void>> start_unlabelled(SetParts* set, std::vector<Sight> sights) {
         // Such a one may have the label that says that the first is out of date.
         const bool is_unread = sight.error && sight.error->code != Code::kNotFound;
         if (is_unread || (first.node.is_zero() && !sight.node.is_zero())) {
-            co_return fail(Code::kInvalid,
-                           fmt::format("{}: {}. Mend it, or start without it. The directory with "
-                                       "which a node began comes first",
-                                       sight.path, why_no_disk(sight, {})));
+            co_return base::fail_with_advice(
+                Code::kInvalid, Reason::kPathUnreadable,
+                fmt::format("{}: {}", sight.path, why_no_disk(sight, {})));
         }
         set->unused.push_back({sight.path, why_no_disk(sight, {})});
     }
@@ -306,6 +306,24 @@ Task<Result<void>> write_to_enough(SetParts* set, std::vector<Present> present, 
     co_return co_await write_first_records(set, std::move(present), has_moved);
 }
 
+// Without a current mirror, seat_labelled() leaves diverged metadata in place. A recovery goes on
+// with the best copy, and would overwrite the others.
+Task<Result<void>> set_aside_unchosen(SetParts* set, std::vector<Sight> sights) {
+    auto ranked = co_await rank_mirrors(set->ledger.seats());
+    std::ranges::stable_partition(ranked, &Standing::has_log);
+    const bool has_mirror = !set->ledger.seats(Role::kMirror).empty();
+    for (const Standing& one : ranked) {
+        const bool is_chosen = has_mirror ? one.seat->role == Role::kMirror : &one == ranked.data();
+        const auto sight = std::ranges::find(sights, one.seat->drive, &Sight::drive);
+        if (is_chosen || !one.has_log || sight == sights.end()) continue;
+        if (!has_diverged(sight->label.value_or(proto::DiskLabel()).record(), set->ledger.record()))
+            continue;
+        const auto kept = co_await keep_other_history(*sight);
+        if (!kept && kept.error().reason != Reason::kReadOnlyFileSystem) co_return kept;
+    }
+    co_return Result<void>{};
+}
+
 Task<Result<void>> start_labelled(SetParts* set, Survey found, SetRecord newest) {
     Ledger& ledger = set->ledger;
     const bool has_run = ledger.has_labels();
@@ -321,15 +339,22 @@ Task<Result<void>> start_labelled(SetParts* set, Survey found, SetRecord newest)
                                                        : suffices_to_start(newest, there);
     Result<void> done;
     const bool is_recovery = set->options.accepts_too_few && !has_run;
+    if (const std::optional<NewDisk> next = set->options.replacement; next && is_recovery) {
+        const Sight sight = co_await set->search.look_at(next->path);
+        if (identify(sight, newest, set->node) == nullptr)
+            done = co_await check_new_disk(set, *next, sight);
+        CO_TRY(done);
+    }
+    if (is_recovery || !returned.empty()) done = co_await set_aside_unchosen(set, found.sights);
+    CO_TRY(done);
     if (are_enough || is_recovery) done = co_await replace_read_only_mirrors(set, is_recovery);
     CO_TRY(done);
     const bool are_too_few = !are_enough || ledger.seats(Role::kMirror).empty();
-    if (are_too_few && (!set->options.accepts_too_few || has_run)) co_return too_few_disks(set);
+    if (are_too_few && !is_recovery) co_return too_few_disks(set);
     if (are_too_few || !returned.empty()) done = co_await accept_what_is_left(set);
     if (base::planted(base::Bug::kStaleMirror)) co_await believe_first_log(&ledger);
-    const bool may_accept = set->options.accepts_too_few && !has_run;
     if (done)
-        done = co_await write_to_enough(set, std::move(*present), found.has_moved, may_accept);
+        done = co_await write_to_enough(set, std::move(*present), found.has_moved, is_recovery);
     const std::string store = ledger.record().store_key();
     const bool lacks_store = !set->working(store) && store != newest.set_id();
     if (done) done = co_await set->resync.level_mirrors(lacks_store);

@@ -38,10 +38,11 @@ Task<Result<RemainingDisks>> read_remaining_disk(const DiskOptions* options, std
     co_return found;
 }
 
-Task<Result<std::unique_ptr<disks::DiskSet>>> open_remaining_disks(const Process& process,
-                                                                   const DiskOptions& options) {
+Task<Result<std::unique_ptr<disks::DiskSet>>> open_remaining_disks(
+    const Process& process, const DiskOptions& options, std::optional<disks::NewDisk> replacement) {
     disks::SetOptions wanted = set_options(process.control, options);
     wanted.accepts_too_few = true;
+    wanted.replacement = std::move(replacement);
     wanted.check_mounted = process.check_mounted;
     return disks::DiskSet::open(process.control, process.drives, std::move(wanted));
 }
@@ -63,18 +64,21 @@ Task<std::optional<RemainingDisks>> look_at_remaining_disks(DiskOptions options)
     auto paths = co_await disks::locate_disks(options.drives, set_options(nullptr, options));
     if (paths.empty()) paths = {options.paths.front()};
     std::optional<RemainingDisks> newest;
+    bool has_disk_of_lone_node = false;
     const proto::SetRecord none;
     for (const std::string& path : paths) {
         auto found = co_await read_remaining_disk(&options, path);
         if (!found) continue;
+        has_disk_of_lone_node = has_disk_of_lone_node || found->members.size() <= 1;
         if (!newest || disks::is_later(found->record.value_or(none), newest->record.value_or(none)))
             newest = std::move(*found);
     }
+    if (newest) newest->has_disk_of_lone_node = has_disk_of_lone_node;
     co_return newest;
 }
 
 Task<Result<void>> accept_lost_disks(Process process, Options options) {
-    auto opened = co_await open_remaining_disks(process, options.disks);
+    auto opened = co_await open_remaining_disks(process, options.disks, std::nullopt);
     CO_TRY(opened);
     co_return Result<void>{};
 }
@@ -119,15 +123,15 @@ Task<Result<disks::Member>> replace_missing_disk(Process process, DiskOptions op
     // The operator does not vouch for an earlier `recover -lost-disks` that no start has finished.
     const bool was_stale = !left || !left->record || left->record->may_be_stale();
     left.reset();
-    auto opened = co_await open_remaining_disks(process, options);
-    CO_TRY_ASSIGN(const std::unique_ptr<disks::DiskSet> set, opened);
-    Result<void> vouched;
-    if (!was_stale) vouched = co_await set->forget_staleness();
-    CO_TRY(vouched);
     disks::NewDisk disk{.path = std::move(path),
                         .replaces = {},
                         .allows_same_device = options.allows_same_device,
                         .may_create = true};
+    auto opened = co_await open_remaining_disks(process, options, disk);
+    CO_TRY_ASSIGN(const std::unique_ptr<disks::DiskSet> set, opened);
+    Result<void> vouched;
+    if (!was_stale) vouched = co_await set->forget_staleness();
+    CO_TRY(vouched);
     for (const disks::Member& member : set->members()) {
         if (member.number == number) disk.replaces = member.id;
     }

@@ -20,6 +20,7 @@ struct RemainingDisks {
     std::shared_ptr<runtime::Drive> drive;
     std::optional<proto::SetRecord> record;       // a node with one directory has none
     std::map<base::NodeId, proto::Node> members;  // empty for a node that was always alone
+    bool has_disk_of_lone_node = false;           // some disk is from before the node had a cluster
     bool is_isolated = false;
     std::uint64_t last_used_ms = 0;  // a node that writes renews its labels each minute
 };

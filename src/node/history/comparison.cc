@@ -40,6 +40,13 @@ std::string version_in_event(const View& current, const proto::Version& version)
                             current.shown_date(meta::first_made_stamp_of(version)));
 }
 
+// A reset of the dates gives one date to all null versions that a wrong clock had dated.
+bool is_unique_in_events(const View& current, const proto::Version& version) {
+    const std::uint64_t stamp_ms = meta::first_made_stamp_of(version);
+    return !meta::name_of(version).is_zero() ||
+           current.shown_date(stamp_ms + 1) != current.shown_date(stamp_ms);
+}
+
 bool is_same_write(const proto::Version& a, const proto::Version& b) {
     return a.etag() == b.etag() && a.modified_ms() == b.modified_ms();
 }
@@ -70,6 +77,12 @@ Result<bool> leaves_other_rights(const View& current, const View& other, const F
         TRY_ASSIGN(const auto here, current.user_by_name(name));
         TRY_ASSIGN(const auto there, other.user_by_name(name));
         return here && !here->disabled() && !are_equal_rows(here, there);
+    }
+    if (record.kind() == FeedRecord::CLUSTER) {
+        // A restore would make a missing master key anew, and that one would be enabled.
+        TRY_ASSIGN(const auto here, current.master_key(name));
+        TRY_ASSIGN(const auto there, other.master_key(name));
+        return there && there->disabled() && !(here && here->disabled());
     }
     proto::Entity::Kind kind{};
     if (!proto::Entity::Kind_Parse(FeedRecord::Kind_Name(record.kind()), &kind)) return false;
@@ -155,8 +168,8 @@ Result<void> HistoryComparison::begin(const View& current, admin::HistoryReport*
         TRY_ASSIGN(const auto entry, walk.next());
         if (!entry) return follow_feed(current);
         const FeedRecord& record = entry->record;
-        if (!is_left_to_operator(record)) continue;
         TRY_ASSIGN(const bool differs, leaves_other_rights(current, other_, record));
+        if (!differs && !is_left_to_operator(record)) continue;
         has_other_rights_ = has_other_rights_ || differs;
         ++report->change_count;
         if (++(record.key().empty() ? of_others : of_objects) > admin::HistoryReport::kMostListed)
@@ -262,7 +275,8 @@ Result<RestorePlan> HistoryComparison::decide(const View& current, const OtherVe
         TRY_ASSIGN(planned, plan_shared(current, one, *here));
         // Only a copy can get the lock then.
         if (planned.kind == kLock && bucket && !bucket->has_lock()) planned = {kApart};
-    } else if (has(Event::kRemoved, one.bucket.name(), one.key,
+    } else if (is_unique_in_events(current, one.version) &&
+               has(Event::kRemoved, one.bucket.name(), one.key,
                    version_in_event(current, one.version))) {
         planned = {kNothing};
     } else if (!bucket) {

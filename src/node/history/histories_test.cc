@@ -175,6 +175,16 @@ TEST_F(HistoriesTest, TheAlarmOutlastsItsDisk) {
     EXPECT_EQ(noted(), 0U);
 }
 
+TEST_F(HistoriesTest, OneOnAReadOnlyDiskIsFoundAndRestored) {
+    diverge(2);
+    machine_.volume("/d1").set_faults({.write_eio_ppm = 1'000'000, .sync_eio_ppm = 1'000'000});
+    machine_.volume("/d1").revive();
+    start();
+    sim_.run_for(30s);
+    EXPECT_EQ(noted(), 1U);
+    EXPECT_EQ(ask("restore").summary, "2 of 2 versions restored");
+}
+
 TEST_F(HistoriesTest, ARestoreGoesOnAfterACrash) {
     diverge(4);
     bring_back();

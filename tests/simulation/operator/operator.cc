@@ -114,6 +114,9 @@ bool Operator::holds(When condition, const Symptom& symptom) const {
             return has_broken_disk && site_.is_alone();
         case When::kDisksLost:
             return stays;
+        case When::kMostDisksBroken:
+            return stays && 2 * std::ranges::count_if(symptom.host->bays, is_broken) >
+                                std::ssize(symptom.host->options.disks.paths);
         case When::kNodeLost:
             return site_.is_lost(*symptom.host);
         case When::kVotersLost:
