@@ -87,6 +87,7 @@ class OperatorRun {
 
     void pair_sites();
     std::string lack_of_second_site();
+    void judge_scrub(const Site& site);
     void judge_service(const Site& site, const Operator& its_operator);
     void judge_second_site();
     void demand(const std::string& invariant, const std::function<std::string()>& lack) {
@@ -161,8 +162,22 @@ void OperatorRun::damage() {
         std::ranges::all_of(site.hosts, [&site](const Host* host) { return site.scrub(*host); });
     rack_.pass(std::chrono::seconds(12));
     if (!has_read_all || site.parity == 0) return;
+    judge_scrub(site);
     site.harmed.clear();
     rack_.report.reached("damage.scrubbed");
+}
+
+// Damage that a scrub has passed over costs data only if the right disk dies next, which is rare.
+void OperatorRun::judge_scrub(const Site& site) {
+    for (const FlippedBit& one : site.flipped) {
+        if (!one.path.ends_with(".wal") && !one.path.starts_with("checkpoints/")) continue;
+        const std::string now = one.disk->volume->durable_content(one.path).value_or("");
+        const std::size_t up_to_damage = one.bit / 8 + 1;
+        if (!now.starts_with(one.content.substr(0, up_to_damage))) continue;
+        rack_.report.violation(
+            "I23", fmt::format("the scrub has read everything, but {} on {} is still damaged",
+                               one.path, one.disk->serial));
+    }
 }
 
 void OperatorRun::strike() {
