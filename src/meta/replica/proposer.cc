@@ -112,7 +112,8 @@ Task<Result<Answer>> Proposer::propose_until_known(Proposal* proposal) {
         may_have_happened |= error.code != Code::kUnavailable && !is_final(error.code);
         const bool is_over = is_final(error.code) || context_->driver->failure() ||
                              context_->is_ending || context_->now() >= deadline;
-        if (is_over && may_have_happened) co_return fail(Code::kUnknownOutcome, error.context);
+        if (is_over && may_have_happened)
+            co_return fail(Code::kUnknownOutcome, error.reason, error.context);
         if (is_over) co_return answer;
         // A leader that makes writers wait has enough of them: it is asked less and less often.
         const bool has_to_wait = error.reason == Reason::kWritersWait;
@@ -176,7 +177,8 @@ Task<Result<Answer>> Proposer::propose_elsewhere(base::NodeId leader, std::strin
     if (!reply) {
         if (is_final(reply.error().code)) co_return std::unexpected(reply.error());
         // Even "unavailable" may come from a connection that ended after the request went out.
-        co_return fail(Code::kUnknownOutcome, "the leader: " + reply.error().context);
+        co_return fail(Code::kUnknownOutcome, reply.error().reason,
+                       "the leader: " + reply.error().context);
     }
     Answer answer;
     if (!answer.ParseFromString(*reply)) {
