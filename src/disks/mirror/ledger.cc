@@ -228,12 +228,15 @@ Task<Result<void>> Ledger::commit(Change how) {
         co_return fail(Code::kIo, Reason::kDeviceError,
                        "fewer than half of the node's disks work. Check cables and mounts");
     }
+    const bool began_with_two = seats().size() == 2;
     for (int rounds = 0;; ++rounds) {
         const Numbers mirrors = numbers_of(seats(Role::kMirror));
         if (mirrors.empty()) co_return give_up("no disk with a current copy of it works");
         if (!std::ranges::equal(mirrors, next.mirrors())) rounds = 0;
         if (rounds >= 2 && next.counted_before().empty()) {
             believed_ = mirrors;
+            // One of two disks has failed during this change, which still counts it.
+            if (began_with_two && seats().size() == 1) co_return co_await commit(nullptr);
             co_return Result<void>{};
         }
         if (rounds >= 2) next.clear_counted_before();
