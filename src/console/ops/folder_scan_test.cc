@@ -223,6 +223,7 @@ TEST(FolderScan, APageCostsWhatItShows) {
         }
     }
     for (std::uint64_t i = 0; i < 5000; ++i) put("busy", 10 + i, false);
+    batch->put(meta::bucket_counters_row(kScanned), "");
     ASSERT_TRUE(store.write(*batch));
     const meta::View view(store.snapshot());
     const auto cost_of = [&](const BrowseRequest& request, int steps, std::size_t entries) {
