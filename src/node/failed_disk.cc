@@ -19,10 +19,10 @@ bool tells_of_device(const Error& error) {
 }
 
 Error as_failed_disk(const Error& error) {
-    if (has_advice(error)) return error;
-    return base::fail_with_advice(Code::kIo, Reason::kDataDiskFails,
-                                  "the disk of the data directory fails: " + error.context)
-        .error();
+    const std::string text = "the disk of the data directory fails: " + error.context;
+    // Advice for the damage that was met stays, but the operator must hear of the disk first.
+    if (has_advice(error)) return {error.code, text, error.reason};
+    return base::fail_with_advice(Code::kIo, Reason::kDataDiskFails, text).error();
 }
 
 }  // namespace
