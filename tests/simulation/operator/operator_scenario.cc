@@ -1,5 +1,7 @@
 #include "operator/operator_scenario.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <list>
 

@@ -1,6 +1,7 @@
 #include "operator/remedies.h"
 
 #include <algorithm>
+#include <boost/json/serialize.hpp>
 #include <utility>
 
 #include "admin/ops/history.h"

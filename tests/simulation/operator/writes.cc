@@ -1,6 +1,7 @@
 #include "operator/writes.h"
 
 #include <algorithm>
+#include <boost/json/serialize.hpp>
 
 #include "admin/ops/unsafe_objects.h"
 #include "base/dates.h"
