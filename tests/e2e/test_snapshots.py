@@ -111,7 +111,13 @@ def test_it_makes_no_majority_with_a_node_that_is_behind(three, comes_back):
         assert behind.stop() == 0
         assert behind.verb("recover", "-force").returncode == 0
         behind.start()
-        three.wait_voters(2, of=behind)
+
+        # It is degraded from the moment it misses the shards that only the lost node could give.
+        def votes_again():
+            member = (behind.members() or {}).get(old.name, {})
+            return member.get("role") == "voter" and member["lag"] == 0
+
+        wait_for(old.log, votes_again)
 
 
 @pytest.mark.full
