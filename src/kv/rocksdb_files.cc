@@ -169,10 +169,13 @@ std::unique_ptr<rocksdb::Env> guarded_env(rocksdb::Env* below) {
         below == nullptr ? rocksdb::FileSystem::Default() : below->GetFileSystem()));
 }
 
+bool is_cut_off(const rocksdb::Status& status) {
+    // RocksDB reports some failed calls under another code, and keeps only their text.
+    return status.ToString().contains(IOStatus::IOFenced().ToString());
+}
+
 bool is_damage(const rocksdb::Status& status) {
-    if (!status.IsCorruption()) return status.IsPathNotFound();
-    // RocksDB reports some failed calls as corruption, and keeps only their text.
-    return !status.ToString().contains(IOStatus::IOFenced().ToString());
+    return (status.IsCorruption() || status.IsPathNotFound()) && !is_cut_off(status);
 }
 
 }  // namespace hamster::kv

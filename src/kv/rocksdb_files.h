@@ -12,8 +12,10 @@ namespace hamster::kv {
 // On the files of `below`; null: the system's.
 std::unique_ptr<rocksdb::Env> guarded_env(rocksdb::Env* below);
 
-// A table that is not there is as lost as one that does not verify. A drive that was cut off
-// says nothing about its files.
+// The call failed because its drive was cut off, which says nothing about the files.
+bool is_cut_off(const rocksdb::Status& status);
+
+// A table that is not there is as lost as one that does not verify.
 bool is_damage(const rocksdb::Status& status);
 
 }  // namespace hamster::kv

@@ -569,7 +569,7 @@ Result<std::unique_ptr<Store>> open_rocksdb(runtime::World* world, const std::st
     if (!opened.ok()) {
         Error error = to_error(opened);
         // It made its directory itself, so a file that is not there was lost.
-        if (opened.IsPathNotFound() || opened.IsNotFound() || opened.IsInvalidArgument()) {
+        if ((opened.IsNotFound() || opened.IsInvalidArgument()) && !is_cut_off(opened)) {
             error.code = Code::kCorrupt;
         }
         return std::unexpected(std::move(error));

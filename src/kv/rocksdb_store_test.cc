@@ -35,7 +35,7 @@ struct Faults {
     std::atomic<bool> holds_compactions{false};
     std::atomic<bool> has_held{false};
     std::atomic<bool> has_refused{false};
-    std::atomic<int> sizes_until_cut_off{1 << 30};
+    std::atomic<int> calls_until_cut_off{1 << 30};
     std::atomic<int> reads_until_fault{0};  // of any file; 0: none fails
     bool fails_read() { return --reads_until_fault == 0; }
 };
@@ -114,13 +114,14 @@ class FaultyFileSystem final : public rocksdb::FileSystemWrapper, public Faults 
     [[nodiscard]] const char* Name() const override { return kClassName(); }
     rocksdb::IOStatus GetFileSize(const std::string& name, const rocksdb::IOOptions& options,
                                   std::uint64_t* bytes, rocksdb::IODebugContext* context) override {
-        if (--sizes_until_cut_off < 0) return rocksdb::IOStatus::IOFenced("injected");
+        if (--calls_until_cut_off < 0) return rocksdb::IOStatus::IOFenced("injected");
         return target()->GetFileSize(name, options, bytes, context);
     }
     rocksdb::IOStatus NewRandomAccessFile(const std::string& name,
                                           const rocksdb::FileOptions& options,
                                           std::unique_ptr<rocksdb::FSRandomAccessFile>* out,
                                           rocksdb::IODebugContext* context) override {
+        if (--calls_until_cut_off < 0) return rocksdb::IOStatus::IOFenced("injected");
         auto status = target()->NewRandomAccessFile(name, options, out, context);
         if (status.ok()) *out = std::make_unique<FaultyTable>(std::move(*out), this);
         return status;
@@ -129,6 +130,7 @@ class FaultyFileSystem final : public rocksdb::FileSystemWrapper, public Faults 
                                         const rocksdb::FileOptions& options,
                                         std::unique_ptr<rocksdb::FSSequentialFile>* out,
                                         rocksdb::IODebugContext* context) override {
+        if (--calls_until_cut_off < 0) return rocksdb::IOStatus::IOFenced("injected");
         auto status = target()->NewSequentialFile(name, options, out, context);
         if (status.ok()) *out = std::make_unique<FaultySequence>(std::move(*out), this);
         return status;
@@ -313,13 +315,13 @@ TEST_F(RocksDbTest, ACutOffWhileItOpensIsNoDamage) {
     int answered = 0;
     for (;; ++answered) {
         ASSERT_LT(answered, 100);
-        files_->sizes_until_cut_off = answered;
+        files_->calls_until_cut_off = answered;
         const auto opened = open();
         if (opened) break;
         EXPECT_EQ(opened.error().code, Code::kIo) << opened.error().context;
     }
     EXPECT_GT(answered, 1);
-    files_->sizes_until_cut_off = 1 << 30;
+    files_->calls_until_cut_off = 1 << 30;
     EXPECT_EQ(store_->get("key").value(), "1");
 }
 
