@@ -149,6 +149,8 @@ constexpr std::array kTable = {
              "The specified configuration does not exist."},
     ErrorRow{kNoSuchCorsConfiguration, "NoSuchCORSConfiguration", 404,
              "The CORS configuration does not exist"},
+    ErrorRow{kNoSuchEncryptionConfiguration, "ServerSideEncryptionConfigurationNotFoundError", 404,
+             "The server side encryption configuration was not found"},
     ErrorRow{kNoSuchLifecycleConfiguration, "NoSuchLifecycleConfiguration", 404,
              "The lifecycle configuration does not exist"},
     ErrorRow{kNoSuchWebsiteConfiguration, "NoSuchWebsiteConfiguration", 404,

@@ -89,6 +89,7 @@ enum class ErrorCode : std::uint8_t {
     kNoSuchBucketPolicy,
     kNoSuchConfiguration,
     kNoSuchCorsConfiguration,
+    kNoSuchEncryptionConfiguration,
     kNoSuchLifecycleConfiguration,
     kNoSuchWebsiteConfiguration,
     kObjectLockConfigurationNotFound,

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/letters.h"
+#include "keys/key_ring.h"
 #include "s3/ops/access.h"
 #include "s3/ops/bucket/bucket_setting.h"
 #include "s3/ops/encryption.h"
@@ -67,14 +68,25 @@ S3Result<proto::Encryption> parse_bucket_encryption(std::string_view xml) {
     return out;
 }
 
-// As in AWS, a bucket that nobody has set up answers AES256, too. Its objects are encrypted only if
-// they ask for it, or the whole cluster is (`hamster encrypt`).
+// A bucket that nobody has set up answers AES256 only if the whole cluster encrypts, as AWS does.
+// Else it answers "not found", as MinIO does: audits take any other answer for a yes.
 runtime::Task<S3Result<Reply>> get_bucket_encryption(Context* context,
                                                      const VerifiedRequest* request, RequestBody*) {
     auto opened = co_await open_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess access, opened);
     const auto setting = access.view.setting(access.id, kEncryptionSetting);
     if (!setting) co_return std::unexpected(from_error(setting.error()));
+    if (!*setting) {
+        const auto all =
+            context->keys != nullptr ? context->keys->encrypts_all(access.view) : false;
+        if (!all) co_return std::unexpected(from_error(all.error()));
+        if (!*all) {
+            co_return std::unexpected(S3Error{ErrorCode::kNoSuchEncryptionConfiguration,
+                                              {},
+                                              {{"BucketName", request->bucket()}},
+                                              {}});
+        }
+    }
     XmlWriter xml;
     xml.open_root("ServerSideEncryptionConfiguration");
     xml.open("Rule");

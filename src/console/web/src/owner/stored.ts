@@ -5,7 +5,7 @@ import { type Xml, s3, unless, xml } from "../api";
 const NOT_SET = {
   acl: "",
   cors: "NoSuchCORSConfiguration",
-  encryption: "",
+  encryption: "ServerSideEncryptionConfigurationNotFoundError",
   lifecycle: "NoSuchLifecycleConfiguration",
   notification: "",
   "object-lock": "ObjectLockConfigurationNotFoundError",
