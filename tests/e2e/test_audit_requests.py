@@ -12,7 +12,7 @@ from botocore.auth import SigV4Auth
 from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
 from console_client import Console
-from hamster_process import ACCESS_KEY, MORE_ENVIRONMENT, SECRET_KEY
+from hamster_process import ACCESS_KEY, MORE_ENVIRONMENT, SECRET_KEY, Hamster
 from s3_client import Client
 
 from cluster import Cluster, wait_for
@@ -273,3 +273,12 @@ def test_mc_admin_records_what_it_refuses(scene):
         ("refused", "set-config-kv", "mc-admin", None),
     ]
     assert MISTYPED not in "".join(scene.files().values())
+
+
+def test_a_link_that_was_escaped_again_leaves_no_signature_in_the_log():
+    with Hamster(extra=["-access-log"]) as node:
+        link = client_of(node).generate_presigned_url("get_object", {"Bucket": "abc", "Key": "k"})
+        with pytest.raises(urllib.error.HTTPError):
+            urllib.request.urlopen(link.replace("?", "%3F"))
+        wait_for("the line", lambda: "X-Amz-Credential" in node.log())
+        assert link.rsplit("=", 1)[1] not in node.log()

@@ -3,6 +3,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "base/assert.h"
+#include "base/credentials_text.h"
 #include "base/encoding.h"
 #include "s3/auth/rights.h"
 #include "s3/front/forwarded.h"
@@ -49,7 +50,7 @@ void add_copy_source(const VerifiedRequest& request, boost::json::object* detail
     const auto source = ops::parse_copy_source(request.header("x-amz-copy-source").value_or(""));
     if (!source) return;
     (*details)["source_bucket"] = source->bucket;
-    (*details)["source_key"] = source->key;
+    (*details)["source_key"] = base::without_credentials(source->key);
     if (source->version) (*details)["source_version_id"] = source->version_id;
 }
 

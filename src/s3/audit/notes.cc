@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "base/credentials_text.h"
 #include "s3/front/operations.h"
 #include "s3/ops/version_ids.h"
 
@@ -38,7 +39,12 @@ proto::FeedRecord record_about(proto::FeedRecord::Kind kind, const proto::Caller
     record.mutable_key()->assign(about.key);
     if (const auto& version = about.version) record.mutable_version_id()->assign(version->view());
     if (!about.subject.empty()) record.mutable_subject()->assign(about.subject);
-    if (!error_code.empty()) record.mutable_error()->assign(error_code);
+    if (error_code.empty()) return record;
+    record.mutable_error()->assign(error_code);
+    // Nobody can take a link out of a locked file again.
+    for (std::string* text :
+         {record.mutable_bucket(), record.mutable_key(), record.mutable_subject()})
+        *text = base::without_credentials(*text);
     return record;
 }
 
@@ -62,7 +68,7 @@ void note_refusal(const Context& context, const VerifiedRequest& request, const 
     boost::json::object details;
     // So a lock is told from a missing right, which has no message.
     if (code == row_of(ErrorCode::kAccessDenied).name && !error.message.empty()) {
-        details["reason"] = std::string_view(error.message).substr(0, kMostOfNotedText);
+        details["reason"] = base::without_credentials(error.message.substr(0, kMostOfNotedText));
     }
     const About own{request.bucket(), request.key(),
                     ops::requested_version(request.head()).value_or(std::nullopt)};

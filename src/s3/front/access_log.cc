@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "base/credentials_text.h"
 #include "base/encoding.h"
 #include "s3/front/forwarded.h"
 #include "s3/front/operations.h"
@@ -117,6 +118,20 @@ base::LogRecord AccessEntry::record_of(const DeletedKey& deleted) const {
 
 std::vector<base::LogRecord> AccessEntry::records(const Operation* operation,
                                                   const Ending& ending) const {
+    // A link that was damaged on its way counts as unsigned, or fails. Other keys stay as they are.
+    if (ending.status < 400 && !access_key_id_.empty() && access_key_id_ != "-")
+        return records_as_sent(operation, ending);
+    AccessEntry safe = *this;
+    for (std::string* text :
+         {&safe.path_, &safe.what_, &safe.bucket_, &safe.key_, &safe.asked_version_,
+          &safe.upload_id_, &safe.source_bucket_, &safe.source_key_, &safe.source_version_}) {
+        *text = base::without_credentials(*text);
+    }
+    return safe.records_as_sent(operation, ending);
+}
+
+std::vector<base::LogRecord> AccessEntry::records_as_sent(const Operation* operation,
+                                                          const Ending& ending) const {
     std::vector<base::LogRecord> all;
     all.reserve(notes_.deleted.size() + 1);
     for (const DeletedKey& deleted : notes_.deleted) all.push_back(record_of(deleted));

@@ -40,6 +40,8 @@ class AccessEntry {
                                                        const Ending& ending) const;
 
   private:
+    [[nodiscard]] std::vector<base::LogRecord> records_as_sent(const Operation* operation,
+                                                               const Ending& ending) const;
     [[nodiscard]] base::LogRecord begin(std::string_view operation, std::string_view what,
                                         const Ending& ending) const;
     [[nodiscard]] base::LogRecord record_of(const DeletedKey& deleted) const;

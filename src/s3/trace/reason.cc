@@ -2,12 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <array>
 #include <utility>
 
+#include "base/credentials_text.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "s3/audit/notes.h"
 #include "s3/auth/access_check.h"
 #include "s3/auth/built_in_policies.h"
@@ -17,25 +15,6 @@ namespace hamster::s3 {
 namespace {
 
 constexpr std::size_t kMostOfTracedText = 4096;  // bytes; the longest key fits a reason twice
-// An access key may be a secret in the wrong field.
-constexpr std::array<std::string_view, 5> kNamesOfSecrets{"accesskeyid", "credential", "signature",
-                                                          "security-token", "customer-key"};
-// In a query, and in a condition of a form.
-constexpr std::array<std::string_view, 4> kSignsBeforeValue{"=", "%3d", "%253d", "\", \""};
-
-// Where the first such value after `from` begins, or npos.
-std::size_t next_secret(std::string_view lower, std::size_t from) {
-    for (std::size_t at = from; at < lower.size(); ++at) {
-        for (const std::string_view name : kNamesOfSecrets) {
-            if (!lower.substr(at).starts_with(name)) continue;
-            for (const std::string_view sign : kSignsBeforeValue) {
-                if (lower.substr(at + name.size()).starts_with(sign))
-                    return at + name.size() + sign.size();
-            }
-        }
-    }
-    return std::string_view::npos;
-}
 
 // `inline policy "base" of group "finance"` becomes `base of finance`. No name has a quote.
 std::string bare_policy_name(std::string_view name) {
@@ -161,15 +140,7 @@ const SharedReason& reason_of_unusable_key() {
 
 std::string fit_for_trace(std::string_view text) {
     const bool is_cut = text.size() > kMostOfTracedText;
-    text = text.substr(0, kMostOfTracedText);
-    const std::string lower = base::lower_case(text);
-    std::string out;
-    for (std::size_t from = 0; from < text.size();) {
-        const std::size_t secret = std::min(next_secret(lower, from), text.size());
-        out += text.substr(from, secret - from);
-        if (secret < text.size()) out += "[hidden]";
-        from = text.find_first_of("&\" ", secret);
-    }
+    const std::string out = base::without_credentials(text.substr(0, kMostOfTracedText));
     return base::as_valid_utf8(out) + (is_cut ? "..." : "");
 }
 

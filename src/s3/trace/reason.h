@@ -40,8 +40,7 @@ SharedReason reason_of_fault(std::string_view code, int status, std::string_view
 const SharedReason& reason_of_lock();
 const SharedReason& reason_of_unusable_key();
 
-// Valid UTF-8 of a bounded length, without the value of a signature, a token or a client's key. A
-// link that was escaped once too often has them in its path, and errors quote what was sent.
+// Valid UTF-8 of a bounded length, as base::without_credentials() leaves it.
 std::string fit_for_trace(std::string_view text);
 
 }  // namespace hamster::s3
