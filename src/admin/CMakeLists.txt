@@ -2,7 +2,7 @@ hamster_room(admin
     SOURCES
         api.cc openapi.cc request_reader.cc sent_back.cc descriptions/descriptions.cc
         call.cc change_log.cc control.cc credentials.cc dispatch.cc endpoints.cc
-        fields.cc http_server.cc identities.cc key_uses.cc revoked_pairs.cc
+        fields.cc http_server.cc identities.cc key_uses.cc
         metadata_backup.cc operation.cc root_pairs.cc usage_survey.cc
         alarms/alarm.cc alarms/alarm_watch.cc alarms/assessment.cc alarms/cluster_alarms.cc
         alarms/node_alarms.cc alarms/own_concerns.cc alarms/standing_alarms.cc
@@ -17,12 +17,12 @@ hamster_room(admin
         ops/transfer/imports.cc
         ops/encryption.cc ops/feed/events.cc ops/feed/feed_settings.cc ops/layout.cc ops/locks.cc ops/feed/restore.cc
         ops/declare/export.cc
-        ops/losses.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/sign_on.cc ops/status.cc
+        ops/losses.cc ops/lost_secrets.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/sign_on.cc ops/status.cc
         ops/transfer/import_iam.cc
         ops/ask_members.cc ops/live/jobs.cc ops/redaction.cc ops/report.cc ops/live/trace.cc
         ops/publish.cc ops/unsafe_objects.cc ops/usage.cc ops/user_keys.cc ops/users.cc
         ops/feed/target_status.cc ops/feed/webhooks.cc
-        wording/records.cc wording/restores.cc wording/sentence.cc
+        wording/operation_words.cc wording/records.cc wording/restores.cc wording/sentence.cc
         ops/site/site_versions.cc
         ops/declare/apply.cc ops/declare/difference.cc ops/declare/next_command.cc ops/declare/next_of_bucket.cc
         ops/declare/next_of_cluster.cc ops/declare/next_of_identities.cc ops/declare/plan.cc ops/declare/safeguards.cc
@@ -41,7 +41,7 @@ hamster_test(admin SOURCES
     ops/transfer/reports_test.cc
     built_in_policies_test.cc
     metrics/activity_test.cc metrics/disk_trend_test.cc metrics/history_test.cc metrics/totals_test.cc
-    request_reader_test.cc
+    request_reader_test.cc wording/operation_words_test.cc
     change_log_test.cc fields_test.cc openapi_test.cc operation_test.cc ops/redaction_test.cc
     alarms/assessment_test.cc alarms/key_comparison_test.cc alarms/standing_alarms_test.cc)
 if(BUILD_TESTING)

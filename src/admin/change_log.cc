@@ -16,6 +16,19 @@ boost::json::value json_or_null(std::string_view text) {
     return boost::json::parse(text, ignored);
 }
 
+// Without a user, a password, a path and a query. Empty: it is no URL, and may be a secret.
+std::string origin_of_url(std::string_view url) {
+    const std::size_t scheme = url.starts_with("https://") ? 8 : url.starts_with("http://") ? 7 : 0;
+    if (scheme == 0) return {};
+    std::string_view rest = url.substr(scheme);
+    const std::string_view before_path = rest.substr(0, rest.find_first_of("/?#"));
+    // A password may have a slash, and then it looks like a host with its port.
+    if (rest.contains('@') && rest.rfind('@') >= before_path.size() && before_path.contains(':'))
+        return {};
+    rest = before_path.substr(before_path.rfind('@') + 1);
+    return std::string(url.substr(0, scheme)).append(rest);
+}
+
 boost::json::value loggable(const Type& type, const boost::json::value& json, unsigned hidden);
 
 void add_loggable_fields(const Type& type, const boost::json::object& from, unsigned hidden,
@@ -25,6 +38,11 @@ void add_loggable_fields(const Type& type, const boost::json::object& from, unsi
         return;
     }
     for (const Field& field : type.fields()) {
+        const auto* const url = (field.rules & kUrl) != 0 ? from.if_contains(field.name) : nullptr;
+        if (url != nullptr && url->is_string()) {
+            const std::string origin = origin_of_url(url->get_string());
+            if (!origin.empty()) (*to)[field.name] = origin;
+        }
         if ((field.rules & hidden) != 0) continue;
         if (field.name.empty()) {
             add_loggable_fields(*field.type, from, hidden, to);

@@ -115,7 +115,13 @@ Result<std::optional<s3::Credential>> Credentials::read(const meta::View& view,
     if (!key) return std::nullopt;
     TRY_ASSIGN(auto identity, s3::identity_of_key(&policies_, view, *key));
     if (!identity) return std::nullopt;
-    TRY_ASSIGN(std::string secret, identities_->secret_of(*key));
+    auto opened = identities_->secret_of(*key);
+    if (!opened && opened.error().code == Code::kCorrupt) {
+        // A key whose secret was lost with the master key is no key. Else it is damage.
+        TRY_ASSIGN(const proto::ClusterSecret in_use, view.cluster_secret());
+        if (!in_use.lost().empty()) return std::nullopt;
+    }
+    TRY_ASSIGN(std::string secret, opened);
     const proto::KeySession& session = key->session();
     if (identity->rights->person.is_zero() && !session.parent_key().empty()) {
         const s3::Credential* const root = of_root(session.parent_key());

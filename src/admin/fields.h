@@ -46,6 +46,8 @@ inline constexpr unsigned kDocument = 1U << 4U;
 // older node then refuses only the requests that use it.
 inline constexpr unsigned kIfSet = 1U << 5U;
 inline constexpr unsigned kAnyCase = 1U << 6U;  // of its choices
+// With kSecret: a URL, whose scheme, host and port are logged all the same.
+inline constexpr unsigned kUrl = 1U << 7U;
 
 struct Type;
 template <class T>

@@ -11,6 +11,7 @@
 #include "iam/change.h"
 #include "iam/giving.h"
 #include "iam/key_names.h"
+#include "iam/key_origins.h"
 #include "iam/rules.h"
 #include "meta/replica/sealed_proposal.h"
 
@@ -117,6 +118,9 @@ Task<Result<void>> Identities::propose_checked(std::function<proto::Command()> m
 Task<Result<KeyPair>> Identities::create_user(std::string name, Giver giver,
                                               std::optional<KeyPair> chosen) {
     CO_TRY(check_user_name(name));
+    // The user is made before its key, and must not be left without one.
+    if (const std::string locked = maker_.secrets->why_locked(); !locked.empty())
+        co_return fail(Code::kUnavailable, "this node cannot open " + locked);
     proto::User user;
     user.set_user_id(maker_.new_id());
     user.set_name(name);
@@ -159,10 +163,16 @@ Task<Result<KeyPair>> Identities::create_key(std::string name, KeyLimits limits,
 Task<Result<KeyPair>> Identities::create_key_for(proto::User user, KeyLimits limits, Giver giver,
                                                  std::optional<KeyPair> chosen) {
     KeyPair pair = chosen ? *chosen : maker_.lasting_pair();
+    auto viewed = co_await metadata_->view();
+    CO_TRY(viewed);
+    proto::Credential origin;
+    CO_TRY(iam::note_new_secret(*viewed, maker_, giver.caller, pair, metadata_->clocks_now(),
+                                &origin));
     std::function<proto::Command()> make = [&] {
         proto::Command command;
         proto::Credential& key = *command.mutable_put_credential()->mutable_credential();
         key = maker_.sealed(pair, user.user_id());
+        key.MergeFrom(origin);
         key.set_policy(limits.policy);
         key.set_name(limits.name);
         key.set_expires_ms(limits.expires_ms);

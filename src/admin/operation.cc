@@ -294,6 +294,8 @@ const Operation kOperations[] = {
         "Give a key another name, or none"),
     row("RevokeKey", "POST /v1/keys/revoke", "admin:RevokeKey", kCluster, kChanges, revoke_key,
         "Delete one key pair"),
+    row("RevokeKeyWithMade", "POST /v1/keys/revoke-with-made", "admin:RevokeKey", kCluster,
+        kChanges, revoke_key_with_made, "Delete a key pair, and all that were made with it"),
 
     // Usage and quotas
     row("ListBucketUsage", "POST /v1/usage/buckets", "admin:ListUsage", kCluster,

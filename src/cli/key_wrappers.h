@@ -8,6 +8,20 @@
 
 namespace hamster::cli {
 
+inline constexpr Flag kMasterKeyFile{
+    "master-key-file", "FILE",
+    "protect the keys of encrypted objects with the key in this file: 32 bytes, as they are, in "
+    "hex or in base64. New objects are then encrypted",
+    ""};
+inline constexpr Flag kMasterKeyCommand{
+    "master-key-command", "PROGRAM",
+    "the same with a program: `PROGRAM wrap` and `PROGRAM unwrap` are given a key on standard "
+    "input, and print it",
+    ""};
+inline constexpr Flag kMasterKeyVault{
+    "master-key-vault", "URL",
+    "the same with Vault or OpenBao: https://HOST:PORT/transit/KEY, and VAULT_TOKEN", ""};
+
 // `random` outlives them.
 Result<crypto::KeyWrappers> key_wrappers(const Args& args, const Terminal& terminal,
                                          crypto::KeySource* random);

@@ -120,16 +120,16 @@ int run_here_or_remotely(const Verb& verb, const Args& args, Terminal& terminal)
     return args.endpoint == nullptr ? verb.run(args, terminal) : run_remotely(verb, args, terminal);
 }
 
-// Files and pipes get JSON and CSV as they are. A terminal would act on what is in the keys.
+// Whatever a verb prints on a terminal passes one guard, so none can forget a field. Files and
+// pipes get it as it is, because programs must get every key unchanged.
 int run_with_safe_output(const Verb& verb, const Args& args, Terminal& terminal) {
-    const bool is_for_programs = args.was_given("json") || args.was_given("csv");
-    const bool is_seen = &terminal.out == &std::cout && ::isatty(STDOUT_FILENO) == 1;
-    if (!is_for_programs || !is_seen || verb.role == Role::kNode) {
-        return run_here_or_remotely(verb, args, terminal);
-    }
-    GuardedOutput out(&terminal.out, args.was_given("csv") ? csv_for_terminal : json_for_terminal);
-    Terminal guarded{out,
-                     terminal.err,
+    if (verb.role == Role::kNode) return run_here_or_remotely(verb, args, terminal);
+    GuardedOutput out(&terminal.out, args.was_given("json") ? json_for_terminal : for_terminal);
+    GuardedOutput err(&terminal.err, for_terminal);
+    const bool sees_out = &terminal.out == &std::cout && ::isatty(STDOUT_FILENO) == 1;
+    const bool sees_err = &terminal.err == &std::cerr && ::isatty(STDERR_FILENO) == 1;
+    Terminal guarded{sees_out ? out : terminal.out,
+                     sees_err ? err : terminal.err,
                      terminal.env,
                      terminal.variables,
                      terminal.default_config,

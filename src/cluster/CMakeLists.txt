@@ -17,7 +17,7 @@ hamster_room(cluster
         membership/remaining.cc transport/link_watch.cc
         transport/links.cc transport/port.cc transport/roster.cc transport/sightings.cc
         trust/root_keys.cc trust/rotation_keeper.cc trust/rotation_part.cc trust/rotation_policy.cc
-        trust/secret_spare.cc trust/secrets.cc trust/trust.cc
+        trust/sealed_file.cc trust/secret_file.cc trust/secret_spare.cc trust/secrets.cc trust/trust.cc
     COLD . BUT "transport/|membership/witness.cc|layout/durability.cc|layout/disk_(facts|roles)|layout/layout_facts|layout/layout_policy|layout/outlook"
     DEPS hamster_meta hamster_placement hamster_rpc hamster_objects)
 hamster_test(cluster
@@ -29,6 +29,6 @@ hamster_test(cluster
         membership/mixup_keeper_test.cc membership/state_policy_test.cc membership/topology_test.cc
         membership/voter_policy_test.cc membership/witness_file_test.cc
         membership/copy_guard_test.cc membership/remaining_test.cc transport/sightings_test.cc
-        trust/rotation_policy_test.cc trust/secrets_test.cc
+        trust/rotation_policy_test.cc trust/secret_file_test.cc trust/secrets_test.cc
         forming/forming_test.cc  # last: it sees found_trust(), which other tests have of their own
     DEPS ext_rapidcheck)

@@ -89,7 +89,7 @@ void Cluster::note_secret() {
     const auto mark = mark_in_use(here, *secrets_->ring());
     if (!secret || !mark) return;
     const bool had_it = std::exchange(has_secret_, secrets_->ring()->use(*mark, secret->number()));
-    if (!has_secret_ && had_it) {
+    if (!has_secret_ && had_it && !secrets_->is_locked()) {
         LOG_WARN("cluster",
                  "this node does not have the cluster secret in use: another member "
                  "must give it");
@@ -160,6 +160,10 @@ Result<void> Cluster::open(proto::Node self, const std::string& listen, Host hos
             if (call) call();
         },
         [this] { return replica_->here().times().value_or(meta::View::Times{}).changed_ms; });
+    rotation_part_ =
+        std::make_unique<RotationPart>(control_, keys_, replica_, &links_, secrets_, self_,
+                                       RotationPart::Root{host.root_pair, host.root_rounds});
+    rotation_part_->on_credentials(host.on_credentials);
     keeper_ = std::make_unique<Keeper>(control_, replica_, &links_, &roster_, &homecoming_,
                                        std::move(self), std::move(host));
     peer_desk_ = std::make_unique<PeerDesk>(replica_, &links_, join_server_.get(), keeper_.get(),
@@ -171,8 +175,6 @@ Result<void> Cluster::open(proto::Node self, const std::string& listen, Host hos
         Port::Takers{
             [this](rpc::StreamPtr stream) { links_.peers().serve(std::move(stream)); },
             [this](rpc::StreamPtr stream) { return join_server_->serve(std::move(stream)); }});
-    rotation_part_ =
-        std::make_unique<RotationPart>(control_, keys_, replica_, &links_, secrets_, self_);
     rotation_ = std::make_unique<RotationKeeper>(keys_, replica_, secrets_, rotation_part_.get(),
                                                  [this] { return keeper_->members_here(); });
     TRY(port_->open(listen, links_.tls()));

@@ -7,6 +7,7 @@
 
 #include "base/ids.h"
 #include "base/result.h"
+#include "cluster/trust/root_keys.h"
 #include "meta/schema/level.h"
 #include "proto/cluster.pb.h"
 #include "runtime/task.h"
@@ -36,6 +37,11 @@ struct Host {
     std::function<std::vector<std::string>()> root_marks;  // root_keys.h
     // The same for who looks for a node of a cluster.
     std::function<std::string(const base::ClusterId&, const base::NodeId&)> seeker_mark;
+    // Root's first key pair seals node.key, with so many rounds of PBKDF2: see KeySealing.
+    std::function<RootPair()> root_pair;
+    std::uint32_t root_rounds = 0;
+    // The files of the key and the certificates were written.
+    std::function<runtime::Task<void>()> on_credentials;
     // Each second one of the two. The leader has the members compared, and gets how they differ;
     // the others are told that. Empty: they do not.
     std::function<std::string(std::vector<NodeKeys>)> compare_keys;

@@ -9,12 +9,12 @@ set_property(SOURCE ${crypto_kernels} APPEND PROPERTY COMPILE_OPTIONS -O2)
 set_source_files_properties(${crypto_kernels} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 hamster_room(crypto
     SOURCES body_cipher.cc body_key.cc certificate.cc certificate_identity.cc certificate_issue.cc
-            certificate_pem.cc cluster_secret.cc crc.cc crc_fold.cc digest.cc gcm.cc hmac.cc
+            certificate_pem.cc crc.cc crc_fold.cc digest.cc gcm.cc hmac.cc
             join_token.cc key.cc key_wrapper.cc lanes.cc random.cc seal.cc secret_ring.cc
             password_box.cc signature.cc stretch.cc web_signature.cc xxhash_state.cc ${crypto_kernels}
     DEPS hamster_runtime ext_openssl)
 hamster_test(crypto
-    SOURCES body_cipher_test.cc body_key_test.cc certificate_test.cc cluster_secret_test.cc
+    SOURCES body_cipher_test.cc body_key_test.cc certificate_test.cc
             crc_test.cc digest_test.cc join_token_test.cc key_wrapper_test.cc lanes_test.cc
             random_test.cc seal_test.cc secret_ring_test.cc signature_test.cc
     DEPS ext_rapidcheck)

@@ -29,7 +29,7 @@ using base::NodeId;
 // Longest certificate or request that is read, in bytes of DER. Ours have under 600.
 inline constexpr std::size_t kMaxCertificate = 4096;
 // Longest PEM text that is read, in bytes: base 64, its lines and room for white space.
-inline constexpr std::size_t kMaxPem = 2 * kMaxCertificate;
+inline constexpr std::size_t kMaxPem = 4 * kMaxCertificate;
 // For older releases, which refuse a certificate before its beginning.
 inline constexpr std::uint64_t kBackdatedMs = 24ULL * 3600 * 1000;
 // 100 years, for tools that insist on an end; identity_of() never looks at the times of a CA.

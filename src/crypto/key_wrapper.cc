@@ -71,6 +71,20 @@ std::vector<KeyWrapper*> KeyWrappers::named(std::string_view name) const {
     return out;
 }
 
+Task<Result<std::string>> wrap_and_verify(KeyWrapper* wrapper, runtime::World* world, Key256 key) {
+    auto wrapped = co_await wrapper->wrap(world, key);
+    if (!wrapped) {
+        co_return fail(std::move(wrapped).error(),
+                       "a new master key is not accepted by the " + wrapper->name());
+    }
+    // Nothing may be encrypted with a key that does not come back.
+    const auto again = co_await wrapper->unwrap(world, *wrapped);
+    if (again && *again == key) co_return wrapped;
+    co_return fail(Code::kPrecondition, "the " + wrapper->name() +
+                                            " does not give back what it wraps" +
+                                            (again ? "" : ": " + again.error().context));
+}
+
 Result<Key256> parse_key_text(std::string_view text) {
     if (const auto raw = Key256::from_bytes(base::as_bytes(text))) return *raw;
     auto plain = base::plain_text(text);

@@ -50,6 +50,10 @@ struct KeyWrappers {
     [[nodiscard]] std::vector<KeyWrapper*> named(std::string_view name) const;
 };
 
+// As KeyWrapper::wrap(). kPrecondition: the wrapper does not give the key back.
+runtime::Task<Result<std::string>> wrap_and_verify(KeyWrapper* wrapper, runtime::World* world,
+                                                   Key256 key);
+
 // 32 bytes as people keep them: as they are, or as a text in hex or in base64.
 Result<Key256> parse_key_text(std::string_view text);
 

@@ -34,7 +34,8 @@ Result<std::string> SecretRing::open(Bytes sealed, Bytes context) const {
         if (opened || opened.error().code != Code::kCorrupt) break;
         opened = crypto::open(keys->kept[i].secret, sealed, context);
     }
-    return opened;
+    if (opened || keys->why_locked.empty()) return opened;
+    return fail(Code::kUnavailable, "this node cannot open " + keys->why_locked);
 }
 
 Key256 SecretRing::present() const { return keys()->kept.front().secret; }
@@ -68,9 +69,18 @@ bool SecretRing::use(std::string_view mark, std::uint32_t number) {
     if (found == next.kept.end()) return false;
     std::rotate(next.kept.begin(), found, found + 1);
     next.number = number;
+    next.why_locked.clear();
     HAMSTER_ASSERT(next.kept.front().mark == mark && next.kept.size() == keys_->kept.size());
     keys_ = std::make_shared<const Keys>(std::move(next));
     return true;
 }
+
+void SecretRing::lock(std::string why) {
+    HAMSTER_ASSERT(!why.empty());
+    const std::lock_guard lock(mutex_);
+    keys_ = std::make_shared<const Keys>(Keys{keys_->kept, UINT32_MAX, std::move(why)});
+}
+
+std::string SecretRing::why_locked() const { return keys()->why_locked; }
 
 }  // namespace hamster::crypto

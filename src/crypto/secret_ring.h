@@ -34,7 +34,8 @@ class SecretRing {
     };
     // Under the present one.
     [[nodiscard]] Sealed seal(KeySource* nonces, Bytes plaintext, Bytes context) const;
-    // Under whichever. kCorrupt: under none of them. Else as crypto::open().
+    // Under whichever. kCorrupt: under none of them, or kUnavailable while the ring is locked. Else
+    // as crypto::open().
     [[nodiscard]] Result<std::string> open(Bytes sealed, Bytes context) const;
 
     [[nodiscard]] Key256 present() const;
@@ -46,6 +47,12 @@ class SecretRing {
     // From here on the one with this mark is the present one. False: it is not here.
     [[nodiscard]] bool use(std::string_view mark, std::uint32_t number);
 
+    // Until use() succeeds, the ring lacks the secret in use. What it seals then has a number that
+    // the metadata refuses. `why` completes "this node cannot open ".
+    void lock(std::string why);
+    // Empty: it is not locked.
+    [[nodiscard]] std::string why_locked() const;
+
   private:
     struct Kept {
         std::string mark;
@@ -54,6 +61,7 @@ class SecretRing {
     struct Keys {
         std::vector<Kept> kept;  // the present one first
         std::uint32_t number = 0;
+        std::string why_locked{};
     };
     [[nodiscard]] std::shared_ptr<const Keys> keys() const;
 

@@ -106,6 +106,26 @@ bool fits_in_any_case(std::string_view wanted, std::string_view text) {
     return wanted.empty() || base::same_ignoring_case(wanted, text);
 }
 
+// An operation of the cluster names its buckets only in its arguments, and a decision in its
+// subject.
+bool concerns_bucket(std::string_view bucket, const FeedRecord& record) {
+    if (fits_exactly(bucket, record.bucket())) return true;
+    if (record.kind() != FeedRecord::CLUSTER) return false;
+    if (record.subject().starts_with(fmt::format("bucket {} ", bucket))) return true;
+    if (!record.details().contains(bucket)) return false;
+    boost::system::error_code ignored;
+    const boost::json::value json = boost::json::parse(record.details(), ignored);
+    if (!json.is_object()) return false;
+    const boost::json::value name = boost::json::string(bucket);
+    const bool is_by_name = text_in_details(record.details(), "of") == "bucket";
+    return std::ranges::any_of(json.get_object(), [&](const auto& one) {
+        if (one.key() == "buckets" && one.value().is_array())
+            return std::ranges::contains(one.value().get_array(), name);
+        return (one.key() == "bucket" || (is_by_name && one.key() == "name")) &&
+               one.value() == name;
+    });
+}
+
 // `mc admin` gives and takes several at once.
 bool names_policy(std::string_view wanted, const FeedRecord& record) {
     const std::string all = ", " + policy_in_details(record.operation(), record.details()) + ", " +
@@ -169,7 +189,7 @@ bool KindChoice::has(const FeedRecord& record) const {
 }
 
 bool RecordFilter::passes(const FeedRecord& record) const {
-    const bool fits = fits_exactly(bucket, record.bucket()) && fits_exactly(key, record.key()) &&
+    const bool fits = concerns_bucket(bucket, record) && fits_exactly(key, record.key()) &&
                       record.key().starts_with(prefix) && fits_version(version_id, record) &&
                       fits_exactly(access_key, record.access_key()) &&
                       fits_in_any_case(operation, record.operation()) &&

@@ -28,4 +28,11 @@ Result<proto::TargetSecrets> open_secrets(const crypto::SecretRing& ring,
     return secrets;
 }
 
+Result<proto::TargetSecrets> remaining_secrets(const crypto::SecretRing& ring,
+                                               const proto::FeedTarget& target) {
+    auto secrets = open_secrets(ring, target);
+    if (!secrets && secrets.error().code == Code::kCorrupt) return proto::TargetSecrets{};
+    return secrets;
+}
+
 }  // namespace hamster::feed

@@ -15,4 +15,8 @@ void seal_secrets(const crypto::SecretRing& ring, crypto::KeySource* nonces,
 Result<proto::TargetSecrets> open_secrets(const crypto::SecretRing& ring,
                                           const proto::FeedTarget& target);
 
+// For a change of the target. Secrets that are lost or damaged are empty, so they can be set again.
+Result<proto::TargetSecrets> remaining_secrets(const crypto::SecretRing& ring,
+                                               const proto::FeedTarget& target);
+
 }  // namespace hamster::feed

@@ -1,11 +1,34 @@
 #include "iam/change.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
+#include "base/log.h"
+#include "base/units.h"
 #include "iam/giving.h"
+#include "iam/key_origins.h"
 #include "iam/namesakes.h"
 
 namespace hamster::iam {
+
+namespace {
+
+// The answers of IAM and of `mc admin` have no place for it, so the log says it. Empty: the command
+// ends no key, or that key has made none.
+Result<std::string> note_on_made_keys(const meta::View& view, const proto::ChangeAccess& change) {
+    const std::string& id = change.key_status().is_inactive() ? change.key_status().access_key_id()
+                                                              : change.erase_key().access_key_id();
+    if (id.empty() || id.starts_with(meta::kTemporaryKey)) return "";
+    TRY_ASSIGN(const auto made, keys_made_by(view, {id}));
+    if (made.empty()) return "";
+    return fmt::format(
+        "the key {0} has ended, but not the {1} that it has made. If it has leaked, "
+        "see `hamster key list -made-by {0}`",
+        id, base::count_text(made.size(), "key"));
+}
+
+}  // namespace
 
 runtime::Task<Outcome<>> change(meta::Group* group, runtime::BlockingPool* pool, Plan plan,
                                 const s3::Identity* by) {
@@ -16,9 +39,11 @@ runtime::Task<Outcome<>> change(meta::Group* group, runtime::BlockingPool* pool,
         CO_TRY(view);
         proto::Command command;
         std::optional<Newcomer> heir;  // it would get the access of an earlier namesake
-        auto work = [&plan, &view, &command, &heir, by]() -> Outcome<> {
+        std::string note;
+        auto work = [&plan, &view, &command, &heir, &note, by]() -> Outcome<> {
             TRY(plan(*view, &command));
             TRY(check_giving(*view, by, command));
+            TRY_ASSIGN(note, note_on_made_keys(*view, command.change_access()));
             TRY_ASSIGN(auto newcomer, newcomer_in(*view, command));
             if (!newcomer) return {};
             TRY_ASSIGN(const auto grants, old_grants(*view, *newcomer));
@@ -45,6 +70,7 @@ runtime::Task<Outcome<>> change(meta::Group* group, runtime::BlockingPool* pool,
         CO_TRY(answer);
         switch (answer->status()) {
             case proto::Answer::OK:
+                if (!note.empty()) LOG_INFO("iam", "{}", note);
                 co_return Outcome<>{};
             case proto::Answer::ACCESS_CHANGED:
             case proto::Answer::SECRET_CHANGED:

@@ -66,6 +66,14 @@ std::string traits_of(Entity entity) {
     return entity.SerializeAsString();
 }
 
+// Tokens find policies by name, so they get a built-in one when the stored one of its name goes.
+// `given`: all that some token can get. Null: there is no such policy among them.
+const Entity* built_in_heir(const Entity& policy, const std::vector<Entity>& given) {
+    const Entity* const heir = s3::built_in_for_minio(policy.name());
+    return heir != nullptr && std::ranges::contains(given, heir->id(), &Entity::id) ? heir
+                                                                                    : nullptr;
+}
+
 // The policies of users, groups and roles, before and after one entity is put. Each document is
 // parsed once, so equal documents are at the same address.
 class HeldPolicies {
@@ -232,7 +240,11 @@ class Gifts {
         if (std::ranges::count(given, policy.id(), &Entity::id) == 0) return held;
         for (const Entity& one : given) held |= policies_.parse(s3::document_of(one))->at_most;
         const Parsed* const next = after.empty() ? nullptr : policies_.parse(after);
-        return held & wider(policies_.parse(s3::document_of(policy)), next).undenied;
+        const Parsed* const old = policies_.parse(s3::document_of(policy));
+        const Entity* const heir = after.empty() ? built_in_heir(policy, given) : nullptr;
+        const AdminActions inherited =
+            heir != nullptr ? policies_.parse(s3::document_of(*heir))->at_most : AdminActions();
+        return inherited | (held & wider(old, next).undenied);
     }
 
   private:
@@ -478,6 +490,17 @@ Result<bool> only_narrows(const meta::View& view, const Entity& put) {
     });
 }
 
+// A policy is erased only when no user, group or role has it, but tokens need none of these.
+Result<bool> erasing_gives_nothing(const meta::View& view, const std::string& id) {
+    TRY_ASSIGN(const auto erased, view.entity_by_id(id));
+    if (!erased || erased->kind() != Entity::POLICY) return true;
+    TRY_ASSIGN(const auto given, policies_of_any_token(view));
+    if (!std::ranges::contains(given, id, &Entity::id)) return true;
+    HeldPolicies policies(&view, nullptr);
+    return built_in_heir(*erased, given) == nullptr &&
+           widening(&policies.parse(s3::document_of(*erased))->policy, nullptr).empty();
+}
+
 Result<AdminActions> gifts_of_entity(const meta::View& view, const Entity& put,
                                      const AdminActions& wanted) {
     TRY_ASSIGN(const auto before, stored_form_of(view, put));
@@ -532,6 +555,7 @@ Result<bool> gives_nothing(const meta::View& view, const proto::ChangeAccess& ch
         case proto::ChangeAccess::kKeyStatus:
             return change.key_status().is_inactive();
         case proto::ChangeAccess::kErase:
+            return erasing_gives_nothing(view, change.erase());
         case proto::ChangeAccess::kEraseKey:
         case proto::ChangeAccess::kEraseUser:
         case proto::ChangeAccess::kKeyName:

@@ -174,9 +174,12 @@ Outcome<> check_giving(const meta::View& view, const s3::Identity* by,
 
     TRY_ASSIGN(const bool is_twin, is_twin_of(view, signer.key, command.change_access()));
     if (is_twin) return {};
-    TRY_ASSIGN(const access::AdminActions gifts,
-               gifts_of(view, command.change_access(), ~owned_by(who)));
-    if (gifts.any()) return refuse_gifts(gifts);
+    const access::AdminActions owned = owned_by(who);
+    if (owned.count() < access::admin_actions().size()) {  // else it may give any
+        TRY_ASSIGN(const access::AdminActions gifts,
+                   gifts_of(view, command.change_access(), ~owned));
+        if (gifts.any()) return refuse_gifts(gifts);
+    }
     return check_limits_stay(view, who, signer.key, command.change_access());
 }
 

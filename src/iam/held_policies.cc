@@ -19,11 +19,6 @@ Outcome<int> named_inline_policy(const Call& call) {
     return place;
 }
 
-std::size_t room_for_inline(Entity::Kind kind) {
-    if (kind == Entity::USER) return access::kMostOfUserPolicies;
-    return kind == Entity::GROUP ? access::kMostOfGroupPolicies : access::kMostOfRolePolicies;
-}
-
 }  // namespace
 
 Outcome<> put_inline_policy(Call& call) {
@@ -33,13 +28,7 @@ Outcome<> put_inline_policy(Call& call) {
     const std::size_t room = room_for_inline(call.subject.kind());
     TRY(check_document(document, access::PolicyKind::kIdentity, room));
     set_pair(call.subject.mutable_inline_policies(), name, document);
-    std::string all;
-    for (const proto::Pair& policy : call.subject.inline_policies()) all += policy.value();
-    if (all.size() > access::kMostOfDocument ||
-        !access::check_size(all, access::PolicyKind::kIdentity, room)) {
-        return refuse(kLimitExceeded, fmt::format("Maximum policy size of {} bytes exceeded for {}",
-                                                  room, call.subject.name()));
-    }
+    TRY(check_inline_policies(call.subject));
     return call.save();
 }
 

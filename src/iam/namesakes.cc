@@ -4,6 +4,7 @@
 
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
+#include <ranges>
 #include <utility>
 
 #include "base/letters.h"
@@ -88,12 +89,33 @@ class OldName {
     std::optional<std::string> sessions_;  // of a role: how their ARNs begin
 };
 
-Result<void> add_grant_of_bucket(const meta::View& view, const proto::Bucket& bucket,
-                                 const OldName& name, std::vector<OldGrant>* grants) {
-    if (!bucket.has_policy()) return {};
+Result<std::optional<proto::BucketSetting>> policy_of(const meta::View& view,
+                                                      const proto::Bucket& bucket) {
+    if (!bucket.has_policy()) return std::nullopt;
     const auto id = base::BucketId::from_bytes(bucket.bucket_id());
     if (!id) return fail(Code::kCorrupt, "a bucket row holds a malformed id");
-    TRY_ASSIGN(const auto stored, view.setting(*id, proto::BucketSetting::kPolicy));
+    return view.setting(*id, proto::BucketSetting::kPolicy);
+}
+
+void add_named(const std::string& document, access::PolicyKind kind, const std::string& holder,
+               std::map<std::string, std::set<std::string>>* index) {
+    if (!may_spell(document, "arn:")) return;
+    const auto policy = access::parse_policy(document, kind);
+    if (!policy) return;
+    for (const access::Statement& statement : policy->statements) {
+        for (const access::Principal& one : statement.principals) {
+            for (const auto part : std::views::split(one.text, '/') | std::views::drop(1))
+                (*index)[std::string(std::string_view(part))].insert(holder);
+        }
+    }
+}
+
+Result<void> add_grant_of_bucket(const meta::View& view, const std::string& bucket_name,
+                                 const OldName& name, std::vector<OldGrant>* grants) {
+    TRY_ASSIGN(const auto found, view.bucket(bucket_name));
+    if (!found) return {};
+    const proto::Bucket& bucket = *found;
+    TRY_ASSIGN(const auto stored, policy_of(view, bucket));
     if (!stored) return {};
     auto document = name.taken_out_of(stored->policy().document(), access::PolicyKind::kBucket);
     if (!document) return {};
@@ -107,18 +129,17 @@ Result<void> add_grant_of_bucket(const meta::View& view, const proto::Bucket& bu
     return {};
 }
 
-Result<void> add_grants_of_roles(const meta::View& view, const OldName& name,
-                                 std::vector<OldGrant>* grants) {
-    TRY_ASSIGN(auto roles, view.entities(Entity::ROLE));
-    for (Entity& role : roles) {
-        auto document = name.taken_out_of(role.trust_policy(), access::PolicyKind::kTrust);
-        if (!document) continue;
-        role.set_trust_policy(std::move(*document));
-        grants->push_back({"role " + role.name(), {}});
-        proto::ChangeAccess& change = *grants->back().ending.mutable_change_access();
-        TRY_ASSIGN(*change.mutable_revision(), view.access_revision());
-        *change.mutable_put() = std::move(role);
-    }
+Result<void> add_grant_of_role(const meta::View& view, const std::string& role_name,
+                               const OldName& name, std::vector<OldGrant>* grants) {
+    TRY_ASSIGN(auto role, view.entity(Entity::ROLE, role_name));
+    if (!role) return {};
+    auto document = name.taken_out_of(role->trust_policy(), access::PolicyKind::kTrust);
+    if (!document) return {};
+    role->set_trust_policy(std::move(*document));
+    grants->push_back({"role " + role->name(), {}});
+    proto::ChangeAccess& change = *grants->back().ending.mutable_change_access();
+    TRY_ASSIGN(*change.mutable_revision(), view.access_revision());
+    *change.mutable_put() = std::move(*role);
     return {};
 }
 
@@ -181,20 +202,75 @@ std::optional<std::string> without_grants_to(const Entity& entity, const std::st
     return OldName(entity).taken_out_of(document, kind);
 }
 
-Result<std::vector<OldGrant>> old_grants(const meta::View& view, const Newcomer& newcomer) {
-    const OldName name(newcomer.entity);
-    std::vector<OldGrant> grants;
+Result<void> end_dead_grants(const meta::View& view, access::PolicyKind kind,
+                             std::string* document) {
+    const auto policy = access::parse_policy(*document, kind);
+    if (!policy) return {};
+    for (const access::Statement& statement : policy->statements) {
+        for (const access::Principal& one : statement.principals) {
+            // arn:aws:iam::ACCOUNT:user/PATH/NAME
+            const std::string& arn = one.text;
+            if (one.kind != access::Principal::Kind::kArn || !arn.starts_with("arn:aws:iam:"))
+                continue;
+            Entity named;
+            named.set_kind(arn.substr(0, arn.find('/')).ends_with(":user") ? Entity::USER
+                                                                           : Entity::ROLE);
+            named.set_path(arn.substr(arn.find('/'), arn.rfind('/') + 1 - arn.find('/')));
+            named.set_name(arn.substr(arn.rfind('/') + 1));
+            TRY_ASSIGN(const auto living, view.entity(named.kind(), named.name()));
+            if (living && s3::arn_of(*living) == arn) continue;
+            *document = without_grants_to(named, *document, kind).value_or(*document);
+        }
+    }
+    return {};
+}
+
+Result<GrantIndex> GrantIndex::of(const meta::View& view) {
+    GrantIndex index;
     for (std::string after;;) {
         TRY_ASSIGN(const auto buckets, view.buckets(std::nullopt, "", after, kBucketsReadAtOnce));
         for (const proto::Bucket& bucket : buckets) {
-            TRY(add_grant_of_bucket(view, bucket, name, &grants));
+            TRY_ASSIGN(const auto stored, policy_of(view, bucket));
+            if (!stored) continue;
+            add_named(stored->policy().document(), access::PolicyKind::kBucket, bucket.name(),
+                      &index.buckets_);
         }
         if (buckets.size() < kBucketsReadAtOnce) break;
         after = buckets.back().name();
     }
-    TRY(add_grants_of_roles(view, name, &grants));
-    std::erase_if(grants,
-                  [&](const OldGrant& one) { return newcomer.spared.contains(one.holder); });
+    TRY_ASSIGN(const auto roles, view.entities(Entity::ROLE));
+    for (const Entity& role : roles)
+        add_named(role.trust_policy(), access::PolicyKind::kTrust, role.name(), &index.roles_);
+    return index;
+}
+
+std::set<std::string> GrantIndex::buckets_naming(const Entity& entity) const {
+    const auto found = buckets_.find(entity.name());
+    return found == buckets_.end() ? std::set<std::string>() : found->second;
+}
+
+std::set<std::string> GrantIndex::roles_naming(const Entity& entity) const {
+    const auto found = roles_.find(entity.name());
+    return found == roles_.end() ? std::set<std::string>() : found->second;
+}
+
+Result<std::vector<OldGrant>> old_grants(const meta::View& view, const Newcomer& newcomer) {
+    GrantIndex own;
+    if (newcomer.index == nullptr) {
+        TRY_ASSIGN(own, GrantIndex::of(view));
+    }
+    const GrantIndex& index = newcomer.index != nullptr ? *newcomer.index : own;
+    const OldName name(newcomer.entity);
+    std::vector<OldGrant> grants;
+    for (const std::string& bucket : index.buckets_naming(newcomer.entity)) {
+        TRY(add_grant_of_bucket(view, bucket, name, &grants));
+    }
+    for (const std::string& role : index.roles_naming(newcomer.entity)) {
+        TRY(add_grant_of_role(view, role, name, &grants));
+    }
+    std::erase_if(grants, [&](const OldGrant& one) {
+        return newcomer.is_spared && newcomer.is_spared(one.holder);
+    });
     if (grants.empty()) return grants;
     TRY_ASSIGN(const auto living, view.entity(newcomer.entity.kind(), newcomer.entity.name()));
     if (living && s3::arn_of(*living) == s3::arn_of(newcomer.entity)) grants.clear();

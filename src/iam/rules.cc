@@ -137,24 +137,48 @@ Outcome<> check_names(const Entity& entity) {
     return invalid("Path", "begin and end with /, and have at most 512 printable characters");
 }
 
-Outcome<> check_place(const meta::View& view, const Entity& entity) {
+Outcome<> check_name_is_free(const meta::View& view, const Entity& entity) {
     TRY(check_names(entity));
-    const std::string word = word_of(entity.kind());
     TRY_ASSIGN(const auto other, view.entity(entity.kind(), entity.name()));
     const bool is_root = entity.kind() == Entity::USER && entity.name() == "root";
     if (is_root || (other && other->id() != entity.id())) {
-        return refuse(kEntityAlreadyExists,
-                      fmt::format("{} with name {} already exists.", word, entity.name()));
+        return refuse(kEntityAlreadyExists, fmt::format("{} with name {} already exists.",
+                                                        word_of(entity.kind()), entity.name()));
     }
-    if (other) return {};
-    TRY_ASSIGN(const std::size_t count, view.count_entities(entity.kind()));
-    if (count < kMaxOfKind) return {};
-    // One that gets another name needs no room.
+    return {};
+}
+
+Outcome<> check_room_for(Entity::Kind kind, std::size_t present) {
+    if (present < kMaxOfKind) return {};
+    return over_quota(word_of(kind) + " entities", kMaxOfKind);
+}
+
+Outcome<> check_place(const meta::View& view, const Entity& entity) {
+    TRY(check_name_is_free(view, entity));
+    // One that is there already, or gets another name, needs no room.
     TRY_ASSIGN(const auto user,
                view.user(base::UserId::from_bytes(entity.id()).value_or(base::UserId{})));
     TRY_ASSIGN(const auto same, view.entity_by_id(entity.id()));
-    if (!user && !same) return over_quota(word + " entities", kMaxOfKind);
-    return {};
+    if (user || same) return {};
+    TRY_ASSIGN(const std::size_t count, view.count_entities(entity.kind()));
+    return check_room_for(entity.kind(), count);
+}
+
+std::size_t room_for_inline(Entity::Kind kind) {
+    if (kind == Entity::USER) return access::kMostOfUserPolicies;
+    return kind == Entity::GROUP ? access::kMostOfGroupPolicies : access::kMostOfRolePolicies;
+}
+
+Outcome<> check_inline_policies(const Entity& holder) {
+    const std::size_t room = room_for_inline(holder.kind());
+    std::string all;
+    for (const proto::Pair& policy : holder.inline_policies()) all += policy.value();
+    if (all.size() <= access::kMostOfDocument &&
+        access::check_size(all, access::PolicyKind::kIdentity, room)) {
+        return {};
+    }
+    return refuse(kLimitExceeded, fmt::format("Maximum policy size of {} bytes exceeded for {}",
+                                              room, holder.name()));
 }
 
 Outcome<access::Policy> check_document(std::string_view document, access::PolicyKind kind,

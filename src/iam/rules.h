@@ -40,6 +40,13 @@ Outcome<> check_arn(std::string_view field, std::string_view arn, FaultCode malf
 Outcome<> check_names(const Entity& entity);
 // And no other one has the name, and there is room for it.
 Outcome<> check_place(const meta::View& view, const Entity& entity);
+// Its two parts, for who makes many and counts them itself. `present`: entities of this kind.
+Outcome<> check_name_is_free(const meta::View& view, const Entity& entity);
+Outcome<> check_room_for(Entity::Kind kind, std::size_t present);
+// In bytes without blanks, for all inline policies of a user, group or role together.
+std::size_t room_for_inline(Entity::Kind kind);
+// LimitExceeded.
+Outcome<> check_inline_policies(const Entity& holder);
 Outcome<access::Policy> check_document(std::string_view document, access::PolicyKind kind,
                                        std::size_t most_bytes);
 

@@ -8,6 +8,7 @@
 #include "crypto/digest.h"
 #include "crypto/sealed_for.h"
 #include "meta/schema/level.h"
+#include "s3/auth/built_in_policies.h"
 
 namespace hamster::iam {
 
@@ -38,6 +39,22 @@ Outcome<std::uint64_t> trace(const Call& call, const s3::Rights& who, proto::Key
         session->set_caller(before.role_id());
     }
     return who.expires_ms;
+}
+
+// A later policy of the same name is not the one that the session was given.
+Result<void> note_policy_ids(const meta::View& view, proto::KeySession* session) {
+    for (const auto* arns : {&session->given(), &session->attached()}) {
+        for (const std::string& arn : *arns) {
+            // The console copies a session, whose policy may be gone already.
+            if (std::ranges::contains(session->policy_ids(), arn, &proto::Pair::name)) continue;
+            TRY_ASSIGN(const auto policy, s3::policy_by_arn(view, arn));
+            if (policy && s3::is_built_in(*policy)) continue;
+            proto::Pair& noted = *session->add_policy_ids();
+            noted.set_name(arn);
+            if (policy) noted.set_value(policy->id());
+        }
+    }
+    return {};
 }
 
 // Nodes of older releases do not know these.
@@ -75,6 +92,9 @@ Outcome<> issue(Call& call, const s3::Rights& who, proto::KeySession session,
     }
     TRY_ASSIGN(const proto::Level level, call.view->level());
     if (level.level() < meta::kTracesSessionsFrom) forget_trace(&session);
+    if (level.level() >= meta::kTracksMakersFrom) {
+        TRY(note_policy_ids(*call.view, &session));
+    }
     proto::Credential key = call.keys->sealed(pair, who.person.view());
     key.set_expires_ms(expires_ms);
     session.set_issued_ms(call.now_ms);

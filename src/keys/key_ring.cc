@@ -78,6 +78,10 @@ std::string advice_on_locked_key(std::string_view name) {
         name.empty() ? "rotate-key" : fmt::format("kms key rotate {}", name));
 }
 
+std::string KeySurvey::first_locked() const {
+    return locked.empty() ? locked_secret : locked.front().why;
+}
+
 const LockedVersion* KeySurvey::find(std::string_view name, std::uint32_t number) const {
     const auto found = std::ranges::find_if(
         locked, [&](const LockedVersion& one) { return one.number == number && one.name == name; });
@@ -321,6 +325,7 @@ bool KeyRing::needs_older_wrapper(const proto::MasterKey::Version& version) cons
 Result<KeySurvey> KeyRing::survey(const meta::View& view) const {
     TRY_ASSIGN(const auto keys, view.master_keys());
     KeySurvey out;
+    out.locked_secret = secrets_->why_locked();
     for (const proto::MasterKey& key : keys) {
         bool is_under_old = false;
         bool is_under_secret = false;
@@ -349,18 +354,8 @@ std::string KeyRing::locked(const meta::View& view) const {
 
 Task<Result<proto::PutMasterKey>> KeyRing::wrap_outside(crypto::Key256 key) {
     crypto::KeyWrapper& wrapper = *wrappers_.present;
-    auto wrapped = co_await wrapper.wrap(control_, key);
-    if (!wrapped) {
-        co_return fail(std::move(wrapped).error(),
-                       "a new master key is not accepted by the " + wrapper.name());
-    }
-    // Nothing may be encrypted with a key that does not come back.
-    const auto again = co_await wrapper.unwrap(control_, *wrapped);
-    if (!again || *again != key) {
-        co_return fail(Code::kPrecondition,
-                       fmt::format("the {} does not give back what it wraps{}", wrapper.name(),
-                                   again ? "" : ": " + again.error().context));
-    }
+    auto wrapped = co_await crypto::wrap_and_verify(&wrapper, control_, key);
+    CO_TRY(wrapped);
     proto::PutMasterKey put;
     put.set_sealed(std::move(*wrapped));
     put.set_outside(wrapper.name());

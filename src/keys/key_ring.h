@@ -43,7 +43,10 @@ struct KeySurvey {
     std::string lack;                       // why it cannot encrypt new objects; empty: it can
     std::vector<std::string> under_old;     // names of keys that need an older wrapper
     std::vector<std::string> under_secret;  // that the cluster secret seals, in spite of wrapper()
+    std::string locked_secret;              // as SecretRing::why_locked()
 
+    // Completes "this node cannot open "; empty: it can open all.
+    [[nodiscard]] std::string first_locked() const;
     [[nodiscard]] const LockedVersion* find(std::string_view name, std::uint32_t number) const;
 };
 

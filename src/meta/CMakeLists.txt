@@ -9,7 +9,7 @@ hamster_room(meta
         apply/apply_upload.cc apply/apply_versioning.cc counts/blob_counts.cc apply/blob_rows.cc
         apply/bypasses.cc apply/due.cc apply/key_versions.cc apply/layout_rows.cc apply/master_keys.cc
         apply/new_blob.cc apply/references.cc apply/session_counts.cc apply/staging.cc apply/txn.cc
-        apply/upload_watch.cc feed/moves.cc transfer/batons.cc transfer/unsent.cc view/batons.cc
+        apply/upload_watch.cc feed/moves.cc transfer/batons.cc transfer/unsent.cc transfer/changed_buckets.cc view/batons.cc
         feed/append.cc feed/command_record.cc feed/targets.cc feed/trim.cc feed/values.cc
         recovery/backup_state.cc recovery/second_histories.cc recovery/history_reader.cc recovery/checkpoint_file.cc recovery/checkpoints.cc recovery/log_check.cc
         recovery/open_without_store.cc recovery/rebuild_store.cc recovery/restore_older.cc recovery/lost_store.cc

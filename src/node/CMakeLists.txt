@@ -1,7 +1,7 @@
 hamster_room(node
     SOURCES
         addresses.cc aside.cc console_site.cc data_dir.cc first_buckets.cc bucket_folders.cc form.cc front.cc hold.cc init.cc
-        level_promise.cc node.cc recover.cc reserve.cc root_marks.cc saved_flags.cc sizes.cc stop_check.cc
+        level_promise.cc node.cc recover.cc reserve.cc root_marks.cc saved_flags.cc sealing.cc sizes.cc stop_check.cc
         failed_disk.cc lost_vote.cc spares.cc upkeep.cc version.cc waiting.cc service.cc
         disks/bays.cc disks/control_sockets.cc disks/node_disks.cc disks/node_disks_status.cc disks/open_disk.cc
         disks/open_set.cc disks/rules.cc disks/stale.cc disks/accepted_loss.cc declarations.cc declared_keys.cc

@@ -129,6 +129,7 @@ std::vector<Verb> basic_verbs() {
         {"/v1/keys", "{}"},
         {"/v1/keys/rename", R"({"access_key_id":"KEY6","key_name":"a"})"},
         {"/v1/keys/revoke", R"({"access_key_id":"KEY6"})"},
+        {"/v1/keys/revoke-with-made", R"({"access_key_id":"KEY7"})"},
         {"/v1/quotas/set", R"({"of":"user","name":"u1","bytes":1000})"},
         {"/v1/quotas", "{}"},
         {"/v1/usage/buckets", "{}"},

@@ -11,6 +11,7 @@
 #include "node/disks/lost_disks.h"
 #include "node/disks/open_set.h"
 #include "node/recover.h"
+#include "node/sealing.h"
 
 namespace hamster::node {
 
@@ -28,14 +29,15 @@ bool is_about_disks(const Error& error) {
            !base::advice_for(error.reason).steps().empty();
 }
 
-Task<Result<bool>> can_rejoin(runtime::World* control, DiskOptions disks) {
+Task<Result<bool>> can_rejoin(runtime::World* control, DiskOptions disks,
+                              cluster::Unsealer unsealer) {
     const auto left = co_await look_at_remaining_disks(disks);
     // A start from such a disk would be a recovery of its own, which the others could follow.
     if (!left || left->has_disk_of_lone_node) co_return false;
     runtime::Disk* const disk = &left->drive->disk();
     auto identity = co_await claim_data_dir(disk);
     CO_TRY(identity);
-    auto credentials = co_await cluster::load_credentials(disk);
+    auto credentials = co_await cluster::load_credentials(disk, std::move(unsealer));
     CO_TRY(credentials);
     auto epoch = co_await cluster::load_epoch(disk);
     CO_TRY(epoch);
@@ -89,7 +91,7 @@ Task<Result<void>> BlockedMember::take_metadata_of_others(Error error) {
     const bool is_damaged = error.reason == Reason::kMetadataDamaged && !has_rejoined_;
     if (!is_damaged && !has_too_few_disks(error)) co_return Result<void>{};
     runtime::World* const control = process_->control;
-    auto is_safe = co_await can_rejoin(control, options_->disks);
+    auto is_safe = co_await can_rejoin(control, options_->disks, unsealer_of(control, *options_));
     CO_TRY(is_safe);
     if (!*is_safe) co_return Result<void>{};
     LOG_WARN(

@@ -6,11 +6,12 @@
 #include <sstream>
 #include <utility>
 
+#include "admin/identities.h"
 #include "admin/ops/declare/plan.h"
-#include "admin/revoked_pairs.h"
 #include "base/encoding.h"
 #include "crypto/digest.h"
 #include "feed/record_filter.h"
+#include "iam/key_origins.h"
 #include "meta/view/deleted_keys.h"
 #include "meta/view/feed.h"
 
@@ -96,7 +97,7 @@ Result<std::vector<std::string>> SeenKeys::leave_out_ended(const meta::View& vie
                 continue;
             }
             const iam::KeyPair pair{key.access_key_id, key.secret->value};
-            TRY_ASSIGN(const bool is_revoked, admin::was_revoked(view, identities, pair));
+            TRY_ASSIGN(const bool is_revoked, iam::was_revoked(view, identities.key_maker(), pair));
             const bool is_seen =
                 is_revoked || marks_.contains(mark_of(key.access_key_id, key.secret->value));
             if (is_taken && is_seen) {

@@ -7,13 +7,13 @@
 #include "cluster/membership/join.h"
 #include "cluster/trust/secrets.h"
 #include "cluster/trust/trust.h"
-#include "crypto/cluster_secret.h"
 #include "keys/key_ring.h"
 #include "node/addresses.h"
 #include "node/disks/open_disk.h"
 #include "node/disks/rules.h"
 #include "node/node.h"
 #include "node/saved_flags.h"
+#include "node/sealing.h"
 #include "node/self.h"
 
 namespace hamster::node {
@@ -104,8 +104,8 @@ Task<Result<void>> encrypt_from_the_start(meta::Group* group, keys::KeyRing* rin
 }
 
 Task<Result<void>> found_meta(runtime::World* control, crypto::KeySource* keys, Options options,
-                              Identity identity, const crypto::SecretRing* secrets,
-                              proto::Node self) {
+                              Identity identity, cluster::Secrets* files, proto::Node self) {
+    const crypto::SecretRing* const secrets = files->ring();
     base::Metrics metrics;
     const proto::ClusterInfo info = cluster_info(identity);
     options.meta.cluster = identity.cluster;
@@ -118,6 +118,7 @@ Task<Result<void>> found_meta(runtime::World* control, crypto::KeySource* keys, 
         founded = co_await make_sure_of_level(group.get(), options.meta.level);
     if (founded) {
         founded = co_await cluster::found_trust(control, keys, group.get(), secrets,
+                                                cluster::KeySealing{files->file_key()},
                                                 identity.cluster, std::move(self));
     }
     if (founded) founded = co_await set_first_settings(group.get(), identity.is_like_minio);
@@ -128,6 +129,25 @@ Task<Result<void>> found_meta(runtime::World* control, crypto::KeySource* keys, 
     }
     co_await group->stop();
     co_return founded;
+}
+
+// An init that was interrupted may have made the secret, and sealed the CA's key under it.
+Task<Result<std::unique_ptr<cluster::Secrets>>> found_secret(runtime::World* control,
+                                                             crypto::KeySource* keys,
+                                                             const Options* options) {
+    runtime::Disk* const disk = &control->disk;
+    const auto old = co_await cluster::read_secret_file(disk, std::string(kSecretFile));
+    if (!old && old.error().code == Code::kNotFound) {
+        const auto sealing = co_await first_sealing(control, keys, options);
+        CO_TRY(sealing);
+        auto stored = co_await cluster::Secrets::store(
+            disk, cluster::make_secret_file(keys, sealing->key, keys->key()), std::nullopt);
+        CO_TRY(stored);
+    }
+    auto secrets = co_await cluster::Secrets::load(disk, keys, unsealer_of(control, *options));
+    if (secrets && (*secrets)->is_locked())
+        co_return fail(Code::kUnavailable, "it cannot open " + (*secrets)->ring()->why_locked());
+    co_return secrets;
 }
 
 Task<Result<void>> found_shards(runtime::World* control, const Options* options) {
@@ -194,15 +214,13 @@ Task<Result<Identity>> init_data_dir(runtime::World* control, crypto::KeySource*
         CO_TRY_ASSIGN(const runtime::DiskSpace space, control->disk.space());
         fit_to_disk(&options, space.total_bytes);
     }
-    auto made = co_await crypto::load_or_create_cluster_secret(&control->disk, keys,
-                                                               std::string(kSecretFile));
-    CO_TRY_ASSIGN(const crypto::Key256 secret, made);
-    const crypto::SecretRing secrets(secret);
+    auto secrets = co_await found_secret(control, keys, &options);
+    CO_TRY(secrets);
     CO_TRY_ASSIGN(proto::Node self, describe_self(control, options, identity.node, nullptr));
     auto saved = co_await save_first_host(&control->disk, self, options.host);
     CO_TRY(saved);
     auto meta_founded =
-        co_await found_meta(control, keys, options, identity, &secrets, std::move(self));
+        co_await found_meta(control, keys, options, identity, secrets->get(), std::move(self));
     CO_TRY(meta_founded);
     auto shards_founded = co_await found_shards(control, &options);
     CO_TRY(shards_founded);
@@ -222,9 +240,15 @@ Task<Result<void>> inherit_provenance(runtime::Disk* disk, std::uint32_t of_memb
     return cluster::mark_isolated(disk);
 }
 
-Task<Result<void>> keep_welcome(runtime::Disk* disk, cluster::Welcome welcome,
-                                crypto::SigningKey key) {
-    auto secrets = co_await cluster::Secrets::store(disk, welcome.secret, welcome.other_secret);
+Task<Result<void>> keep_welcome(runtime::World* control, crypto::KeySource* keys,
+                                cluster::Welcome welcome, crypto::SigningKey key,
+                                cluster::KeySealing sealing) {
+    runtime::Disk* const disk = &control->disk;
+    const auto to_file = [keys, &sealing](const crypto::Key256& secret) {
+        return cluster::make_secret_file(keys, sealing.key, secret);
+    };
+    auto secrets = co_await cluster::Secrets::store(disk, to_file(welcome.secret),
+                                                    welcome.other_secret.transform(to_file));
     CO_TRY(secrets);
     auto inherited = co_await inherit_provenance(disk, welcome.acquaintances.provenance());
     CO_TRY(inherited);
@@ -238,9 +262,10 @@ Task<Result<void>> keep_welcome(runtime::Disk* disk, cluster::Welcome welcome,
     }
     auto known = co_await cluster::store_acquaintances(disk, std::move(welcome.acquaintances));
     CO_TRY(known);
-    auto stored = co_await cluster::store_credentials(
-        disk, {std::move(welcome.ca), std::move(welcome.certificate), std::move(key),
-               std::move(welcome.other_ca)});
+    cluster::Credentials credentials{std::move(welcome.ca), std::move(welcome.certificate),
+                                     std::move(key), std::move(welcome.other_ca)};
+    auto stored =
+        co_await cluster::store_credentials(control, keys, std::move(credentials), sealing);
     co_return stored;
 }
 
@@ -258,7 +283,12 @@ Task<Result<Identity>> join_data_dir(runtime::World* control, crypto::KeySource*
     CO_TRY_ASSIGN(proto::Node self, describe_self(control, options, identity.node, nullptr));
     auto free = control->network.check_free(listen_address(options, self.address()));
     if (!free) co_return fail(std::move(free).error(), "the cluster address (-listen)");
-    auto key = co_await cluster::load_or_create_key(&control->disk, keys);
+    // A key service that fails does not keep the node out: its start seals the files then.
+    const auto first = co_await first_sealing(control, keys, &options);
+    cluster::KeySealing sealing = first.value_or(cluster::KeySealing{});
+    const cluster::Unsealer unsealer = unsealer_of(control, options);
+    if (!unsealer.root_pairs.empty()) sealing.root = unsealer.root_pairs.front();
+    auto key = co_await cluster::load_or_create_key(control, keys, unsealer, sealing);
     CO_TRY(key);
     // All that can fail here comes before the token is shown.
     auto shards_founded = co_await found_shards(control, &options);
@@ -288,7 +318,8 @@ Task<Result<Identity>> join_data_dir(runtime::World* control, crypto::KeySource*
     if (identity.format > options.meta.level) {
         co_return fail(Code::kUnsupported, "the cluster needs a later release than this one");
     }
-    auto kept = co_await keep_welcome(&control->disk, std::move(*joined), *key);
+    if (identity.format < meta::kSealsFilesFrom) sealing = {};
+    auto kept = co_await keep_welcome(control, keys, std::move(*joined), *key, std::move(sealing));
     CO_TRY(kept);
     auto finished =
         co_await finish_init(&control->disk, identity, !options.peers.addresses.empty());

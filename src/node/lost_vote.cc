@@ -10,6 +10,7 @@
 #include "meta/replica/log_anchor.h"
 #include "meta/replica/store_dirs.h"
 #include "node/recover.h"
+#include "node/sealing.h"
 #include "node/waiting.h"
 #include "raft/vote.h"
 
@@ -42,7 +43,8 @@ Task<bool> is_needed_for_majority(runtime::Disk* disk, base::NodeId self) {
 
 Task<Result<bool>> wait_for_other_leader(runtime::World* control, const Options* options,
                                          base::NodeId self, proto::Acquaintances known) {
-    auto credentials = co_await cluster::load_credentials(&control->disk);
+    auto credentials =
+        co_await cluster::load_credentials(&control->disk, unsealer_of(control, *options));
     CO_TRY(credentials);
     auto epoch = co_await cluster::load_epoch(&control->disk);
     CO_TRY(epoch);

@@ -46,6 +46,7 @@
 #include "node/lost_vote.h"
 #include "node/root_marks.h"
 #include "node/saved_flags.h"
+#include "node/sealing.h"
 #include "node/self.h"
 #include "node/spares.h"
 #include "node/stop_check.h"
@@ -120,7 +121,8 @@ class NodeImpl final : public Node {
     Task<Result<void>> open_admin();
     Task<Result<void>> open_metadata();
     Task<Result<void>> examine_files(const proto::Acquaintances* known);
-    Task<Result<void>> make_sure_it_has_credentials();
+    Task<Result<cluster::Credentials>> open_credentials(bool has_others);
+    Task<Result<void>> found_trust();
     Task<Result<void>> begin_epoch();
     Task<void> attach_metadata();
     Task<Result<void>> open_stores();
@@ -264,19 +266,27 @@ void NodeImpl::open_control() {
     control_server_->follow(&socket_chores_);
 }
 
+Task<Result<cluster::Credentials>> NodeImpl::open_credentials(bool has_others) {
+    const cluster::Unsealer unsealer = unsealer_of(control_, options_);
+    auto loaded = co_await cluster::load_credentials(&control_->disk, unsealer);
+    if (loaded) co_return loaded;
+    if (loaded.error().code == Code::kUnavailable && !has_others)
+        co_return co_await cluster::provisional_credentials(&control_->disk, keys_, identity_.node);
+    if (loaded.error().code != Code::kNotFound || identity_.is_newcomer) co_return loaded;
+    auto founded = co_await found_trust();
+    CO_TRY(founded);
+    co_return co_await cluster::load_credentials(&control_->disk, unsealer);
+}
+
 // A node that was founded before there were clusters becomes the first member of one.
-Task<Result<void>> NodeImpl::make_sure_it_has_credentials() {
-    auto loaded = co_await cluster::load_credentials(&control_->disk);
-    if (loaded || loaded.error().code != Code::kNotFound || identity_.is_newcomer) {
-        if (!loaded) co_return std::unexpected(std::move(loaded).error());
-        co_return Result<void>{};
-    }
+Task<Result<void>> NodeImpl::found_trust() {
     CO_TRY_ASSIGN(proto::Node self, describe_self(control_, options_, identity_.node, nullptr));
     auto group = co_await meta::open_group(control_, std::string(kMetaDir), options_.meta, nullptr,
                                            &metrics_);
     CO_TRY_ASSIGN(const std::unique_ptr<meta::Replica> alone, group);
-    auto founded = co_await cluster::found_trust(control_, keys_, alone.get(), secrets_->ring(),
-                                                 identity_.cluster, std::move(self));
+    auto founded =
+        co_await cluster::found_trust(control_, keys_, alone.get(), secrets_->ring(),
+                                      cluster::KeySealing{}, identity_.cluster, std::move(self));
     co_await alone->stop();
     co_return founded;
 }
@@ -286,7 +296,8 @@ Task<Result<void>> NodeImpl::examine_files(const proto::Acquaintances* known) {
     cluster::CopyGuard::Start start{.self = identity_.node,
                                     .is_isolated = options_.is_isolated,
                                     .address = told_address(options_),
-                                    .is_recovered = verdict && verdict->has_value()};
+                                    .is_recovered = verdict && verdict->has_value(),
+                                    .unsealer = unsealer_of(control_, options_)};
     for (const proto::Node& node : known->nodes()) {
         const bool is_self = node.node_id() == identity_.node.view();
         if (is_self && known->nodes_size() > 1) start.former_address = node.address();
@@ -301,7 +312,8 @@ Task<Result<void>> NodeImpl::open_metadata() {
     }
     co_await bays_.prepare(identity_.node);
     options_.meta.make_room = [this] { return bays_.make_room(std::nullopt); };
-    auto secrets = co_await cluster::Secrets::load(&control_->disk, keys_);
+    auto secrets =
+        co_await cluster::Secrets::load(&control_->disk, keys_, unsealer_of(control_, options_));
     CO_TRY_ASSIGN(secrets_, secrets);
     auto acquaintances = co_await cluster::load_acquaintances(&control_->disk);
     CO_TRY(acquaintances);
@@ -320,9 +332,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
     CO_TRY(epoch);
     options_.meta.floor = {epoch->floor_index()};
     options_.meta.is_newcomer = identity_.is_newcomer;
-    auto known = co_await make_sure_it_has_credentials();
-    CO_TRY(known);
-    auto loaded = co_await cluster::load_credentials(&control_->disk);
+    auto loaded = co_await open_credentials(acquaintances->nodes_size() > 1);
     CO_TRY(loaded);
     const cluster::Links::Loops loops{io_, options_.body_links, &metrics_};
     cluster_ = std::make_unique<cluster::Cluster>(control_, &runner_, loops, keys_, secrets_.get(),
@@ -347,7 +357,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
     auto begun = co_await begin_epoch();
     CO_TRY(begun);
     co_await attach_metadata();
-    if (!cluster_->has_secret() && group_->driver().is_alone()) {
+    if (!cluster_->has_secret() && !secrets_->is_locked() && group_->driver().is_alone()) {
         co_return base::fail_with_advice(
             Code::kCorrupt, Reason::kIdentityDamaged,
             "cluster.secret is not the secret that is in use: `hamster rotate-secret` has replaced "
@@ -583,6 +593,13 @@ cluster::Host NodeImpl::as_host() {
     host.level = options_.meta.level;
     host.is_like_minio = identity_.is_like_minio;
     host.root_marks = [this] { return root_.for_members(secrets_.get()); };
+    host.root_pair = [this] {
+        const admin::RootCredential first = root_.pairs()->all()->front();
+        return cluster::RootPair{first.access_key_id, first.secret_access_key};
+    };
+    host.root_rounds = root_rounds_of(options_);
+    // The spare of node.key must not stay in clear when the key is sealed.
+    host.on_credentials = [this] { return refresh_spares(&control_->disk); };
     host.seeker_mark = [this](const base::ClusterId& cluster, const base::NodeId& sought) {
         return root_.for_seeker(cluster, sought);
     };

@@ -11,6 +11,7 @@
 #include "node/aside.h"
 #include "node/disks/open_disk.h"
 #include "node/inventory.h"
+#include "node/sealing.h"
 #include "reconcile/expected_shards.h"
 
 namespace hamster::node {
@@ -195,7 +196,7 @@ Result<RecoveryPlan> judge(Draft draft, const std::vector<cluster::Surveyed>& ot
 }
 
 Task<Result<RecoveryPlan>> ask_others(runtime::World* control, Draft draft, proto::Epoch epoch,
-                                      base::NodeId self) {
+                                      base::NodeId self, cluster::Unsealer unsealer) {
     auto known = co_await cluster::load_acquaintances(&control->disk);
     // They are newer than a backup: nodes may have joined since, or moved.
     for (const proto::Node& node : known.value_or(proto::Acquaintances()).nodes()) {
@@ -205,7 +206,7 @@ Task<Result<RecoveryPlan>> ask_others(runtime::World* control, Draft draft, prot
     draft.nodes.erase(self);
     std::vector<cluster::Surveyed> others;
     if (!draft.nodes.empty()) {
-        auto loaded = co_await cluster::load_credentials(&control->disk);
+        auto loaded = co_await cluster::load_credentials(&control->disk, std::move(unsealer));
         CO_TRY(loaded);
         others = co_await cluster::survey(control, self, std::move(*loaded), std::move(epoch),
                                           draft.nodes);
@@ -277,7 +278,8 @@ Task<Result<RecoveryPlan>> plan_recovery(runtime::World* control, Options option
                            "this node votes alone already: there is nothing to recover, start it");
         }
     }
-    auto plan = co_await ask_others(control, std::move(*draft), std::move(*epoch), group.self);
+    auto plan = co_await ask_others(control, std::move(*draft), std::move(*epoch), group.self,
+                                    unsealer_of(control, claimed->options));
     co_return plan;
 }
 

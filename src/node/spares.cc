@@ -10,6 +10,7 @@
 
 #include "base/log.h"
 #include "base/summed.h"
+#include "cluster/trust/secret_spare.h"
 #include "cluster/trust/trust.h"
 #include "node/data_dir.h"
 #include "node/saved_flags.h"
@@ -35,6 +36,8 @@ struct SparedFile {
     [[nodiscard]] bool is_whole(const std::string& content) const {
         if (holds == Holds::kIdentity) return parse_identity(content).has_value();
         if (holds == Holds::kSummed) return base::without_sum(content).has_value();
+        if (holds == Holds::kKey && cluster::is_sealed_file(content))
+            return cluster::decode_sealed_file(content).has_value();
         if (holds == Holds::kKey) return crypto::SigningKey::from_pem(content).has_value();
         return crypto::Certificate::from_pem(content).has_value();
     }
@@ -104,8 +107,12 @@ Task<Result<void>> replace_spare(runtime::Disk* disk, Copies copies) {
         const bool is_suspect = co_await is_key_of_another(disk);
         if (is_suspect) co_return fail(Code::kCorrupt, "key and certificate do not fit");
         // A replaced key goes, even if there is no space for the new one.
+        Result<std::unique_ptr<runtime::File>> clear;
+        if (cluster::is_sealed_file(*copies.own))
+            clear = co_await disk->open(spare_of(name), runtime::Disk::Mode::kReadWrite);
         auto dropped = co_await drop_spare(disk, name);
         CO_TRY(dropped);
+        if (clear && *clear) co_await cluster::wipe_secret(std::move(*clear));
     }
     co_return co_await write_spare(disk, name, *copies.own);
 }

@@ -26,7 +26,7 @@ hamster_room(s3
         ops/bucket/bucket_notification.cc ops/bucket/bucket_replication.cc
         ops/bucket/replication_xml.cc
         ops/bucket/bucket_object_lock.cc ops/bucket/bucket_ownership.cc ops/bucket/bucket_policy.cc
-        ops/bucket/bucket_setting.cc ops/bucket/bucket_tagging.cc ops/bucket/bucket_versioning.cc
+        ops/bucket/bucket_setting.cc ops/bucket/setting_sizes.cc ops/bucket/bucket_tagging.cc ops/bucket/bucket_versioning.cc
         ops/bucket/create_bucket.cc ops/bucket/delete_bucket.cc ops/bucket/get_bucket_acl.cc
         ops/bucket/get_bucket_location.cc ops/bucket/head_bucket.cc ops/bucket/lifecycle_forms.cc ops/bucket/lifecycle_xml.cc
         ops/bucket/public_access.cc ops/bucket/unset_setting.cc

@@ -12,7 +12,7 @@ hamster_room(transfer
         declaration/file.cc declaration/file_buckets.cc declaration/file_entities.cc
         declaration/file_rules.cc declaration/form.cc declaration/form_protos.cc
         declaration/form_reader.cc declaration/form_schema.cc declaration/form_table.cc
-        declaration/form_writer.cc declaration/of_store.cc declaration/public_folders.cc
+        declaration/form_writer.cc declaration/json_as_yaml.cc declaration/of_store.cc declaration/public_folders.cc
         declaration/yaml_policy.cc declaration/yaml_reader.cc declaration/yaml_writer.cc
 
         # what is compared and counted
@@ -27,7 +27,7 @@ hamster_room(transfer
         site/speaker.cc site/standing.cc site/token.cc
 
         # sites: settings and identities
-        site/description.cc site/description_check.cc site/description_steps.cc
+        site/bucket_queue.cc site/description.cc site/description_check.cc site/description_steps.cc
         site/description_text.cc site/follow_plan.cc site/follower.cc site/goal.cc
         site/goal_adoption.cc site/goal_buckets.cc site/goal_cluster.cc site/goal_entities.cc
         site/goal_own_changes.cc site/goal_wider_ones.cc site/old_grants.cc

@@ -1,13 +1,14 @@
 """One's own keys, and the settings for tools."""
 
 import functools
+import json
 import os
 import subprocess
 import sys
 
 import pytest
 from access_steps import SIGN_IN, block, client, fill, new_pair, refusal, submit, user_with
-from hamster_process import START_LIMIT_S, Hamster
+from hamster_process import ACCESS_KEY, SECRET_KEY, START_LIMIT_S, Hamster
 from playwright.sync_api import expect
 
 from cluster import wait_for
@@ -176,3 +177,34 @@ def test_keys_have_a_name_and_a_last_use(hamster, root, console, open_console):
     submit(admin, "Save")
     expect(admin.row(key)).to_contain_text("weekly backup")
     admin.look("key-names-of-user")
+
+
+def test_the_keys_that_a_revoked_one_has_made_are_offered_too(hamster, root, console):
+    leaked = user_with(root, "finder", "IAMFullAccess")
+    spare = client(hamster, "iam", *leaked).create_access_key(UserName="finder")["AccessKey"]
+    console.sign_in(at="access/users/finder")
+    console.choose(f"Actions for {leaked[0]}", "Revoke")
+    console.button("Revoke").click()
+    expect(console.dialog).to_contain_text(f"{spare['AccessKeyId']} of finder")
+    console.look("made-keys")
+    submit(console, "Revoke them too")
+    tool = client(hamster, "s3", spare["AccessKeyId"], spare["SecretAccessKey"])
+    assert refusal(tool.list_buckets) == "InvalidAccessKeyId"
+
+
+def test_a_provider_whose_people_could_all_take_a_role_needs_a_confirmation(hamster, root, console):
+    who = {"Federated": "arn:aws:iam::000000000000:oidc-provider/localhost:1"}
+    statement = {"Effect": "Allow", "Action": "sts:AssumeRoleWithWebIdentity", "Principal": who}
+    trust = json.dumps({"Version": "2012-10-17", "Statement": [statement]})
+    iam = client(hamster, "iam", ACCESS_KEY, SECRET_KEY)
+    iam.create_role(RoleName="open", AssumeRolePolicyDocument=trust)
+    console.provokes(400)
+    console.sign_in(at="access/providers")
+    console.link("Add one for programs").click()
+    fill(console.dialog, {"Issuer URL": "https://localhost:1", "Audiences": "ci"})
+    console.button("Add").click()
+    expect(console.page.get_by_text("could take the role open")).to_be_visible()
+    assert root.send("GET", "api/v1/providers").ok()["providers"] == []
+    console.page.get_by_role("button", name="Approve it anyway").click()
+    expect(console.page.get_by_role("dialog")).to_have_count(0)
+    assert root.send("GET", "api/v1/providers").ok()["providers"][0]["approved"]

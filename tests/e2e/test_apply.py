@@ -254,6 +254,9 @@ def test_a_disabled_group_stays_so(node):
         ("buckets: {abc: {block-public-access: {block-acls: false}}}", "all four"),
         (user_with_key("unfilled", "<no value>"), "not replaced"),
         (user_with_key("unfilled", "{{ app_secret }}"), "not replaced"),
+        (user_with_key("quoted", "{env: APP_SECRET}"), "{env: "),
+        (user_with_key("quoted", "{file: secrets/app}"), "{file: "),
+        (user_with_key("quoted", "env:APP_SECRET"), "{env: "),
         ("buckets:\n\u00a0\u00a0abc: {}", "no-break spaces"),
     ],
 )
@@ -295,3 +298,34 @@ def test_two_files_set_up_replication(node, s3):
         applied(node, {"remotes": {"there": remote}, "buckets": {"sent": sent}})
         s3.put_object(Bucket="sent", Key="a")
         wait_for("the copy", lambda: far.client().request("HEAD", "/copies/a")[0] == 200)
+
+
+def test_the_limits_of_s3_and_iam_hold(node, s3):
+    large = allowing("s3:GetObject", Resource="arn:aws:s3:::data/" + "a" * 800)
+    policies = {f"p{i}": large for i in range(20)}
+    assert "2048" in refused(node, {"users": {"wide": {"inline-policies": policies}}})
+    origins = [f"https://{i}.{'a' * 180}.example" for i in range(1000)]
+    refused(node, {"buckets": {"wide": {"cors": [{"origins": origins, "methods": ["GET"]}]}}})
+    with pytest.raises(ClientError, match="404"):
+        s3.head_bucket(Bucket="wide")
+
+
+def test_valid_json_is_read(node, s3):
+    file = {"buckets": {"json": {"lifecycle": [{"prefix": "\U0001f4f7/", "expire-days": 7}]}}}
+    applied(node, "\t" + json.dumps(file, indent="\t", separators=(",", "\n: ")))
+    (rule,) = s3.get_bucket_lifecycle_configuration(Bucket="json")["Rules"]
+    assert rule["Filter"]["Prefix"] == "\U0001f4f7/"
+
+
+def test_a_role_for_everybody_at_a_provider_needs_force():
+    url = "https://localhost:1"
+    who = {"Federated": "arn:aws:iam::000000000000:oidc-provider/localhost:1"}
+    roles = {"roles": {"open": {"trust": allowing("sts:AssumeRoleWithWebIdentity", Principal=who)}}}
+    file = roles | {"providers": {url: {"audiences": ["hamster"], "approved": True}}}
+    with Hamster() as one:
+        assert "-force" in refused(one, file)
+        applied(one, file, "-force")
+        assert "can take the role open" in one.verb("status").stdout
+        one.json("oidc", "remove", url)
+        assert "-force" in said(one, f"oidc add {url} -audience hamster", code=1)
+        said(one, f"oidc add {url} -audience hamster -force")

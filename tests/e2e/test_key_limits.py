@@ -127,3 +127,15 @@ def test_a_bucket_policy_does_not_lift_its_limit(site):
     s3.put_bucket_policy(Bucket=bucket, Policy=document(allow("s3:*") | own))
     with pytest.raises(s3.exceptions.ClientError, match="AccessDenied"):
         s3.list_objects_v2(Bucket=bucket)
+
+
+def test_it_deletes_no_deny_that_a_token_can_name(hamster, site, limited):
+    name, url = new_name(), "https://localhost:1"
+    hamster.json("oidc", "add", url, "-audience", "hamster", "-policy-claim", "groups")
+    try:
+        iam = site.client("iam", ROOT_KEY)
+        fence = iam.create_policy(PolicyName=name, PolicyDocument=document(says("Deny", "s3:*")))
+        for who in limited:
+            assert REFUSAL in who.refusal("delete_policy", {"PolicyArn": fence["Policy"]["Arn"]})
+    finally:
+        hamster.json("oidc", "remove", url)

@@ -174,10 +174,8 @@ def test_what_a_data_directory_gives_without_the_master_key(tmp_path, node):  # 
         assert b"secret" in saved and b"alice" in saved
         assert user["secret_access_key"].encode() not in saved and BODY[:40] not in saved
         as_user = Client(copy.port, user["access_key_id"], user["secret_access_key"])
-        assert as_user.request("PUT", "/of-alice")[0] == 200  # so her secret has opened
-        joiner = Node(tmp_path, "joiner")
-        run = joiner.verb("join", "-token", copy.token(), "-node", "j", "-listen", joiner.listen)
-        assert run.returncode == 0, run.stderr  # so the key of the CA has
+        assert as_user.request("PUT", "/of-alice")[0] == 503
+        assert copy.verb("token").returncode == 1
     finally:
         copy.close()
 

@@ -349,3 +349,33 @@ def test_a_promoted_site_is_no_admin_at_the_old_one_unasked():
         decide(new, old, "accept")
         assert refusal(client_at(old, boss).list_buckets) == "InvalidAccessKeyId"
         client_at(new, boss, "sts").get_caller_identity()
+
+
+def test_a_user_of_the_second_site_gains_nothing_however_it_is_named():
+    with Hamster() as first, Hamster() as second:
+        guest = second.json("user", "create", "guest")
+        identity = client_at(second, guest, "sts").get_caller_identity()
+        canonical = client_at(second, guest).list_buckets()["Owner"]["ID"]
+        s3 = client_at(first)
+        versioned_bucket(s3, "data")
+        s3.put_object(Bucket="data", Key="k")
+        pair_sites(first, second)
+        wait_site(first, ready=True)
+        for who in {"AWS": identity["UserId"]}, {"CanonicalUser": canonical}:
+            grant = {"Effect": "Allow", "Action": "s3:*", "Resource": "arn:aws:s3:::data/*"}
+            s3.put_bucket_policy(Bucket="data", Policy=document(grant | {"Principal": who}))
+            decide(first, second, "refuse")
+            read = client_at(second, guest).get_object
+            assert refusal(read, Bucket="data", Key="k") == "AccessDenied"
+
+
+def test_the_audit_log_says_where_the_second_site_is():
+    with paired_sites() as (first, second):
+        versioned_bucket(client_at(first), "payroll")
+        wait_site(first, ready=True)
+        other_address = f"http://localhost:{second.port}"
+        first.json("site", "set", "-url", other_address)
+        first.json("site", "leave-out", "payroll")
+        told = first.verb("audit").stdout
+        assert second.endpoint in told and other_address in told
+        assert "from the second site" in first.verb("audit", "-bucket", "payroll").stdout

@@ -121,12 +121,20 @@ def test_enabling_says_what_holds_at_this_level_and_node(tmp_path):
         node.close()
 
 
-def test_enabling_warns_of_the_links_that_have_no_date(node):
+def test_links_that_have_no_date_stay_ended_as_far_as_their_expiry_tells(node):
     s3 = client_at(node, owner(node, "undated"))
-    url = s3.generate_presigned_url("get_object", {"Bucket": "undated", "Key": "a"})
+
+    def link(seconds):
+        return s3.generate_presigned_url("get_object", {"Bucket": "undated", "Key": "a"}, seconds)
+
+    def status_of(url):
+        return urllib3.PoolManager().request("GET", url).status
+
+    before = [link(seconds) for seconds in (600, 3600, 86400, 604800)]
     said(node, "user disable undated")
     assert re.search("(?s)signature version 2.*key delete", said(node, "user enable undated"))
-    assert urllib3.PoolManager().request("GET", url).status == 200
+    assert [status_of(url) for url in before] == [403] * 4
+    wait_for("new links", lambda: status_of(link(3600)) == status_of(link(604800)) == 200)
 
 
 @pytest.mark.full

@@ -100,7 +100,7 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Report it with the logs. Replace the node that you trust less, but keep its data directory.",
      "docs/guides/recover-node.md#other-things-that-status-says"},
     {AlarmId::kMasterKeyLocked, "master_key_locked", kCritical,
-     "This node answers 503 for the objects that need this key. They are not damaged.",
+     "This node answers 503 for the objects and the users that need this key. Nothing is damaged.",
      "Restart the node with the key that it names, or let it reach the key service.",
      "docs/guides/master-keys.md#alarms"},
     {AlarmId::kDiskFull,

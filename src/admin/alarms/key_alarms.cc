@@ -109,14 +109,15 @@ Task<KeyAlarms::Trial> KeyAlarms::try_sample(std::string sample) {
     co_return Trial{own.has_value(), control_->clock.now() + kAskServiceAgainAfter};
 }
 
-// Only the leader knows that all have the master key. The others see that there is a key.
+// Only the leader knows that all have the master key. The others see that there is a key. It also
+// seals the files of each node, so it must not wait for the first encrypted object.
 Task<void> KeyAlarms::make_own_key() {
-    if (!do_all_have_wrapper_ || nodes_.size() < 2 || control_->clock.now() < make_key_at_) {
-        co_return;
-    }
+    if (!do_all_have_wrapper_ || control_->clock.now() < make_key_at_) co_return;
     const meta::View view = replica_->here();
+    const bool is_needed =
+        replica_->level() >= meta::kSealsFilesFrom || (nodes_.size() > 1 && !is_switched_off(view));
     const auto own = view.master_key("");
-    if (!own || *own || is_switched_off(view)) co_return;
+    if (!is_needed || !own || *own) co_return;
     const auto made = co_await ring_->prepare(view);
     if (made) co_return;
     LOG_WARN("node", "the cluster's own master key cannot be made: {}", made.error().context);
@@ -175,7 +176,7 @@ void KeyAlarms::fill_in(proto::Health* health) const {
     const auto survey = ring_->survey(view);
     if (!survey) return health->set_locked_keys(survey.error().context);
     health->set_key_lack(survey->lack);
-    if (!survey->locked.empty()) health->set_locked_keys(survey->locked.front().why);
+    health->set_locked_keys(survey->first_locked());
     for (const keys::LockedVersion& locked : survey->locked) {
         if (health->locked_versions_size() == kMaxLockedVersionsSent) break;
         proto::Health::LockedKey& sent = *health->add_locked_versions();
@@ -210,7 +211,8 @@ void KeyAlarms::update_alarms() {
     set(&differ_, difference_);
     const auto survey = ring_->survey(view);
     if (!survey) return;  // it has no rows yet, or says elsewhere that they are damaged
-    set(&locked_, survey->locked.empty() ? "" : "this node cannot open " + survey->locked[0].why);
+    const std::string locked = survey->first_locked();
+    set(&locked_, locked.empty() ? "" : "this node cannot open " + locked);
     set(&clear_, clear_text(view));
     const bool is_off = is_switched_off(view);
     if (is_off && !is_off_logged_) LOG_WARN("node", "{}", kSwitchedOff);

@@ -189,6 +189,7 @@ ReencodeStatus WorkLeft Optimizing
   bytes_left: The bytes that are still to do.
 ExportedDeclaration
   text: The file, in YAML. Each secret is the name of a variable.
+  warnings: What the file leaves out, and why a new store would refuse it.
 OptimizeRequest
   do: Begin the work, only see how far it is, or end it.
 Settings

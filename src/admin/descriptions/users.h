@@ -10,9 +10,18 @@ UserRequest UserWithPair UserInfo KeyRequest KeyWithPair NewKeyPair ChosenKey Re
   name: The name of the user.
   access_key_id: The id of the key pair.
   secret_access_key: The secret of the key pair. It cannot be read again.
+NewKeyPair ChosenKey
+  warning: Policies give access to an earlier user of this name, which the new one does not get.
+EndedKeys MadeKey
+  made_keys: The keys that were made with those that have ended. They stay.
+  deleted_made_keys: The keys that were made with it, and are deleted too.
+  access_key_id: The id of the key pair.
+  user: The name of its user.
+  key_name: What the key is for. Empty: it has no name.
+  created: When the key was made.
 EnabledUser
   keeps_sessions_ended: Sessions, temporary keys and links from before stay ended. From level 14 on.
-  refuses_signature_v2: This node refuses links with signature version 2. Else they work again.
+  refuses_signature_v2: This node refuses links with signature version 2, whose age it can only estimate.
 KeyRequest KeyWithPair KeyLimitsInfo UserKey
   expires: When the key ends: `2030-01-31` or `2030-01-31T12:00:00Z`. Without it: never.
   policy: A policy, as JSON inside a string. The key may do only what both it and its user allow.
@@ -21,12 +30,14 @@ KeyRequest KeyWithPair KeyRenaming UserKey
   key_name: What the key is for, in up to 64 characters. Empty: it has no name.
 UserKeysRequest
   user: Only the keys of this user.
+  made_by: Only the keys that were made with this one, directly or through others. It may be deleted.
 UserKeyList UserKey KeyRenaming
   keys: The lasting keys, by user, the oldest first. Not those of root.
   access_key_id: The id of the key pair.
   user: The name of its user.
   created: When the key was made.
   use: What this cluster knows of its use.
+  made_by: The key with which it was made, or given its secret. Absent for a command on a node, and below level 20.
 KeyUseInfo
   last: When it was last used. This can be 15 minutes behind.
   service [s3|iam|sts|admin|console]: What it was used for then.
@@ -81,6 +92,7 @@ ProviderInfo
 ProviderRequest
   keys: A JWK set, as JSON inside a string. Empty: nodes fetch it. What a listing shows keeps it.
   keep_keys: Leave the keys as they are, in place of `keys`.
+  force: Approve it although everybody who has an account there could take a role.
   token_rules: Which policies its tokens get without a role. Left out: the rules stay.
 TokenRuleInfo
   audience: The rule is for its tokens. Empty: each audience, and the console's client.

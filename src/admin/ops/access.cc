@@ -9,6 +9,7 @@
 #include "admin/ops/metadata_calls.h"
 #include "base/letters.h"
 #include "iam/giving.h"
+#include "iam/open_roles.h"
 #include "iam/rules.h"
 #include "iam/web_token.h"
 #include "s3/auth/built_in_policies.h"
@@ -302,6 +303,16 @@ Outcome<> plan_provider(AccessChange& change, const ProviderRequest& request) {
     if (!provider.keys().empty()) {
         const auto keys = iam::parse_key_set(provider.keys());
         if (!keys) return iam::refuse(iam::kInvalidInput, "-jwks: " + keys.error().context);
+    }
+    if (approves && !provider.is_approved() && request.force != true) {
+        TRY_ASSIGN(const auto open, iam::roles_open_to(*change.view, provider));
+        if (!open.empty()) {
+            return iam::refuse(
+                iam::kInvalidInput,
+                fmt::format("everybody who has an account at this provider could take the role {}: "
+                            "{}. If you mean it, run `hamster oidc add` with -force",
+                            open.front(), iam::kCloseOpenRole));
+        }
     }
     // Nodes send requests to an approved provider. Any name may lead into their own network.
     if (approves) provider.set_is_approved(true);

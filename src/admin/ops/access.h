@@ -135,12 +135,13 @@ struct ProviderRequest {
     std::optional<bool> keep_keys{};  // in place of `keys`
     SignOnChange sign_on{};
     TokenRules token_rules{};
+    std::optional<bool> force{};
     Caller caller = nullptr;
     // By mistake, `keys` may have private keys beside the public ones.
     Fields fields() {
-        return {{"name", &name},          {"audiences", &audiences},
-                {"keys", &keys, kSecret}, {"keep_keys", &keep_keys},
-                flattened(&sign_on),      {"token_rules", &token_rules}};
+        return {{"name", &name},           {"audiences", &audiences}, {"keys", &keys, kSecret},
+                {"keep_keys", &keep_keys}, flattened(&sign_on),       {"token_rules", &token_rules},
+                {"force", &force}};
     }
 };
 runtime::Task<Result<Noted>> put_provider(UsersCall* node, ProviderRequest request);

@@ -1,6 +1,7 @@
 #include "admin/ops/chosen_pairs.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -11,6 +12,7 @@
 #include "admin/root_pairs.h"
 #include "iam/giving.h"
 #include "iam/namesakes.h"
+#include "iam/stops.h"
 #include "meta/view/temporary_keys.h"
 #include "runtime/sync.h"
 #include "s3/auth/auth_header.h"
@@ -41,6 +43,12 @@ Result<void> check_chosen_id(std::string_view id) {
     return fail(Code::kInvalid, fmt::format("only temporary keys begin with {}: choose another "
                                             "access key",
                                             meta::kTemporaryKey));
+}
+
+// A revoked pair that is set again has a stop, which ends its old links.
+Task<void> outwait_old_links(UsersCall* node, std::string id) {
+    const auto key = node->metadata->here().credential(id).value_or(std::nullopt);
+    if (key) co_await iam::outwait_stop(&node->control->clock, key->stopped_ms());
 }
 
 }  // namespace
@@ -110,19 +118,31 @@ Task<Result<void>> clear_key_id(UsersCall* node, std::string id) {
     co_return Result<void>{};
 }
 
-Task<Result<void>> clear_user_name(UsersCall* node, std::string name, Caller caller) {
+Task<Result<std::optional<std::string>>> clear_user_name(UsersCall* node, std::string name,
+                                                         Caller caller) {
     CO_TRY(check_user_name(name));
-    // For others, iam::change() does it once their rights are checked.
-    if (!iam::is_root_or_socket(caller)) co_return Result<void>{};
     auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
     proto::User user;
     user.set_name(std::move(name));
     const iam::Newcomer newcomer{meta::entity_of(user)};
-    const auto ended =
-        co_await iam::end_old_grants(node->metadata, &node->control->pool, *viewed, newcomer);
-    if (!ended) co_return std::unexpected(ended.error().as_error());
-    co_return Result<void>{};
+    auto find = [&viewed, &newcomer] { return iam::old_grants(*viewed, newcomer); };
+    const auto grants =
+        co_await runtime::run_blocking(&node->control->pool, find, runtime::WorkKind::kComputes);
+    CO_TRY(grants);
+    if (grants->empty()) co_return std::nullopt;
+    // For others, iam::change() does it once their rights are checked.
+    if (iam::is_root_or_socket(caller)) {
+        const auto ended =
+            co_await iam::end_old_grants(node->metadata, &node->control->pool, *viewed, newcomer);
+        if (!ended) co_return std::unexpected(ended.error().as_error());
+    }
+    std::vector<std::string> holders;
+    for (const iam::OldGrant& grant : *grants) holders.push_back(grant.holder);
+    co_return fmt::format(
+        "an earlier user of this name had access to: {}. The new user does not get it. To give "
+        "it, name the user in those policies again",
+        fmt::join(holders, ", "));
 }
 
 Task<Result<ChosenKey>> create_user_with_pair(UsersCall* node, UserWithPair request) {
@@ -130,12 +150,13 @@ Task<Result<ChosenKey>> create_user_with_pair(UsersCall* node, UserWithPair requ
     CO_TRY(check_chosen_pair(*node, pair));
     auto cleared = co_await clear_key_id(node, pair.access_key_id);
     CO_TRY(cleared);
-    cleared = co_await clear_user_name(node, request.name, request.caller);
-    CO_TRY(cleared);
+    const auto warning = co_await clear_user_name(node, request.name, request.caller);
+    CO_TRY(warning);
     const Giver giver{request.caller, &node->control->pool, node->changes()};
     auto made = co_await node->identities->create_user(request.name, giver, std::move(pair));
     CO_TRY(made);
-    co_return ChosenKey{request.name, request.access_key_id};
+    co_await outwait_old_links(node, request.access_key_id);
+    co_return ChosenKey{request.name, request.access_key_id, *warning};
 }
 
 Task<Result<ChosenKey>> create_key_with_pair(UsersCall* node, KeyWithPair request) {
@@ -149,6 +170,7 @@ Task<Result<ChosenKey>> create_key_with_pair(UsersCall* node, KeyWithPair reques
     auto made = co_await node->identities->create_key(request.name, std::move(limits), giver,
                                                       std::move(pair));
     CO_TRY(made);
+    co_await outwait_old_links(node, request.access_key_id);
     co_return ChosenKey{request.name, request.access_key_id};
 }
 

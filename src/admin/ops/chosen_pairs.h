@@ -45,7 +45,10 @@ struct KeyWithPair {
 struct ChosenKey {
     std::string name{};  // of the user
     std::string access_key_id{};
-    Fields fields() { return {{"name", &name}, {"access_key_id", &access_key_id}}; }
+    std::optional<std::string> warning{};
+    Fields fields() {
+        return {{"name", &name}, {"access_key_id", &access_key_id}, {"warning", &warning}};
+    }
 };
 
 // Whether a key may have this id and this secret. Any thread.
@@ -53,8 +56,10 @@ Result<void> check_chosen_pair(const UsersCall& node, const iam::KeyPair& pair);
 Result<void> check_chosen_pair(const RootPairs& root, bool allows_weak, const iam::KeyPair& pair);
 // Before a key gets a chosen id. It fails if a key has it.
 runtime::Task<Result<void>> clear_key_id(UsersCall* node, std::string id);
-// Before a user is made: ends what policies give to an earlier one of this name.
-runtime::Task<Result<void>> clear_user_name(UsersCall* node, std::string name, Caller caller);
+// Before a user is made: ends what policies give to an earlier one of this name. It answers a
+// warning if there is any.
+runtime::Task<Result<std::optional<std::string>>> clear_user_name(UsersCall* node, std::string name,
+                                                                  Caller caller);
 
 runtime::Task<Result<ChosenKey>> create_user_with_pair(UsersCall* node, UserWithPair request);
 runtime::Task<Result<ChosenKey>> create_key_with_pair(UsersCall* node, KeyWithPair request);

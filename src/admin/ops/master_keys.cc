@@ -157,8 +157,10 @@ Task<Result<Nothing>> rotate_master_key(KeysCall* node, RotateKeyRequest request
         const auto opens = co_await judge_old_versions(node, request.name);
         CO_TRY(opens);
     }
-    const auto rotated =
-        co_await node->key_ring->rotate(std::move(request.name), request.lost, node->changes());
+    auto rotated = co_await node->key_ring->rotate(request.name, request.lost, node->changes());
+    if (rotated && request.name.empty())
+        rotated =
+            co_await node->cluster->rotation().follow_master_key(request.lost, node->changes());
     CO_TRY(rotated);
     co_return Nothing{};
 }

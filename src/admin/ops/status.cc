@@ -6,10 +6,13 @@
 #include "admin/alarms/assessment.h"
 #include "admin/alarms/own_health.h"
 #include "admin/backend.h"
+#include "admin/identities.h"
 #include "admin/ops/copies.h"
 #include "admin/ops/history.h"
+#include "admin/ops/lost_secrets.h"
 #include "admin/ops/wire_text.h"
 #include "base/node_names.h"
+#include "iam/open_roles.h"
 #include "meta/counts/blob_census.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/view/site.h"
@@ -116,6 +119,31 @@ void note_lone_promoted_site(const meta::View& view, std::vector<std::string>* n
         "pair URL` makes one");
 }
 
+// No alarm: all people of a provider may be meant to have the role. Not for a loop.
+Result<std::vector<std::string>> notes_on_open_roles(const meta::View& view) {
+    std::vector<std::string> notes;
+    TRY_ASSIGN(const auto providers, view.entities(proto::Entity::PROVIDER));
+    for (const proto::Entity& provider : providers) {
+        if (!provider.is_approved()) continue;
+        TRY_ASSIGN(const auto roles, iam::roles_open_to(view, provider));
+        for (const std::string& role : roles) {
+            notes.push_back(
+                fmt::format("everybody who has an account at {} can take the role {}. If you do "
+                            "not mean that, {}",
+                            provider.name(), role, iam::kCloseOpenRole));
+        }
+    }
+    return notes;
+}
+
+Result<std::vector<std::string>> notes_on_access(const meta::View& view,
+                                                 const crypto::SecretRing& secrets) {
+    TRY_ASSIGN(std::vector<std::string> notes, notes_on_open_roles(view));
+    TRY_ASSIGN(auto lost, note_on_lost_secrets(view, secrets));
+    if (lost) notes.push_back(std::move(*lost));
+    return notes;
+}
+
 }  // namespace
 
 // Metadata that cannot be read is an alarm here, not an error: the operator needs the rest of the
@@ -208,6 +236,16 @@ Task<Result<Status>> get_status(WholeCall* call, Nothing /*request*/) {
     Backend* const node = call->whole;
     // First what may take seconds, so that the rest is fresh.
     ClusterStatus cluster = co_await cluster_status(call);
+    if (cluster.view) {
+        auto work = [view = node->metadata->here(),
+                     secrets = node->identities->key_maker().secrets] {
+            return notes_on_access(view, *secrets);
+        };
+        const auto notes = co_await runtime::run_blocking(&node->control->pool, work,
+                                                          runtime::WorkKind::kComputes);
+        if (notes)
+            cluster.view->notes.insert(cluster.view->notes.end(), notes->begin(), notes->end());
+    }
     auto here = co_await node_status(node);
     CO_TRY(here);
     if (cluster.view) note_lone_promoted_site(node->metadata->here(), &cluster.view->notes);

@@ -8,6 +8,8 @@
 #include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
 #include "iam/key_names.h"
+#include "iam/key_origins.h"
+#include "meta/view/deleted_keys.h"
 
 namespace hamster::admin {
 
@@ -17,17 +19,10 @@ std::optional<std::string> date_of_key(std::uint64_t ms) {
     return ms == 0 ? std::nullopt : std::optional(base::iso8601(ms));
 }
 
-// Not for a loop.
-iam::Outcome<UserKeyList> user_keys_in(const meta::View& view, const UserKeysRequest& request) {
-    std::vector<proto::User> users;
-    if (request.user) {
-        TRY_ASSIGN(users.emplace_back(), user_named(view, *request.user));
-    } else {
-        TRY_ASSIGN(users, view.users());
-    }
+iam::Outcome<UserKeyList> list_of(const meta::View& view, const std::vector<proto::User>& users,
+                                  const std::vector<proto::Credential>& keys) {
     std::map<std::string, std::string> names;
     for (const proto::User& user : users) names[user.user_id()] = user.name();
-    TRY_ASSIGN(const auto keys, view.lasting_credentials());
     TRY_ASSIGN(const meta::UseRecord record, meta::use_record(view));
     UserKeyList list;
     for (const proto::Credential& key : keys) {
@@ -40,11 +35,34 @@ iam::Outcome<UserKeyList> user_keys_in(const meta::View& view, const UserKeysReq
                              .expires = date_of_key(key.expires_ms()),
                              .use = use_of_key(key, record)});
         if (!key.policy().empty()) list.keys.back().policy = key.policy();
+        if (!key.made_by().empty()) list.keys.back().made_by = key.made_by();
     }
     std::ranges::sort(list.keys, {}, [](const UserKey& key) {
         return std::tie(key.user, key.created, key.access_key_id);
     });
     return list;
+}
+
+// Not for a loop.
+iam::Outcome<UserKeyList> user_keys_in(const meta::View& view, const UserKeysRequest& request) {
+    std::vector<proto::User> users;
+    if (request.user) {
+        TRY_ASSIGN(users.emplace_back(), user_named(view, *request.user));
+    } else {
+        TRY_ASSIGN(users, view.users());
+    }
+    TRY_ASSIGN(const auto keys, request.made_by ? iam::keys_made_by(view, {*request.made_by})
+                                                : view.lasting_credentials());
+    // A slip in the id must not look like an all-clear.
+    if (request.made_by && keys.empty()) {
+        TRY_ASSIGN(const auto maker, view.credential(*request.made_by));
+        TRY_ASSIGN(const auto deleted, meta::deleted_keys(view, *request.made_by));
+        if (!maker && deleted.empty()) {
+            return fail(Code::kNotFound,
+                        "no user has or had this access key, and no key was made with it");
+        }
+    }
+    return list_of(view, users, keys);
 }
 
 }  // namespace
@@ -60,6 +78,18 @@ KeyUseInfo use_of_key(const proto::Credential& key, const meta::UseRecord& recor
 runtime::Task<Result<UserKeyList>> list_user_keys(Call* node, UserKeysRequest request) {
     return plan_to_read<UserKeyList>(
         node, [request](const meta::View& view) { return user_keys_in(view, request); });
+}
+
+runtime::Task<Result<std::vector<UserKey>>> keys_made_by(Call* node, std::set<std::string> makers) {
+    const auto read = [&makers](const meta::View& view) -> iam::Outcome<UserKeyList> {
+        TRY_ASSIGN(const auto keys, iam::keys_made_by(view, makers));
+        if (keys.empty()) return UserKeyList{};
+        TRY_ASSIGN(const auto users, view.users());
+        return list_of(view, users, keys);
+    };
+    auto list = co_await plan_to_read<UserKeyList>(node, read);
+    CO_TRY(list);
+    co_return std::move(list->keys);
 }
 
 // A name gives no rights, so the caller's own need no check.

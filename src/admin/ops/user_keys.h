@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,7 @@ struct UserKey {
     std::optional<std::string> expires{};
     std::optional<std::string> policy{};
     KeyUseInfo use{};
+    std::optional<std::string> made_by{};
     Fields fields() {
         return {{"access_key_id", &access_key_id},
                 {"key_name", &key_name},
@@ -40,7 +42,8 @@ struct UserKey {
                 {"inactive", &inactive},
                 {"expires", &expires},
                 {"policy", &policy},
-                {"use", &use}};
+                {"use", &use},
+                {"made_by", &made_by}};
     }
 };
 struct UserKeyList {
@@ -49,8 +52,11 @@ struct UserKeyList {
 };
 struct UserKeysRequest {
     std::optional<std::string> user{};
-    Fields fields() { return {{"user", &user}}; }
+    std::optional<std::string> made_by{};
+    Fields fields() { return {{"user", &user}, {"made_by", &made_by}}; }
 };
+// Those of iam::keys_made_by(), as they are listed.
+runtime::Task<Result<std::vector<UserKey>>> keys_made_by(Call* node, std::set<std::string> makers);
 runtime::Task<Result<UserKeyList>> list_user_keys(Call* node, UserKeysRequest request);
 
 struct KeyRenaming {

@@ -2,15 +2,18 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "admin/identities.h"
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/metadata_calls.h"
+#include "admin/ops/user_keys.h"
 #include "base/dates.h"
 #include "base/encoding.h"
 #include "iam/stops.h"
 #include "meta/schema/level.h"
+#include "meta/view/deleted_keys.h"
 
 namespace hamster::admin {
 
@@ -83,6 +86,31 @@ Task<Result<Nothing>> set_user_disabled(UsersCall* node, UserRequest request, bo
     co_return Nothing{};
 }
 
+std::optional<std::vector<MadeKey>> as_made_keys(const std::vector<UserKey>& keys) {
+    if (keys.empty()) return std::nullopt;
+    std::vector<MadeKey> made;
+    made.reserve(keys.size());
+    for (const UserKey& key : keys)
+        made.push_back({key.access_key_id, key.user, key.key_name, key.created});
+    return made;
+}
+
+Task<Result<EndedKeys>> left_by(UsersCall* node, std::set<std::string> ended) {
+    const auto made = co_await keys_made_by(node, std::move(ended));
+    CO_TRY(made);
+    co_return EndedKeys{.made_keys = as_made_keys(*made)};
+}
+
+iam::Outcome<std::set<std::string>> key_ids_of(const meta::View& view, std::string_view name) {
+    TRY_ASSIGN(const proto::User user, user_named(view, name));
+    const auto id = base::UserId::from_bytes(user.user_id());
+    if (!id) return fail(Code::kCorrupt, "a user row holds a malformed id");
+    TRY_ASSIGN(const auto keys, view.credentials_of(*id));
+    std::set<std::string> ids;
+    for (const proto::Credential& key : keys) ids.insert(key.access_key_id());
+    return ids;
+}
+
 }  // namespace
 
 iam::Outcome<> plan_disabling(const meta::View& view, std::string_view name, bool disabled,
@@ -105,16 +133,21 @@ Task<Result<UserList>> list_users(UsersCall* node, Nothing /*request*/) {
 }
 
 Task<Result<NewKeyPair>> create_user(UsersCall* node, UserRequest request) {
-    auto cleared = co_await clear_user_name(node, request.name, request.caller);
-    CO_TRY(cleared);
+    auto warning = co_await clear_user_name(node, request.name, request.caller);
+    CO_TRY(warning);
     const Giver giver{request.caller, &node->control->pool, node->changes()};
     auto pair = co_await node->identities->create_user(request.name, giver);
     CO_TRY(pair);
-    co_return NewKeyPair{request.name, pair->access_key_id, pair->secret_access_key};
+    co_return NewKeyPair{request.name, pair->access_key_id, pair->secret_access_key, *warning};
 }
 
-Task<Result<Nothing>> disable_user(UsersCall* node, UserRequest request) {
-    return set_user_disabled(node, std::move(request), true);
+Task<Result<EndedKeys>> disable_user(UsersCall* node, UserRequest request) {
+    const auto disabled = co_await set_user_disabled(node, request, true);
+    CO_TRY(disabled);
+    const auto read = [&request](const meta::View& view) { return key_ids_of(view, request.name); };
+    auto ids = co_await plan_to_read<std::set<std::string>>(node, read);
+    CO_TRY(ids);
+    co_return co_await left_by(node, std::move(*ids));
 }
 
 Task<Result<EnabledUser>> enable_user(UsersCall* node, UserRequest request) {
@@ -125,13 +158,15 @@ Task<Result<EnabledUser>> enable_user(UsersCall* node, UserRequest request) {
     co_return EnabledUser{stay_ended, flag != node->facts.settings.end() && flag->second == "true"};
 }
 
-Task<Result<Nothing>> delete_user(UsersCall* node, UserRequest request) {
-    return plan_and_commit<Nothing>(
-        node, request.caller,
-        [request](const meta::View& view, proto::Command* command) -> iam::Outcome<Nothing> {
-            TRY(plan_deleting(view, request.name, command));
-            return Nothing{};
-        });
+Task<Result<EndedKeys>> delete_user(UsersCall* node, UserRequest request) {
+    const auto plan = [&request](const meta::View& view,
+                                 proto::Command* command) -> iam::Outcome<std::set<std::string>> {
+        TRY(plan_deleting(view, request.name, command));
+        return key_ids_of(view, request.name);
+    };
+    auto ids = co_await plan_and_commit<std::set<std::string>>(node, request.caller, plan);
+    CO_TRY(ids);
+    co_return co_await left_by(node, std::move(*ids));
 }
 
 Task<Result<NewKeyPair>> create_key(UsersCall* node, KeyRequest request) {
@@ -147,11 +182,40 @@ Task<Result<NewKeyPair>> create_limited_key(UsersCall* node, KeyRequest request)
     return create_key(node, std::move(request));
 }
 
-Task<Result<Nothing>> revoke_key(UsersCall* node, RevokeRequest request) {
+Task<Result<EndedKeys>> revoke_key(UsersCall* node, RevokeRequest request) {
     const Giver giver{.through = node->changes()};
-    auto revoked = co_await node->identities->revoke_key(std::move(request.access_key_id), giver);
+    auto revoked = co_await node->identities->revoke_key(request.access_key_id, giver);
     CO_TRY(revoked);
-    co_return Nothing{};
+    std::set<std::string> ended{std::move(request.access_key_id)};
+    co_return co_await left_by(node, std::move(ended));
+}
+
+Task<Result<EndedKeys>> revoke_key_with_made(UsersCall* node, RevokeRequest request) {
+    const Giver giver{.through = node->changes()};
+    const auto first = co_await node->identities->revoke_key(request.access_key_id, giver);
+    if (!first) {
+        CO_TRY_ASSIGN(const auto earlier,
+                      meta::deleted_keys(node->metadata->here(), request.access_key_id));
+        if (first.error().code != Code::kNotFound || earlier.empty())
+            co_return std::unexpected(first.error());
+    }
+    const std::set<std::string> makers{request.access_key_id};
+    std::vector<UserKey> deleted;
+    // Their holder may make more of them meanwhile.
+    constexpr int kMostRounds = 100;
+    for (int round = 0; round < kMostRounds; ++round) {
+        const auto made = co_await keys_made_by(node, makers);
+        CO_TRY(made);
+        if (made->empty()) co_return EndedKeys{.deleted_made_keys = as_made_keys(deleted)};
+        for (const UserKey& key : *made) {
+            const auto revoked = co_await node->identities->revoke_key(key.access_key_id, giver);
+            if (revoked) deleted.push_back(key);
+            if (!revoked && revoked.error().code != Code::kNotFound)
+                co_return std::unexpected(revoked.error());
+        }
+    }
+    co_return fail(Code::kConflict,
+                   "these keys keep making others: disable their users, and try again");
 }
 
 }  // namespace hamster::admin

@@ -57,14 +57,36 @@ struct NewKeyPair {
     std::string name{};  // of the user
     std::string access_key_id{};
     std::string secret_access_key{};
+    std::optional<std::string> warning{};
     Fields fields() {
         return {{"name", &name},
                 {"access_key_id", &access_key_id},
-                {"secret_access_key", &secret_access_key, kSecret}};
+                {"secret_access_key", &secret_access_key, kSecret},
+                {"warning", &warning}};
     }
 };
 runtime::Task<Result<NewKeyPair>> create_user(UsersCall* node, UserRequest request);
-runtime::Task<Result<Nothing>> disable_user(UsersCall* node, UserRequest request);
+struct MadeKey {
+    std::string access_key_id{};
+    std::string user{};
+    std::string key_name{};
+    std::string created{};
+    Fields fields() {
+        return {{"access_key_id", &access_key_id},
+                {"user", &user},
+                {"key_name", &key_name},
+                {"created", &created}};
+    }
+};
+// Whoever had a key that has ended may have these too. Both are left out if they are empty.
+struct EndedKeys {
+    std::optional<std::vector<MadeKey>> made_keys{};
+    std::optional<std::vector<MadeKey>> deleted_made_keys{};
+    Fields fields() {
+        return {{"made_keys", &made_keys}, {"deleted_made_keys", &deleted_made_keys}};
+    }
+};
+runtime::Task<Result<EndedKeys>> disable_user(UsersCall* node, UserRequest request);
 // An older node answers neither.
 struct EnabledUser {
     bool keeps_sessions_ended = false;
@@ -76,7 +98,7 @@ struct EnabledUser {
 };
 runtime::Task<Result<EnabledUser>> enable_user(UsersCall* node, UserRequest request);
 // With all its keys.
-runtime::Task<Result<Nothing>> delete_user(UsersCall* node, UserRequest request);
+runtime::Task<Result<EndedKeys>> delete_user(UsersCall* node, UserRequest request);
 
 struct KeyRequest {
     std::string name{};  // of the user
@@ -99,7 +121,10 @@ struct RevokeRequest {
     std::string access_key_id{};
     Fields fields() { return {{"access_key_id", &access_key_id, kRequired}}; }
 };
-runtime::Task<Result<Nothing>> revoke_key(UsersCall* node, RevokeRequest request);
+runtime::Task<Result<EndedKeys>> revoke_key(UsersCall* node, RevokeRequest request);
+// The same with the keys that it has made; it may be deleted already. It has a route of its own,
+// because an older node would ignore a new field and leave those keys.
+runtime::Task<Result<EndedKeys>> revoke_key_with_made(UsersCall* node, RevokeRequest request);
 
 // The plan of disable_user and enable_user, for iam::change(). NoSuchEntity.
 iam::Outcome<> plan_disabling(const meta::View& view, std::string_view name, bool disabled,

@@ -7,6 +7,7 @@
 #include <boost/json/serialize.hpp>
 #include <span>
 
+#include "admin/wording/operation_words.h"
 #include "base/csv_text.h"
 #include "base/encoding.h"
 #include "base/units.h"
@@ -46,32 +47,6 @@ constexpr NamedWords kSettingWords[] = {
     {"ownership", "object ownership"},
     {"public-access", "block of public access"},
     {"website", "website"},
-};
-// {} is what the operation was about.
-constexpr NamedWords kOperationWords[] = {
-    {"AddWebhook", "added the webhook {}"},
-    {"ChangeWebhook", "changed the webhook {}"},
-    {"ResolveHistory", "asked to restore or discard a second history"},
-    {"ConfirmMove", "confirmed that this store takes the place of the original"},
-    {"ClearQuota", "removed the quota of {}"},
-    {"CreateJoinToken", "made a token with which a node can join"},
-    {"CreateMasterKey", "created the master key {}"},
-    {"DeleteWebhook", "removed the webhook {}"},
-    {"DisableMasterKey", "disabled the master key {}"},
-    {"DrainNode", "began to drain the node {}"},
-    {"EnableMasterKey", "enabled the master key {}"},
-    {"FoundTrust", "got its first node, {}"},
-    {"PairSite", "paired this site with another one"},
-    {"PromoteSite", "promoted this site"},
-    {"RemoveNode", "removed the node {}"},
-    {"RotateMasterKey", "rotated the master key {}"},
-    {"SetAuditExport", "set up the audit export"},
-    {"SetQuota", "set the quota of {}"},
-    {"SkipWebhookEvents", "gave up events of the webhook {}"},
-    {"StartScrub", "began to verify the disk of the node {}"},
-    {"StopAuditExport", "switched the audit export off"},
-    {"TestWebhook", "tested the webhook {}"},
-    {"UndrainNode", "stopped draining the node {}"},
 };
 
 // {} is the disk. What the cluster does by itself is named by its command, and that by its value.
@@ -280,6 +255,17 @@ Sentence deed_on_disk(const AuditRecord& record) {
     return say(words.empty() ? words_in(kDiskWords, operation) : words, {in_quotes(disk)});
 }
 
+// Empty for an operation of a later release.
+Sentence deed_of_operation(const AuditRecord& record, const Text& about) {
+    const bool is_off = record.details.value_or("").contains(R"("off":true)");
+    const OperationWords* const words = words_of_operation(
+        record.operation.value_or(""), is_off ? "off" : asked_in(record, {"do"}).value_or(""));
+    if (words == nullptr) return {};
+    const Text argument = words->argument.empty() ? Text() : asked_in(record, {words->argument});
+    return say("{}{}", {say(words->words, {in_quotes(about)}),
+                        argument ? say(words->more_words, {in_quotes(argument)}) : Sentence()});
+}
+
 // Also for a kind of a later release.
 Sentence deed_in_general(const AuditRecord& record) {
     if (record.operation == "RaiseLevel") return say("went to level {}", {as_name(record.value)});
@@ -294,19 +280,21 @@ Sentence deed_in_general(const AuditRecord& record) {
         return say("set the compression of the cluster to {}",
                    {in_quotes(asked_in(record, {"mode"}))});
     }
+    if (record.operation == "RotateMasterKey" && !asked_in(record, {"name"})) {
+        return say(record.subject == "secret" ? "began to replace the lost cluster secret"
+                                              : "rotated the cluster's own master key");
+    }
     if (record.operation == "SetSetting") {
         return say("changed the setting {} to {}",
                    {in_quotes(about), in_quotes(asked_in(record, {"value", "do"}))});
     }
-    Sentence deed = say(words_in(kOperationWords, record.operation),
-                        {in_quotes(about ? about : record.bucket)});
+    Sentence deed = deed_of_operation(record, about ? about : record.bucket);
     if (deed.empty()) {
         deed = say(about ? "ran {} for {}" : "ran {}",
                    {as_name(record.operation.value_or(record.kind)), in_quotes(about)});
-        if (record.bucket)
-            deed =
-                say("{} on {}", {deed, record.key ? version_in(record) : in_quotes(record.bucket)});
+        if (record.bucket && !record.key) deed = say("{} on {}", {deed, in_quotes(record.bucket)});
     }
+    if (record.key) deed = say("{}, {}", {deed, version_in(record)});
     return say("{}{}", {deed, value_in(record, ": {}")});
 }
 

@@ -143,6 +143,11 @@ Result<admin::RootCredentials> root_keys(const Args& args) {
     return pairs;
 }
 
+Result<admin::RootCredentials> unchecked_root_keys(const Args& args) {
+    const auto file = args.value("root-key-file");
+    return file ? read_root_key_file(*file, true) : pairs_of(*args.sources, true);
+}
+
 RootKeyReader root_key_reader(const Args& args) {
     if (args.was_given("root-key-file")) return [args] { return root_keys(args); };
     const PairNames first = first_pair(*args.sources);

@@ -16,6 +16,8 @@ namespace hamster::cli {
 
 // One or two.
 Result<admin::RootCredentials> root_keys(const Args& args);
+// The same without refusing weak ones, for a verb that serves nobody.
+Result<admin::RootCredentials> unchecked_root_keys(const Args& args);
 
 // Reads them again. Null: they do not come from files.
 using RootKeyReader = std::function<Result<admin::RootCredentials>()>;

@@ -18,7 +18,7 @@ int GuardedOutput::sync() { return target_->flush().good() ? 0 : -1; }
 
 std::ostream& unguarded(std::ostream& stream) {
     const auto* const guarded = dynamic_cast<const GuardedOutput*>(&stream);
-    return guarded == nullptr ? stream : guarded->target();
+    return guarded == nullptr ? stream : unguarded(guarded->target());
 }
 
 }  // namespace hamster::cli

@@ -1,5 +1,5 @@
-// A stream on which no text can steer a terminal. A verb prints through it when its answers come
-// over the network, where they may be forged: so no verb can forget a field.
+// A stream on which no text can steer a terminal. A verb prints through it on a terminal, and when
+// its answers come over the network, where they may be forged: so no verb can forget a field.
 #pragma once
 
 #include <ostream>
@@ -28,7 +28,7 @@ class GuardedOutput final : private std::streambuf, public std::ostream {
     Shown shown_;
 };
 
-// For the control sequences of the verb itself: `stream`, without its guard if it has one.
+// For the control sequences of the verb itself: `stream`, without its guards.
 std::ostream& unguarded(std::ostream& stream);
 
 }  // namespace hamster::cli

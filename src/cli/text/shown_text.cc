@@ -50,7 +50,7 @@ std::string shell_word(std::string_view text) {
 
 std::string without_controls(std::string_view text) { return with_layout_only(text, true); }
 
-std::string csv_for_terminal(std::string_view text) { return with_layout_only(text, false); }
+std::string for_terminal(std::string_view text) { return with_layout_only(text, false); }
 
 std::string json_for_terminal(std::string_view text) {
     std::string out;

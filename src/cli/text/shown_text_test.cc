@@ -30,7 +30,7 @@ TEST(ShownText, TextThatIsLaidOutLosesOnlyTheCommands) {
 TEST(ShownText, CsvAndJsonCannotSteerATerminal) {
     // NOLINTNEXTLINE(misc-misleading-bidirectional): that is what is tested
     const std::string odd = "\xC3\xA9\x7F\xC2\x9B\xE2\x80\xAE\xE2\x81\xA6";
-    EXPECT_EQ(csv_for_terminal(odd + ",\x1B\r\n"),
+    EXPECT_EQ(for_terminal(odd + ",\x1B\r\n"),
               "\xC3\xA9\\x7f\\xc2\\x9b\\xe2\\x80\\xae\\xe2\\x81\\xa6,\\x1b\r\n");
     EXPECT_EQ(json_for_terminal("\"" + odd + "\"\n"), "\"\xC3\xA9\\u007f\\u009b\\u202e\\u2066\"\n");
 }

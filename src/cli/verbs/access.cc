@@ -238,7 +238,8 @@ int run_oidc_add(const Args& args, Terminal& terminal) {
                              .audiences = between_commas(args.at("audience")),
                              .keys = *keys,
                              .sign_on = *sign_on,
-                             .token_rules = *rules});
+                             .token_rules = *rules,
+                             .force = args.is_on("force") ? std::optional(true) : std::nullopt});
     if (!answer) return report_failure(terminal, answer.error());
     if (has_ignored_sign_on(args, *sign_on)) {
         return report_failure(
@@ -282,6 +283,7 @@ constexpr Flag kOidcFlags[] = {
     {"scopes", "WORDS", "what the console asks for; at first \"openid profile email\"", ""},
     {"label", "TEXT", "what the sign-in page calls the provider; at first its host", ""},
     {"no-sign-on", "", "switch single sign-on off, and forget its settings", ""},
+    {"force", "", "add it although everybody who has an account there could take a role", ""},
     kJson};
 constexpr std::string_view kOidcLesson =
     "hamster oidc add https://login.example.com/realms/main -audience hamster\n\n"

@@ -58,7 +58,8 @@ int run_apply(const Args& args, Terminal& terminal) {
 constexpr Flag kApplyFlags[] = {
     kAskedNode,
     {"dry-run", "", "only show the difference", ""},
-    {"force", "", "agree to rules that delete data, and set revoked keys again", ""},
+    {"force", "", "agree to rules that delete data, to revoked keys, and to roles that are open",
+     ""},
     kJson};
 
 constexpr Verb kApplyVerbs[] = {

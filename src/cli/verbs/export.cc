@@ -13,7 +13,9 @@ namespace {
 
 int run_declaration_export(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::export_declaration, {},
-                        [](const admin::ExportedDeclaration& file) {
+                        [&terminal](const admin::ExportedDeclaration& file) {
+                            for (const std::string& warning : file.warnings)
+                                terminal.err << "hamster: warning: " << warning << "\n";
                             return file.text.substr(0, file.text.rfind('\n'));
                         });
 }
@@ -27,7 +29,8 @@ constexpr Verb kDeclarationFileVerbs[] = {
     {"export", "", "Print buckets, users and settings as one file", kClientFlags,
      run_declaration_export,
      "The file is YAML, for `hamster apply`. It has no objects, and the name of a variable in\n"
-     "place of each secret. It is no backup: see `hamster backup-metadata`.\n"},
+     "place of each secret. It is no backup: see `hamster backup-metadata`.\n"
+     "It warns of each line that `hamster apply` would not take on a new store.\n"},
     {"schema",
      "",
      "Print the JSON schema of the file that declares a store",

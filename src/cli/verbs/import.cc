@@ -403,7 +403,7 @@ int run_import(const Args& args, Terminal& terminal) {
     if (!followed) {
         // It may quote the other store.
         const Error& error = followed.error();
-        return report_failure(terminal, {error.code, csv_for_terminal(error.context)});
+        return report_failure(terminal, {error.code, for_terminal(error.context)});
     }
     ImportReply& state = *followed;
     if (!iam.is_null()) state.as_sent.as_object()["iam"] = iam;

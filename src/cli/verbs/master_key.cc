@@ -104,6 +104,11 @@ int rotate(const Args& args, Terminal& terminal, const std::string& name) {
             "The new key is in use everywhere ({} stored bodies), and the old one is deleted.\n",
             all);
     }
+    if (args.is_on("lost") && name.empty() && !args.is_on("json")) {
+        terminal.out << "`hamster status` names the keys of users and the other secrets that were "
+                        "lost too, if any.\nReplace your safe copy of cluster.secret, node.key, "
+                        "node.crt and ca.crt.\n";
+    }
     return kExitOk;
 }
 

@@ -88,6 +88,10 @@ int run_join(const Args& args, Terminal& terminal) {
     if (!described) return report_error(terminal, described.error(), kExitUsage);
     const auto shortened = read_test_settings(terminal, &*described);
     if (!shortened) return report_error(terminal, shortened.error(), kExitUsage);
+    // The node joins also without its master key, and seals its files when it starts.
+    crypto::OsKeySource random;
+    described->key_wrappers =
+        first_key_wrappers(args, terminal, &random).value_or(crypto::KeyWrappers{});
     described->replaces = args.value("replaces").value_or("");
     described->accepts_less = args.is_on("accept-less-redundancy");
     bool would_survive_less = false;
@@ -141,19 +145,6 @@ constexpr Flag kCapacity{"capacity", "SIZE",
 constexpr Flag kReplaces =
     only_flag({"replaces", "NAME",
                "take over the shards of this member, up or down; it then leaves the cluster", ""});
-constexpr Flag kMasterKeyFile{
-    "master-key-file", "FILE",
-    "protect the keys of encrypted objects with the key in this file: 32 bytes, as they are, in "
-    "hex or in base64. New objects are then encrypted",
-    ""};
-constexpr Flag kMasterKeyCommand{
-    "master-key-command", "PROGRAM",
-    "the same with a program: `PROGRAM wrap` and `PROGRAM unwrap` are given a key on standard "
-    "input, and print it",
-    ""};
-constexpr Flag kMasterKeyVault{
-    "master-key-vault", "URL",
-    "the same with Vault or OpenBao: https://HOST:PORT/transit/KEY, and VAULT_TOKEN", ""};
 constexpr Flag kOnSameDevice{
     "same-device", "",
     "take several directories on one device as disks, for a test. They protect against nothing",
@@ -163,13 +154,22 @@ constexpr Flag kInitFlags[] = {
     kHost,         kCapacity, kMasterKeyFile, kMasterKeyCommand, kMasterKeyVault,
     kFurtherDisks, kFastDir,  kOnSameDevice};
 constexpr Flag kJoinFlags[] = {
-    kDataDir,      {"token", "TOKEN", "what `hamster token` printed on a member", "", true},
-    kNode,         kListen,
-    kAdvertise,    kZone,
-    kHost,         kCapacity,
-    kReplaces,     kAcceptLess,
-    kFurtherDisks, kFastDir,
-    kOnSameDevice};
+    kDataDir,
+    {"token", "TOKEN", "what `hamster token` printed on a member", "", true},
+    kNode,
+    kListen,
+    kAdvertise,
+    kZone,
+    kHost,
+    kCapacity,
+    kReplaces,
+    kAcceptLess,
+    kFurtherDisks,
+    kFastDir,
+    kOnSameDevice,
+    kMasterKeyFile,
+    kMasterKeyCommand,
+    kMasterKeyVault};
 constexpr Flag kServeFlags[] = {
     kDataDir,
     {"init", "", "make a new store first, if the directory is empty", ""},

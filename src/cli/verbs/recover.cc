@@ -14,7 +14,9 @@
 #include "base/encoding.h"
 #include "base/reason.h"
 #include "base/units.h"
+#include "cli/config/root_keys.h"
 #include "cli/disks/paths.h"
+#include "cli/key_wrappers.h"
 #include "cli/offline.h"
 #include "cli/ownership.h"
 #include "cli/verbs.h"
@@ -283,6 +285,14 @@ int run_recover(const Args& args, Terminal& terminal) {
                   args.value("from").value_or(""),
                   {},
                   flags_of_disks(args)};
+    // Either opens a sealed node.key. If neither does, the error of that file says what is missing.
+    crypto::OsKeySource random;
+    wanted.options.key_wrappers =
+        first_key_wrappers(args, terminal, &random).value_or(crypto::KeyWrappers{});
+    if (const auto pairs = unchecked_root_keys(args)) {
+        wanted.options.root = pairs->front();
+        if (pairs->size() > 1) wanted.options.second_root = pairs->back();
+    }
     const bool drops = args.is_on("drop-unknown");
     const bool rejoins = args.is_on("rejoin");
     if (rejoins && (drops || !wanted.backup.empty())) {
@@ -325,7 +335,13 @@ constexpr Flag kRecoverFlags[] = {
     {"rejoin", "", "keep the shards of this node, and get the metadata anew from the others", ""},
     {"drop-unknown", "",
      "after a recovery: remove the shards that the metadata does not expect here (asks first)", ""},
-    {"force", "", "do not ask", ""}};
+    {"force", "", "do not ask", ""},
+    {"root-key-file", "FILE",
+     "as for `serve`. With a master key, asking the other nodes needs root's key pair or that key",
+     ""},
+    {kMasterKeyFile.name, "FILE", "as for `serve`", ""},
+    {kMasterKeyCommand.name, "PROGRAM", "as for `serve`", ""},
+    {kMasterKeyVault.name, "URL", "as for `serve`", ""}};
 constexpr std::string_view kRecoverLesson =
     "For a cluster that has lost most of its voters for good, and for metadata that is damaged or "
     "missing\neverywhere. This node goes on with the metadata that it has, or with a backup. Stop "

@@ -20,11 +20,40 @@ namespace hamster::cli {
 
 namespace {
 
+std::string warning_text(const std::optional<std::string>& warning) {
+    return warning ? "\nWarning: " + *warning + "." : "";
+}
+
+std::string made_keys_text(const std::vector<admin::MadeKey>& keys) {
+    std::vector<figures::Row> rows{{"  USER", "ACCESS KEY", "CREATED", "NAME"}};
+    for (const admin::MadeKey& key : keys) {
+        rows.push_back(
+            {"  " + key.user, key.access_key_id, key.created, base::shown_text(key.key_name)});
+    }
+    return fmt::format("{}", fmt::join(figures::aligned(rows, rows.front().size()), "\n"));
+}
+
+// `how` is the command that deletes the made keys.
+std::string ended_text(const admin::EndedKeys& ended, std::string_view how) {
+    if (ended.deleted_made_keys)
+        return "Done. These were made with it, and are deleted too:\n" +
+               made_keys_text(*ended.deleted_made_keys);
+    if (!ended.made_keys) return "Done.";
+    return fmt::format(
+        "Done. These keys were made with what has ended, and STILL WORK:\n{}\nAfter a leak, "
+        "delete them too: {}",
+        made_keys_text(*ended.made_keys), how);
+}
+
+std::string ended_user_text(const admin::EndedKeys& ended) {
+    return ended_text(ended, "hamster key delete ACCESS_KEY_ID -with-made");
+}
+
 std::string pair_text(const admin::NewKeyPair& pair) {
     return fmt::format(
         "user               {}\naccess_key_id      {}\nsecret_access_key  {}\n"
-        "The secret is shown this once; it cannot be read again.",
-        pair.name, pair.access_key_id, pair.secret_access_key);
+        "The secret is shown this once; it cannot be read again.{}",
+        pair.name, pair.access_key_id, pair.secret_access_key, warning_text(pair.warning));
 }
 
 std::string key_text(const admin::UserInfo& user, const std::string& id) {
@@ -73,8 +102,8 @@ std::string user_keys_text(const admin::UserKeyList& list) {
 
 std::string chosen_text(const admin::ChosenKey& key) {
     return fmt::format(
-        "user               {}\naccess_key_id      {}\nThe secret is the one you gave.", key.name,
-        key.access_key_id);
+        "user               {}\naccess_key_id      {}\nThe secret is the one you gave.{}", key.name,
+        key.access_key_id, warning_text(key.warning));
 }
 
 bool has_chosen_pair(const Args& args) {
@@ -113,17 +142,20 @@ int run_user_list(const Args& args, Terminal& terminal) {
 
 int run_user_disable(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::disable_user, {.name = args.operands()[0]},
-                        done_text);
+                        ended_user_text);
 }
 
 std::string enabled_text(const admin::EnabledUser& answer) {
     if (answer.keeps_sessions_ended && answer.refuses_signature_v2) return "Done.";
-    return fmt::format(
-        "Done.\n{} work again.\nIf one of them or a secret has leaked, delete its key: hamster key "
-        "delete ID",
-        answer.keeps_sessions_ended
-            ? "Old links and forms with signature version 2, which boto3 makes by default,"
-            : "The cluster is below level 14, so old sessions, temporary keys and links");
+    if (!answer.keeps_sessions_ended) {
+        return "Done.\nThe cluster is below level 14, so old sessions, temporary keys and links "
+               "work again.\nIf one of them or a secret has leaked, delete its key: hamster key "
+               "delete ID";
+    }
+    return "Done.\nLinks with signature version 2, which boto3 makes by default, have no date. Old "
+           "ones can work again in their\nlast hour. For up to a week, new ones may be refused "
+           "unless they last an hour or a week.\nTo avoid both, give the user a new key, and run: "
+           "hamster key delete OLD_ID";
 }
 
 int run_user_enable(const Args& args, Terminal& terminal) {
@@ -133,7 +165,7 @@ int run_user_enable(const Args& args, Terminal& terminal) {
 
 int run_user_delete(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::delete_user, {.name = args.operands()[0]},
-                        done_text);
+                        ended_user_text);
 }
 
 int run_key_create(const Args& args, Terminal& terminal) {
@@ -163,8 +195,13 @@ int run_key_create(const Args& args, Terminal& terminal) {
 }
 
 int run_key_list(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::list_user_keys, {.user = args.value("user")},
-                        user_keys_text);
+    const admin::UserKeysRequest request{.user = args.value("user"),
+                                         .made_by = args.value("made-by")};
+    return ask_and_show(
+        args, terminal, admin::list_user_keys, request, [&request](const admin::UserKeyList& list) {
+            return request.made_by && list.keys.empty() ? "No key was made with this one."
+                                                        : user_keys_text(list);
+        });
 }
 
 int run_key_rename(const Args& args, Terminal& terminal) {
@@ -174,8 +211,12 @@ int run_key_rename(const Args& args, Terminal& terminal) {
 }
 
 int run_key_delete(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::revoke_key, {.access_key_id = args.operands()[0]},
-                        done_text);
+    const std::string& id = args.operands()[0];
+    const auto revoke = args.is_on("with-made") ? admin::revoke_key_with_made : admin::revoke_key;
+    return ask_and_show(
+        args, terminal, revoke, {.access_key_id = id}, [&id](const admin::EndedKeys& ended) {
+            return ended_text(ended, fmt::format("hamster key delete {} -with-made", id));
+        });
 }
 
 constexpr Flag kChosenId{"access-key", "ID", "use this access key instead of a random one", ""};
@@ -189,7 +230,21 @@ constexpr std::string_view kChosenLesson =
 
 constexpr Flag kNewUserFlags[] = {kAskedNode, kChosenId, kChosenSecret, kJson};
 constexpr Flag kKeyListFlags[] = {
-    kAskedNode, {"user", "NAME", "only the keys of this user", ""}, kJson};
+    kAskedNode,
+    {"user", "NAME", "only the keys of this user", ""},
+    {"made-by", "ACCESS_KEY_ID", "only the keys that were made with this one, also through others",
+     ""},
+    kJson};
+constexpr Flag kKeyDeleteFlags[] = {
+    kAskedNode,
+    {"with-made", "", "also delete the keys that were made with it, also if it is deleted already",
+     ""},
+    kJson};
+constexpr std::string_view kKeyDeleteLesson =
+    "Whoever has a key can make others with it, as with `mc admin accesskey create`. Those stay, "
+    "and\n"
+    "are listed. After a leak, delete them too:\n"
+    "  hamster key delete ACCESS_KEY_ID -with-made\n";
 constexpr Flag kKeyFlags[] = {
     kAskedNode,
     kChosenId,
@@ -212,7 +267,8 @@ constexpr Verb kUserVerbs[] = {
     {"key list", "", "List keys, with their names and when they were last used", kKeyListFlags,
      run_key_list},
     {"key rename", "ACCESS_KEY_ID NAME", "Give a key another name", kClientFlags, run_key_rename},
-    {"key delete", "ACCESS_KEY_ID", "Delete one key pair", kClientFlags, run_key_delete},
+    {"key delete", "ACCESS_KEY_ID", "Delete one key pair", kKeyDeleteFlags, run_key_delete,
+     kKeyDeleteLesson},
 };
 
 }  // namespace

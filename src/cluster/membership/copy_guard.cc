@@ -16,8 +16,9 @@ namespace {
 constexpr runtime::Micros kOriginalAnswersWithin = std::chrono::seconds(3);
 
 // Only TLS is spoken, so whoever is there hears of no second node.
-Task<bool> original_answers(runtime::World* control, base::NodeId self, std::string address) {
-    const auto credentials = co_await load_credentials(&control->disk);
+Task<bool> original_answers(runtime::World* control, CopyGuard::Start start, std::string address) {
+    const base::NodeId self = start.self;
+    const auto credentials = co_await load_credentials(&control->disk, std::move(start.unsealer));
     if (!credentials) co_return false;  // the start fails soon, and says why
     const runtime::Time deadline = control->clock.now() + kOriginalAnswersWithin;
     const auto stream =
@@ -54,7 +55,7 @@ Task<Result<void>> CopyGuard::examine(Start start) {
         isolates = co_await must_keep_apart(std::move(start), facts.original_address);
     } else if (!isolates && provenance_ == Provenance::kOriginal && has_new_address(start)) {
         // No file tells the clone of a volume, and the members would follow it to its address.
-        isolates = co_await original_answers(control_, start.self, start.former_address);
+        isolates = co_await original_answers(control_, start, start.former_address);
     }
     if (isolates) {
         const auto marked = co_await mark_isolated(&control_->disk);
@@ -84,7 +85,7 @@ Task<bool> CopyGuard::must_keep_apart(Start start, std::string original_address)
     // Each member that it greets would set its own metadata aside.
     const bool is_elsewhere = !start.address.empty() && start.address != original_address;
     if (start.is_recovered && is_elsewhere) co_return true;
-    co_return co_await original_answers(control_, start.self, std::move(original_address));
+    co_return co_await original_answers(control_, start, std::move(original_address));
 }
 
 void CopyGuard::meet(Provenance theirs) {

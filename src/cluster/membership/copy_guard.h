@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <string>
 
+#include "cluster/trust/sealed_file.h"
 #include "cluster/trust/trust.h"
 #include "jobs/outlet.h"
 #include "rpc/hello.h"
@@ -27,6 +28,7 @@ class CopyGuard {
         std::string former_address = {};  // where other members know it; empty: there are none
         std::string address = {};         // where it is told to be now; empty: there
         bool is_recovered = false;        // this start completes a `hamster recover`
+        Unsealer unsealer = {};
     };
 
     explicit CopyGuard(runtime::World* control,

@@ -28,6 +28,12 @@ jobs::Step RotationKeeper::look(jobs::Job* job) {
     auto own = co_await part_->look();
     if (!job->goes_on() || !meta::leads(*replica_)) co_return own;
     CO_TRY_ASSIGN(const auto rotation, replica_->here().rotation());
+    if (!rotation && part_->needs_new_ca()) {
+        const auto begun = co_await part_->begin(Rotation::CA);
+        CO_TRY(begun);
+        LOG_WARN("cluster", "the CA's key was lost with the master key: the CA is replaced");
+        co_return jobs::Next::more();
+    }
     if (!rotation) co_return own;
     const auto led = co_await lead(job, *rotation);
     CO_TRY(led);
@@ -75,8 +81,9 @@ jobs::Step RotationKeeper::advance(Rotation rotation, proto::ClusterStatus statu
     co_return jobs::Next::more();
 }
 
-// All or nothing: what this node cannot open, another one may still need.
-Result<proto::Command> RotationKeeper::order_for(const Rotation& rotation) const {
+// All or nothing: what this node cannot open, another one may still need. But what was sealed under
+// a lost secret is kept as it is, because its master key may turn up again.
+Result<proto::Command> RotationKeeper::order_for(const Rotation& rotation, bool has_lost) const {
     const crypto::SecretRing& ring = *secrets_->ring();
     TRY_ASSIGN(const auto old, replica_->here().old_secrets(rotation));
     proto::Command command;
@@ -86,6 +93,10 @@ Result<proto::Command> RotationKeeper::order_for(const Rotation& rotation) const
         out.set_old(secret.sealed);
         const auto opened =
             ring.open(base::as_bytes(secret.sealed), base::as_bytes(secret.context));
+        if (!opened && has_lost) {
+            out.set_sealed(secret.sealed);
+            continue;
+        }
         if (!opened) {
             return fail(Code::kUnavailable,
                         "no cluster secret of this node opens a secret in the metadata, so the one "
@@ -100,10 +111,12 @@ Result<proto::Command> RotationKeeper::order_for(const Rotation& rotation) const
 jobs::Step RotationKeeper::reseal(Rotation rotation) {
     CO_TRY_ASSIGN(const proto::ClusterSecret present, replica_->here().cluster_secret());
     const crypto::SecretRing& ring = *secrets_->ring();
-    const bool has_both = ring.find(rotation.other()) && ring.find(present.mark()) &&
-                          crypto::mark_of(ring.present()) == present.mark();
+    const bool has_old =
+        ring.find(rotation.other()) || std::ranges::contains(present.lost(), rotation.other());
+    const bool has_both =
+        has_old && ring.find(present.mark()) && crypto::mark_of(ring.present()) == present.mark();
     if (!has_both) co_return jobs::Next::waits_for("both cluster secrets on this node");
-    CO_TRY_ASSIGN(proto::Command command, order_for(rotation));
+    CO_TRY_ASSIGN(proto::Command command, order_for(rotation, !present.lost().empty()));
     auto proposed = co_await replica_->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     if (answer.status() != proto::Answer::OK) co_return fail(Code::kConflict, answer.detail());

@@ -30,7 +30,8 @@ class RotationKeeper {
     jobs::Step advance(proto::Rotation rotation, proto::ClusterStatus status);
     // The next secrets of the metadata, as many as one command may have.
     jobs::Step reseal(proto::Rotation rotation);
-    [[nodiscard]] Result<proto::Command> order_for(const proto::Rotation& rotation) const;
+    [[nodiscard]] Result<proto::Command> order_for(const proto::Rotation& rotation,
+                                                   bool has_lost) const;
 
     crypto::KeySource* keys_;
     meta::Replica* replica_;

@@ -1,5 +1,6 @@
 #include "cluster/trust/rotation_part.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/assert.h"
@@ -14,6 +15,7 @@ using runtime::Task;
 
 namespace {
 
+constexpr runtime::Micros kAskKeyServiceEvery = std::chrono::seconds(2);
 constexpr runtime::Micros kSecretWithin = std::chrono::seconds(2);
 // A certificate lasts ten years. Whoever is switched off for nine of them can still come back.
 constexpr std::uint64_t kRenewAfterMs = 365ULL * 24 * 3600 * 1000;
@@ -30,6 +32,10 @@ Result<void> to_rotation_result(const Result<Answer>& proposed) {
 }
 
 }  // namespace
+
+bool RotationPart::Wanted::is_lost(std::string_view mark) const {
+    return std::ranges::contains(secret.lost(), mark);
+}
 
 std::string RotationPart::Wanted::other_secret() const {
     const bool is_one = rotation && rotation->what() == Rotation::SECRET;
@@ -62,13 +68,43 @@ Result<RotationPart::Wanted> RotationPart::wanted_by(const meta::View& view) con
     Wanted wanted;
     TRY_ASSIGN(wanted.secret, view.cluster_secret());
     TRY_ASSIGN(*wanted.secret.mutable_mark(), mark_in_use(view, *secrets_->ring()));
+    // Before the first rotation, only the locked file tells which secret is in use.
+    if (wanted.secret.mark().empty() && secrets_->is_locked())
+        wanted.secret.set_mark(secrets_->first_mark());
     TRY_ASSIGN(wanted.rotation, view.rotation());
     TRY_ASSIGN(wanted.trust, view.trust());
+    TRY_ASSIGN(const proto::Level level, view.level());
+    TRY_ASSIGN(const auto own, view.master_key(""));
+    if (level.level() >= meta::kSealsFilesFrom && own && !own->versions().empty())
+        wanted.file_key = *own->versions().rbegin();
     return wanted;
 }
 
+// In place of a lost secret, the files keep what they have.
+std::pair<std::string, std::string> RotationPart::files_for(const Wanted& wanted) const {
+    std::pair marks{wanted.secret.mark(), wanted.other_secret()};
+    if (wanted.is_lost(marks.first)) std::swap(marks.first, marks.second);
+    if (wanted.is_lost(marks.second))
+        marks.second = secrets_->first_mark() == marks.first ? "" : secrets_->first_mark();
+    return marks;
+}
+
 bool RotationPart::has_secrets(const Wanted& wanted) const {
-    return secrets_->are_kept(wanted.secret.mark(), wanted.other_secret());
+    const auto [present, other] = files_for(wanted);
+    return secrets_->are_kept(present, other) && secrets_->ring()->find(present) &&
+           (secrets_->ring()->why_locked().empty() || wanted.is_lost(wanted.secret.mark()));
+}
+
+bool RotationPart::has_file_key(const Wanted& wanted) const {
+    if (!wanted.file_key) return true;
+    return secrets_->is_sealed_under(
+        wanted.file_key->outside().empty() ? "" : wanted.file_key->sealed());
+}
+
+KeySealing RotationPart::key_sealing() const {
+    KeySealing sealing{secrets_->file_key(), std::nullopt, root_.rounds};
+    if (root_.pair && !links_->others().empty()) sealing.root = root_.pair();
+    return sealing;
 }
 
 bool RotationPart::has_cas(const Wanted& wanted) const {
@@ -80,7 +116,8 @@ bool RotationPart::has_cas(const Wanted& wanted) const {
 bool RotationPart::is_settled() const {
     const auto wanted = wanted_by(replica_->here());
     // A step under way may have renamed a file, and not yet synced the directory.
-    return turn_.available() > 0 && wanted && has_secrets(*wanted) && has_cas(*wanted);
+    return turn_.available() > 0 && wanted && has_secrets(*wanted) && has_cas(*wanted) &&
+           has_file_key(*wanted);
 }
 
 // ---- following it ---------------------------------------------------------------------------
@@ -88,9 +125,14 @@ bool RotationPart::is_settled() const {
 jobs::Step RotationPart::look() {
     links_->peers().end_replaced();
     co_await turn_.acquire(1);
-    const auto renewed = co_await renew_in_time();
-    auto next =
-        co_await follow();  // also after a failure: renewing may take a secret that this gets
+    const bool may_ask = control_->clock.now() >= ask_service_at_;
+    if (may_ask && secrets_->is_locked()) co_await secrets_->unlock();
+    if (may_ask && secrets_->is_locked())
+        ask_service_at_ = control_->clock.now() + kAskKeyServiceEvery;
+    auto renewed = co_await renew_in_time();
+    // This follows also after a failure, because renewing may take a secret that it gets.
+    auto next = co_await follow();
+    if (renewed) renewed = co_await follow_key_sealing();
     turn_.release(1);
     if (next && !renewed) co_return fail(renewed.error(), "the certificate");
     co_return next;
@@ -100,7 +142,7 @@ jobs::Step RotationPart::look() {
 // others already use. So changes follow a view that is confirmed.
 jobs::Step RotationPart::follow() {
     CO_TRY_ASSIGN(const Wanted here, wanted_by(replica_->here()));
-    if (has_secrets(here) && has_cas(here)) {
+    if (has_secrets(here) && has_cas(here) && has_file_key(here)) {
         if (!here.rotation) co_return jobs::Next::idle();
         ready_for_ = here.rotation->other();
         co_return jobs::Next::waits_for("the other nodes");
@@ -108,6 +150,21 @@ jobs::Step RotationPart::follow() {
     auto viewed = co_await replica_->view();
     if (!viewed) co_return jobs::Next::waits_for("a leader");  // or this node is removed
     CO_TRY_ASSIGN(const Wanted wanted, wanted_by(*viewed));
+    crypto::SecretRing* const ring = secrets_->ring();
+    if (!ring->why_locked().empty()) {
+        // With the secret of another member, this node serves users while its key service is down.
+        (void)co_await fetch(wanted.secret.mark());
+        (void)ring->use(wanted.secret.mark(), wanted.secret.number());
+    }
+    auto sealed = co_await follow_file_key(wanted);
+    // No new secret may be written without the protection that the cluster wants.
+    const bool lacks_master_key = sealed ? !ring->why_locked().empty() && !wanted.rotation
+                                         : sealed.error().code == Code::kUnavailable;
+    if (lacks_master_key) {
+        // The alarm master_key_locked says so, and only a rotation is held up by it.
+        co_return wanted.rotation ? jobs::Next::waits_for("the master key") : jobs::Next::idle();
+    }
+    CO_TRY(sealed);
     auto secrets = co_await follow_secrets(wanted);
     if (!secrets && secrets.error().code == Code::kTimeout) {
         co_return jobs::Next::waits_for("a node that has the other cluster secret");
@@ -118,19 +175,53 @@ jobs::Step RotationPart::follow() {
     co_return jobs::Next::busy();
 }
 
+Task<Result<void>> RotationPart::follow_file_key(Wanted wanted) {
+    if (has_file_key(wanted)) co_return Result<void>{};
+    if (control_->clock.now() < ask_file_key_at_) co_return fail(Code::kUnavailable, "not yet");
+    auto sealed =
+        co_await secrets_->seal_under(wanted.file_key->outside(), wanted.file_key->sealed());
+    if (!sealed && sealed.error().code == Code::kUnavailable)
+        ask_file_key_at_ = control_->clock.now() + kAskKeyServiceEvery;
+    co_return sealed;
+}
+
+Task<Result<void>> RotationPart::follow_key_sealing() {
+    if (!secrets_->knows_file_key() || links_->credentials().key_sealing == key_sealing().print())
+        co_return Result<void>{};
+    // A node that has not applied its log yet may only seem to be alone.
+    if (!key_sealing().root && secrets_->file_key()) {
+        const auto viewed = co_await replica_->view();
+        if (!viewed) co_return Result<void>{};
+    }
+    co_return co_await take(links_->credentials());
+}
+
+Task<Result<void>> RotationPart::take(Credentials next) {
+    if (!secrets_->knows_file_key()) co_return fail(Code::kUnavailable, "cluster.secret is locked");
+    const KeySealing sealing = key_sealing();
+    next.key_sealing = sealing.print();
+    auto stored = co_await store_credentials(control_, keys_, next, sealing);
+    CO_TRY(stored);
+    links_->renew(std::move(next));
+    note_life();
+    if (on_credentials_) co_await on_credentials_();
+    co_return Result<void>{};
+}
+
 Task<Result<void>> RotationPart::follow_secrets(Wanted wanted) {
     if (has_secrets(wanted)) co_return Result<void>{};
-    const std::string present = wanted.secret.mark();
+    const auto [present, other] = files_for(wanted);
     if (present.empty()) {
         co_return fail(Code::kUnavailable,
                        "no cluster secret here opens the metadata: restore cluster.secret");
     }
-    const std::string other = wanted.other_secret();
     auto fetched = co_await fetch(present);
-    if (fetched && !other.empty()) fetched = co_await fetch(other);
+    const bool needs_other = !other.empty() && !wanted.is_lost(wanted.secret.mark()) &&
+                             !wanted.is_lost(wanted.other_secret());
+    if (fetched && needs_other) fetched = co_await fetch(other);
     CO_TRY(fetched);
-    const bool is_used = secrets_->ring()->use(present, wanted.secret.number());
-    HAMSTER_ASSERT(is_used);
+    const bool is_used = secrets_->ring()->use(wanted.secret.mark(), wanted.secret.number());
+    HAMSTER_ASSERT(is_used || wanted.is_lost(wanted.secret.mark()));
     auto kept = co_await secrets_->keep(present, other);
     CO_TRY(kept);
     LOG_INFO("cluster", "{}",
@@ -177,13 +268,11 @@ Task<Result<void>> RotationPart::follow_cas(meta::View view, Wanted wanted) {
         CO_TRY_ASSIGN(auto certificate, crypto::Certificate::from_der(base::as_bytes(other)));
         CO_TRY_ASSIGN(next.other_ca, crypto::ClusterCa::from(std::move(certificate)));
     }
-    auto stored = co_await store_credentials(&control_->disk, next);
-    CO_TRY(stored);
+    auto taken = co_await take(next);
+    CO_TRY(taken);
     LOG_INFO("cluster", "this node's certificate is of the CA {}{}",
              next.ca.certificate().fingerprint().hex(),
              next.other_ca ? ", and another CA is trusted, too" : "");
-    links_->renew(std::move(next));
-    note_life();
     co_return Result<void>{};
 }
 
@@ -192,6 +281,7 @@ Task<Result<void>> RotationPart::follow_cas(meta::View view, Wanted wanted) {
 void RotationPart::note_life() {
     const Credentials& now = links_->credentials();
     const auto vouched = crypto::vouched_by(now.ca, now.certificate);
+    is_provisional_ = !vouched;
     if (!vouched) return;
     renew_at_ms_ = vouched->first_ms() + crypto::kBackdatedMs + kRenewAfterMs;
     ends_ms_ = vouched->last_ms();
@@ -200,16 +290,16 @@ void RotationPart::note_life() {
 // It takes nothing but this node's own rows, and goes by the time of its last entry.
 Task<Result<void>> RotationPart::renew_in_time() {
     const std::uint64_t now_ms = replica_->last_stamp();
-    if (renew_at_ms_ == 0 || now_ms < renew_at_ms_) co_return Result<void>{};
+    const bool is_due = is_provisional_ || (renew_at_ms_ != 0 && now_ms >= renew_at_ms_);
+    // A certificate has years left when it is due, so it can wait for the master key.
+    if (!is_due || secrets_->is_locked() || needs_new_ca()) co_return Result<void>{};
     CO_TRY_ASSIGN(const crypto::Issuer issuer, open_issuer(replica_->here(), *secrets_->ring()));
     Credentials next = links_->credentials();
     if (issuer.ca().certificate() != next.ca.certificate()) co_return Result<void>{};
     CO_TRY_ASSIGN(next.certificate,
                   issuer.issue(keys_, crypto::SigningRequest::make(next.key), self_, now_ms));
-    auto stored = co_await store_credentials(&control_->disk, next);
-    CO_TRY(stored);
-    links_->renew(std::move(next));
-    note_life();
+    auto taken = co_await take(std::move(next));
+    CO_TRY(taken);
     LOG_INFO("cluster", "this node has renewed its certificate");
     co_return Result<void>{};
 }
@@ -238,19 +328,62 @@ Task<Result<void>> RotationPart::begin_now(Rotation::What what, meta::Group* thr
                                             : "`hamster rotate-ca` has not finished yet");
     }
     // Proves that the secret which this node takes for the present one is the cluster's.
-    CO_TRY(open_issuer(view, *secrets_->ring()));
+    if (what != Rotation::CA || !needs_new_ca()) {
+        CO_TRY(open_issuer(view, *secrets_->ring()));
+    }
+    CO_TRY_ASSIGN(const Wanted wanted, wanted_by(view));
+    if (!has_file_key(wanted)) {
+        auto sealed =
+            co_await secrets_->seal_under(wanted.file_key->outside(), wanted.file_key->sealed());
+        if (!sealed) co_return fail(std::move(sealed).error(), "cluster.secret cannot be sealed");
+    }
     auto task = what == Rotation::CA ? begin_ca(through) : begin_secret("", through);
     auto begun = co_await std::move(task);
     co_return begun;
 }
 
+bool RotationPart::needs_new_ca() const {
+    const meta::View here = replica_->here();
+    const auto secret = here.cluster_secret();
+    if (!secret || secret->lost().empty()) return false;
+    const auto issuer = open_issuer(here, *secrets_->ring());
+    return !issuer && issuer.error().code == Code::kCorrupt &&
+           crypto::mark_of(secrets_->ring()->present()) == secret->mark();
+}
+
+Task<Result<void>> RotationPart::follow_master_key(bool is_lost, meta::Group* through) {
+    co_await turn_.acquire(1);
+    auto done = co_await follow_master_key_now(is_lost, through);
+    turn_.release(1);
+    co_return done;
+}
+
+Task<Result<void>> RotationPart::follow_master_key_now(bool is_lost, meta::Group* through) {
+    auto viewed = co_await replica_->view();
+    CO_TRY(viewed);
+    CO_TRY_ASSIGN(const Wanted wanted, wanted_by(*viewed));
+    const std::string present = wanted.secret.mark();
+    const bool is_locked = !secrets_->ring()->why_locked().empty();
+    if (is_locked) (void)co_await fetch(present);
+    ask_file_key_at_ = {};
+    auto sealed = co_await follow_file_key(wanted);
+    if (sealed) sealed = co_await follow_key_sealing();
+    if (!sealed) co_return fail(std::move(sealed).error(), "cluster.secret cannot be sealed");
+    if (!is_lost || !is_locked || secrets_->ring()->find(present) || wanted.is_lost(present))
+        co_return Result<void>{};
+    LOG_WARN("cluster", "the cluster secret was lost with the master key, and is replaced");
+    co_return co_await begin_secret(wanted.other_secret(), through, present);
+}
+
 // Durable here before anybody hears of it.
-Task<Result<void>> RotationPart::begin_secret(std::string instead_of, meta::Group* through) {
+Task<Result<void>> RotationPart::begin_secret(std::string instead_of, meta::Group* through,
+                                              std::string lost) {
     crypto::SecretRing* const ring = secrets_->ring();
     const crypto::Key256 next = keys_->key();
-    const std::string present = crypto::mark_of(ring->present());
+    const std::string present = lost.empty() ? crypto::mark_of(ring->present()) : lost;
     ring->add(next);
-    auto kept = co_await secrets_->keep(present, crypto::mark_of(next));
+    auto kept = co_await secrets_->keep(lost.empty() ? present : secrets_->first_mark(),
+                                        crypto::mark_of(next));
     CO_TRY(kept);
     proto::Command command;
     proto::BeginRotation& begin = *command.mutable_begin_rotation();
@@ -258,6 +391,7 @@ Task<Result<void>> RotationPart::begin_secret(std::string instead_of, meta::Grou
     begin.set_present(present);
     begin.set_next(crypto::mark_of(next));
     begin.set_instead_of(std::move(instead_of));
+    begin.set_is_lost(!lost.empty());
     const auto proposed = co_await meta::either(through, replica_)->propose(std::move(command));
     co_return to_rotation_result(proposed);
 }
@@ -283,7 +417,9 @@ Task<Result<void>> RotationPart::begin_ca(meta::Group* through) {
 Task<Result<void>> RotationPart::replace_lost(Rotation rotation) {
     co_await turn_.acquire(1);
     LOG_WARN("cluster", "the next cluster secret was lost before anybody used it: here is another");
-    auto begun = co_await begin_secret(rotation.other());
+    const auto secret = replica_->here().cluster_secret().value_or(proto::ClusterSecret{});
+    const bool is_lost = std::ranges::contains(secret.lost(), secret.mark());
+    auto begun = co_await begin_secret(rotation.other(), nullptr, is_lost ? secret.mark() : "");
     turn_.release(1);
     co_return begun;
 }

@@ -1,11 +1,14 @@
 // This node's part in a rotation of the cluster secret or the CA (docs/adr/0026): it updates its
 // files, its certificate and the CAs that it trusts from the metadata. It also renews its
-// certificate, long before that ends. Control loop.
+// certificate, long before that ends, and keeps its secret files sealed under the newest version of
+// the cluster's own master key (docs/adr/0119). Control loop.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "cluster/transport/links.h"
 #include "cluster/trust/secrets.h"
@@ -18,18 +21,28 @@ namespace hamster::cluster {
 
 class RotationPart {
   public:
+    // Root's first key pair, and how often it is stretched: see KeySealing.
+    struct Root {
+        std::function<RootPair()> pair;
+        std::uint32_t rounds = 0;
+    };
     // Pointers outlive this.
     RotationPart(runtime::World* control, crypto::KeySource* keys, meta::Replica* replica,
-                 Links* links, Secrets* secrets, NodeId self)
+                 Links* links, Secrets* secrets, NodeId self, Root root)
         : control_(control),
           keys_(keys),
           replica_(replica),
           links_(links),
           secrets_(secrets),
-          self_(self) {}
+          self_(self),
+          root_(std::move(root)) {}
 
     // Other nodes may ask this one from here on.
     void start();
+    // It is awaited whenever the files of the key and the certificates were written.
+    void on_credentials(std::function<runtime::Task<void>()> call) {
+        on_credentials_ = std::move(call);
+    }
     // Does what there is to do. To be called again and again; ends in bounded time.
     jobs::Step look();
     // Whoever is being asked for a secret is the last one.
@@ -41,6 +54,12 @@ class RotationPart {
 
     // Begins a rotation, if the same is not under way. kPrecondition, kConflict: not now.
     runtime::Task<Result<void>> begin(proto::Rotation::What what, meta::Group* through = nullptr);
+    // After the cluster's own master key was rotated: seals the files under the new version, so
+    // that the master key before is no longer needed. With `is_lost`, a cluster secret that no node
+    // can open is replaced.
+    runtime::Task<Result<void>> follow_master_key(bool is_lost, meta::Group* through);
+    // Whether the CA's key was lost with a cluster secret, and this node can make another CA.
+    [[nodiscard]] bool needs_new_ca() const;
     // The next secret of a rotation that was lost with the only node that had it.
     [[nodiscard]] bool is_lost(const proto::Rotation& rotation) const {
         return !nobody_has_.empty() && nobody_has_ == rotation.other();
@@ -56,14 +75,27 @@ class RotationPart {
         proto::ClusterSecret secret;
         std::optional<proto::Rotation> rotation;
         std::optional<proto::Trust> trust;
+        // The version that seals the files; without `outside` they are not sealed. Absent: they
+        // stay as they are.
+        std::optional<proto::MasterKey::Version> file_key;
+        [[nodiscard]] bool is_lost(std::string_view mark) const;
         [[nodiscard]] std::string other_secret() const;
         [[nodiscard]] std::string other_ca() const;  // DER
     };
     [[nodiscard]] Result<Wanted> wanted_by(const meta::View& view) const;
     [[nodiscard]] bool has_secrets(const Wanted& wanted) const;
     [[nodiscard]] bool has_cas(const Wanted& wanted) const;
+    [[nodiscard]] bool has_file_key(const Wanted& wanted) const;
+    // The marks of the secrets that the files are to hold.
+    [[nodiscard]] std::pair<std::string, std::string> files_for(const Wanted& wanted) const;
+    [[nodiscard]] KeySealing key_sealing() const;
 
     jobs::Step follow();
+    runtime::Task<Result<void>> follow_file_key(Wanted wanted);
+    runtime::Task<Result<void>> follow_key_sealing();
+    // Stores them, and uses them from here on.
+    runtime::Task<Result<void>> take(Credentials next);
+    runtime::Task<Result<void>> follow_master_key_now(bool is_lost, meta::Group* through);
     runtime::Task<Result<void>> follow_secrets(Wanted wanted);
     runtime::Task<Result<void>> follow_cas(meta::View view, Wanted wanted);
     runtime::Task<Result<void>> renew_in_time();
@@ -71,8 +103,9 @@ class RotationPart {
     runtime::Task<Result<void>> fetch(std::string mark);
     runtime::Task<Result<std::string>> answer(std::string payload);
     runtime::Task<Result<void>> begin_now(proto::Rotation::What what, meta::Group* through);
-    runtime::Task<Result<void>> begin_secret(std::string instead_of,
-                                             meta::Group* through = nullptr);
+    // `lost`: the mark of the secret in use, if nobody has it.
+    runtime::Task<Result<void>> begin_secret(std::string instead_of, meta::Group* through = nullptr,
+                                             std::string lost = {});
     runtime::Task<Result<void>> begin_ca(meta::Group* through);
     void note_life();
 
@@ -82,7 +115,13 @@ class RotationPart {
     Links* links_;
     Secrets* secrets_;
     const NodeId self_;
-    runtime::Semaphore turn_{1};  // whoever changes the files
+    const Root root_;
+    std::function<runtime::Task<void>()> on_credentials_;
+    // A key service that fails is not asked all the time.
+    runtime::Time ask_service_at_{};
+    runtime::Time ask_file_key_at_{};
+    bool is_provisional_ = false;  // see provisional_credentials()
+    runtime::Semaphore turn_{1};   // whoever changes the files
     bool is_ending_ = false;
     std::string ready_for_;
     std::string nobody_has_;  // the mark of a secret: all others were asked

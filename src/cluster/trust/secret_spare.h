@@ -4,10 +4,9 @@
 #pragma once
 
 #include <memory>
-#include <optional>
+#include <string>
 #include <string_view>
 
-#include "crypto/key.h"
 #include "crypto/random.h"
 #include "runtime/world.h"
 
@@ -18,11 +17,15 @@ inline constexpr std::string_view kSpareSecretFile = "cluster.secret.spare";
 
 // Writes cluster.secret and cluster.secret.other anew if the disk has damaged them.
 runtime::Task<Result<void>> restore_secrets(runtime::Disk* disk);
-// Makes the spare hold what these two files hold. A failure is only logged.
-runtime::Task<void> spare_secrets(runtime::Disk* disk, crypto::KeySource* keys,
-                                  crypto::Key256 first, std::optional<crypto::Key256> other);
+// Makes the spare hold the contents of these two files. `other` is empty if there is no such file.
+// A failure is only logged.
+runtime::Task<void> spare_secrets(runtime::Disk* disk, crypto::KeySource* keys, std::string first,
+                                  std::string other);
 // For a file that has no name any more: without this its blocks would keep the secret until
 // something else is written there. Best effort: who cannot write has other worries.
 runtime::Task<void> wipe_secret(std::unique_ptr<runtime::File> file);
+// As runtime::write_file(), and wipes the file that had the name.
+runtime::Task<Result<void>> replace_and_wipe(runtime::Disk* disk, std::string name,
+                                             std::string content);
 
 }  // namespace hamster::cluster

@@ -1,12 +1,13 @@
 #include "cluster/trust/secrets.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
 #include "base/assert.h"
 #include "base/log.h"
 #include "cluster/trust/secret_spare.h"
-#include "crypto/cluster_secret.h"
 #include "crypto/seal.h"
 
 namespace hamster::cluster {
@@ -21,10 +22,7 @@ constexpr std::string_view kPastContext = "past cluster secrets";
 constexpr std::size_t kMostPast = 1000;
 static_assert(kMostPast * Key256::kSize <= crypto::kMaxSecret);
 
-Task<Result<void>> write_secret(runtime::Disk* disk, std::string_view file, Key256 secret) {
-    co_return co_await runtime::write_file(disk, std::string(file),
-                                           std::string(base::as_text(secret.bytes())));
-}
+constexpr std::size_t kMostLostBytes = 1U << 20U;
 
 std::vector<Key256> split(const std::string& bytes) {
     std::vector<Key256> out;
@@ -34,40 +32,92 @@ std::vector<Key256> split(const std::string& bytes) {
     return out;
 }
 
-bool has_mark(const std::optional<Key256>& secret, std::string_view mark) {
-    return secret && crypto::mark_of(*secret) == mark;
-}
-
 }  // namespace
 
-Task<Result<void>> Secrets::store(runtime::Disk* disk, Key256 present,
-                                  std::optional<Key256> other) {
-    auto stored = co_await write_secret(disk, kSecretFile, present);
-    if (stored && other) stored = co_await write_secret(disk, kOtherSecretFile, *other);
+Secrets::Secrets(runtime::Disk* disk, crypto::KeySource* keys, Unsealer unsealer, SecretFile first)
+    : disk_(disk),
+      keys_(keys),
+      unsealer_(std::move(unsealer)),
+      first_(std::move(first)),
+      // A locked node still seals what need not outlive it, such as cursors.
+      ring_(first_.secret ? *first_.secret : keys->key()) {}
+
+Task<Result<void>> Secrets::store(runtime::Disk* disk, SecretFile present,
+                                  std::optional<SecretFile> other) {
+    auto stored = co_await runtime::write_file(disk, std::string(kSecretFile), present.content);
+    if (stored && other)
+        stored = co_await runtime::write_file(disk, std::string(kOtherSecretFile), other->content);
     co_return stored;
 }
 
-Task<Result<std::unique_ptr<Secrets>>> Secrets::load(runtime::Disk* disk, crypto::KeySource* keys) {
+Task<Result<std::unique_ptr<Secrets>>> Secrets::load(runtime::Disk* disk, crypto::KeySource* keys,
+                                                     Unsealer unsealer) {
     auto restored = co_await restore_secrets(disk);
     CO_TRY(restored);
-    auto loaded = co_await crypto::load_cluster_secret(disk, std::string(kSecretFile));
-    CO_TRY_ASSIGN(const Key256 first, loaded);
-    std::unique_ptr<Secrets> secrets(new Secrets(disk, keys, first));
+    auto first = co_await read_secret_file(disk, std::string(kSecretFile));
+    CO_TRY(first);
+    std::optional<FileKey> key;
+    Result<void> opened;
+    if (first->sealed) {
+        auto unwrapped = co_await unsealer.unwrap(first->sealed->outside(), first->wrapped_key());
+        opened = unwrapped ? first->open(*unwrapped) : std::unexpected(unwrapped.error());
+        if (opened) key = std::move(*unwrapped);
+    }
+    std::unique_ptr<Secrets> secrets(
+        new Secrets(disk, keys, std::move(unsealer), std::move(*first)));
+    secrets->file_key_ = std::move(key);
+    if (!opened) {
+        secrets->ring_.lock(fmt::format("{}, which the keys of users need: {}", kSecretFile,
+                                        opened.error().context));
+    }
     co_await secrets->load_others();
-    co_await spare_secrets(disk, keys, first, secrets->other_);
+    co_await secrets->write_spares();
     co_return secrets;
+}
+
+Task<Result<void>> Secrets::open(SecretFile* file) {
+    if (!file->secret) {
+        Result<FileKey> key = file_key_.value_or(FileKey{});
+        if (key->wrapped != file->wrapped_key())
+            key = co_await unsealer_.unwrap(file->sealed->outside(), file->wrapped_key());
+        CO_TRY(key);
+        CO_TRY(file->open(*key));
+        if (file == &first_ && !file_key_) file_key_ = std::move(*key);
+    }
+    ring_.add(*file->secret);
+    co_return Result<void>{};
+}
+
+Task<void> Secrets::unlock() {
+    const bool was_locked = is_locked();
+    const auto opened = co_await open(&first_);
+    if (!opened) co_return;
+    if (other_) (void)co_await open(&*other_);
+    if (!was_locked) co_return;
+    LOG_INFO("cluster", "the master key has opened {}", kSecretFile);
+    co_await load_past();
 }
 
 // What is wrong with these keeps no node from starting: another member has what is needed.
 Task<void> Secrets::load_others() {
-    auto other = co_await crypto::load_cluster_secret(disk_, std::string(kOtherSecretFile));
+    auto other = co_await read_secret_file(disk_, std::string(kOtherSecretFile));
     if (other) {
-        other_ = *other;
-        ring_.add(*other);
+        other_ = std::move(*other);
+        (void)co_await open(&*other_);
     } else if (other.error().code != Code::kNotFound) {
         LOG_WARN("cluster", "{}: {}", kOtherSecretFile, other.error().context);
     }
-    co_await load_past();
+    if (!is_locked()) co_await load_past();
+    co_await load_lost();
+}
+
+Task<void> Secrets::load_lost() {
+    const std::string name(kLostSecretsFile);
+    const auto text = co_await runtime::read_file(disk_, name, kMostLostBytes);
+    for (std::string& block : split_pem(text.value_or(""))) {
+        auto file = parse_secret_file(name, std::move(block));
+        if (file) (void)co_await open(&*file);
+    }
 }
 
 Task<void> Secrets::load_past() {
@@ -90,25 +140,69 @@ Task<void> Secrets::load_past() {
 }
 
 bool Secrets::are_kept(std::string_view present, std::string_view other) const {
-    if (other.empty()) return has_mark(first_, present) && !other_;
-    return (has_mark(first_, present) && has_mark(other_, other)) ||
-           (has_mark(first_, other) && has_mark(other_, present));
+    if (other.empty()) return first_.mark == present && !other_;
+    return other_ && ((first_.mark == present && other_->mark == other) ||
+                      (first_.mark == other && other_->mark == present));
+}
+
+bool Secrets::is_sealed_under(std::string_view wrapped) const {
+    const auto is_right = [this, wrapped](const SecretFile& file) {
+        return file.secret ? file.wrapped_key() == wrapped : !ring_.find(file.mark);
+    };
+    return knows_file_key() && (file_key_ ? file_key_->wrapped : "") == wrapped &&
+           is_right(first_) && (!other_ || is_right(*other_));
+}
+
+Task<Result<void>> Secrets::seal_under(std::string outside, std::string wrapped) {
+    if (outside.empty()) {
+        if (!ring_.find(first_.mark)) co_return fail(Code::kUnavailable, ring_.why_locked());
+        file_key_.reset();
+    } else if (!file_key_ || file_key_->wrapped != wrapped) {
+        auto key = co_await unsealer_.unwrap(std::move(outside), std::move(wrapped));
+        CO_TRY_ASSIGN(file_key_, key);
+    }
+    auto done = co_await reseal(std::string(kSecretFile), &first_);
+    if (done && other_) done = co_await reseal(std::string(kOtherSecretFile), &*other_);
+    co_await write_spares();
+    co_return done;
+}
+
+// Another member may have given the secret of a locked file.
+Task<Result<void>> Secrets::reseal(std::string name, SecretFile* file) {
+    const auto secret = ring_.find(file->mark);
+    if (!secret) co_return Result<void>{};
+    SecretFile next = make_secret_file(keys_, file_key_, *secret);
+    if (file->wrapped_key() == next.wrapped_key()) {
+        file->secret = secret;
+        co_return Result<void>{};
+    }
+    auto written = co_await replace_and_wipe(disk_, name, next.content);
+    CO_TRY(written);
+    *file = std::move(next);
+    LOG_INFO("cluster", "{} is {} from now on", name,
+             file_key_ ? "sealed under the " + file_key_->outside : "not sealed");
+    co_return Result<void>{};
+}
+
+Task<void> Secrets::write_spares() {
+    return spare_secrets(disk_, keys_, first_.content, other_ ? other_->content : "");
 }
 
 Task<Result<void>> Secrets::keep(std::string present, std::string other) {
-    const auto wanted = ring_.find(present);
-    const auto second = other.empty() ? std::nullopt : ring_.find(other);
-    HAMSTER_ASSERT(wanted && second.has_value() == !other.empty());
-    if (first_ != *wanted && other_ != *wanted) {
-        auto set = co_await set_other(*wanted);
+    const auto is_in_a_file = [this](const std::string& mark) {
+        return first_.mark == mark || (other_ && other_->mark == mark);
+    };
+    const bool second = !other.empty();
+    if (!is_in_a_file(present)) {
+        auto set = co_await set_other(present);
         CO_TRY(set);
     }
-    if (first_ != *wanted && (!second || first_ != *second)) {
+    if (first_.mark != present && first_.mark != other) {
         auto promoted = co_await promote_other();
         CO_TRY(promoted);
     }
-    if (second && first_ != *second && other_ != *second) {
-        auto set = co_await set_other(*second);
+    if (second && !is_in_a_file(other)) {
+        auto set = co_await set_other(other);
         CO_TRY(set);
     }
     if (!second && other_) {
@@ -116,23 +210,29 @@ Task<Result<void>> Secrets::keep(std::string present, std::string other) {
         CO_TRY(dropped);
     }
     HAMSTER_ASSERT(are_kept(present, other));
-    co_await spare_secrets(disk_, keys_, first_, other_);
+    co_await write_spares();
     co_return Result<void>{};
 }
 
-Task<Result<void>> Secrets::set_other(Key256 secret) {
+Task<Result<void>> Secrets::set_other(std::string mark) {
+    const auto secret = ring_.find(mark);
+    HAMSTER_ASSERT(secret.has_value());
+    // It must not be written in clear only because the master key is not available.
+    if (!knows_file_key()) co_return fail(Code::kUnavailable, ring_.why_locked());
     if (other_) {
-        auto remembered = co_await remember(*other_, first_);
+        auto remembered = co_await remember(*other_, first_.secret.value_or(*secret));
         CO_TRY(remembered);
     }
-    auto written = co_await write_secret(disk_, kOtherSecretFile, secret);
+    SecretFile next = make_secret_file(keys_, file_key_, *secret);
+    auto written = co_await runtime::write_file(disk_, std::string(kOtherSecretFile), next.content);
     CO_TRY(written);
-    other_ = secret;
+    other_ = std::move(next);
     co_return Result<void>{};
 }
 
 Task<Result<void>> Secrets::drop_other() {
-    auto remembered = co_await remember(*other_, first_);
+    if (!first_.secret) co_return fail(Code::kUnavailable, "cluster.secret is locked");
+    auto remembered = co_await remember(*other_, *first_.secret);
     CO_TRY(remembered);
     auto old = co_await disk_->open(std::string(kOtherSecretFile), runtime::Disk::Mode::kReadWrite);
     auto removed = co_await disk_->remove(std::string(kOtherSecretFile));
@@ -145,7 +245,8 @@ Task<Result<void>> Secrets::drop_other() {
 
 Task<Result<void>> Secrets::promote_other() {
     HAMSTER_ASSERT(other_.has_value());
-    auto remembered = co_await remember(first_, *other_);
+    if (!other_->secret) co_return fail(Code::kUnavailable, "cluster.secret.other is locked");
+    auto remembered = co_await remember(first_, *other_->secret);
     CO_TRY(remembered);
     auto old = co_await disk_->open(std::string(kSecretFile), runtime::Disk::Mode::kReadWrite);
     auto renamed = co_await disk_->rename(std::string(kOtherSecretFile), std::string(kSecretFile));
@@ -170,7 +271,20 @@ Task<Result<void>> Secrets::save_unread_past() {
     co_return synced;
 }
 
-Task<Result<void>> Secrets::remember(Key256 secret, Key256 under) {
+// The master key may turn up again.
+Task<Result<void>> Secrets::remember_locked(SecretFile file) {
+    const std::string name(kLostSecretsFile);
+    const auto text = co_await runtime::read_file(disk_, name, kMostLostBytes);
+    if (!text && text.error().code != Code::kNotFound) co_return std::unexpected(text.error());
+    const std::string before = text.value_or("");
+    const std::string block = encode_sealed_file(*file.sealed);
+    if (before.contains(block)) co_return Result<void>{};
+    co_return co_await runtime::write_file(disk_, name, before + block);
+}
+
+Task<Result<void>> Secrets::remember(SecretFile file, Key256 under) {
+    if (!file.secret) co_return co_await remember_locked(std::move(file));
+    const Key256 secret = *file.secret;
     auto saved = co_await save_unread_past();
     CO_TRY(saved);
     std::vector<Key256> next = past_;

@@ -5,9 +5,10 @@
 //   cluster.secret.other   while it is replaced: the other one of the two
 //   cluster.secret.past    all that this node had before, sealed under one of these: metadata of an
 //                          earlier time, from a backup or a checkpoint, still opens
+//   cluster.secret.lost    earlier files that were locked when they were replaced
 //
-// Each change of a file leaves, wherever a crash interrupts it, every secret readable. Control
-// loop.
+// A sealed file is *locked* while its master key is not available. Each change of a file leaves,
+// wherever a crash interrupts it, every secret readable. Control loop.
 #pragma once
 
 #include <memory>
@@ -17,6 +18,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "cluster/trust/secret_file.h"
 #include "crypto/random.h"
 #include "crypto/secret_ring.h"
 #include "runtime/world.h"
@@ -26,45 +28,70 @@ namespace hamster::cluster {
 inline constexpr std::string_view kSecretFile = "cluster.secret";
 inline constexpr std::string_view kOtherSecretFile = "cluster.secret.other";
 inline constexpr std::string_view kPastSecretsFile = "cluster.secret.past";
+inline constexpr std::string_view kLostSecretsFile = "cluster.secret.lost";
 
 class Secrets {
   public:
-    // The first one is `present` until the metadata says more. Errors are those of cluster.secret.
+    // The first one is `present` until the metadata says more. Errors are those of cluster.secret;
+    // that it is locked is none.
     static runtime::Task<Result<std::unique_ptr<Secrets>>> load(runtime::Disk* disk,
-                                                                crypto::KeySource* keys);
-    // Of a node that joins, before load(). `other`: while the secret is replaced.
-    static runtime::Task<Result<void>> store(runtime::Disk* disk, crypto::Key256 present,
-                                             std::optional<crypto::Key256> other);
+                                                                crypto::KeySource* keys,
+                                                                Unsealer unsealer = {});
+    // For a new data directory, before load(). `other`: while the secret is replaced.
+    static runtime::Task<Result<void>> store(runtime::Disk* disk, SecretFile present,
+                                             std::optional<SecretFile> other);
 
     // Lives as long as this.
     [[nodiscard]] crypto::SecretRing* ring() { return &ring_; }
     // The files hold one secret, and it is the ring's present one. Not so during a rotation, and
     // after a start while the log of one is applied again.
-    [[nodiscard]] bool is_settled() const { return !other_ && first_ == ring_.present(); }
+    [[nodiscard]] bool is_settled() const { return !other_ && first_.secret == ring_.present(); }
+    // The mark of the secret in cluster.secret.
+    [[nodiscard]] const std::string& first_mark() const { return first_.mark; }
     // Whether the files hold exactly these, by their marks. `other` may be empty: there is none.
     [[nodiscard]] bool are_kept(std::string_view present, std::string_view other) const;
-    // From here on they do; both are in the ring. What they held goes to the past ones.
+    // From here on they do; each is in the ring or in a file. What they held goes to the past ones.
     runtime::Task<Result<void>> keep(std::string present, std::string other);
 
+    // Whether cluster.secret is locked.
+    [[nodiscard]] bool is_locked() const { return !first_.secret; }
+    // Asks for the master key of the locked files again.
+    runtime::Task<void> unlock();
+    // What seals the files that are written from here on; absent: they are not sealed. It says
+    // nothing while is_locked(), until seal_under() was called.
+    [[nodiscard]] const std::optional<FileKey>& file_key() const { return file_key_; }
+    [[nodiscard]] bool knows_file_key() const { return file_key_ || !is_locked(); }
+    // Whether this wrapped key seals each file whose secret is in the ring. Empty: none is sealed.
+    [[nodiscard]] bool is_sealed_under(std::string_view wrapped) const;
+    // From here on it does. An empty `outside` means no key. kUnavailable: it cannot be unwrapped.
+    runtime::Task<Result<void>> seal_under(std::string outside, std::string wrapped);
+
   private:
-    Secrets(runtime::Disk* disk, crypto::KeySource* keys, const crypto::Key256& first)
-        : disk_(disk), keys_(keys), first_(first), ring_(first) {}
+    Secrets(runtime::Disk* disk, crypto::KeySource* keys, Unsealer unsealer, SecretFile first);
 
     runtime::Task<void> load_others();
     runtime::Task<void> load_past();
+    runtime::Task<void> load_lost();
+    // Opens it if it is locked, and adds its secret to the ring.
+    runtime::Task<Result<void>> open(SecretFile* file);
+    runtime::Task<Result<void>> reseal(std::string name, SecretFile* file);
+    runtime::Task<void> write_spares();
     runtime::Task<Result<void>> save_unread_past();
-    runtime::Task<Result<void>> set_other(crypto::Key256 secret);
+    runtime::Task<Result<void>> set_other(std::string mark);
     runtime::Task<Result<void>> drop_other();
     runtime::Task<Result<void>> promote_other();
-    // `secret` joins the past ones, which are sealed under `under` from here on.
-    runtime::Task<Result<void>> remember(crypto::Key256 secret, crypto::Key256 under);
+    // The secret of `file` joins the past ones, which are sealed under `under` from here on.
+    runtime::Task<Result<void>> remember(SecretFile file, crypto::Key256 under);
+    runtime::Task<Result<void>> remember_locked(SecretFile file);
 
     runtime::Disk* disk_;
     crypto::KeySource* keys_;
-    crypto::Key256 first_;                 // in cluster.secret
-    std::optional<crypto::Key256> other_;  // in cluster.secret.other
-    std::vector<crypto::Key256> past_;     // the oldest first
-    bool has_read_past_ = false;           // or there were none
+    const Unsealer unsealer_;
+    SecretFile first_;                 // cluster.secret
+    std::optional<SecretFile> other_;  // cluster.secret.other
+    std::optional<FileKey> file_key_;
+    std::vector<crypto::Key256> past_;  // the oldest first
+    bool has_read_past_ = false;        // or there were none
     crypto::SecretRing ring_;
 };
 

@@ -40,7 +40,8 @@ struct Story {
 };
 
 Task<void> found_disk(runtime::World* world) {
-    auto stored = co_await Secrets::store(&world->disk, secret('a'), std::nullopt);
+    auto stored = co_await Secrets::store(
+        &world->disk, make_secret_file(nullptr, std::nullopt, secret('a')), std::nullopt);
     EXPECT_TRUE(stored);
 }
 
@@ -148,6 +149,70 @@ TEST(SecretFiles, SurviveABadSectorAtEachStepOfARotation) {
     }
 }
 
+// ---- under a master key -----------------------------------------------------------------------
+
+// `present` wraps, and `older` only opens. Each is the letter of a key file, or 0.
+Unsealer with_master_keys(runtime::World* world, crypto::KeySource* keys, char present,
+                          char older = 0) {
+    const auto wrapper = [keys](char letter) {
+        return *crypto::make_key_file_wrapper(std::string(Key256::kSize, letter), keys);
+    };
+    Unsealer unsealer{world};
+    if (present != 0) unsealer.wrappers.present = wrapper(present);
+    if (older != 0) unsealer.wrappers.older.push_back(wrapper(older));
+    return unsealer;
+}
+
+// Seals the files under the master key X, and then under Y.
+Task<void> seal_twice(runtime::World* world) {
+    crypto::PredictableKeySource keys(&world->random);
+    auto secrets =
+        co_await Secrets::load(&world->disk, &keys, with_master_keys(world, &keys, 'Y', 'X'));
+    EXPECT_TRUE(secrets && (*secrets)->ring()->find(mark('a')));
+    if (!secrets) co_return;
+    for (const char letter : {'X', 'Y'}) {
+        const Unsealer maker = with_master_keys(world, &keys, letter);
+        const auto key = co_await maker.make_key(&keys);
+        const auto sealed = co_await (*secrets)->seal_under(key->outside, key->wrapped);
+        EXPECT_TRUE(sealed && (*secrets)->is_sealed_under(key->wrapped));
+    }
+}
+
+Task<void> check_who_opens(runtime::World* world) {
+    crypto::PredictableKeySource keys(&world->random);
+    for (const char letter : {'\0', 'X', 'Y'}) {
+        auto secrets =
+            co_await Secrets::load(&world->disk, &keys, with_master_keys(world, &keys, letter));
+        EXPECT_TRUE(secrets);
+        if (!secrets) co_return;
+        EXPECT_EQ((*secrets)->is_locked(), letter != 'Y') << letter;
+        EXPECT_EQ((*secrets)->ring()->find(mark('a')).has_value(), letter == 'Y') << letter;
+        EXPECT_EQ((*secrets)->first_mark(), mark('a'));
+    }
+}
+
+TEST(SecretFiles, AreSealedAndResealedWhereverPowerFails) {
+    for (std::uint64_t boundary = 1;; ++boundary) {
+        ASSERT_LT(boundary, 1000U);
+        Simulator sim(boundary);
+        auto& machine = sim.machine("a");
+        ASSERT_TRUE(sim.run_on(machine, found_disk(&machine.boot())));
+        machine.crash([] {});
+        runtime::World* const world = &machine.boot();
+        machine.crash_at_io(boundary, [&] { machine.crash([] {}); });
+        const bool survived = sim.run_on(machine, seal_twice(world));
+        if (survived) {
+            machine.disarm_crash();
+            machine.crash([] {});
+        }
+        ASSERT_TRUE(sim.run_on(machine, seal_twice(&machine.boot()))) << boundary;
+        ASSERT_TRUE(sim.run_on(machine, check_who_opens(&machine.world()))) << boundary;
+        EXPECT_FALSE(machine.durable_content("cluster.secret").value_or("aaaa").contains("aaaa"));
+        machine.crash([] {});
+        if (survived || HasFailure()) break;
+    }
+}
+
 // ---- certificates ---------------------------------------------------------------------------
 
 Credentials make_credentials(crypto::KeySource* keys, std::optional<crypto::ClusterCa> other) {
@@ -168,8 +233,9 @@ struct Renewal {
 };
 
 Task<void> store_all(runtime::World* world, Renewal* renewal) {
+    crypto::PredictableKeySource keys(&world->random);
     for (; renewal->stored < renewal->sets.size(); ++renewal->stored) {
-        auto stored = co_await store_credentials(&world->disk, renewal->sets[renewal->stored]);
+        auto stored = co_await store_credentials(world, &keys, renewal->sets[renewal->stored]);
         EXPECT_TRUE(stored);
     }
 }

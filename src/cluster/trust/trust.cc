@@ -12,6 +12,8 @@
 #include "base/encoding.h"
 #include "base/log.h"
 #include "base/summed.h"
+#include "cluster/trust/secret_spare.h"
+#include "crypto/digest.h"
 #include "crypto/seal.h"
 #include "crypto/sealed_for.h"
 
@@ -22,7 +24,7 @@ using runtime::Task;
 namespace {
 
 constexpr std::size_t kMaxAcquaintances = 2U << 20U;
-constexpr std::string_view kEndOfPem = "-----END ";
+constexpr std::string_view kNodeKeyContext = "key of a node";
 
 Error with_advice(const Error& error, std::string_view file) {
     return base::fail_with_advice(error.code, Reason::kIdentityDamaged,
@@ -51,21 +53,77 @@ Task<Result<crypto::ClusterCa>> load_ca(runtime::Disk* disk, std::string_view fi
 // The blocks of kRenewalFile, in the order of these.
 constexpr std::array kRenewed{kNodeKeyFile, kNodeCertificateFile, kCaFile, kOtherCaFile};
 
-std::vector<std::string> split_pem(std::string_view text) {
-    std::vector<std::string> blocks;
-    for (std::size_t end = text.find(kEndOfPem); end != std::string_view::npos;
-         end = text.find(kEndOfPem)) {
-        end = std::min(text.find('\n', end), text.size() - 1) + 1;
-        blocks.emplace_back(text.substr(0, end));
-        text.remove_prefix(end);
+struct NodeKey {
+    crypto::SigningKey key;
+    std::string sealing;  // as KeySealing::print()
+};
+
+Task<std::string> encode_node_key(runtime::World* control, crypto::KeySource* keys, std::string pem,
+                                  KeySealing sealing) {
+    if (!sealing.key) co_return pem;
+    proto::SealedFile file = seal_file(keys, *sealing.key, pem, kNodeKeyContext);
+    if (sealing.root) {
+        *file.mutable_for_root() =
+            co_await seal_for_root(control, keys, *sealing.root, sealing.root_rounds, pem);
     }
-    return blocks;
+    co_return encode_sealed_file(file);
+}
+
+// Root's key pair is tried first, because it needs no key service. `sealing` gets what has opened.
+Task<Result<std::string>> open_node_key(proto::SealedFile file, const Unsealer* unsealer,
+                                        KeySealing* sealing) {
+    sealing->key = FileKey{file.outside(), file.wrapped(), {}};
+    for (const RootPair& root : unsealer->root_pairs) {
+        if (!file.has_for_root()) break;
+        auto opened = co_await open_for_root(unsealer->control, root, file.for_root());
+        if (!opened) continue;
+        sealing->root = root;
+        co_return opened;
+    }
+    if (file.has_for_root()) sealing->root = RootPair{};
+    const auto key = co_await unsealer->unwrap(file.outside(), file.wrapped());
+    auto opened = key ? open_file(*key, file, kNodeKeyContext) : std::unexpected(key.error());
+    if (opened) co_return opened;
+    co_return fail(Code::kUnavailable,
+                   fmt::format("{} is sealed, and {}{}", kNodeKeyFile, opened.error().context,
+                               file.has_for_root() ? ". The key pair of root with which this node "
+                                                     "has last run opens it, too"
+                                                   : ""));
+}
+
+Task<Result<NodeKey>> decode_node_key(std::string text, const Unsealer* unsealer) {
+    KeySealing sealing;
+    if (is_sealed_file(text)) {
+        auto file = decode_sealed_file(text);
+        if (!file) co_return std::unexpected(with_advice(file.error(), kNodeKeyFile));
+        auto opened = co_await open_node_key(std::move(*file), unsealer, &sealing);
+        CO_TRY_ASSIGN(text, opened);
+    }
+    auto key = crypto::SigningKey::from_pem(text);
+    if (!key) co_return std::unexpected(with_advice(key.error(), kNodeKeyFile));
+    co_return NodeKey{std::move(*key), sealing.print()};
+}
+
+// Whether a key that is being sealed lies in clear in the file that it replaces.
+bool may_leave_clear_key(std::string_view name, std::string_view content) {
+    return name == kNodeKeyFile && is_sealed_file(content);
+}
+
+Task<Result<std::optional<crypto::ClusterCa>>> load_other_ca(runtime::Disk* disk) {
+    auto other = co_await load_ca(disk, kOtherCaFile);
+    if (other) co_return std::move(*other);
+    if (other.error().code == Code::kNotFound) co_return std::nullopt;
+    co_return std::unexpected(std::move(other).error());
 }
 
 // Without the last one there is no other CA any more.
 Task<Result<void>> spread(runtime::Disk* disk, std::vector<std::string> blocks) {
     for (std::size_t i = 0; i < blocks.size() && i < kRenewed.size(); ++i) {
-        auto written = co_await runtime::write_file(disk, std::string(kRenewed[i]), blocks[i]);
+        const std::string name(kRenewed[i]);
+        auto writing = may_leave_clear_key(name, blocks[i])
+                           ? replace_and_wipe(disk, name, blocks[i])
+                           : runtime::write_file(disk, name, blocks[i]);
+        auto written = co_await std::move(writing);
         CO_TRY(written);
     }
     if (blocks.size() < kRenewed.size()) {
@@ -112,7 +170,15 @@ Result<crypto::Vouched> vouched_by(const Credentials& credentials,
     return other ? std::move(other) : std::move(vouched);
 }
 
-Task<Result<Credentials>> load_credentials(runtime::Disk* disk) {
+std::string KeySealing::print() const {
+    if (!key) return {};
+    const std::string text =
+        root ? fmt::format("{}\n{}\n{}", root->access_key_id, root->secret_access_key, key->wrapped)
+             : key->wrapped;
+    return crypto::sha256(base::as_bytes(text));
+}
+
+Task<Result<Credentials>> load_credentials(runtime::Disk* disk, Unsealer unsealer) {
     auto ended = co_await end_renewal(disk);
     CO_TRY(ended);
     auto key_text = co_await read_pem(disk, kNodeKeyFile);
@@ -121,29 +187,42 @@ Task<Result<Credentials>> load_credentials(runtime::Disk* disk) {
     CO_TRY(certificate_text);
     auto ca = co_await load_ca(disk, kCaFile);
     CO_TRY(ca);
-    auto key = crypto::SigningKey::from_pem(*key_text);
-    if (!key) co_return std::unexpected(with_advice(key.error(), kNodeKeyFile));
+    auto key = co_await decode_node_key(std::move(*key_text), &unsealer);
+    CO_TRY(key);
     auto certificate = crypto::Certificate::from_pem(*certificate_text);
     if (!certificate) {
         co_return std::unexpected(with_advice(certificate.error(), kNodeCertificateFile));
     }
-    if (!certificate->is_of(*key)) {
+    if (!certificate->is_of(key->key)) {
         co_return std::unexpected(with_advice(
             {Code::kInvalid, "it is not the key of " + std::string(kNodeCertificateFile)},
             kNodeKeyFile));
     }
-    Credentials loaded{std::move(*ca), std::move(*certificate), std::move(*key)};
-    auto other = co_await load_ca(disk, kOtherCaFile);
-    if (other) {
-        loaded.other_ca = std::move(*other);
-    } else if (other.error().code != Code::kNotFound) {
-        co_return std::unexpected(std::move(other).error());
-    }
-    co_return loaded;
+    auto other = co_await load_other_ca(disk);
+    CO_TRY(other);
+    co_return Credentials{std::move(*ca), std::move(*certificate), std::move(key->key),
+                          std::move(*other), std::move(key->sealing)};
 }
 
-Task<Result<void>> store_credentials(runtime::Disk* disk, Credentials credentials) {
-    std::vector<std::string> blocks{credentials.key.pem(), credentials.certificate.pem(),
+Task<Result<Credentials>> provisional_credentials(runtime::Disk* disk, crypto::KeySource* keys,
+                                                  base::NodeId self) {
+    auto ca = co_await load_ca(disk, kCaFile);
+    CO_TRY(ca);
+    auto other = co_await load_other_ca(disk);
+    CO_TRY(other);
+    const crypto::Issuer nobody = crypto::Issuer::found(keys, ca->cluster(), crypto::kBackdatedMs);
+    const crypto::SigningKey key = crypto::SigningKey::generate(keys);
+    CO_TRY_ASSIGN(auto certificate, nobody.issue(keys, crypto::SigningRequest::make(key), self,
+                                                 crypto::kBackdatedMs));
+    co_return Credentials{std::move(*ca), std::move(certificate), key, std::move(*other)};
+}
+
+Task<Result<void>> store_credentials(runtime::World* control, crypto::KeySource* keys,
+                                     Credentials credentials, KeySealing sealing) {
+    runtime::Disk* const disk = &control->disk;
+    std::string key =
+        co_await encode_node_key(control, keys, credentials.key.pem(), std::move(sealing));
+    std::vector<std::string> blocks{std::move(key), credentials.certificate.pem(),
                                     credentials.ca.certificate().pem()};
     if (credentials.other_ca) blocks.push_back(credentials.other_ca->certificate().pem());
     std::string all;
@@ -155,12 +234,20 @@ Task<Result<void>> store_credentials(runtime::Disk* disk, Credentials credential
     co_return done;
 }
 
-Task<Result<crypto::SigningKey>> load_or_create_key(runtime::Disk* disk, crypto::KeySource* keys) {
-    auto text = co_await read_pem(disk, kNodeKeyFile);
-    if (text) co_return crypto::SigningKey::from_pem(*text);
+Task<Result<crypto::SigningKey>> load_or_create_key(runtime::World* control,
+                                                    crypto::KeySource* keys, Unsealer unsealer,
+                                                    KeySealing sealing) {
+    auto text = co_await read_pem(&control->disk, kNodeKeyFile);
+    if (text) {
+        auto old = co_await decode_node_key(std::move(*text), &unsealer);
+        CO_TRY(old);
+        co_return std::move(old->key);
+    }
     if (text.error().code != Code::kNotFound) co_return std::unexpected(std::move(text).error());
     crypto::SigningKey key = crypto::SigningKey::generate(keys);
-    auto written = co_await runtime::write_file(disk, std::string(kNodeKeyFile), key.pem());
+    std::string content = co_await encode_node_key(control, keys, key.pem(), std::move(sealing));
+    auto written =
+        co_await runtime::write_file(&control->disk, std::string(kNodeKeyFile), std::move(content));
     CO_TRY(written);
     co_return key;
 }
@@ -198,6 +285,7 @@ Result<crypto::Issuer> open_issuer(const meta::View& view, const crypto::SecretR
     TRY_ASSIGN(auto ca, crypto::ClusterCa::from(std::move(certificate)));
     const std::string context = crypto::for_ca_key(ca.cluster().view());
     auto seed = secrets.open(base::as_bytes(trust->sealed_ca_key()), base::as_bytes(context));
+    if (!seed && seed.error().code == Code::kUnavailable) return std::unexpected(seed.error());
     if (!seed) {
         return fail(Code::kCorrupt,
                     "the cluster secret of this node does not open the CA's key: restore "
@@ -212,7 +300,7 @@ Result<std::string> mark_in_use(const meta::View& view, const crypto::SecretRing
     TRY_ASSIGN(const proto::ClusterSecret noted, view.cluster_secret());
     if (!noted.mark().empty()) return noted.mark();
     TRY_ASSIGN(const std::optional<proto::Trust> trust, view.trust());
-    if (!trust) return crypto::mark_of(secrets.present());
+    if (!trust) return secrets.why_locked().empty() ? crypto::mark_of(secrets.present()) : "";
     TRY_ASSIGN(const proto::ClusterInfo info, view.cluster());
     const std::string context = crypto::for_ca_key(info.cluster_id());
     for (const crypto::Key256& secret : secrets.all()) {
@@ -230,8 +318,8 @@ crypto::SecretRing::Sealed seal_ca_key(const crypto::Issuer& issuer, crypto::Key
 }
 
 Task<Result<void>> found_trust(runtime::World* control, crypto::KeySource* keys, meta::Group* group,
-                               const crypto::SecretRing* secrets, base::ClusterId cluster,
-                               proto::Node self) {
+                               const crypto::SecretRing* secrets, KeySealing sealing,
+                               base::ClusterId cluster, proto::Node self) {
     auto viewed = co_await group->view();
     CO_TRY_ASSIGN(const meta::View view, viewed);
     CO_TRY_ASSIGN(const std::optional<proto::Trust> known, view.trust());
@@ -243,8 +331,9 @@ Task<Result<void>> found_trust(runtime::World* control, crypto::KeySource* keys,
     const crypto::SigningKey key = crypto::SigningKey::generate(keys);
     auto certificate = issuer.issue(keys, crypto::SigningRequest::make(key), *node, now_ms);
     CO_TRY(certificate);
+    Credentials credentials{issuer.ca(), std::move(*certificate), key};
     auto stored =
-        co_await store_credentials(&control->disk, {issuer.ca(), std::move(*certificate), key});
+        co_await store_credentials(control, keys, std::move(credentials), std::move(sealing));
     CO_TRY(stored);
     proto::Command command;
     proto::FoundTrust& found = *command.mutable_found_trust();

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "base/result.h"
+#include "cluster/trust/sealed_file.h"
 #include "crypto/certificate.h"
 #include "crypto/key.h"
 #include "crypto/random.h"
@@ -35,19 +36,40 @@ struct Credentials {
     crypto::Certificate certificate;
     crypto::SigningKey key;
     std::optional<crypto::ClusterCa> other_ca = std::nullopt;  // whose certificates are good, too
+    std::string key_sealing = {};  // as KeySealing::print(), of the file that the key is from
 };
+
+// How node.key is written.
+struct KeySealing {
+    std::optional<FileKey> key = std::nullopt;  // absent: it is not sealed
+    // The members must reach each other without the master key, to read unencrypted objects. So for
+    // a node that has others, root's key pair opens the file, too.
+    std::optional<RootPair> root = std::nullopt;
+    std::uint32_t root_rounds = 0;
+
+    // It is equal if the same keys open the file. It must stay in memory.
+    [[nodiscard]] std::string print() const;
+};
+
 // As crypto::vouched_by(), by any CA that is trusted.
 Result<crypto::Vouched> vouched_by(const Credentials& credentials,
                                    const crypto::Certificate& certificate);
 
 // kNotFound when the node has no certificate; kCorrupt or kInvalid when the files are damaged or do
-// not belong together. Each says what to do.
-runtime::Task<Result<Credentials>> load_credentials(runtime::Disk* disk);
+// not belong together; kUnavailable when nothing opens the key. Each says what to do.
+runtime::Task<Result<Credentials>> load_credentials(runtime::Disk* disk, Unsealer unsealer = {});
+// For a node that needs no other one, and cannot open its key: the real CA, with a key and a
+// certificate that nobody accepts. The node replaces them as soon as it can open the CA's key.
+runtime::Task<Result<Credentials>> provisional_credentials(runtime::Disk* disk,
+                                                           crypto::KeySource* keys,
+                                                           base::NodeId self);
 // After an interruption there are the old ones, or load_credentials() puts the new ones in place.
-runtime::Task<Result<void>> store_credentials(runtime::Disk* disk, Credentials credentials);
+runtime::Task<Result<void>> store_credentials(runtime::World* control, crypto::KeySource* keys,
+                                              Credentials credentials, KeySealing sealing = {});
 // The node's own key: made when there is none.
-runtime::Task<Result<crypto::SigningKey>> load_or_create_key(runtime::Disk* disk,
-                                                             crypto::KeySource* keys);
+runtime::Task<Result<crypto::SigningKey>> load_or_create_key(runtime::World* control,
+                                                             crypto::KeySource* keys,
+                                                             Unsealer unsealer, KeySealing sealing);
 std::shared_ptr<const runtime::NodeTls> to_tls(const Credentials& credentials);
 
 // An empty one when there is no file.
@@ -70,6 +92,7 @@ crypto::SecretRing::Sealed seal_ca_key(const crypto::Issuer& issuer, crypto::Key
 // names id, name, labels and addresses. May be repeated after an interruption.
 runtime::Task<Result<void>> found_trust(runtime::World* control, crypto::KeySource* keys,
                                         meta::Group* group, const crypto::SecretRing* secrets,
-                                        base::ClusterId cluster, proto::Node self);
+                                        KeySealing sealing, base::ClusterId cluster,
+                                        proto::Node self);
 
 }  // namespace hamster::cluster

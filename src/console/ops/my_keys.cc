@@ -10,6 +10,7 @@
 #include "console/call.h"
 #include "iam/change.h"
 #include "iam/key_names.h"
+#include "iam/key_origins.h"
 #include "iam/sessions.h"
 #include "s3/auth/principals.h"
 
@@ -194,6 +195,7 @@ Outcome<MyNewKey> plan_lasting_key(iam::Call& call, MyNewKey wanted, const std::
     key.set_expires_ms(wanted.expires_ms);
     key.set_policy(wanted.policy);
     key.set_name(name);
+    TRY(iam::note_new_secret(*call.view, *call.keys, call.who, pair, call.now_ms, &key));
     *call.change().mutable_put_key()->mutable_credential() = std::move(key);
     wanted.access_key_id = pair.access_key_id;
     wanted.secret_access_key = pair.secret_access_key;

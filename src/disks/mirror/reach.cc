@@ -15,8 +15,8 @@ constexpr std::string_view kOnAll[] = {"ca.crt",        "ca.other.crt",    "clus
                                        "spare"};
 constexpr std::string_view kOnMirrors[] = {"audit.unsent", "checkpoints", "cluster.witness",
                                            "meta"};
-constexpr std::string_view kEndings[] = {".damaged", ".restored", ".unread",
-                                         ".spare",   ".other",    ".past"};
+constexpr std::string_view kEndings[] = {".damaged", ".restored", ".unread", ".spare",
+                                         ".other",   ".past",     ".lost"};
 
 std::string_view take_name(std::string_view* path) {
     const std::string_view name = path->substr(0, path->find('/'));

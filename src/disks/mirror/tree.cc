@@ -88,10 +88,10 @@ Task<Blamed<>> copy_chunks(Copying what, std::string target, Disk::Mode mode,
     co_return blame(what.to, done);
 }
 
-// `successor` takes the name; empty: none does. An old cluster secret is overwritten.
+// `successor` takes the name; empty: none does. An old secret or key is overwritten.
 Task<Result<void>> drop_file(Disk* disk, std::string path, std::string successor) {
     Result<std::unique_ptr<File>> secret;
-    if (path.starts_with("cluster.secret"))
+    if (path.starts_with("cluster.secret") || path.ends_with("node.key"))
         secret = co_await disk->open(path, Disk::Mode::kReadWrite);
     auto dropping = successor.empty() ? disk->remove(path) : disk->rename(successor, path);
     auto done = co_await std::move(dropping);

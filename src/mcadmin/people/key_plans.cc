@@ -10,6 +10,7 @@
 #include "crypto/sealed_for.h"
 #include "iam/giving.h"
 #include "iam/key_names.h"
+#include "iam/key_origins.h"
 #include "iam/stops.h"
 #include "meta/view/temporary_keys.h"
 #include "s3/minio/usable_buckets.h"
@@ -28,8 +29,12 @@ constexpr std::string_view kRightsOfRoot =
 Outcome<> check_pair(const Scene& scene, const iam::KeyPair& pair) {
     const auto good =
         admin::check_chosen_pair(*scene.shared->root, scene.shared->allows_weak_keys, pair);
-    if (good) return {};
-    return iam::refuse(kInvalidArgument, good.error().context);
+    if (!good) return iam::refuse(kInvalidArgument, good.error().context);
+    TRY_ASSIGN(const bool is_revoked, iam::was_revoked(*scene.view, *scene.keys, pair));
+    if (!is_revoked || scene.has_admin_action("admin:CreateKey")) return {};
+    return iam::refuse(iam::kAccessDenied,
+                       "Access Denied. This key pair was deleted. Choose another secret; to set it "
+                       "again needs admin:CreateKey.");
 }
 
 // All but the pair.
@@ -68,6 +73,10 @@ Outcome<iam::KeyPair> make_key(Scene& scene, const Entity& user, const KeyWish& 
         return iam::refuse(kKeyNotAllowed, admin::key_id_taken().message);
     *key = scene.keys->sealed(pair, user.id());
     TRY(fulfil(scene, wish, key));
+    // Without a stop, the sessions of a revoked key that had this id would work again.
+    TRY_ASSIGN(const auto sessions, meta::temporary_keys_from(*scene.view, pair.access_key_id, 0));
+    if (!sessions.empty()) key->set_stopped_ms(scene.now_ms);
+    TRY(iam::note_new_secret(*scene.view, *scene.keys, scene.who, pair, scene.now_ms, key));
     return pair;
 }
 
@@ -170,12 +179,7 @@ Outcome<iam::KeyPair> plan_new_key(Scene& scene, const Entity& user, KeyWish wis
                                fmt::format("The user has {} keys. Remove one first.", keys.size()));
         }
     }
-    proto::Credential* const key = scene.change().mutable_put_key()->mutable_credential();
-    TRY_ASSIGN(iam::KeyPair pair, make_key(scene, user, wish, key));
-    // Without a stop, the sessions of a revoked key that had this id would work again.
-    TRY_ASSIGN(const auto sessions, meta::temporary_keys_from(*scene.view, pair.access_key_id, 0));
-    if (!sessions.empty()) key->set_stopped_ms(scene.now_ms);
-    return pair;
+    return make_key(scene, user, wish, scene.change().mutable_put_key()->mutable_credential());
 }
 
 Outcome<> plan_key_change(Scene& scene, const Entity& user, const proto::Credential& old,
@@ -217,6 +221,9 @@ Outcome<> plan_key_change(Scene& scene, const Entity& user, const proto::Credent
         key.expires_ms() != 0 && (old.expires_ms() == 0 || key.expires_ms() < old.expires_ms());
     if (has_new_secret || ends_sooner || key.is_inactive() != old.is_inactive())
         key.set_stopped_ms(std::max(scene.now_ms, old.stopped_ms() + 1));
+    if (has_new_secret) {
+        TRY(iam::note_new_secret(*scene.view, *scene.keys, scene.who, pair, scene.now_ms, &key));
+    }
     const proto::Credential sealed = scene.keys->sealed(pair, old.user_id());
     key.set_sealed_secret(sealed.sealed_secret());
     key.set_secret(sealed.secret());

@@ -94,7 +94,9 @@ Task<Outcome<json::value>> run_steps(Call* call, Plan plan) {
         }
         *command->mutable_caller() =
             s3::caller_of(deed.operation, by, *loop.settings, deed.details);
-        const proto::Credential& key = command->change_access().put_key().credential();
+        const proto::ChangeAccess& change = command->change_access();
+        const proto::Credential& key =
+            (change.has_first_key() ? change.first_key() : change.put_key()).credential();
         stopped_ms = std::max(
             {stopped_ms, iam::resumes_at(*command), key.is_inactive() ? 0 : key.stopped_ms()});
         return {};

@@ -42,6 +42,33 @@ Result<std::optional<std::string>> row_of_entity(const Txn& txn, std::string_vie
     return row;
 }
 
+// The sessions of a rule hold its count, so they stay ended if the rule comes back.
+void count_ended_rules(const proto::Entity& old, proto::Entity* next) {
+    *next->mutable_rule_stops() = old.rule_stops();
+    if (!old.is_approved()) return;
+    for (const proto::TokenRule& rule : old.token_rules()) {
+        const auto is_it = [&rule](const proto::TokenRule& one) {
+            return one.SerializeAsString() == rule.SerializeAsString();
+        };
+        if (next->is_approved() && std::ranges::any_of(next->token_rules(), is_it)) continue;
+        auto& stops = *next->mutable_rule_stops();
+        const auto found =
+            std::ranges::find(stops, rule.audience(), &proto::Entity::RuleStop::audience);
+        proto::Entity::RuleStop& stop = found != stops.end() ? *found : *stops.Add();
+        stop.set_audience(rule.audience());
+        stop.set_count(stop.count() + 1);
+    }
+}
+
+Result<proto::Entity> as_stored(const Txn& txn, proto::Entity entity,
+                                const std::optional<std::string>& old_row) {
+    if (entity.kind() != proto::Entity::PROVIDER || !old_row) return entity;
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    TRY_ASSIGN(const auto old, txn.load<proto::Entity>(*old_row));
+    if (old && level >= kTracksMakersFrom) count_ended_rules(*old, &entity);
+    return entity;
+}
+
 Answered put_entity(Txn& txn, const proto::Entity& entity) {
     const auto id = UserId::from_bytes(entity.id());
     if (!id || id->is_zero() || entity.name().empty() || entity.name().size() > kMaxEntityName ||
@@ -63,8 +90,9 @@ Answered put_entity(Txn& txn, const proto::Entity& entity) {
                            old->sign_in().secret() == sign_in.secret();
         if (sign_in.secret() != secret && !stays) return refuse_secret();
     }
+    TRY_ASSIGN(const proto::Entity stored, as_stored(txn, entity, old_row));
     if (old_row) txn.erase(*old_row);
-    txn.put(row, entity);
+    txn.put(row, stored);
     txn.put(entity_id_row(entity.id()), row);
     return next_access_revision(txn);
 }

@@ -43,6 +43,7 @@ Result<void> remember_deleted(Txn& txn, const proto::Credential& key) {
     left.set_user_id(key.user_id());
     left.set_sealed_secret(key.sealed_secret());
     left.set_secret(key.secret());
+    left.set_made_by(key.made_by());
     txn.put(deleted_key_row(key.access_key_id(), txn.index()), left);
     return {};
 }
@@ -150,6 +151,10 @@ Answered apply_put_credential(Txn& txn, const proto::PutCredential& command) {
                              old->is_inactive() != credential.is_inactive()));
         credential.set_stopped_ms(stopped_ms);
         if (old->has_use()) *credential.mutable_use() = old->use();
+        // It gets another secret. The keys that the old one has made still lead back to its maker.
+        if (!old->made_by().empty() && old->made_by() != credential.made_by()) {
+            TRY(remember_deleted(txn, *old));
+        }
     }
     txn.put(row, credential);
     return next_access_revision(txn);

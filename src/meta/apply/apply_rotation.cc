@@ -38,6 +38,8 @@ Answered begin_secret(Txn& txn, const proto::BeginRotation& command, Rotation ro
         return refuse(Answer::SECRET_CHANGED, "another cluster secret is in use");
     }
     secret.set_mark(command.present());  // nobody has noted that of the first one
+    if (command.is_lost() && !std::ranges::contains(secret.lost(), command.present()))
+        secret.add_lost(command.present());
     rotation.set_other(command.next());
     txn.put(system_row("secret"), secret);
     txn.put(system_row("rotation"), rotation);
@@ -196,9 +198,10 @@ Result<bool> reseal(Txn& txn, Resealing& resealing, Rotation& rotation) {
 
 Answered begin_rotation(Txn& txn, const proto::BeginRotation& command) {
     TRY_ASSIGN(const auto under_way, load_rotation(txn));
-    // Nothing is sealed under a next secret yet.
+    // Nothing is sealed under a next secret yet, or the rotation cannot end without the master key.
     const bool may_replace = under_way && under_way->what() == Rotation::SECRET &&
-                             !under_way->is_in_use() && command.what() == Rotation::SECRET &&
+                             (!under_way->is_in_use() || command.is_lost()) &&
+                             command.what() == Rotation::SECRET &&
                              command.instead_of() == under_way->other();
     if (under_way && !may_replace) {
         return refuse(Answer::ROTATION_CHANGED, "the secret or the CA is being replaced already");

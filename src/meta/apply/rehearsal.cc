@@ -10,11 +10,32 @@
 #include "base/encoding.h"
 #include "meta/apply/apply.h"
 #include "meta/schema/keyspace.h"
+#include "meta/schema/limits.h"
 
 namespace hamster::meta {
 
 namespace rehearsing {
 namespace {
+
+struct NoRows final : kv::Snapshot {
+    struct End final : kv::Iterator {
+        void seek(std::string_view /*key*/) override {}
+        void seek_for_prev(std::string_view /*key*/) override {}
+        void next() override {}
+        void prev() override {}
+        [[nodiscard]] bool valid() const override { return false; }
+        [[nodiscard]] std::string_view key() const override { return {}; }
+        [[nodiscard]] std::string_view value() const override { return {}; }
+        [[nodiscard]] Result<void> status() const override { return {}; }
+    };
+    [[nodiscard]] Result<RowValue> get(std::string_view /*key*/) const override {
+        return RowValue();
+    }
+    [[nodiscard]] std::unique_ptr<kv::Iterator> iterate_below(
+        std::string_view /*end*/) const override {
+        return std::make_unique<End>();
+    }
+};
 
 // The rows of `below`, without those in `gaps`, and with `changes` above all.
 struct Layers final : kv::Snapshot {
@@ -164,6 +185,8 @@ Result<proto::Answer> Rehearsal::apply(proto::Command command) {
                                 "the cluster waits for",
                                 release_of(needed)));
     }
+    if (command.ByteSizeLong() > kMaxCommandBytes)
+        return fail(Code::kTooLarge, "it is too large for one change of the metadata");
     TRY_ASSIGN(const proto::Applied state, applied(*store_));
     const base::LogIndex index{state.index() + 1};
     command.set_stamp_ms(std::max(stamp_ms_, state.stamp_ms()));
@@ -174,6 +197,21 @@ Result<proto::Answer> Rehearsal::apply(proto::Command command) {
     TRY_ASSIGN(proto::Answer answer, meta::apply(staging, index, command));
     TRY(staging.write());
     return answer;
+}
+
+Result<View> view_of_new_store(std::uint64_t stamp_ms) {
+    Rehearsal founding(View(std::make_shared<rehearsing::NoRows>()), stamp_ms);
+    proto::Command found;
+    found.mutable_found_cluster()->mutable_info()->set_cluster_id(std::string(16, 'c'));
+    found.mutable_found_cluster()->mutable_info()->set_format(kFirstLevel);
+    proto::Command raise;
+    raise.mutable_raise_level()->set_level(kLevel);
+    raise.mutable_raise_level()->set_release(std::string(release_of(kLevel)));
+    for (const proto::Command& command : {found, raise}) {
+        TRY_ASSIGN(const proto::Answer answer, founding.apply(command));
+        if (answer.status() != proto::Answer::OK) return fail(Code::kInvalid, answer.detail());
+    }
+    return founding.view();
 }
 
 }  // namespace hamster::meta

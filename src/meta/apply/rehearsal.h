@@ -25,4 +25,7 @@ class Rehearsal {
     std::uint64_t stamp_ms_;
 };
 
+// The rows of a store that was just founded, at the newest level.
+Result<View> view_of_new_store(std::uint64_t stamp_ms);
+
 }  // namespace hamster::meta

@@ -15,7 +15,9 @@ Task<Result<proto::Answer>> propose_sealed(Group* group, std::function<proto::Co
         const auto seen = co_await group->view();  // from here on this node knows the new one, too
         CO_TRY(seen);
     }
-    co_return fail(Code::kUnavailable, "another cluster secret is coming into use: try again");
+    co_return fail(Code::kUnavailable,
+                   "this node does not have the cluster secret in use: another one is coming into "
+                   "use, or the master key is not available. See `hamster status`");
 }
 
 }  // namespace hamster::meta

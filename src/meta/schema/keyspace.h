@@ -203,8 +203,13 @@ std::string session_counts_row(std::string_view caller);
 // `kind`: of proto::Entity. An empty name gives the prefix of the kind.
 std::string entity_row(int kind, std::string_view name);
 std::string entity_id_row(std::string_view id);
-// To Difference, HeardItem and FollowedMark. An empty name gives the prefix.
-enum class Followed : unsigned char { kDifference = 'd', kHeard = 'h', kMark = 'm' };
+// To the name of a bucket, Difference, HeardItem and FollowedMark. An empty name gives the prefix.
+enum class Followed : unsigned char {
+    kChangedBucket = 'c',
+    kDifference = 'd',
+    kHeard = 'h',
+    kMark = 'm'
+};
 std::string following_row(Followed what, std::string_view name);
 std::string master_key_row(std::string_view name);
 std::string request_row(const base::RequestId& request);

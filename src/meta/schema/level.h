@@ -124,6 +124,14 @@ inline constexpr std::uint32_t kRemembersDeletedKeysFrom = 19;
 
 // From this level on, commands say what the clocks showed, and dates can be set back.
 inline constexpr std::uint32_t kResetsDatesFrom = 20;
+// From this level on, a master key also seals the cluster secret and the keys of the nodes.
+inline constexpr std::uint32_t kSealsFilesFrom = 20;
+// From this level on, a key knows which key has made it, and a session ends for good with the
+// policies and the token rule that it came from.
+inline constexpr std::uint32_t kTracksMakersFrom = 20;
+// From this level on, two sites compare their identities apart from their buckets, and only the
+// buckets that have changed.
+inline constexpr std::uint32_t kComparesInPartsFrom = 20;
 
 // The first release that knows the level, 1 to kLevel.
 std::string_view release_of(std::uint32_t level);

@@ -542,6 +542,16 @@ constexpr LevelRow kLevelRows[] = {
     {20, "Answer.Status", "DATES_AHEAD"},
     {20, "Applied", "date_resets"},
     {20, "DateReset", "stamp_ms offset_ms feed_next"},
+
+    {20, "BeginRotation", "is_lost"},
+    {20, "ClusterSecret", "lost"},
+    {20, "Credential", "made_by secret_since_ms"},
+    {20, "KeySession", "policy_ids"},
+    {20, "Entity", "rule_stops"},
+    {20, "Entity.RuleStop", "audience count"},
+    {20, "Following", "bucket_changes has_identities"},
+    {20, "HeardItem", "is_counted_as_small"},
+    {20, "HeardChanges", "has_identities"},
 };
 
 }  // namespace

@@ -7,6 +7,8 @@
 
 #include "meta/apply/usage_counts.h"
 #include "meta/schema/following.h"
+#include "meta/schema/level.h"
+#include "meta/transfer/changed_buckets.h"
 #include "meta/transfer/site.h"
 #include "meta/transfer/unsent.h"
 #include "meta/view/batons.h"
@@ -88,19 +90,26 @@ Answered judge_own_change(const Txn& txn, const proto::Command& command) {
     return Answer{};
 }
 
-Result<void> hear_item(Txn& txn, proto::Following& head, const proto::HeardItem& item) {
+std::uint64_t counted_bytes(const proto::HeardItem& item) {
+    return item.is_counted_as_small() ? kHeardBytesOfBucket : item.ByteSizeLong();
+}
+
+// Answers whether it is a key or a bucket that was not there.
+Result<bool> hear_item(Txn& txn, proto::Following& head, proto::HeardItem item, bool is_in_parts) {
     const std::string row = following_row(Followed::kHeard, item.name());
     TRY_ASSIGN(const auto old, txn.load<proto::HeardItem>(row));
     if (old) {
         toggle_digest(head.mutable_sum(), old->digest());
-        head.set_bytes(head.bytes() - std::min<std::uint64_t>(head.bytes(), old->ByteSizeLong()));
+        head.set_bytes(head.bytes() - std::min(head.bytes(), counted_bytes(*old)));
         txn.erase(row);
     }
-    if (item.digest().empty()) return {};
+    if (item.digest().empty()) return false;
+    const bool is_bucket = !bucket_in_item_name(item.name()).empty();
+    item.set_is_counted_as_small(is_in_parts && is_bucket);
     toggle_digest(head.mutable_sum(), item.digest());
-    head.set_bytes(head.bytes() + item.ByteSizeLong());
+    head.set_bytes(head.bytes() + counted_bytes(item));
     txn.put(row, item);
-    return {};
+    return !old && (is_bucket || item.name().starts_with(kKeyItem));
 }
 
 void put_mark(Txn& txn, const proto::FollowedMark& mark) {
@@ -176,7 +185,11 @@ Answered count_revision(Txn& txn, const proto::Command& command) {
     if (follows && command.follows_at() != head.revision()) return following_parts::outdated();
     head.set_revision(head.revision() + 1);
     if (following_parts::makes_first(command)) head.set_was_first(true);
-    if (following_parts::changes_pairing(command)) head.clear_state();
+    if (following_parts::changes_pairing(command)) {
+        head.clear_state();
+        head.clear_has_identities();
+    }
+    TRY(note_changed_buckets(txn, command, &head));
     txn.put(following_head_row(), head);
     if (follows || !is_second_site(site)) return proto::Answer{};
     return following_parts::judge_own_change(txn, command);
@@ -195,19 +208,25 @@ Answered apply_hear_description(Txn& txn, const proto::HearDescription& command)
     TRY_ASSIGN(const proto::Site site, load_site(txn));
     TRY_ASSIGN(proto::Following head, following_parts::load_head(txn));
     if (command.changes().base() != head.sum()) return following_parts::outdated();
+    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
+    const bool is_in_parts = level >= kComparesInPartsFrom;
+    std::uint64_t most_bytes = is_in_parts ? kMaxHeardBytesOfIdentities : kMaxHeardBytes;
     for (const proto::HeardItem& item : command.changes().items()) {
         if (item.name().empty() || item.name().size() > kMaxItemNameBytes ||
             (!item.digest().empty() && item.digest().size() != kItemDigestBytes)) {
             return following_parts::malformed();
         }
         if (!item.digest().empty() && !is_second_site(site)) return following_parts::outdated();
-        TRY(following_parts::hear_item(txn, head, item));
+        TRY_ASSIGN(const bool is_new, following_parts::hear_item(txn, head, item, is_in_parts));
+        if (is_new) most_bytes = kMaxHeardBytes;
+        if (is_in_parts) note_changed_bucket(txn, bucket_in_item_name(item.name()), &head);
     }
-    if (head.bytes() > kMaxHeardBytes) {
+    if (head.bytes() > most_bytes) {
         return refuse(proto::Answer::INVALID_REQUEST,
                       "the settings and identities of the first site take more than 64 MiB");
     }
     head.set_pairing(site.pairing());
+    head.set_has_identities(command.changes().has_identities());
     head.set_is_whole(!head.sum().empty() && head.sum() == command.changes().whole());
     txn.put(following_head_row(), head);
     return proto::Answer{};

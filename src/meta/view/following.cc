@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "meta/schema/following.h"
+#include "meta/schema/level.h"
 #include "meta/view/site.h"
 #include "meta/view/view_rows.h"
 
@@ -15,6 +16,18 @@ Result<std::vector<Message>> following_rows(const View& view, Followed what,
                                             const std::string& after, std::size_t limit) {
     return load_all<Message>(view.rows(), following_row(what, after + '\0'),
                              after_prefix(following_row(what, "")), limit);
+}
+
+template <class Message>
+Result<std::vector<Message>> rows_but_of_buckets(const View& view, Followed what) {
+    const std::string all = following_row(what, "");
+    const std::string of_buckets = following_row(what, kBucketItem);
+    TRY_ASSIGN(auto rows, load_all<Message>(view.rows(), all, of_buckets, SIZE_MAX));
+    TRY_ASSIGN(auto more, load_all<Message>(view.rows(), after_prefix(of_buckets),
+                                            after_prefix(all), SIZE_MAX));
+    rows.insert(rows.end(), std::make_move_iterator(more.begin()),
+                std::make_move_iterator(more.end()));
+    return rows;
 }
 
 }  // namespace
@@ -34,6 +47,75 @@ Result<bool> has_followed(const View& view) {
 Result<std::vector<proto::HeardItem>> heard_items(const View& view, const std::string& after,
                                                   std::size_t limit) {
     return following_rows<proto::HeardItem>(view, Followed::kHeard, after, limit);
+}
+
+Result<std::vector<proto::HeardItem>> heard_digests(const View& view, const std::string& after,
+                                                    std::size_t limit) {
+    std::vector<proto::HeardItem> items;
+    const auto take = [&items](std::string_view row, std::string_view value) -> Result<void> {
+        proto::HeardItem whole;
+        if (!whole.ParseFromString(std::string(value))) return corrupt_view_row(row);
+        items.emplace_back().set_name(whole.name());
+        items.back().set_digest(whole.digest());
+        return {};
+    };
+    TRY(each(view.rows(), following_row(Followed::kHeard, after + '\0'),
+             after_prefix(following_row(Followed::kHeard, "")), limit, take));
+    return items;
+}
+
+Result<std::optional<proto::HeardItem>> heard_item(const View& view, const std::string& name) {
+    return load<proto::HeardItem>(view.rows(), following_row(Followed::kHeard, name));
+}
+
+Result<std::vector<proto::HeardItem>> heard_items_but_buckets(const View& view) {
+    return rows_but_of_buckets<proto::HeardItem>(view, Followed::kHeard);
+}
+
+Result<std::vector<proto::Difference>> differences_but_of_buckets(const View& view) {
+    return rows_but_of_buckets<proto::Difference>(view, Followed::kDifference);
+}
+
+Result<std::vector<proto::Difference>> differences_of_bucket(const View& view,
+                                                             const std::string& name) {
+    const std::string all = following_row(Followed::kDifference, kBucketItem) + name + ' ';
+    return load_all<proto::Difference>(view.rows(), all, after_prefix(all), SIZE_MAX);
+}
+
+Result<std::set<std::string>> buckets_of_first_site(const View& view) {
+    std::set<std::string> names;
+    for (const Followed what : {Followed::kHeard, Followed::kDifference}) {
+        const std::string all = following_row(what, kBucketItem);
+        const auto take = [&](std::string_view row, std::string_view) -> Result<void> {
+            row.remove_prefix(all.size() - kBucketItem.size());
+            names.emplace(what == Followed::kHeard ? bucket_in_item_name(row)
+                                                   : bucket_in_subject(row));
+            return {};
+        };
+        TRY(each(view.rows(), all, after_prefix(all), SIZE_MAX, take));
+    }
+    return names;
+}
+
+Result<std::optional<std::set<std::string>>> BucketChanges::since_last_call(const View& view) {
+    TRY_ASSIGN(const proto::Site site, site_of(view));
+    TRY_ASSIGN(const proto::Following head, following(view));
+    TRY_ASSIGN(const proto::Level level, view.level());
+    // A site that is alone keeps no list.
+    const bool has_list = level.level() >= kComparesInPartsFrom && !site.pairing().empty();
+    const std::uint64_t end = head.bucket_changes();
+    std::optional<std::set<std::string>> names;
+    if (has_list && seen_ && pairing_ == site.pairing() && end - *seen_ <= kChangedBucketsKept) {
+        names.emplace();
+        for (std::uint64_t number = *seen_; number < end; ++number) {
+            TRY_ASSIGN(auto name, view.rows().get(changed_bucket_row(number)));
+            if (!name) return corrupt_view_row(changed_bucket_row(number));
+            names->insert(std::move(*name));
+        }
+    }
+    seen_ = has_list ? std::optional(end) : std::nullopt;
+    pairing_ = site.pairing();
+    return names;
 }
 
 Result<std::vector<proto::Difference>> site_differences(const View& view, const std::string& after,

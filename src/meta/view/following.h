@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +25,29 @@ Result<bool> has_followed(const View& view);
 // In the order of their names, behind `after`.
 Result<std::vector<proto::HeardItem>> heard_items(const View& view, const std::string& after,
                                                   std::size_t limit);
+// The same with only the names and digests.
+Result<std::vector<proto::HeardItem>> heard_digests(const View& view, const std::string& after,
+                                                    std::size_t limit);
+Result<std::optional<proto::HeardItem>> heard_item(const View& view, const std::string& name);
+// These two leave out what is about a bucket.
+Result<std::vector<proto::HeardItem>> heard_items_but_buckets(const View& view);
+Result<std::vector<proto::Difference>> differences_but_of_buckets(const View& view);
+Result<std::vector<proto::Difference>> differences_of_bucket(const View& view,
+                                                             const std::string& name);
+// The names of all buckets that are heard of, or have a difference.
+Result<std::set<std::string>> buckets_of_first_site(const View& view);
+
+// Follows the list of changed buckets, in views that never go back.
+class BucketChanges {
+  public:
+    // The buckets whose settings, heard item or differences have changed. nullopt: any may have.
+    Result<std::optional<std::set<std::string>>> since_last_call(const View& view);
+
+  private:
+    std::optional<std::uint64_t> seen_;  // Following.bucket_changes
+    std::string pairing_;
+};
+
 // In the order of their subjects, behind `after`.
 Result<std::vector<proto::Difference>> site_differences(const View& view, const std::string& after,
                                                         std::size_t limit);

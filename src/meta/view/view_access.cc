@@ -63,18 +63,44 @@ Result<std::vector<proto::User>> View::users() const {
     return load_all<proto::User>(*snapshot_, all, after_prefix(all), SIZE_MAX);
 }
 
+namespace {
+
+// The ways to write the name in upper and lower case with which a user's name begins, as rows in
+// their order. It follows the letters, so it does not read all users.
+Result<std::vector<std::string>> spellings_of_user(const kv::Snapshot& rows,
+                                                   std::string_view name) {
+    const std::string all = table_prefix(Table::kUserByName);
+    const auto it = rows.iterate_below(after_prefix(all));
+    std::vector<std::string> beginnings{all};
+    for (const char letter : name) {
+        std::string cases = base::upper_case(std::string(1, letter));
+        if (base::lower(letter) != cases.front()) cases += base::lower(letter);
+        std::vector<std::string> longer;
+        for (const std::string& beginning : beginnings) {
+            for (const char next : cases) {
+                it->seek(beginning + next);
+                TRY(it->status());
+                if (it->valid() && it->key().starts_with(beginning + next))
+                    longer.push_back(beginning + next);
+            }
+        }
+        beginnings = std::move(longer);
+    }
+    return beginnings;
+}
+
+}  // namespace
+
 Result<std::optional<proto::Entity>> View::entity(proto::Entity::Kind kind,
                                                   std::string_view name) const {
     if (kind != proto::Entity::USER) return load<proto::Entity>(*snapshot_, entity_row(kind, name));
     TRY_ASSIGN(auto found, user_by_name(name));
-    const auto compare = [&](std::string_view row, std::string_view) -> Result<void> {
-        if (found || !base::same_ignoring_case(row.substr(1), name)) return {};
-        TRY_ASSIGN(found, user_by_name(row.substr(1)));
-        return {};
-    };
     if (!found) {
-        const std::string all = table_prefix(Table::kUserByName);
-        TRY(each(*snapshot_, all, after_prefix(all), SIZE_MAX, compare));
+        TRY_ASSIGN(const auto spellings, spellings_of_user(*snapshot_, name));
+        for (const std::string& row : spellings) {
+            TRY_ASSIGN(found, user_by_name(row.substr(1)));
+            if (found) break;
+        }
     }
     if (!found) return std::nullopt;
     return entity_of(*found);

@@ -13,6 +13,7 @@
 #include "meta/recovery/rebuild_store.h"
 #include "node/aside.h"
 #include "node/recover.h"
+#include "node/sealing.h"
 #include "node/waiting.h"
 #include "raft/vote.h"
 
@@ -72,7 +73,8 @@ Task<Result<void>> weaken_vote(runtime::World* control) {
 // then the witness finds it out if this node lacks entries.
 Task<Result<bool>> hear_others(runtime::World* control, const Options* options, base::NodeId self,
                                proto::Acquaintances known, bool needs_all) {
-    auto credentials = co_await cluster::load_credentials(&control->disk);
+    auto credentials =
+        co_await cluster::load_credentials(&control->disk, unsealer_of(control, *options));
     CO_TRY(credentials);
     auto epoch = co_await cluster::load_epoch(&control->disk);
     CO_TRY(epoch);

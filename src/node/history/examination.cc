@@ -142,14 +142,16 @@ class HistoryPass {
 };
 
 // The second history may have replaced the cluster secret.
-Task<void> add_secrets_of(HistoryPlace place, crypto::SecretRing* ring) {
+Task<void> add_secrets_of(HistoryPlace place, cluster::Unsealer unsealer,
+                          crypto::SecretRing* ring) {
     for (const std::string_view name : {cluster::kSecretFile, cluster::kOtherSecretFile}) {
-        auto text = co_await runtime::read_file(place.files.disk, place.secrets + std::string(name),
-                                                base::kBlock);
-        if (!text) continue;
-        if (const auto secret = crypto::Key256::from_bytes(base::as_bytes(*text)))
-            ring->add(*secret);
-        crypto::wipe(*text);
+        auto file =
+            co_await cluster::read_secret_file(place.files.disk, place.secrets + std::string(name));
+        if (file && file->sealed) {
+            const auto key = co_await unsealer.unwrap(file->sealed->outside(), file->wrapped_key());
+            if (!key || !file->open(*key)) continue;
+        }
+        if (file && file->secret) ring->add(*file->secret);
     }
 }
 
@@ -161,8 +163,9 @@ Task<Result<Findings>> examine_in_scratch(const Examination* how, HistoryPlace p
     CO_TRY(rows);
     crypto::SecretRing secrets(how->secrets->present());
     for (const crypto::Key256& secret : how->secrets->all()) secrets.add(secret);
-    if (how->restores_for) co_await add_secrets_of(place, &secrets);
     const admin::Backend& node = *how->node;
+    const cluster::Unsealer unsealer{node.control, node.key_ring->wrappers()};
+    if (how->restores_for) co_await add_secrets_of(place, unsealer, &secrets);
     const keys::KeyRing keys(node.metadata, &node.key_ring->random(), &secrets,
                              node.key_ring->wrappers(), node.control);
     HistoryPass pass(how, meta::View(rows->store->snapshot()), &keys);

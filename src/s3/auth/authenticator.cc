@@ -51,6 +51,22 @@ S3Result<> check_not_stopped(const Identity& signer, const Signing& signing) {
                   "This link has ended, because its key or user was disabled. Ask for a new one.");
 }
 
+// Version 2 says only when a link ends. Clients make them for an hour unless they are told
+// otherwise, and none lasts longer than a week, so its date is estimated by these two
+// (docs/adr/0073).
+S3Result<> check_not_stopped_v2(const Identity& signer, std::uint64_t expires_ms,
+                                std::uint64_t now_ms) {
+    constexpr std::uint64_t kUsualLifeMs = 3'600'000;
+    const Rights& rights = rights_of(signer);
+    if (!rights.may_have_ended_links || rights.is_temporary) return {};
+    const std::uint64_t life_ms =
+        expires_ms <= now_ms + kUsualLifeMs + kMaxSkewMs ? kUsualLifeMs : kMaxPresignSeconds * 1000;
+    if (expires_ms > rights.stopped_ms + life_ms) return {};
+    return refuse(ErrorCode::kAccessDenied,
+                  "This link may be from before its key or user was disabled: signature version 2 "
+                  "has no date. Ask for a new one with version 4, or from a new key.");
+}
+
 WantedScope scope_of_s3(const Settings& settings) {
     if (settings.takes_any_region) return {true, std::nullopt};
     return {true, settings.region};
@@ -245,6 +261,9 @@ runtime::Task<S3Result<>> Authenticator::prove_v2(RequestHead* head, const Addre
     CO_TRY_ASSIGN(proof->identity, identity_if_signed(used, matches, claim.access_key_id));
     proof->signing.place = place_of(claim.presigned);
     proof->signing.is_version_2 = true;
+    if (claim.presigned) {
+        CO_TRY(check_not_stopped_v2(proof->identity, claim.expires_ms, world_->clock.unix_ms()));
+    }
     auto noting = credentials_->note_use(proof->identity, "s3");
     if (noting) co_await std::move(*noting);
     if (!claim.presigned) proof->signing.signed_ms = claim.signed_ms;
@@ -450,6 +469,9 @@ runtime::Task<S3Result<Authenticated>> Authenticator::verify_form(RequestHead he
     S3Result<PolicyLimits> limits = PolicyLimits{};
     if (claim) limits = check_policy(policy, fields, address.bucket, world_->clock.unix_ms());
     CO_TRY(limits);
+    if (claim && signing_of(*claim).is_version_2) {
+        CO_TRY(check_not_stopped_v2(identity, limits->expires_ms, world_->clock.unix_ms()));
+    }
     auto synthetic = head_of_form(head, fields);
     CO_TRY(synthetic);
     CO_TRY(check_headers(*synthetic, kPostObject));

@@ -67,6 +67,7 @@ S3Result<> check_anonymous(const Identity& who, const Operation& operation) {
 
 std::string_view words_on_acls(const proto::Bucket& bucket, const BucketRules& rules) {
     if (!bucket.has_acls()) return {};
+    if (rules.ignores_acls) return "The ACLs of the first site give this site's users nothing.";
     if (!rules.ignores_public_acls) return "No ACL grants it.";
     return "No ACL that counts grants it: Block Public Access ignores public ACLs here.";
 }
@@ -146,6 +147,9 @@ S3Result<BucketRules> rules_of(PolicyCache* cache, const meta::View& view,
     if (!is_public && (!bucket.has_acls() || rules.is_owner)) return rules;
     TRY_ASSIGN(const proto::PublicAccess blocked, public_access_of(view, *id));
     rules.ignores_public_acls = blocked.ignores_acls();
+    const auto is_stranger = is_stranger_to(who, view, bucket.bucket_id());
+    if (!is_stranger) return std::unexpected(from_error(is_stranger.error()));
+    rules.ignores_acls = *is_stranger;
     if (is_public && blocked.restricts_bucket())
         rules.refusal = "Block Public Access restricts the bucket";
     return rules;
@@ -329,7 +333,8 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
                            .question = &question,
                            .bucket = about.bucket,
                            .ignores_public = rules.ignores_public_acls});
-    AccessCheck check(&rights, &facts, rules.with(bucket.has_acls() ? &acls : nullptr));
+    AccessCheck check(&rights, &facts,
+                      rules.with(bucket.has_acls() && !rules.ignores_acls ? &acls : nullptr));
     const std::string resource = resource_of(question.bucket, question.key);
     const bool allowed = allows_all_of(check, request, question, &bucket, resource);
     if (question.absent_keys != nullptr) *question.absent_keys = facts.absent();

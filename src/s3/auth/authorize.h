@@ -80,6 +80,8 @@ struct BucketRules {
     std::shared_ptr<const ParsedPolicy> policy;
     bool is_owner = false;
     bool ignores_public_acls = false;
+    // At a second site, ACLs come from the first one, and give this site's own users nothing.
+    bool ignores_acls = false;
     bool drops_first_slash = false;
     std::string_view refusal;  // not empty: nothing is allowed, for this reason
     [[nodiscard]] AccessCheck::Rules with(const StoredAcls* acls) const {

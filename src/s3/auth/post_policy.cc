@@ -121,7 +121,7 @@ S3Result<std::string> policy_text(std::string_view field) {
     return std::move(*text);
 }
 
-S3Result<> check_expiration(const json::object& document, std::uint64_t now_ms) {
+S3Result<std::uint64_t> checked_expiration(const json::object& document, std::uint64_t now_ms) {
     const json::value* expiration = document.if_contains("expiration");
     if (expiration == nullptr || !expiration->is_string()) {
         return bad_document("expiration is missing.");
@@ -129,7 +129,7 @@ S3Result<> check_expiration(const json::object& document, std::uint64_t now_ms) 
     const auto expires_ms = base::parse_date(std::string_view(expiration->get_string()));
     if (!expires_ms) return bad_document("expiration must be an ISO 8601 date.");
     if (now_ms > *expires_ms) return denied("Policy expired.");
-    return {};
+    return *expires_ms;
 }
 
 }  // namespace
@@ -143,7 +143,7 @@ S3Result<PolicyLimits> check_policy(std::string_view policy, const FormFields& f
     const json::value parsed = json::parse(text, error, {}, options);
     const json::object* document = error ? nullptr : parsed.if_object();
     if (document == nullptr) return bad_document("not JSON.");
-    if (auto r = check_expiration(*document, now_ms); !r) return std::unexpected(r.error());
+    TRY_ASSIGN(const std::uint64_t expires_ms, checked_expiration(*document, now_ms));
 
     const json::value* conditions = document->if_contains("conditions");
     if (conditions == nullptr || !conditions->is_array()) {
@@ -158,7 +158,9 @@ S3Result<PolicyLimits> check_policy(std::string_view policy, const FormFields& f
         if (auto r = check.condition(condition); !r) return std::unexpected(r.error());
     }
     if (auto r = check.no_extra_fields(); !r) return std::unexpected(r.error());
-    return check.limits();
+    PolicyLimits limits = check.limits();
+    limits.expires_ms = expires_ms;
+    return limits;
 }
 
 }  // namespace hamster::s3

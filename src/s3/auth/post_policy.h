@@ -13,6 +13,7 @@ namespace hamster::s3 {
 struct PolicyLimits {
     std::uint64_t min_bytes = 0;
     std::uint64_t max_bytes = UINT64_MAX;
+    std::uint64_t expires_ms = 0;
 };
 
 // `policy` is base64 as in the form. Checks the expiry, each condition, and that each field has

@@ -96,4 +96,11 @@ bool has_token_rule(const proto::Entity& provider, const proto::TokenRule& rule)
     });
 }
 
+std::uint64_t stops_of_rule(const proto::Entity& provider, const proto::TokenRule& rule) {
+    const auto& stops = provider.rule_stops();
+    const auto found =
+        std::ranges::find(stops, rule.audience(), &proto::Entity::RuleStop::audience);
+    return found == stops.end() ? 0 : found->count();
+}
+
 }  // namespace hamster::s3

@@ -28,5 +28,7 @@ Result<std::string> unknown_principal(const meta::View& view, const access::Poli
 // role can have: oidc:HOST:PATH.
 std::string name_as_role(const proto::Entity& entity);
 bool has_token_rule(const proto::Entity& provider, const proto::TokenRule& rule);
+// For KeySession.stop_mark of the sessions that the rule gives.
+std::uint64_t stops_of_rule(const proto::Entity& provider, const proto::TokenRule& rule);
 
 }  // namespace hamster::s3

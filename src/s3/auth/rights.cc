@@ -44,6 +44,31 @@ Result<bool> has_its_provider(const meta::View& view, const proto::KeySession& s
     return true;
 }
 
+// nullopt: it is gone, even if another one has its name by now.
+Result<std::optional<proto::Entity>> policy_of_session(const meta::View& view,
+                                                       const proto::KeySession& session,
+                                                       const std::string& arn) {
+    TRY_ASSIGN(auto policy, policy_by_arn(view, arn));
+    const auto noted = std::ranges::find(session.policy_ids(), arn, &proto::Pair::name);
+    if (policy && noted != session.policy_ids().end() && noted->value() != policy->id())
+        policy.reset();
+    return policy;
+}
+
+// Of a token without a role: whether its rule and its policies have been there ever since.
+Result<bool> is_still_given(const meta::View& view, const proto::Entity& provider,
+                            const proto::KeySession& session) {
+    if (!provider.is_approved() || !has_token_rule(provider, session.given_by()) ||
+        session.stop_mark() != stops_of_rule(provider, session.given_by())) {
+        return false;
+    }
+    for (const std::string& arn : session.given()) {
+        TRY_ASSIGN(const auto policy, policy_of_session(view, session, arn));
+        if (!policy) return false;
+    }
+    return true;
+}
+
 // PROVIDER:SUBJECT of the token that began it; empty if none did.
 std::string person_of_token(const proto::KeySession& session) {
     constexpr std::string_view kBeforeName = "oidc-provider/";
@@ -83,6 +108,9 @@ Result<Chain> whole_chain(const meta::View& view, proto::KeySession session) {
         if (session.kind() != proto::KeySession::ROLE) continue;
         TRY_ASSIGN(const auto role, view.entity_by_id(session.role_id()));
         if (!role) return Chain{};
+        if (role->kind() != proto::Entity::PROVIDER) continue;
+        TRY_ASSIGN(const bool is_given, is_still_given(view, *role, session));
+        if (!is_given) return Chain{};
     }
     return Chain{};
 }
@@ -171,6 +199,7 @@ class RightsReader {
                     const proto::Credential& key) {
         rights_.lasting_created_ms = lasting.created_ms();
         rights_.stopped_ms = std::max(user.stopped_ms(), lasting.stopped_ms());
+        rights_.may_have_ended_links = rights_.stopped_ms > lasting.secret_since_ms();
         rights_.stop_mark = user.stopped_ms() + lasting.stopped_ms();
         return !key.has_session() || key.session().stop_mark() == rights_.stop_mark;
     }
@@ -228,7 +257,9 @@ class RightsReader {
 
     // Of a token without a role. False: its rule has changed, or one of its policies is gone.
     Result<bool> read_given(const proto::Entity& provider, const proto::KeySession& session) {
-        if (!provider.is_approved() || !has_token_rule(provider, session.given_by())) return false;
+        TRY_ASSIGN(const bool is_given, is_still_given(*view_, provider, session));
+        if (!is_given) return false;
+        rights_.stop_mark = session.stop_mark();
         TRY_ASSIGN(const bool is_followed, is_of_first_site(*view_, provider.id()));
         for (const std::string& arn : session.given()) {
             TRY_ASSIGN(const auto policy, policy_by_arn(*view_, arn));
@@ -284,7 +315,8 @@ class RightsReader {
         rights_.facts.emplace_back("aws:multifactorauthpresent", "false");
         if (!session.policy().empty()) rights_.of_session.add("", parse(session.policy()));
         for (const std::string& arn : session.attached()) {
-            TRY(add_managed(arn, &rights_.of_session));
+            TRY_ASSIGN(const auto policy, policy_of_session(*view_, session, arn));
+            add_managed(arn, policy, &rights_.of_session);
         }
         return {};
     }
@@ -299,16 +331,16 @@ class RightsReader {
                 parse(policy.value()));
         }
         for (const std::string& arn : holder.attached()) {
-            TRY(add_managed(arn, &rights_.of_identity));
+            TRY_ASSIGN(const auto policy, policy_by_arn(*view_, arn));
+            add_managed(arn, policy, &rights_.of_identity);
         }
         return {};
     }
 
-    Result<void> add_managed(const std::string& arn, PolicyList* list) {
-        TRY_ASSIGN(const auto policy, policy_by_arn(*view_, arn));
+    void add_managed(const std::string& arn, const std::optional<proto::Entity>& policy,
+                     PolicyList* list) {
         list->add(arn.substr(arn.rfind('/') + 1),
                   policy ? parse(std::string(document_of(*policy))) : nullptr);
-        return {};
     }
 
     std::shared_ptr<const ParsedPolicy> parse(const std::string& document) {
@@ -343,6 +375,14 @@ Result<bool> is_hidden_from(const Rights& who, const meta::View& view, std::stri
     if (!who.is_followed) return false;
     TRY_ASSIGN(const bool follows, is_of_first_site(view, id));
     return !follows;
+}
+
+Result<bool> is_stranger_to(const Identity& who, const meta::View& view, std::string_view id) {
+    if (who.rights == nullptr || who.rights->is_followed || who.user.is_zero()) return false;
+    TRY_ASSIGN(const bool follows, is_of_first_site(view, id));
+    if (!follows) return false;
+    TRY_ASSIGN(const auto mark, meta::followed_mark(view, who.user.view()));
+    return !mark;
 }
 
 const Rights& rights_of(const Identity& identity) {

@@ -57,6 +57,7 @@ struct Rights {
     std::uint64_t expires_ms = 0;  // 0: never
     // When its user or lasting key was last switched off or on; 0: never. Older links have ended.
     std::uint64_t stopped_ms = 0;
+    bool may_have_ended_links = false;     // its secret is older than that
     std::uint64_t stop_mark = 0;           // as in proto::KeySession
     std::uint64_t lasting_created_ms = 0;  // of the key, or of `parent_key`
     bool is_temporary = false;
@@ -82,6 +83,9 @@ const Rights& rights_of(const Identity& identity);
 
 // `who` comes from the first site, and the bucket or role with this id is the second site's own.
 Result<bool> is_hidden_from(const Rights& who, const meta::View& view, std::string_view id);
+
+// `who` is one of the second site's own, and the bucket with this id follows the first site.
+Result<bool> is_stranger_to(const Identity& who, const meta::View& view, std::string_view id);
 
 // Temporary keys in a row, each asked for by the one before. A look-up reads all of them.
 inline constexpr std::size_t kMaxChain = 16;

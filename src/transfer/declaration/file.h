@@ -12,7 +12,7 @@
 
 namespace hamster::transfer {
 
-inline constexpr std::size_t kMaxDeclarationBytes = 4U << 20U;  // some thousand buckets and users
+inline constexpr std::size_t kMaxDeclarationBytes = 16U << 20U;  // 10,000 users and as many buckets
 
 // Gives all bytes behind "env:NAME" or "file:PATH". The text of its error is shown.
 using ReferenceReader = std::function<Result<std::string>(const std::string& reference)>;

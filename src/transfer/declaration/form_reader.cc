@@ -94,6 +94,14 @@ bool is_reference(const Yaml& node) {
            !only.text.contains('\0');
 }
 
+// {env: NAME} or {file: PATH} in quotes, with or without its braces, blanks and inner quotes.
+bool is_reference_as_text(std::string_view text) {
+    std::string bare = base::lower_case(text);
+    std::erase_if(bare, [](char c) { return std::string_view("{}$\"' \t").contains(c); });
+    return bare.starts_with("env:") || bare.starts_with("file:") ||
+           (text.starts_with('{') && (bare.starts_with("env=") || bare.starts_with("file=")));
+}
+
 // ${NAME} or $(NAME) anywhere; or alone $NAME, {{ name }}, or what Go's templates make of a lack.
 bool has_placeholder(std::string_view text) {
     return text.contains("${") || text.contains("$(") || text == "<no value>" ||
@@ -235,7 +243,11 @@ struct Reading {
             take_referred();
         } else if (!node.is_scalar()) {
             refuse_shape();
-        } else if (form.kind == Form::kSecret && has_placeholder(node.text)) {
+        } else if (form.kind == Form::kSecret && is_reference_as_text(node.text)) {
+            refuse(
+                "this is a text, and no reference: write {env: VARIABLE} or {file: PATH} without "
+                "quotes");
+        } else if (form.kind == Form::kSecret && has_placeholder(base::without_blanks(node.text))) {
             refuse("variables in a text are not replaced: write {env: VARIABLE}");
         } else {
             out.text = node.text;

@@ -181,11 +181,14 @@ constexpr Field kExpiryFields[] = {
 constexpr Form kExpiry = map_of(kExpiryFields);
 constexpr Form kLifecycle = list_of(kExpiry, kNone);
 
+// S3 takes any text for these two, so an export can have it.
+constexpr Form kTexts = list_of(kText);
+constexpr Form kSomeTexts{.kind = Form::kList, .item = &kText, .least = 1};
 constexpr Field kCorsFields[] = {
     kId,
-    {"origins", &kSomeNames, "origins", "Such as https://app.example.com, or '*'.", kNeeded},
+    {"origins", &kSomeTexts, "origins", "Such as https://app.example.com, or '*'.", kNeeded},
     {"methods", &kSomeNames, "methods", "Of GET, PUT, POST, DELETE and HEAD.", kNeeded},
-    {"headers", &kLines, "headers", "The headers that a page may send."},
+    {"headers", &kTexts, "headers", "The headers that a page may send."},
     {"expose", &kLines, "exposed", "The headers that a page may read."},
     {"max-age-seconds", &kCount, "max_age_seconds", "How long a browser keeps the answer."},
 };

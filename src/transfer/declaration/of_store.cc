@@ -6,12 +6,15 @@
 #include <set>
 #include <utility>
 
+#include "access/public.h"
 #include "base/letters.h"
 #include "feed/target_secrets.h"
+#include "iam/namesakes.h"
 #include "meta/schema/cluster_settings.h"
 #include "meta/schema/replication.h"
 #include "meta/view/feed_targets.h"
 #include "meta/view/links.h"
+#include "s3/auth/acl.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/ops/bucket/create_bucket.h"
 #include "transfer/declaration/file.h"
@@ -90,9 +93,8 @@ class Export {
         out.url = is_only_origin ? DeclaredSecret{.value = secrets.url()}
                                  : variable("WEBHOOK_URL", out.name);
         if (target.webhook().dialect() == proto::Webhook::MINIO) out.dialect = "minio";
-        if (!secrets.token().empty()) out.token = variable("WEBHOOK_TOKEN", out.name);
-        if (!secrets.signing_key().empty())
-            out.signing_secret = variable("WEBHOOK_SECRET", out.name);
+        if (target.webhook().has_token()) out.token = variable("WEBHOOK_TOKEN", out.name);
+        if (target.webhook().is_signed()) out.signing_secret = variable("WEBHOOK_SECRET", out.name);
         return out;
     }
 
@@ -228,8 +230,14 @@ class Export {
             if (!is_written_alike(setting, {}))
                 out.settings[stored.setting_case()].value = std::move(setting);
         }
+        const auto policy =
+            access::parse_policy(setting_in(bucket, BucketSetting::kPolicy).policy().document(),
+                                 access::PolicyKind::kBucket);
+        const bool says_public = (policy && access::is_public(*policy)) ||
+                                 s3::is_public(setting_in(bucket, BucketSetting::kAcl).acl());
         unfold_public_folders(&out);
-        if (out.public_folders) out.settings.try_emplace(BucketSetting::kPublicAccess);
+        if (says_public || out.public_folders)
+            out.settings.try_emplace(BucketSetting::kPublicAccess);
         return out;
     }
 
@@ -242,6 +250,37 @@ class Export {
 }  // namespace
 }  // namespace exporting
 
+Result<void> leave_out_dead_references(const meta::View& view, Declaration* declaration) {
+    using proto::BucketSetting;
+    for (DeclaredEntity& one : declaration->entities) {
+        if (one.entity.trust_policy().empty()) continue;
+        TRY(iam::end_dead_grants(view, access::PolicyKind::kTrust,
+                                 one.entity.mutable_trust_policy()));
+    }
+    std::set<std::string> webhooks;
+    for (const DeclaredWebhook& one : declaration->webhooks) webhooks.insert(one.name);
+    for (DeclaredBucket& bucket : declaration->buckets) {
+        for (auto& [kind, declared] : bucket.settings) {
+            BucketSetting& setting = declared.value;
+            if (setting.has_policy()) {
+                TRY(iam::end_dead_grants(view, access::PolicyKind::kBucket,
+                                         setting.mutable_policy()->mutable_document()));
+            }
+            if (!setting.has_notifications()) continue;
+            auto& rules = *setting.mutable_notifications()->mutable_rules();
+            const auto is_dead = [&webhooks](const auto& rule) {
+                return !webhooks.contains(rule.webhook());
+            };
+            rules.erase(std::remove_if(rules.begin(), rules.end(), is_dead), rules.end());
+        }
+        std::erase_if(bucket.settings, [](const auto& one) {
+            const BucketSetting& setting = one.second.value;
+            return setting.has_notifications() && setting.notifications().rules().empty();
+        });
+    }
+    return {};
+}
+
 Result<Declaration> declaration_of(const meta::View& view, const crypto::SecretRing& secrets) {
     TRY_ASSIGN(Description now, description_of(view, secrets));
     exporting::Export store(std::move(now));
@@ -249,7 +288,7 @@ Result<Declaration> declaration_of(const meta::View& view, const crypto::SecretR
     TRY_ASSIGN(const auto targets, meta::feed_targets(view));
     for (const proto::FeedTarget& target : targets) {
         if (!target.has_webhook()) continue;
-        TRY_ASSIGN(const proto::TargetSecrets opened, feed::open_secrets(secrets, target));
+        TRY_ASSIGN(const proto::TargetSecrets opened, feed::remaining_secrets(secrets, target));
         out.webhooks.push_back(store.webhook_of(target, opened));
     }
     TRY_ASSIGN(const auto remotes, meta::remotes(view));

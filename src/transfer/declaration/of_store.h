@@ -11,4 +11,8 @@ namespace hamster::transfer {
 // it is not for a loop.
 Result<Declaration> declaration_of(const meta::View& view, const crypto::SecretRing& secrets);
 
+// Of that of a store: takes out the rules for removed webhooks, and gives an id that nobody has to
+// the grants to deleted users and roles. They do nothing, and another store would refuse them.
+Result<void> leave_out_dead_references(const meta::View& view, Declaration* declaration);
+
 }  // namespace hamster::transfer

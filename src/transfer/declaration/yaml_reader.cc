@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/result.h"
+#include "transfer/declaration/json_as_yaml.h"
 #include "transfer/declaration/yaml_tree.h"
 
 namespace hamster::transfer {
@@ -17,6 +18,9 @@ namespace {
 constexpr std::size_t kMaxDepth = 32;  // a condition in the policy of a key lies at 11
 // Of the tree in memory. A few lines of aliases can stand for a billion nodes.
 constexpr std::size_t kMaxTreeBytes = 64U << 20U;
+constexpr std::size_t kMoreTreeBytesPerByte = 12;  // of the file; an export needs about 6
+// libyaml compares each directive with all before it.
+constexpr std::size_t kMaxDirectives = 100;
 
 template <class T = void>
 using Parsed = std::expected<T, DeclarationFault>;
@@ -96,7 +100,7 @@ class Reader {
     Parsed<> make_room(const Yaml& tree, std::size_t depth) {
         bytes_ += sizeof(Yaml) + tree.name.size() + tree.text.size();
         if (depth > kMaxDepth) return fault_at(line(), "this is nested too deeply");
-        if (bytes_ > kMaxTreeBytes) {
+        if (bytes_ > kMaxTreeBytes + (kMoreTreeBytesPerByte * text_.size())) {
             return fault_at(line(), "the file has too many values, with its aliases: split it");
         }
         for (const Yaml& item : tree.items) {
@@ -218,6 +222,12 @@ const Yaml* Yaml::find(std::string_view member) const {
 }
 
 std::expected<Yaml, DeclarationFault> parse_yaml(std::string_view text) {
+    if (const auto json = json_as_yaml(text)) return yaml_reading::Reader(*json).only_document();
+    std::size_t directives = 0;
+    for (std::size_t at = text.find("%TAG"); at != text.npos; at = text.find("%TAG", at + 1)) {
+        if (++directives > yaml_reading::kMaxDirectives)
+            return yaml_reading::fault_at(1, "tags mean nothing here: take the %TAG lines out");
+    }
     return yaml_reading::Reader(text).only_document();
 }
 

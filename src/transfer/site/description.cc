@@ -7,6 +7,7 @@
 
 #include "base/encoding.h"
 #include "base/letters.h"
+#include "crypto/digest.h"
 #include "crypto/sealed_for.h"
 #include "meta/view/batons.h"
 #include "meta/view/feed_targets.h"
@@ -68,18 +69,33 @@ Result<void> add_users(const meta::View& view, Description* out) {
     return {};
 }
 
-Result<void> add_entity(Entity entity, const crypto::SecretRing& secrets, Description* out) {
+// A secret that was lost with a master key is described by one that nobody knows. So it holds up no
+// export and no revocation, and a declaration can set it again.
+Result<std::string> secret_to_describe(const meta::View& view, const crypto::SecretRing& secrets,
+                                       const std::string& sealed, const std::string& context) {
+    auto secret = secrets.open(base::as_bytes(sealed), base::as_bytes(context));
+    if (secret || secret.error().code != Code::kCorrupt) return secret;
+    TRY_ASSIGN(const proto::ClusterSecret in_use, view.cluster_secret());
+    if (in_use.lost().empty()) return secret;
+    const crypto::Key256 present = secrets.present();
+    const std::string purpose = "in place of a lost secret " + context;
+    return base::hex_encode(
+        base::as_bytes(crypto::hmac_sha256(present.bytes(), base::as_bytes(purpose))));
+}
+
+Result<void> add_entity(const meta::View& view, Entity entity, const crypto::SecretRing& secrets,
+                        Description* out) {
     proto::Described& item = out->entities[entity.id()];
     if (const std::string& sealed = entity.sign_in().sealed_secret(); !sealed.empty()) {
         const std::string context =
             crypto::for_client_secret(entity.issuer(), entity.sign_in().client_id());
-        TRY_ASSIGN(*item.mutable_secret(),
-                   secrets.open(base::as_bytes(sealed), base::as_bytes(context)));
+        TRY_ASSIGN(*item.mutable_secret(), secret_to_describe(view, secrets, sealed, context));
     }
     if (entity.has_sign_in()) {
         entity.mutable_sign_in()->clear_sealed_secret();
         entity.mutable_sign_in()->clear_secret();
     }
+    entity.clear_rule_stops();  // each site has its own sessions
     *item.mutable_entity()->mutable_entity() = std::move(entity);
     return {};
 }
@@ -89,11 +105,9 @@ Result<void> add_keys(const meta::View& view, const crypto::SecretRing& secrets,
     for (proto::Credential& key : keys) {
         proto::Described& item = out->keys[key.access_key_id()];
         const std::string context = crypto::for_credential(key.access_key_id(), key.user_id());
-        auto secret = secrets.open(base::as_bytes(key.sealed_secret()), base::as_bytes(context));
+        auto secret = secret_to_describe(view, secrets, key.sealed_secret(), context);
         if (!secret) {
-            return fail(secret.error().code, fmt::format("the secret of the key {} does not open: "
-                                                         "revoke it",
-                                                         key.access_key_id()));
+            return fail(std::move(secret).error(), "the secret of the key " + key.access_key_id());
         }
         item.set_secret(std::move(*secret));
         key.clear_sealed_secret();
@@ -104,13 +118,7 @@ Result<void> add_keys(const meta::View& view, const crypto::SecretRing& secrets,
     return {};
 }
 
-}  // namespace
-}  // namespace describing
-
-Result<proto::DescribedBucket> described_bucket(const meta::View& view,
-                                                const proto::Bucket& bucket) {
-    const auto id = base::BucketId::from_bytes(bucket.bucket_id());
-    if (!id) return fail(Code::kCorrupt, "a bucket row holds a malformed id");
+Result<proto::DescribedBucket> head_of(const meta::View& view, const proto::Bucket& bucket) {
     proto::DescribedBucket one;
     one.set_name(bucket.name());
     TRY_ASSIGN(*one.mutable_origin(), meta::origin_of_bucket(view, bucket.bucket_id()));
@@ -119,6 +127,26 @@ Result<proto::DescribedBucket> described_bucket(const meta::View& view,
     one.set_versioning(bucket.versioning());
     if (bucket.has_lock()) *one.mutable_lock() = bucket.lock();
     one.set_lifecycle_rests(bucket.lifecycle_rests());
+    return one;
+}
+
+}  // namespace
+}  // namespace describing
+
+Result<void> add_bucket_heads(const meta::View& view, Description* out) {
+    TRY_ASSIGN(const auto buckets, view.buckets(std::nullopt, "", "", SIZE_MAX));
+    for (const proto::Bucket& bucket : buckets) {
+        TRY_ASSIGN(out->buckets[bucket.name()], describing::head_of(view, bucket));
+        out->bucket_ids[bucket.name()] = bucket.bucket_id();
+    }
+    return {};
+}
+
+Result<proto::DescribedBucket> described_bucket(const meta::View& view,
+                                                const proto::Bucket& bucket) {
+    const auto id = base::BucketId::from_bytes(bucket.bucket_id());
+    if (!id) return fail(Code::kCorrupt, "a bucket row holds a malformed id");
+    TRY_ASSIGN(proto::DescribedBucket one, describing::head_of(view, bucket));
     TRY_ASSIGN(*one.mutable_quota(), meta::quota_of(view, *id));
     for (const SettingKind kind : setting_kinds()) {
         TRY_ASSIGN(auto setting, view.setting(*id, kind));
@@ -127,7 +155,7 @@ Result<proto::DescribedBucket> described_bucket(const meta::View& view,
     return one;
 }
 
-Result<Description> description_of(const meta::View& view, const crypto::SecretRing& secrets) {
+Result<Description> identities_of(const meta::View& view, const crypto::SecretRing& secrets) {
     using proto::Entity;
     Description out;
     TRY(describing::add_cluster(view, &out));
@@ -135,10 +163,15 @@ Result<Description> description_of(const meta::View& view, const crypto::SecretR
     for (const auto kind : {Entity::GROUP, Entity::ROLE, Entity::POLICY, Entity::PROVIDER}) {
         TRY_ASSIGN(auto entities, view.entities(kind));
         for (Entity& entity : entities) {
-            TRY(describing::add_entity(std::move(entity), secrets, &out));
+            TRY(describing::add_entity(view, std::move(entity), secrets, &out));
         }
     }
     TRY(describing::add_keys(view, secrets, &out));
+    return out;
+}
+
+Result<Description> description_of(const meta::View& view, const crypto::SecretRing& secrets) {
+    TRY_ASSIGN(Description out, identities_of(view, secrets));
     TRY_ASSIGN(const auto buckets, view.buckets(std::nullopt, "", "", SIZE_MAX));
     for (const proto::Bucket& bucket : buckets) {
         TRY_ASSIGN(out.buckets[bucket.name()], described_bucket(view, bucket));
@@ -168,7 +201,7 @@ std::vector<proto::Described> Description::items() const {
 std::string item_name(const proto::Described& item) {
     switch (item.what_case()) {
         case proto::Described::kCluster:
-            return "cluster";
+            return std::string(kClusterItem);
         case proto::Described::kMasterKey:
             return "master-key/" + item.master_key().name();
         case proto::Described::kEntity:

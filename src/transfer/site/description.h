@@ -29,11 +29,17 @@ struct Description {
 
 // It reads all of them: not for a loop.
 Result<Description> description_of(const meta::View& view, const crypto::SecretRing& secrets);
+// The same without the buckets.
+Result<Description> identities_of(const meta::View& view, const crypto::SecretRing& secrets);
+// Adds all buckets, without their settings and quotas.
+Result<void> add_bucket_heads(const meta::View& view, Description* out);
 Result<proto::DescribedBucket> described_bucket(const meta::View& view,
                                                 const proto::Bucket& bucket);
 
 // As "bucket/photos"; of an entity with its id. Empty: this release does not know its kind.
 std::string item_name(const proto::Described& item);
+inline constexpr std::string_view kClusterItem = "cluster";
+inline std::string website_item_name(const std::string& bucket) { return "website/" + bucket; }
 inline std::string bucket_item_name(const std::string& bucket) { return "bucket/" + bucket; }
 inline const proto::Entity& entity_in(const proto::Described& item) {
     return item.entity().entity();

@@ -55,7 +55,7 @@ bool is_good_entity(const proto::Described& item) {
         return false;
     }
     return entity.sign_in().sealed_secret().empty() && entity.sign_in().secret() == 0 &&
-           (entity.has_sign_in() || item.secret().empty()) &&
+           entity.rule_stops().empty() && (entity.has_sign_in() || item.secret().empty()) &&
            (entity.kind() != Entity::ROLE || parses(entity.trust_policy(), PolicyKind::kTrust)) &&
            std::ranges::all_of(entity.inline_policies(),
                                [](const auto& one) { return parses(one.value()); }) &&

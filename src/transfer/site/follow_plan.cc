@@ -95,7 +95,7 @@ std::vector<proto::Command> closing_of(const FollowPlan& plan, std::uint64_t rev
         *commands.emplace_back().mutable_note_following()->mutable_state();
     state = plan.state;
     for (const auto& [item, text] : failures) follow_plan::count_conflict(&state, text);
-    const bool is_last = failures.empty() && !plan.adopts;
+    const bool is_last = failures.empty() && !plan.adopts && plan.has_all_buckets;
     state.set_revision(is_last ? revision + commands.size() : 0);
     return commands;
 }

@@ -20,6 +20,7 @@ struct FollowPlan {
     std::vector<proto::Command> differences;
     proto::FollowedState state;
     bool adopts = false;
+    bool has_all_buckets = true;  // else some that may differ are left to the next passes
 };
 FollowPlan plan_following(const Situation& at, const iam::KeyMaker& maker);
 

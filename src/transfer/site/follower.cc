@@ -1,6 +1,7 @@
 #include "transfer/site/follower.h"
 
 #include <map>
+#include <memory>
 #include <utility>
 #include <vector>
 
@@ -8,6 +9,7 @@
 #include "meta/schema/following.h"
 #include "meta/view/following.h"
 #include "meta/view/temporary_keys.h"
+#include "transfer/site/bucket_queue.h"
 #include "transfer/site/follow_plan.h"
 #include "transfer/site/heard.h"
 #include "transfer/site/pairing.h"
@@ -23,9 +25,12 @@ using runtime::Task;
 constexpr std::uint64_t kStepsOfPass = 1000;
 constexpr std::chrono::milliseconds kRestAfterPass{10};
 
-Result<FollowPlan> plan_from(const Context& context, const meta::View& view, std::uint64_t now_ms) {
+Result<FollowPlan> plan_from(const Context& context, const meta::View& view, std::uint64_t now_ms,
+                             BucketQueue* buckets) {
     TRY_ASSIGN(const crypto::Key256 key, pairing_key(context, view));
     TRY_ASSIGN(Situation at, read_situation(view, *context.secrets, key));
+    TRY_ASSIGN(const proto::Level level, view.level());
+    TRY(buckets->add_buckets(view, level.level(), &at));
     const auto new_bucket_id = [&context, now_ms] {
         base::BucketId id;
         context.keys->fill(id.raw);
@@ -34,7 +39,19 @@ Result<FollowPlan> plan_from(const Context& context, const meta::View& view, std
     };
     at.around = {now_ms, context.s3->region, context.s3->lifecycle_day_ms, context.is_root_key,
                  new_bucket_id};
-    return plan_following(at, {context.keys, context.secrets});
+    FollowPlan plan = plan_following(at, {context.keys, context.secrets});
+    plan.has_all_buckets = buckets->is_drained();
+    return plan;
+}
+
+// Revocations do not wait for the rest of a description. But the first one of a pairing must be
+// whole, because it decides what both sites share.
+bool has_work(const proto::Following& head, const proto::Site& site) {
+    const bool has_identities = head.has_identities() && head.pairing() == site.pairing() &&
+                                head.state().pairing() == site.pairing();
+    const bool is_done =
+        head.state().revision() == head.revision() && head.state().sum() == head.sum();
+    return !is_done && (has_identities || meta::has_whole_description(head, site));
 }
 
 proto::Caller caller_for(const std::string& pairing) {
@@ -74,9 +91,13 @@ class Pass {
         if (done > 0) co_return Result<void>{};  // the next plan finds what is left
         const auto closed = co_await commit_all(closing_of(plan_, revision_, failures));
         CO_TRY(closed);
+        has_settled_ = failures.empty();
         if (failures.empty()) co_return Result<void>{};
         co_return fail(Code::kInvalid, failures.begin()->second);
     }
+
+    // It had nothing to do, and has noted the differences.
+    [[nodiscard]] bool has_settled() const { return has_settled_; }
 
   private:
     // kInvalid: this step cannot be done now, but others can.
@@ -149,13 +170,14 @@ class Pass {
     FollowPlan plan_;
     meta::OnBehalf asked_;
     std::uint64_t revision_;
+    bool has_settled_ = false;
 };
 
 // A site that is no second one any more has no use for what it has heard.
 jobs::Step forget_some(const Context* context, meta::View view) {
     CO_TRY_ASSIGN(const proto::Following head, meta::following(view));
     if (head.bytes() == 0) co_return jobs::Next::idle();
-    CO_TRY_ASSIGN(const auto items, meta::heard_items(view, "", context->options.page_size));
+    CO_TRY_ASSIGN(const auto items, meta::heard_digests(view, "", context->options.page_size));
     if (items.empty()) co_return jobs::Next::idle();
     proto::Command command;
     proto::HeardChanges& changes = *command.mutable_hear_description()->mutable_changes();
@@ -166,24 +188,27 @@ jobs::Step forget_some(const Context* context, meta::View view) {
     co_return jobs::Next::more();
 }
 
-jobs::Step follow_some(const Context* context, jobs::Job* job) {
+jobs::Step follow_some(const Context* context, jobs::Job* job, BucketQueue* buckets) {
     const meta::View view = context->metadata->here();
     CO_TRY_ASSIGN(const proto::Site site, meta::site_of(view));
     if (!meta::is_second_site(site)) {
+        *buckets = {};
         auto next = co_await forget_some(context, view);
         co_return next;
     }
     CO_TRY_ASSIGN(const proto::Following head, meta::following(view));
-    CO_TRY_ASSIGN(const bool has_followed, meta::has_followed(view));
-    if (has_followed || !meta::has_whole_description(head, site)) co_return jobs::Next::idle();
+    if (!has_work(head, site)) co_return jobs::Next::idle();
     const std::uint64_t now_ms = context->metadata->stamp_now();
-    auto work = [context, &view, now_ms] { return plan_from(*context, view, now_ms); };
+    auto work = [context, &view, now_ms, buckets] {
+        return plan_from(*context, view, now_ms, buckets);
+    };
     // Not in the background: a revocation must not wait for an idle moment.
     auto plan =
         co_await runtime::run_blocking(&context->world->pool, work, runtime::WorkKind::kComputes);
     CO_TRY(plan);
     Pass pass(context, job, std::move(*plan));
     const auto passed = co_await pass.run();
+    if (pass.has_settled()) buckets->settle();
     if (!passed && passed.error().code != Code::kConflict)
         co_return std::unexpected(passed.error());
     co_return jobs::Next::more().after(kRestAfterPass);
@@ -199,7 +224,9 @@ jobs::Spec follower_spec(const Context* context) {
             .every = std::chrono::milliseconds(context->options.look_every_ms),
             .retry = context->options.retry,
             .loop = context->world,
-            .step = [context](jobs::Job* job) { return follower::follow_some(context, job); }};
+            .step = [context, buckets = std::make_shared<BucketQueue>()](jobs::Job* job) {
+                return follower::follow_some(context, job, buckets.get());
+            }};
 }
 
 }  // namespace hamster::transfer

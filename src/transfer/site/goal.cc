@@ -35,6 +35,10 @@ Goal::Goal(const Situation* situation)
     std::erase_if(marks, [&](const auto& one) {
         return !at.here.entities.contains(one.first) && !buckets.contains(one.first);
     });
+    for (const auto& [subject, one] : at.differences) {
+        if (at.resting.contains(std::string(meta::bucket_in_subject(subject))))
+            differences[subject] = one;
+    }
     for (const auto& [name, why] : at.unread) conflict({name, "item", name}, why);
     if (adopts()) adopt_shared(this);
     find_own_changes(this);
@@ -99,6 +103,15 @@ bool Goal::follows(const std::string& id) const {
 bool Goal::keeps(const std::string& id) const {
     const proto::FollowedMark* const one = found_in(marks, id);
     return one != nullptr && one->pairing() == at.site.pairing() && one->is_kept();
+}
+
+OwnPrincipals Goal::own_principals() const {
+    OwnPrincipals own;
+    for (const auto& [id, item] : at.here.entities) {
+        if (!follows(id) && !(keeps(id) && at.wanted.entities.contains(id)))
+            own.add(entity_in(item));
+    }
+    return own;
 }
 
 bool Goal::doubts(const std::string& id) const {

@@ -6,10 +6,12 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
 #include "transfer/site/description.h"
+#include "transfer/site/harmless.h"
 
 namespace hamster::transfer {
 
@@ -32,6 +34,9 @@ struct Situation {
     std::map<std::string, std::string> unread;         // items that are not in `wanted`, and why
     std::map<std::string, proto::FollowedMark> marks;  // by id
     std::map<std::string, proto::Difference> differences;  // by subject
+    // The names of the buckets that are not compared now. Both descriptions lack their settings, so
+    // they and their differences stay as they are.
+    std::set<std::string> resting;
 };
 
 inline constexpr std::string_view kLengthsBetray =
@@ -83,6 +88,9 @@ class Goal {
     proto::FollowedMark& mark(const std::string& id, bool is_kept);
     [[nodiscard]] bool follows(const std::string& id) const;
     [[nodiscard]] bool keeps(const std::string& id) const;
+
+    // The users, roles and providers of this site that the first site does not have.
+    [[nodiscard]] OwnPrincipals own_principals() const;
 
     // The first site has gone back to older metadata since this was the same at both.
     [[nodiscard]] bool doubts(const std::string& id) const;

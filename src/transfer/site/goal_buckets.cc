@@ -2,11 +2,9 @@
 // first site.
 #include <fmt/format.h>
 
-#include <set>
 #include <utility>
 
 #include "access/policy.h"
-#include "base/letters.h"
 #include "meta/feed/values.h"
 #include "meta/schema/cluster_settings.h"
 #include "meta/schema/object_lock.h"
@@ -51,13 +49,13 @@ std::string_view harm_of(SettingKind kind) {
 // Of a bucket that is the same one at both sites.
 class Follower {
   public:
-    Follower(Goal* goal, const DescribedBucket* wanted, const std::set<std::string>* own_names)
+    Follower(Goal* goal, const DescribedBucket* wanted, const OwnPrincipals* own)
         : goal_(goal),
           wanted_(*wanted),
           id_(goal->description.bucket_ids.at(wanted->name())),
           next_(goal->description.buckets.at(wanted->name())),
           matter_(matter_of_bucket(wanted->name())),
-          caution_{goal->doubts(id_) || goal->has_own_change(matter_), own_names} {}
+          caution_{goal->doubts(id_) || goal->has_own_change(matter_), own} {}
 
     // False: it must take no replicas.
     bool follow() {
@@ -142,7 +140,7 @@ class Follower {
         BucketSetting part = harmless_setting(next_, kind, wanted, caution_);
         if (!are_alike(part, wanted)) {
             // What waits anyway, such as a refused lifecycle rule, keeps no doubt alive.
-            const Caution usual{false, caution_.own_names};
+            const Caution usual{false, caution_.own};
             const bool is_by_doubt = !are_alike(part, harmless_setting(next_, kind, wanted, usual));
             is_in_doubt_ = is_in_doubt_ || is_by_doubt;
             const std::string_view doubt = goal_->doubts(id_) ? kWentBack : kUndoesOwnChange;
@@ -197,7 +195,7 @@ bool may_join(Goal* goal, const DescribedBucket& here, const DescribedBucket& wa
 }
 
 // False: it takes no replicas.
-bool follow(Goal* goal, const DescribedBucket& wanted, const std::set<std::string>& own_names) {
+bool follow(Goal* goal, const DescribedBucket& wanted, const OwnPrincipals& own) {
     const std::string& name = wanted.name();
     const DescribedBucket* const here = found_in(goal->at.here.buckets, name);
     if (const std::string flaw = flaw_of(wanted); !flaw.empty()) {
@@ -217,7 +215,7 @@ bool follow(Goal* goal, const DescribedBucket& wanted, const std::set<std::strin
         return false;
     }
     goal->mark(goal->description.bucket_ids.at(name), false).set_origin(wanted.origin());
-    return Follower(goal, &wanted, &own_names).follow();
+    return Follower(goal, &wanted, &own).follow();
 }
 
 }  // namespace
@@ -225,17 +223,9 @@ bool follow(Goal* goal, const DescribedBucket& wanted, const std::set<std::strin
 
 void follow_buckets(Goal* goal) {
     using proto::BucketSetting;
-    std::set<std::string> own_names;
-    for (const auto& [id, item] : goal->at.here.entities) {
-        const proto::Entity& entity = entity_in(item);
-        const bool is_shared =
-            goal->follows(id) || (goal->keeps(id) && goal->at.wanted.entities.contains(id));
-        if (!is_shared &&
-            (entity.kind() == proto::Entity::USER || entity.kind() == proto::Entity::ROLE)) {
-            own_names.insert(base::lower_case(entity.name()));
-        }
-    }
+    const OwnPrincipals own = goal->own_principals();
     for (auto& [name, bucket] : goal->description.buckets) {
+        if (goal->at.resting.contains(name)) continue;
         const std::string& id = goal->description.bucket_ids.at(name);
         if (goal->follows(id)) set_setting(&bucket, BucketSetting::kReplicas, {});
         if ((goal->follows(id) || goal->keeps(id)) && !goal->at.wanted.buckets.contains(name)) {
@@ -245,7 +235,7 @@ void follow_buckets(Goal* goal) {
     BucketSetting replicas;
     replicas.mutable_replicas()->set_user_id(goal->at.site.pairing());
     for (const auto& [name, wanted] : goal->at.wanted.buckets) {
-        if (!bucket_rules::follow(goal, wanted, own_names)) continue;
+        if (goal->at.resting.contains(name) || !bucket_rules::follow(goal, wanted, own)) continue;
         set_setting(&goal->description.buckets.at(name), BucketSetting::kReplicas, replicas);
     }
 }

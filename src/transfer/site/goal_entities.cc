@@ -53,7 +53,7 @@ void hold_back_trust(const Entity& old, Described* provider) {
 
 class Rules {
   public:
-    explicit Rules(Goal* goal) : goal_(goal), at_(goal->at) {
+    explicit Rules(Goal* goal) : goal_(goal), at_(goal->at), own_(goal->own_principals()) {
         for (const Entity& policy : s3::built_in_policies()) policies_.insert(s3::arn_of(policy));
         for (const auto& [name, id] : at_.here.bucket_ids) own_ids_.insert(id);
         for (const auto& [id, item] : at_.here.entities) {
@@ -196,10 +196,11 @@ class Rules {
             return here != nullptr;
         }
         if (old.trust_policy() == next.trust_policy()) return true;
-        std::string trust = harmless_trust(old.trust_policy(), next.trust_policy());
+        std::string trust = harmless_trust(old.trust_policy(), next.trust_policy(), own_);
         if (trust == next.trust_policy() ||
             has_consent(here, *wanted,
-                        "Any user, or anybody with an account at the provider, could assume it.")) {
+                        "Any user, anybody with an account at the provider, or one of this site's "
+                        "own could assume it.")) {
             return true;
         }
         entity_of(*wanted).set_trust_policy(std::move(trust));
@@ -247,6 +248,7 @@ class Rules {
 
     Goal* goal_;
     const Situation& at_;
+    const OwnPrincipals own_;
     std::set<std::string> own_ids_;
     std::set<std::string> own_names_;
     std::set<std::string> policies_;             // ARNs

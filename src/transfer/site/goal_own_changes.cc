@@ -19,6 +19,7 @@ void find_own_changes(Goal* goal) {
     for (const proto::UnsentChange& one : at.head.unsent()) unsent.insert(one.id());
     const auto look_at = [&](const std::string& id, const Matter& item) {
         const Matter matter = own_change_of(item);
+        if (goal->differences.contains(matter.subject())) return;  // of a bucket that rests
         if (unsent.contains(id) || unsent.contains("") ||
             at.differences.contains(matter.subject())) {
             goal->note(matter, "It was changed while this site was the first.");

@@ -7,8 +7,10 @@
 #include "access/admin_actions.h"
 #include "access/mistakes.h"
 #include "access/policy.h"
+#include "base/encoding.h"
 #include "base/letters.h"
 #include "s3/auth/built_in_policies.h"
+#include "s3/auth/principals.h"
 
 namespace hamster::transfer {
 
@@ -34,18 +36,18 @@ bool names(const Statement& statement, Principal::Kind kind) {
     return std::ranges::count(statement.principals, kind, &Principal::kind) > 0;
 }
 
+bool names_own(const Statement& statement, const OwnPrincipals& own) {
+    return std::ranges::any_of(statement.principals,
+                               [&own](const Principal& one) { return own.include(one); });
+}
+
 // Stricter than access::is_public(): whoever writes the conditions can choose those that fit.
 bool needs_consent(const Statement& statement, const Caution& caution) {
     if (!allows(statement)) return false;
     if (caution.doubts || statement.not_principal || names(statement, Principal::Kind::kEveryone)) {
         return true;
     }
-    for (const Principal& principal : statement.principals) {
-        for (const auto part : std::views::split(principal.text, '/')) {
-            if (caution.own_names->contains(base::lower_case(std::string_view(part)))) return true;
-        }
-    }
-    return false;
+    return names_own(statement, *caution.own);
 }
 
 bool has_statement(const access::Policy& policy, Statement statement) {
@@ -232,6 +234,25 @@ bool trusts_anybody(const Statement& one) {
 }  // namespace
 }  // namespace harmless
 
+void OwnPrincipals::add(const proto::Entity& entity) {
+    if (entity.kind() == proto::Entity::GROUP || entity.kind() == proto::Entity::POLICY) return;
+    for (const std::string& word :
+         {s3::name_as_role(entity), s3::arn_of(entity), s3::unique_id_of(entity),
+          base::hex_encode(base::as_bytes(entity.id()))}) {
+        words_.insert(base::lower_case(word));
+    }
+}
+
+bool OwnPrincipals::include(const access::Principal& principal) const {
+    const std::string text = base::lower_case(principal.text);
+    // Any user can give its session any such name.
+    if (text.contains(":federated-user/") || words_.contains(text)) return true;
+    // A path does not count, because a user can be moved.
+    return std::ranges::any_of(std::views::split(text, '/'), [this](const auto part) {
+        return words_.contains(std::string(std::string_view(part)));
+    });
+}
+
 proto::BucketSetting harmless_setting(const proto::DescribedBucket& bucket, SettingKind kind,
                                       const proto::BucketSetting& wanted, const Caution& caution) {
     const proto::BucketSetting& now = setting_in(bucket, kind);
@@ -262,13 +283,18 @@ proto::Entity without_admin_grants(proto::Entity entity) {
     return entity;
 }
 
-std::string harmless_trust(const std::string& now, const std::string& wanted) {
+std::string harmless_trust(const std::string& now, const std::string& wanted,
+                           const OwnPrincipals& own) {
     const auto read = [](const std::string& document) {
         return access::parse_policy(document, access::PolicyKind::kTrust)
             .value_or(access::Policy());
     };
     access::Policy next = read(wanted);
-    if (!harmless::hold_back(read(now), harmless::trusts_anybody, false, &next)) return wanted;
+    const auto is_delicate = [&own](const access::Statement& one) {
+        return harmless::trusts_anybody(one) ||
+               (harmless::allows(one) && harmless::names_own(one, own));
+    };
+    if (!harmless::hold_back(read(now), is_delicate, false, &next)) return wanted;
     return next.statements.empty() ? std::string(harmless::kTrustsNobody) : access::to_json(next);
 }
 

@@ -45,9 +45,11 @@ proto::DescribedBucket told_of(const proto::DescribedBucket& bucket, const proto
     return told;
 }
 
-// Why it cannot be taken; empty: it is. The rules judge buckets and identities themselves, because
-// one with a flaw has not gone.
-std::string take(const proto::HeardItem& heard, const crypto::Key256& key, Description* wanted) {
+}  // namespace
+}  // namespace heard_parts
+
+std::string take_heard(const proto::HeardItem& heard, const crypto::Key256& key,
+                       Description* wanted) {
     if (heard.item().empty()) return "It needs a higher level. Finish the upgrade of this site.";
     proto::Described item;
     if (!item.ParseFromString(heard.item()) || item_name(item) != heard.name() ||
@@ -65,15 +67,18 @@ std::string take(const proto::HeardItem& heard, const crypto::Key256& key, Descr
     return flaw;
 }
 
-}  // namespace
-}  // namespace heard_parts
+void fit_to_level(proto::DescribedBucket* bucket, std::uint32_t level) {
+    if (level < meta::kCompressesFrom) set_setting(bucket, proto::BucketSetting::kCompression, {});
+    if (level < meta::kWebsitesFrom) set_setting(bucket, proto::BucketSetting::kWebsite, {});
+}
 
 void fit_to_level(Description* description, std::uint32_t level) {
     if (level < meta::kCompressesFrom) description->cluster.mutable_settings()->clear_compression();
-    for (auto& [name, bucket] : description->buckets) {
-        if (level < meta::kCompressesFrom)
-            set_setting(&bucket, proto::BucketSetting::kCompression, {});
-        if (level < meta::kWebsitesFrom) set_setting(&bucket, proto::BucketSetting::kWebsite, {});
+    for (auto& [name, bucket] : description->buckets) fit_to_level(&bucket, level);
+    for (auto& [id, pair] : description->keys) {
+        if (level >= meta::kTracksMakersFrom) break;
+        pair.mutable_key()->clear_made_by();
+        pair.mutable_key()->clear_secret_since_ms();
     }
     if (level < meta::kLikeMinioFrom) {
         for (auto& [id, pair] : description->keys) pair.mutable_key()->clear_description();
@@ -99,7 +104,7 @@ std::map<std::string, proto::HeardItem> items_beyond_level(const Description& ow
         if (!is_set(setting_in(bucket, proto::BucketSetting::kWebsite)) ||
             meta::is_left_out(site, name))
             continue;
-        const std::string label = "website/" + name;
+        const std::string label = website_item_name(name);
         items[label].set_name(label);
         items[label].set_digest(crypto::sha256(base::as_bytes(label)));
     }
@@ -141,19 +146,19 @@ Result<Situation> read_situation(const meta::View& view, const crypto::SecretRin
     Situation at;
     TRY_ASSIGN(at.site, meta::site_of(view));
     TRY_ASSIGN(at.head, meta::following(view));
-    TRY_ASSIGN(at.here, description_of(view, secrets));
-    TRY_ASSIGN(const auto items, meta::heard_items(view, "", SIZE_MAX));
+    TRY_ASSIGN(at.here, identities_of(view, secrets));
+    TRY_ASSIGN(const auto items, meta::heard_items_but_buckets(view));
     for (const proto::HeardItem& item : items) {
         // The digest that came with it is only a claim.
         at.digests[item.name()] = crypto::sha256(base::as_bytes(item.SerializeAsString()));
-        std::string why = heard_parts::take(item, key, &at.wanted);
+        std::string why = take_heard(item, key, &at.wanted);
         if (!why.empty()) at.unread[item.name()] = std::move(why);
     }
     TRY_ASSIGN(const proto::Level level, view.level());
     fit_to_level(&at.wanted, level.level());
     TRY_ASSIGN(const auto marks, meta::followed_marks(view));
     for (const proto::FollowedMark& mark : marks) at.marks[mark.id()] = mark;
-    TRY_ASSIGN(const auto differences, meta::site_differences(view, "", SIZE_MAX));
+    TRY_ASSIGN(const auto differences, meta::differences_but_of_buckets(view));
     for (const proto::Difference& one : differences) at.differences[one.subject()] = one;
     return at;
 }

@@ -185,7 +185,9 @@ class TwoSites : public ::testing::Test {
         return offer;
     }
     Result<jobs::Next> one_step(BareSite* site) {
-        const jobs::Spec spec = follower_spec(&site->context);
+        // It lasts as that of a leader does, so the tests notice if it remembers too much.
+        const jobs::Spec& spec =
+            followers_.try_emplace(site, follower_spec(&site->context)).first->second;
         jobs::Job job(&sim_.harness(), spec);
         return wait(spec.step(&job));
     }
@@ -254,6 +256,7 @@ class TwoSites : public ::testing::Test {
     BareSite a_{&sim_.harness(), 'a'};
     BareSite b_{&sim_.harness(), 'b'};
     int pairings_ = 0;
+    std::map<BareSite*, jobs::Spec> followers_;
 
   public:
     BareSite* first = &a_;

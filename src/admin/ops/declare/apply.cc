@@ -151,7 +151,11 @@ Task<Result<AppliedDeclaration>> apply_declaration(WholeCall* node,
     declare::Attempt at{node->whole,    declaration,   std::move(*viewed),
                         request.caller, request.force, 0};
     at.is_start = request.text.empty();
-    auto work = [&] { return declare::plan_of(at, request.source); };
+    auto work = [&]() -> Result<declare::Plan> {
+        TRY_ASSIGN(declare::Survey survey, declare::Survey::of(at.view, *declaration));
+        at.survey = std::make_shared<const declare::Survey>(std::move(survey));
+        return declare::plan_of(at, request.source);
+    };
     auto planned =
         co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kComputes);
     CO_TRY_ASSIGN(declare::Plan plan, planned);

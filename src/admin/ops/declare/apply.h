@@ -40,7 +40,7 @@ struct AppliedDeclaration {
 };
 
 struct ApplyRequest {
-    static constexpr std::size_t kMaxBodyBytes = 8U
+    static constexpr std::size_t kMaxBodyBytes = 32U
                                                  << 20U;  // the longest file as JSON, and secrets
     std::string text{};
     std::map<std::string, std::string> secrets{};  // by their references

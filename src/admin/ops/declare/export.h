@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "admin/operation.h"
 
@@ -13,9 +14,10 @@ struct DeclarationQuestion {
 };
 struct ExportedDeclaration {
     std::string text{};
-    Fields fields() { return {{"text", &text}}; }
+    std::vector<std::string> warnings{};
+    Fields fields() { return {{"text", &text}, {"warnings", &warnings, kIfSet}}; }
 };
-runtime::Task<Result<ExportedDeclaration>> export_declaration(UsersCall* node,
+runtime::Task<Result<ExportedDeclaration>> export_declaration(WholeCall* node,
                                                               DeclarationQuestion request);
 
 }  // namespace hamster::admin

@@ -12,6 +12,27 @@
 
 namespace hamster::admin::declare {
 
+Result<Survey> Survey::of(const meta::View& view, const transfer::Declaration& declaration) {
+    Survey survey;
+    TRY_ASSIGN(survey.grants, iam::GrantIndex::of(view));
+    for (const transfer::DeclaredBucket& bucket : declaration.buckets) {
+        if (bucket.settings.contains(proto::BucketSetting::kPolicy))
+            survey.own_policies.insert("bucket " + bucket.name);
+    }
+    for (const transfer::DeclaredEntity& role : declaration.entities) {
+        if (role.named.contains(proto::Entity::kTrustPolicyFieldNumber))
+            survey.own_policies.insert("role " + role.entity.name());
+    }
+    return survey;
+}
+
+iam::Outcome<> Attempt::object(std::string why, Yields yields) {
+    if (!is_start && yields == Yields::kToStart) return wrong(std::move(why));
+    if (!is_start && !is_forced) return wrong(why + ". If you mean it, add -force");
+    warnings.insert(std::move(why));
+    return {};
+}
+
 iam::Outcome<> Attempt::check_mistakes(std::string_view document, access::PolicyKind kind) {
     const auto policy = access::parse_policy(document, kind);
     if (!policy) return {};  // it is empty: the reader of the file has refused all others
@@ -19,9 +40,7 @@ iam::Outcome<> Attempt::check_mistakes(std::string_view document, access::Policy
     if (meant) return {};
     std::string why = meant.error().what;
     if (meant.error().line != 0) why.erase(0, why.find(": ") + 2);  // not a line of the file
-    if (!is_start) return wrong(std::move(why));
-    warnings.insert(std::move(why));
-    return {};
+    return object(std::move(why), Yields::kToStart);
 }
 
 std::vector<proto::Command> Attempt::commands(const transfer::Description& now,
@@ -36,14 +55,10 @@ std::vector<proto::Command> Attempt::commands(const transfer::Description& now,
 Result<std::optional<iam::Newcomer>> Attempt::newcomer_in(const proto::Command& command) const {
     TRY_ASSIGN(auto newcomer, iam::newcomer_in(view, command));
     if (!newcomer) return std::nullopt;
-    for (const transfer::DeclaredBucket& bucket : declaration->buckets) {
-        if (bucket.settings.contains(proto::BucketSetting::kPolicy))
-            newcomer->spared.insert("bucket " + bucket.name);
-    }
-    for (const transfer::DeclaredEntity& role : declaration->entities) {
-        if (role.named.contains(proto::Entity::kTrustPolicyFieldNumber))
-            newcomer->spared.insert("role " + role.entity.name());
-    }
+    newcomer->index = &survey->grants;
+    newcomer->is_spared = [own = &survey->own_policies](const std::string& holder) {
+        return own->contains(holder);
+    };
     return newcomer;
 }
 

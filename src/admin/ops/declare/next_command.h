@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <string_view>
@@ -22,6 +23,15 @@
 
 namespace hamster::admin::declare {
 
+// What is read once for a whole declaration, so that its cost grows in step with the file and the
+// store.
+struct Survey {
+    iam::GrantIndex grants;
+    std::set<std::string> own_policies;  // the iam::OldGrant::holder of each that it declares
+
+    static Result<Survey> of(const meta::View& view, const transfer::Declaration& declaration);
+};
+
 // What one try works with.
 struct Attempt {
     Backend* node;
@@ -33,7 +43,15 @@ struct Attempt {
     std::set<std::string> warnings{};
     bool changes_secret = false;
     bool is_start = false;  // of a node, which must still start with the file that it had
+    bool defers_retention_limit = false;               // max-retention is set after the buckets
+    std::set<std::string> may_pass_retention_limit{};  // the buckets for whose sake that is so
+    std::shared_ptr<const Survey> survey{};
 
+    // For what is refused only since an earlier release, so a start only warns. With `yields`,
+    // -force makes it a warning too: a store can come to that by itself, and its export must be
+    // applied.
+    enum class Yields : std::uint8_t { kToStart, kToForce };
+    iam::Outcome<> object(std::string why, Yields yields);
     // For a policy that changes: refuses what access::check_mistakes() finds. A start only warns.
     iam::Outcome<> check_mistakes(std::string_view document, access::PolicyKind kind);
 

@@ -14,10 +14,12 @@
 #include "meta/view/feed_targets.h"
 #include "meta/view/links.h"
 #include "s3/auth/acl.h"
+#include "s3/auth/principals.h"
 #include "s3/events/rules.h"
 #include "s3/front/bucket_name.h"
 #include "s3/ops/acl.h"
 #include "s3/ops/bucket/bucket_policy.h"
+#include "s3/ops/bucket/setting_sizes.h"
 #include "s3/ops/encryption.h"
 #include "transfer/declaration/file.h"
 #include "transfer/declaration/public_folders.h"
@@ -188,11 +190,27 @@ class BucketGoal {
         return wrong(why + ", and the bucket is not empty. To agree, run `hamster apply -force`");
     }
 
+    // A Deny keeps the name of a user who is deleted, so an export can name one.
+    [[nodiscard]] Outcome<> check_policy(const std::string& document) const {
+        const auto checked = s3::ops::check_bucket_policy(at_->view, document, now_.name());
+        if (checked) return {};
+        const auto policy = access::parse_policy(document, access::PolicyKind::kBucket);
+        if (policy && !at_->is_start) {
+            TRY_ASSIGN(std::string unknown, s3::unknown_principal(at_->view, *policy));
+            if (unknown == checked.error().message)
+                return at_->object(std::move(unknown), Attempt::Yields::kToForce);
+        }
+        return std::unexpected(checked.error());
+    }
+
     [[nodiscard]] Outcome<> check_change(SettingKind kind) const {
         const BucketSetting& setting = setting_in(goal_, kind);
         if (setting.has_policy()) {
-            TRY(s3::ops::check_bucket_policy(at_->view, setting.policy().document(), now_.name()));
+            TRY(check_policy(setting.policy().document()));
             TRY(at_->check_mistakes(setting.policy().document(), access::PolicyKind::kBucket));
+        }
+        if (const auto fits = s3::ops::check_size_of_setting(setting); !fits) {
+            TRY(at_->object(fits.error().message, Attempt::Yields::kToStart));
         }
         const auto* const rule =
             rule_that_deletes_more(setting.lifecycle(), setting_in(now_, kind).lifecycle());
@@ -203,10 +221,10 @@ class BucketGoal {
         if (const auto name = s3::ops::master_of(setting.encryption().key_id()); !name.empty()) {
             TRY_ASSIGN(const auto key, at_->view.master_key(name));
             if (!key) {
-                return wrong(
-                    fmt::format("there is no master key {}: declare it under `master-keys`", name));
-            }
-            if (key->disabled()) {
+                TRY(at_->object(
+                    fmt::format("there is no master key {}: declare it under `master-keys`", name),
+                    Attempt::Yields::kToForce));
+            } else if (key->disabled()) {
                 at_->warnings.insert(
                     fmt::format("writes fail while the master key {} is disabled", name));
             }
@@ -246,7 +264,10 @@ class BucketGoal {
                                                    : "the bucket's `block-public-access`";
         if (changes && !is_named &&
             (blocks_all || (setting.has_acl() ? block.blocks_acls() : block.blocks_policy()))) {
-            return wrong(fmt::format("it cannot be public until {} is switched off", who));
+            return wrong(
+                fmt::format("this would make it public, which {} forbids. To keep it closed, write "
+                            "`block-public-access: true` {}",
+                            who, is_of_cluster ? "under `settings`" : "for it"));
         }
         if (blocks_all || (setting.has_acl() ? block.ignores_acls() : block.restricts_bucket())) {
             at_->warnings.insert(fmt::format("it is not public, because of {}", who));

@@ -34,6 +34,7 @@ iam::Outcome<> check_retention_limit(const Attempt& at, const ClusterSettings& n
     TRY_ASSIGN(const auto buckets, at.view.buckets(std::nullopt, "", "", SIZE_MAX));
     for (const proto::Bucket& bucket : buckets) {
         if (!meta::why_too_long(goal, bucket.lock(), now_ms)) continue;
+        if (at.may_pass_retention_limit.contains(bucket.name())) continue;
         return wrong(fmt::format(
             "max-retention would shorten the default retention of the bucket {}, and apply weakens "
             "no lock. If you mean it, use `hamster settings set` with -force",
@@ -75,6 +76,12 @@ Next next_command(Attempt& at, const transfer::DeclaredCluster& wanted) {
     TRY_ASSIGN(*now.cluster.mutable_root_quota(), meta::quota_of(at.view, base::UserId{}));
     transfer::Description goal = now;
     copy_named(wanted.settings, wanted.named, goal.cluster.mutable_settings());
+    if (at.defers_retention_limit) {
+        goal.cluster.mutable_settings()->clear_max_retention();
+        if (now.cluster.settings().has_max_retention())
+            *goal.cluster.mutable_settings()->mutable_max_retention() =
+                now.cluster.settings().max_retention();
+    }
     if (wanted.root_quota) *goal.cluster.mutable_root_quota() = *wanted.root_quota;
     std::vector<proto::Command> commands = at.commands(now, goal);
     proto::Command next = commands.empty() ? proto::Command() : std::move(commands.front());

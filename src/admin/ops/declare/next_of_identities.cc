@@ -6,13 +6,15 @@
 
 #include "access/disabled_group.h"
 #include "admin/backend.h"
+#include "admin/identities.h"
 #include "admin/ops/access.h"
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/declare/next_command.h"
-#include "admin/revoked_pairs.h"
 #include "crypto/sealed_for.h"
 #include "iam/giving.h"
 #include "iam/key_names.h"
+#include "iam/key_origins.h"
+#include "iam/open_roles.h"
 #include "iam/stops.h"
 #include "iam/token_rules.h"
 #include "iam/web_token.h"
@@ -45,7 +47,7 @@ Outcome<Entity> new_entity(const Attempt& at, const Entity& wanted) {
     entity.set_path("/");
     entity.set_created_ms(at.node->metadata->clocks_now());
     if (wanted.kind() == Entity::ROLE) entity.set_max_session_s(kUsualSessionS);
-    TRY(iam::check_place(at.view, entity));
+    TRY(iam::check_name_is_free(at.view, entity));  // the plan counts them
     return entity;
 }
 
@@ -197,6 +199,41 @@ Outcome<proto::DescribedEntity> described_entity(const meta::View& view, Entity 
     return out;
 }
 
+// Whichever of the two comes last opens the role.
+Outcome<> check_stays_closed(Attempt& at, const Entity& old, const Entity& next) {
+    std::vector<std::string> open;
+    if (next.is_approved() && !old.is_approved()) {
+        TRY_ASSIGN(open, iam::roles_open_to(at.view, next));
+        // The file's own roles have been judged by their lines.
+        std::erase_if(open, [&at](const std::string& role) {
+            return at.survey->own_policies.contains("role " + role);
+        });
+    } else if (next.trust_policy() != old.trust_policy() &&
+               iam::is_open_to_provider(next.trust_policy()) &&
+               !iam::is_open_to_provider(old.trust_policy())) {
+        open.push_back(next.name());
+    }
+    if (open.empty()) return {};
+    return at.object(fmt::format("everybody who has an account at the provider could take the "
+                                 "role {}: {}",
+                                 open.front(), iam::kCloseOpenRole),
+                     Attempt::Yields::kToForce);
+}
+
+// `replication accept` and `mc admin` go beyond IAM's limit, so an export can too.
+Outcome<> check_room_for_policies(Attempt& at, const Entity& old, const Entity& next) {
+    const auto bytes = [](const Entity& one) {
+        std::size_t sum = 0;
+        for (const proto::Pair& policy : one.inline_policies()) sum += policy.value().size();
+        return sum;
+    };
+    if (bytes(next) <= bytes(old) || iam::check_inline_policies(next)) return {};
+    return at.object(
+        fmt::format("its inline policies can have {} characters together: use `policies`",
+                    iam::room_for_inline(next.kind())),
+        Attempt::Yields::kToForce);
+}
+
 Outcome<> change_entity(Attempt& at, const DeclaredEntity& wanted, Entity* next) {
     const Entity old = *next;
     copy_named(wanted.entity, wanted.named, next);
@@ -226,7 +263,8 @@ Outcome<> change_entity(Attempt& at, const DeclaredEntity& wanted, Entity* next)
     if (next->trust_policy() != old.trust_policy()) {
         TRY(at.check_mistakes(next->trust_policy(), access::PolicyKind::kTrust));
     }
-    return {};
+    TRY(check_room_for_policies(at, old, *next));
+    return check_stays_closed(at, old, *next);
 }
 
 }  // namespace
@@ -271,8 +309,9 @@ Outcome<> check_trusted(Attempt& at, const DeclaredEntity& role) {
     if (const auto good = policy.and_then(access::check_keys); !good)
         return wrong(good.error().what);
     TRY_ASSIGN(std::string unknown, s3::unknown_principal(at.view, *policy));
-    if (!unknown.empty()) return wrong(std::move(unknown));
-    return {};
+    if (unknown.empty()) return {};
+    return at.is_start ? wrong(std::move(unknown))
+                       : at.object(std::move(unknown), Attempt::Yields::kToForce);
 }
 
 // A new secret takes the place of the old one in one command, so the key keeps its limits.
@@ -291,7 +330,8 @@ Next next_command(Attempt& at, const std::string& user, const transfer::Declared
     if (wanted.secret && (!stored || wanted.secret->value != pair.secret_access_key)) {
         pair.secret_access_key = wanted.secret->value;
         TRY(check_chosen_pair(UsersCall(at.node), pair));
-        TRY_ASSIGN(const bool is_revoked, was_revoked(at.view, *at.node->identities, pair));
+        TRY_ASSIGN(const bool is_revoked,
+                   iam::was_revoked(at.view, at.node->identities->key_maker(), pair));
         if (is_revoked && !at.is_forced) {
             return wrong(
                 "this key was revoked: take it out of the file, or give it a new secret. To set it "
@@ -322,6 +362,10 @@ Next next_command(Attempt& at, const std::string& user, const transfer::Declared
     }
     key.clear_secret();
     key.MergeFrom(at.node->identities->key_maker().sealed(pair, user_id));
+    if (!stored || at.changes_secret) {
+        TRY(iam::note_new_secret(at.view, at.node->identities->key_maker(), at.caller, pair, now_ms,
+                                 &key));
+    }
     *next.mutable_change_access()->mutable_put_key()->mutable_credential() = std::move(key);
     return next;
 }

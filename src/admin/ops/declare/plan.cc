@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "admin/backend.h"
@@ -11,6 +12,7 @@
 #include "base/letters.h"
 #include "iam/giving.h"
 #include "meta/apply/rehearsal.h"
+#include "meta/schema/retention_limit.h"
 #include "transfer/declaration/of_store.h"
 #include "transfer/site/description_text.h"
 
@@ -27,9 +29,25 @@ Item item_of(std::string kind, std::string name, const Declared& one) {
             }};
 }
 
+// The new buckets whose default retention is longer than the file's own max-retention allows. The
+// export of a store whose limit was lowered has such buckets.
+Result<std::set<std::string>> new_buckets_beyond_limit(const Attempt& at) {
+    const std::uint64_t now_ms = at.node->metadata->date_now();
+    std::set<std::string> names;
+    for (const transfer::DeclaredBucket& one : at.declaration->buckets) {
+        if (!one.lock || !meta::why_too_long(at.declaration->cluster.settings, *one.lock, now_ms))
+            continue;
+        TRY_ASSIGN(const auto stored, at.view.bucket(one.name));
+        if (!stored) names.insert(one.name);
+    }
+    return names;
+}
+
 // Each comes after what it refers to. A key that is switched off comes before its user's new
 // rights, and a new key when everything is ready for it.
-Result<std::vector<Item>> items_of(const transfer::Declaration& all, const meta::View& view) {
+Result<std::vector<Item>> items_of(const Attempt& start) {
+    const transfer::Declaration& all = *start.declaration;
+    const meta::View& view = start.view;
     std::vector<Item> items;
     std::vector<Item> last;
     for (const auto& user : all.entities) {
@@ -42,6 +60,18 @@ Result<std::vector<Item>> items_of(const transfer::Declaration& all, const meta:
         }
     }
     items.push_back(item_of("settings", "", all.cluster));
+    TRY_ASSIGN(const auto beyond_limit, new_buckets_beyond_limit(start));
+    if (start.is_forced && !beyond_limit.empty()) {
+        last.push_back(items.back());
+        last.back().plan = [&all, beyond_limit](Attempt& at) {
+            at.may_pass_retention_limit = beyond_limit;
+            return next_command(at, all.cluster);
+        };
+        items.back().plan = [&all](Attempt& at) {
+            at.defers_retention_limit = true;
+            return next_command(at, all.cluster);
+        };
+    }
     for (const auto& one : all.master_keys) items.push_back(item_of("master-key", one.name, one));
     for (const auto& one : all.webhooks) items.push_back(item_of("webhook", one.name, one));
     for (const auto& one : all.remotes) items.push_back(item_of("remote", one.name, one));
@@ -75,7 +105,21 @@ class Planner {
         : start_(start), rehearsal_(start->view, start->node->metadata->stamp_now()) {}
 
     Result<Plan> plan(const std::string& source) && {
-        TRY_ASSIGN(const auto items, items_of(*start_->declaration, start_->view));
+        TRY_ASSIGN(const auto items, items_of(*start_));
+        TRY(rehearse_all(items));
+        if (!faults_.empty()) return std::unexpected(error_of_faults(source, std::move(faults_)));
+        TRY(describe(items));
+        return std::move(plan_);
+    }
+
+    Result<std::vector<transfer::DeclarationFault>> faults() && {
+        TRY_ASSIGN(const auto items, items_of(*start_));
+        TRY(rehearse_all(items));
+        return std::move(faults_);
+    }
+
+  private:
+    Result<void> rehearse_all(const std::vector<Item>& items) {
         for (const Item& item : items) {
             Attempt at = attempt();
             const Result<void> done = rehearse(item, at);
@@ -85,12 +129,23 @@ class Planner {
             stand_in_for(item.thing);
         }
         check_roles();
-        if (!faults_.empty()) return std::unexpected(error_of_faults(source, std::move(faults_)));
-        TRY(describe(items));
-        return std::move(plan_);
+        return {};
     }
 
-  private:
+    // Counting them for each new one would read all the others again.
+    Result<void> count_new_entity(const meta::View& view, const proto::Command& command) {
+        const Entity& put = command.change_access().put();
+        if (!command.change_access().has_put()) return {};
+        TRY_ASSIGN(const auto stored, view.entity(put.kind(), put.name()));
+        if (stored) return {};
+        if (!counts_.contains(put.kind())) {
+            TRY_ASSIGN(counts_[put.kind()], view.count_entities(put.kind()));
+        }
+        const auto fits = iam::check_room_for(put.kind(), counts_[put.kind()]++);
+        if (!fits) return std::unexpected(fits.error().as_error());
+        return {};
+    }
+
     [[nodiscard]] Attempt attempt() const {
         Attempt at = *start_;
         at.view = rehearsal_.view();
@@ -110,6 +165,7 @@ class Planner {
                 plan_.answer.changes.push_back({.thing = item.thing});
             }
             if (at.changes_secret) plan_.answer.changes.back().lines = {kSecretChanges};
+            TRY(count_new_entity(at.view, command));
             TRY(warn_of_old_grants(at, command));
             command.mutable_caller()->set_cause(proto::CAUSE_REQUEST);
             TRY_ASSIGN(const proto::Answer answer, rehearsal_.apply(std::move(command)));
@@ -137,17 +193,20 @@ class Planner {
     }
 
     void check_roles() {
+        std::set<std::string> changed;
+        for (const Item& item : plan_.items) {
+            if (item.thing.kind == "role") changed.insert(item.thing.name);
+        }
         for (const auto& one : start_->declaration->entities) {
-            const auto is_it = [&one](const Item& item) {
-                return item.thing.kind == "role" && item.thing.name == one.entity.name();
-            };
-            if (one.entity.kind() != Entity::ROLE || std::ranges::none_of(plan_.items, is_it))
-                continue;
+            if (one.entity.kind() != Entity::ROLE || !changed.contains(one.entity.name())) continue;
             Attempt at = attempt();
             if (const auto good = check_trusted(at, one); !good) {
                 faults_.push_back(
                     {at.line, fmt::format("role {}: {}", one.entity.name(), good.error().message)});
             }
+            for (const std::string& text : at.warnings)
+                plan_.answer.warnings.push_back(
+                    fmt::format("role {}: {}", one.entity.name(), text));
         }
     }
 
@@ -184,6 +243,7 @@ class Planner {
     const Attempt* start_;
     meta::Rehearsal rehearsal_;
     Plan plan_;
+    std::map<Entity::Kind, std::size_t> counts_;
     std::vector<transfer::DeclarationFault> faults_;
 };
 
@@ -205,6 +265,10 @@ Result<proto::Command> Item::next(Attempt& at) const {
 
 Result<Plan> plan_of(const Attempt& start, const std::string& source) {
     return Planner(&start).plan(source);
+}
+
+Result<std::vector<transfer::DeclarationFault>> faults_of(const Attempt& start) {
+    return Planner(&start).faults();
 }
 
 std::string why_refused(const proto::Answer& answer) {

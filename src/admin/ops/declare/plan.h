@@ -33,6 +33,8 @@ struct Plan {
 };
 // kInvalid, with all faults.
 Result<Plan> plan_of(const Attempt& start, const std::string& source);
+// Only what plan_of() would refuse.
+Result<std::vector<transfer::DeclarationFault>> faults_of(const Attempt& start);
 
 // Of an answer that is not OK.
 std::string why_refused(const proto::Answer& answer);

@@ -145,9 +145,10 @@ Result<proto::TargetSecrets> plan_export_secrets(const feed::Context& context,
     proto::TargetSecrets secrets;
     proto::AuditExport& to = *target->mutable_audit_export();
     if (old.exists()) {
-        TRY_ASSIGN(secrets, feed::open_secrets(*context.secrets, old.target));
+        TRY_ASSIGN(secrets, feed::remaining_secrets(*context.secrets, old.target));
         to.set_public_key(old.target.audit_export().public_key());
-    } else {
+    }
+    if (secrets.signing_key().empty()) {
         const auto key = crypto::SigningKey::generate(context.keys);
         secrets.set_signing_key(std::string(base::as_text(key.seed().bytes())));
         to.set_public_key(key.public_key());
@@ -279,7 +280,7 @@ Task<Result<AuditExportState>> stop_audit_export(FeedCall* node, Nothing request
     proto::FeedTarget target = old.target;
     target.mutable_audit_export()->set_is_off(true);
     CO_TRY_ASSIGN(proto::TargetSecrets secrets,
-                  feed::open_secrets(*node->feed->context().secrets, old.target));
+                  feed::remaining_secrets(*node->feed->context().secrets, old.target));
     auto state =
         co_await replace_export(node, std::move(old), std::move(target), std::move(secrets));
     co_return state;

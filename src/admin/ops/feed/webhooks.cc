@@ -133,7 +133,7 @@ Result<WebhookDraft> webhook_before(const meta::View& view, const feed::Context&
     WebhookDraft draft;
     if (!is_new) {
         TRY_ASSIGN(WebhookRows rows, find_webhook(view, name));
-        TRY_ASSIGN(draft.secrets, feed::open_secrets(*feed.secrets, rows.target));
+        TRY_ASSIGN(draft.secrets, feed::remaining_secrets(*feed.secrets, rows.target));
         draft.target = std::move(rows.target);
         return draft;
     }
@@ -225,7 +225,23 @@ Result<void> set_webhook_form(const WebhookRequest& request, proto::FeedTarget* 
     return {};
 }
 
+// A webhook must not lose its token or its signature unnoticed.
+Result<void> check_replaces_lost(const WebhookRequest& request, const WebhookDraft& draft) {
+    if (draft.target.sealed_secrets().empty() || !draft.secrets.url().empty()) return {};
+    const proto::Webhook& was = draft.target.webhook();
+    if (request.url && (request.token || !was.has_token()) &&
+        (request.signing_secret || !was.is_signed())) {
+        return {};
+    }
+    return fail(Code::kInvalid,
+                fmt::format("the secrets of the webhook {} are lost: give these again, all at "
+                            "once: its URL{}{}",
+                            request.name, was.has_token() ? ", its token" : "",
+                            was.is_signed() ? ", its signing secret" : ""));
+}
+
 Result<void> set_webhook(const WebhookRequest& request, WebhookDraft* draft) {
+    TRY(check_replaces_lost(request, *draft));
     TRY(set_webhook_url(request, draft));
     TRY(set_webhook_proofs(request, draft));
     return set_webhook_form(request, &draft->target);

@@ -75,7 +75,7 @@ struct WebhookRequest {
     Caller caller = nullptr;
     Fields fields() {
         return {{"name", &name, kRequired},
-                {"url", &url, kSecret},
+                {"url", &url, kSecret | kUrl},
                 Field("dialect", &dialect, kAnyCase).one_of(kDialects),
                 {"token", &token, kSecret},
                 {"signing_secret", &signing_secret, kSecret},

@@ -26,7 +26,7 @@ struct PairSiteRequest {
     bool force = false;  // although this site was promoted no earlier than the other one
     Caller caller = nullptr;
     Fields fields() {
-        return {{"url", &url, kSecret},
+        return {{"url", &url, kSecret | kUrl},
                 {"ca", &ca, kSecret},
                 {"bytes_per_second", &bytes_per_second},
                 {"token", &token, kSecret},
@@ -56,7 +56,7 @@ struct SetSiteRequest {
     static constexpr std::array<std::string_view, 2> kAcceptable = {"key-names", "none"};
     Caller caller = nullptr;
     Fields fields() {
-        return {{"url", &url, kSecret},
+        return {{"url", &url, kSecret | kUrl},
                 {"ca", &ca, kSecret},
                 {"bytes_per_second", &bytes_per_second},
                 Field("accept", &accept).one_of(kAcceptable)};
@@ -76,7 +76,9 @@ struct PromoteSiteRequest {
     std::string url{};  // of the next second site; empty: there is none yet
     std::string ca{};
     Caller caller = nullptr;
-    Fields fields() { return {{"agreed", &agreed}, {"url", &url, kSecret}, {"ca", &ca, kSecret}}; }
+    Fields fields() {
+        return {{"agreed", &agreed}, {"url", &url, kSecret | kUrl}, {"ca", &ca, kSecret}};
+    }
 };
 struct PromotedSite {
     bool done = false;

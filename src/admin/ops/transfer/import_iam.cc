@@ -9,9 +9,9 @@
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/metadata_calls.h"
 #include "admin/ops/users.h"
-#include "admin/revoked_pairs.h"
 #include "base/encoding.h"
 #include "iam/key_names.h"
+#include "iam/key_origins.h"
 #include "iam/rules.h"
 #include "iam/stops.h"
 #include "meta/schema/level.h"
@@ -26,7 +26,7 @@ namespace {
 Result<void> check_imported_pair(const UsersCall& node, const meta::View& view,
                                  const KeyPair& pair) {
     TRY(check_chosen_pair(node, pair));
-    TRY_ASSIGN(const bool is_revoked, was_revoked(view, *node.identities, pair));
+    TRY_ASSIGN(const bool is_revoked, iam::was_revoked(view, node.identities->key_maker(), pair));
     if (!is_revoked) return {};
     return fail(Code::kInvalid,
                 "it was revoked here. `hamster key create` with -access-key makes it again");
@@ -106,8 +106,9 @@ std::vector<iam::Plan> steps_before_imported_keys(const transfer::IamPlan& plan,
     return steps;
 }
 
-iam::Plan step_of_imported_key(const iam::KeyMaker* maker, const transfer::IamPlan::NewKey* key) {
-    return [maker, key](const meta::View& view, proto::Command* command) -> iam::Outcome<> {
+iam::Plan step_of_imported_key(const iam::KeyMaker* maker, const transfer::IamPlan::NewKey* key,
+                               Caller caller, std::uint64_t now_ms) {
+    return [=](const meta::View& view, proto::Command* command) -> iam::Outcome<> {
         TRY_ASSIGN(const auto holder, view.credential(key->pair.access_key_id));
         if (holder) return std::unexpected(key_id_taken());
         proto::Credential& row =
@@ -119,6 +120,7 @@ iam::Plan step_of_imported_key(const iam::KeyMaker* maker, const transfer::IamPl
         row.set_name(key->name);
         TRY_ASSIGN(const proto::Level level, view.level());
         if (level.level() >= meta::kTracksKeysFrom) row.mutable_use()->set_is_brought(true);
+        TRY(iam::note_new_secret(view, *maker, caller, key->pair, now_ms, &row));
         return {};
     };
 }
@@ -129,7 +131,8 @@ Task<Result<void>> carry_out_iam_import(UsersCall* node, const transfer::IamPlan
     for (const transfer::IamPlan::NewKey& key : plan->keys) {
         auto cleared = co_await clear_key_id(node, key.pair.access_key_id);
         CO_TRY(cleared);
-        steps.push_back(step_of_imported_key(&node->identities->key_maker(), &key));
+        steps.push_back(step_of_imported_key(&node->identities->key_maker(), &key, caller,
+                                             node->metadata->clocks_now()));
     }
     for (iam::Plan& step : steps) {
         const auto changed =

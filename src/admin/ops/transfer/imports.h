@@ -110,7 +110,7 @@ struct BeginImportRequest {
     Caller caller = nullptr;
     Fields fields() {
         // A wrong URL may hold a password, and the wrong file a key.
-        return {{"url", &url, kRequired | kSecret},
+        return {{"url", &url, kRequired | kSecret | kUrl},
                 {"access_key_id", &access_key_id, kRequired},
                 {"secret_access_key", &secret_access_key, kRequired | kSecret},
                 {"region", &region},

@@ -79,7 +79,7 @@ struct RemoteRequest {
     Caller caller = nullptr;
     Fields fields() {
         return {{"name", &name, kRequired},
-                {"url", &url, kSecret},
+                {"url", &url, kSecret | kUrl},
                 {"access_key_id", &access_key_id},
                 {"secret_access_key", &secret_access_key, kSecret},
                 {"region", &region},

@@ -2187,6 +2187,11 @@ export const t = {
     level: "Allowed there",
     limit: "Limit",
     limitHint: "The key may do only what both this limit and its owner's policies allow.",
+    madeKey: (key: string, user: string) => `${key} of ${user}`,
+    madeKeysBody:
+      "These keys were made with one that has just ended, and they still work. After a leak, revoke them too. If you only replace a key, cancel.",
+    madeKeysFailed: "The keys that were made with it could not be listed",
+    madeKeysTitle: "Revoke the keys that were made with it?",
     limited: "Limited",
     myKeyAbout: "It may do what you may do, unless you limit it.",
     myKeysAbout:
@@ -2200,6 +2205,7 @@ export const t = {
     revoke: "Revoke",
     revokeBody:
       "Tools that use it stop working at once, and so do the links and temporary keys that were made with it. This cannot be undone.",
+    revokeMade: "Revoke them too",
     revokeTitle: (key: string) => `Revoke ${key}?`,
     rootKeys: "Root's key is not kept here",
     rootKeysHint:
@@ -2251,7 +2257,7 @@ export const t = {
     disabledHint: "All keys of this user are refused.",
     enable: "Enable",
     enableBody:
-      "Old links and forms with signature version 2, which boto3 makes by default, will work again. If such a link or a secret has leaked, revoke its key first. Sessions, temporary keys and other links stay ended.",
+      "Sessions, temporary keys and links stay ended. But links with signature version 2, which boto3 makes by default, have no date: old ones can work again in their last hour. If such a link or a secret has leaked, revoke its key first.",
     enableBodyBelowLevel:
       "The cluster is below level 14, so old sessions, temporary keys and links will work again. If one of them or a secret has leaked, revoke its key first.",
     enableBodyWithoutV2:
@@ -2369,6 +2375,8 @@ export const t = {
       "Its policies are detached and its inline policies deleted. All sessions, temporary keys and links of the role end at once. This cannot be undone.",
     description: "Description",
     editRoleAbout: "Sessions that have begun go on until their end.",
+    everybodyAnyway: "Approve it anyway",
+    everybodyTitle: "Give a role to everybody at this provider?",
     everybodyWarning:
       "Everybody with an account at this provider gets the role. At a public provider, that is everybody in the world.",
     longestSession: "Longest session",

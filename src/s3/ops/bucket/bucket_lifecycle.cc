@@ -8,13 +8,13 @@
 #include "s3/ops/arguments.h"
 #include "s3/ops/bucket/bucket_setting.h"
 #include "s3/ops/bucket/lifecycle_xml.h"
+#include "s3/ops/bucket/setting_sizes.h"
 
 namespace hamster::s3::ops {
 
 namespace {
 
 constexpr auto kLifecycleSetting = proto::BucketSetting::kLifecycle;
-constexpr std::size_t kMaxBodyBytes = 2ULL << 20;  // 1000 rules with long prefixes and tags
 
 // About transitions, which do not exist here; but tools read back what they have set.
 constexpr const char* kSmallest = "x-amz-transition-default-minimum-object-size";
@@ -36,14 +36,17 @@ runtime::Task<S3Result<Reply>> get_bucket_lifecycle(Context* context,
                                        ErrorCode::kNoSuchLifecycleConfiguration);
     CO_TRY_ASSIGN(const proto::BucketSetting setting, found);
     Reply reply = xml_reply(render_lifecycle(setting.lifecycle()));
-    reply.header(kSmallest, setting.lifecycle().smallest_transition());
+    // Only S3 sets it, and rules also come from `apply` and from imports.
+    const std::string& smallest = setting.lifecycle().smallest_transition();
+    reply.header(kSmallest, smallest.empty() ? std::string(kUsualSmallest) : smallest);
     co_return reply;
 }
 
 runtime::Task<S3Result<Reply>> put_bucket_lifecycle(Context* context,
                                                     const VerifiedRequest* request,
                                                     RequestBody* body) {
-    auto text = co_await read_setting_body(context, request, body, kMaxBodyBytes);
+    auto text = co_await read_setting_body(context, request, body,
+                                           most_bytes_of_setting(proto::BucketSetting::kLifecycle));
     CO_TRY(text);
     std::optional<proto::BucketSetting> setting(std::in_place);
     proto::Lifecycle& lifecycle = *setting->mutable_lifecycle();

@@ -12,13 +12,13 @@
 #include "s3/ops/access.h"
 #include "s3/ops/bucket/bucket_setting.h"
 #include "s3/ops/bucket/replication_xml.h"
+#include "s3/ops/bucket/setting_sizes.h"
 
 namespace hamster::s3::ops {
 
 namespace {
 
 constexpr auto kReplicationKind = proto::BucketSetting::kReplication;
-constexpr std::size_t kMaxReplicationBodyBytes = 2ULL << 20;  // 1000 rules with long filters
 
 // A cluster below the level of replication has no remotes, so nothing passes there. Apply looks
 // again whether the remotes are there.
@@ -80,7 +80,8 @@ runtime::Task<S3Result<Reply>> get_bucket_replication(Context* context,
 runtime::Task<S3Result<Reply>> put_bucket_replication(Context* context,
                                                       const VerifiedRequest* request,
                                                       RequestBody* body) {
-    auto text = co_await read_setting_body(context, request, body, kMaxReplicationBodyBytes);
+    auto text = co_await read_setting_body(
+        context, request, body, most_bytes_of_setting(proto::BucketSetting::kReplication));
     CO_TRY(text);
     std::optional<proto::BucketSetting> setting(std::in_place);
     CO_TRY_ASSIGN(*setting->mutable_replication(), parse_replication(*text));

@@ -12,6 +12,7 @@
 #include "meta/schema/limits.h"
 #include "s3/ops/access.h"
 #include "s3/ops/bucket/bucket_setting.h"
+#include "s3/ops/bucket/setting_sizes.h"
 #include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {
@@ -34,9 +35,8 @@ constexpr std::array kElements = {
 };
 
 constexpr auto kKind = proto::BucketSetting::kWebsite;
-constexpr std::size_t kMaxRules = 50;                    // S3
-constexpr std::size_t kMaxDocumentBytes = 128ULL << 10;  // S3
-constexpr std::size_t kMaxHostBytes = 255;               // DNS
+constexpr std::size_t kMaxRules = 50;       // S3
+constexpr std::size_t kMaxHostBytes = 255;  // DNS
 
 std::unexpected<S3Error> bad_request(std::string message) {
     return refuse(ErrorCode::kInvalidRequest, std::move(message));
@@ -219,7 +219,8 @@ runtime::Task<S3Result<Reply>> get_bucket_website(Context* context, const Verifi
 
 runtime::Task<S3Result<Reply>> put_bucket_website(Context* context, const VerifiedRequest* request,
                                                   RequestBody* body) {
-    auto text = co_await read_setting_body(context, request, body, website_xml::kMaxDocumentBytes);
+    auto text = co_await read_setting_body(context, request, body,
+                                           most_bytes_of_setting(proto::BucketSetting::kWebsite));
     CO_TRY(text);
     std::optional<proto::BucketSetting> setting(std::in_place);
     CO_TRY_ASSIGN(*setting->mutable_website(), parse_website(*text));

@@ -82,6 +82,8 @@ interface Question {
   endsMySession?: boolean;
   /** Where to go afterwards, because the present place is gone. */
   leaveTo?: string;
+  /** Runs when the change is made and the question is closed, unless the session has ended. */
+  afterwards?: () => void;
 }
 
 /** Asks, with a warning if the user is about to cut off their own session, and then changes. */
@@ -91,13 +93,14 @@ export function ask({
   holders = [],
   endsMySession,
   leaveTo,
+  afterwards,
   ...question
 }: Question): void {
   const work = async () => {
     await run();
     if (leaveTo !== undefined) go(leaveTo, { replace: true });
   };
-  void concernsMe(...holders).then((isMine) =>
+  const confirmed = concernsMe(...holders).then((isMine) =>
     confirm({
       ...question,
       danger: true,
@@ -114,4 +117,7 @@ export function ask({
       ),
     }),
   );
+  void confirmed.then((isDone) => {
+    if (isDone && !endsMySession) afterwards?.();
+  });
 }

@@ -8,6 +8,7 @@ import { t } from "../texts";
 import { Badge, Empty, Name, SidePanel, Table, When, formatTime, visible } from "../ui";
 import { ask } from "./changes";
 import type { Key } from "./directory";
+import { offerToRevokeMade } from "./made_keys";
 
 function hasEnded({ ends }: Key): boolean {
   return !!ends && new Date(ends).getTime() <= Date.now();
@@ -33,6 +34,7 @@ export function askToRevoke(key: Key, keys: readonly Key[], run: () => Promise<u
     action: t.access.revoke,
     endsMySession: isCurrent(key),
     run,
+    afterwards: () => offerToRevokeMade([key.id]),
   });
 }
 

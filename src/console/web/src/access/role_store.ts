@@ -1,5 +1,7 @@
 // Roles, which only IAM has, and the providers whose people take them.
-import { type AdminAnswer, type Xml, admin, iam, iamList, may } from "../api";
+import { type AdminAnswer, type Xml, admin, iam, iamList, may, messageOf } from "../api";
+import { t } from "../texts";
+import { confirm, visible } from "../ui";
 import { ACCOUNT_ARN, WHOLE_PAGES, afterConflict, notFound } from "./entities";
 import { documentIn, stripPolicies } from "./policy_store";
 
@@ -88,12 +90,22 @@ export async function putProvider(
   change: ProviderChange,
 ): Promise<void> {
   const audiences = change.audiences ?? old.audiences;
-  await admin("POST /v1/providers/put", {
-    ...change,
-    name: old.name,
-    audiences,
-    keep_keys: change.keys === undefined,
-  });
+  const fields = { ...change, name: old.name, audiences, keep_keys: change.keys === undefined };
+  try {
+    await admin("POST /v1/providers/put", fields);
+  } catch (error) {
+    // The server refuses a provider whose people could all take a role that is there already.
+    const [reason, advice] = messageOf(error).split(" If you mean it");
+    if (advice === undefined) throw error;
+    const isMeant = await confirm({
+      title: t.access.everybodyTitle,
+      body: visible(reason ?? ""),
+      action: t.access.everybodyAnyway,
+      danger: true,
+      run: () => admin("POST /v1/providers/put", { ...fields, force: true }),
+    });
+    if (!isMeant) throw error;
+  }
 }
 
 /** Changes the roles that single sign-on tries, as they are at this moment. */

@@ -38,6 +38,7 @@ import { KeyDialog, type KeyWish } from "./key_dialog";
 import { askToRename } from "./key_name";
 import { KeyTable, askToRevoke, isCurrent } from "./key_table";
 import { CreateLink, NameLink, WhenCreating, crumbsTo, someOf } from "./listing";
+import { offerToRevokeMade } from "./made_keys";
 import { namesOf, pick } from "./picker";
 import { Quota } from "./quota";
 import { iamRights, mayChange, mayRead, myUser } from "./rights";
@@ -67,6 +68,7 @@ function setActive(UserName: string, key: Key, isActive: boolean): void {
     action: t.access.deactivate,
     endsMySession: isCurrent(key),
     run,
+    afterwards: () => offerToRevokeMade([key.id]),
   });
 }
 
@@ -192,8 +194,9 @@ function Groups({ user }: { user: string }) {
   );
 }
 
-function UserActions({ user: { name, disabled } }: { user: User }) {
+function UserActions({ user: { name, disabled, keyIds = [] } }: { user: User }) {
   const endsMySession = name === myUser();
+  const afterwards = () => offerToRevokeMade(keyIds);
   const disable = () =>
     ask({
       title: t.access.disableTitle(visible(name)),
@@ -201,6 +204,7 @@ function UserActions({ user: { name, disabled } }: { user: User }) {
       action: t.access.disable,
       endsMySession,
       run: () => admin("POST /v1/users/disable", { name }),
+      afterwards,
     });
   const erase = () =>
     ask({
@@ -211,6 +215,7 @@ function UserActions({ user: { name, disabled } }: { user: User }) {
       endsMySession,
       leaveTo: links.access("users"),
       run: () => deleteUser(name),
+      afterwards,
     });
   return (
     <>

@@ -1,0 +1,66 @@
+// The form in which cluster.secret and node.key are stored while the cluster has a master key, so
+// that a data directory alone opens neither (docs/formats/secrets.md#sealed-files). Control loop.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "cluster/trust/root_keys.h"
+#include "crypto/key.h"
+#include "crypto/key_wrapper.h"
+#include "crypto/random.h"
+#include "proto/cluster.pb.h"
+#include "runtime/world.h"
+
+namespace hamster::cluster {
+
+// The key that seals the files. It is derived from a key that a master key has wrapped, and each
+// file carries that wrapped key, so it opens on any node and without the metadata.
+struct FileKey {
+    std::string outside;  // the name of the wrapper
+    std::string wrapped;
+    crypto::Key256 key;
+};
+
+// What a node is given from outside of its data directory to open the files. It is cheap to copy.
+struct Unsealer {
+    runtime::World* control = nullptr;  // may be null if nothing else is given
+    crypto::KeyWrappers wrappers = {};
+    std::vector<RootPair> root_pairs = {};
+
+    // kUnavailable: no wrapper opens it now, and the context says why.
+    [[nodiscard]] runtime::Task<Result<FileKey>> unwrap(std::string outside,
+                                                        std::string wrapped) const;
+    // For a node that has no metadata yet. There must be a present wrapper.
+    [[nodiscard]] runtime::Task<Result<FileKey>> make_key(crypto::KeySource* keys) const;
+};
+
+// `context` says what the file holds.
+proto::SealedFile seal_file(crypto::KeySource* keys, const FileKey& key, std::string_view plaintext,
+                            std::string_view context);
+Result<std::string> open_file(const FileKey& key, const proto::SealedFile& file,
+                              std::string_view context);
+
+// A second copy of the plaintext that root's key pair opens. Both take `rounds` rounds of PBKDF2,
+// on the blocking pool.
+runtime::Task<proto::SealedFile::ForRoot> seal_for_root(runtime::World* control,
+                                                        crypto::KeySource* keys, RootPair root,
+                                                        std::uint32_t rounds,
+                                                        std::string plaintext);
+runtime::Task<Result<std::string>> open_for_root(runtime::World* control, RootPair root,
+                                                 proto::SealedFile::ForRoot sealed);
+
+// One PEM block.
+std::string encode_sealed_file(const proto::SealedFile& file);
+bool is_sealed_file(std::string_view text);
+// kCorrupt: it is damaged, which a checksum tells from a wrong key.
+Result<proto::SealedFile> decode_sealed_file(std::string_view text);
+
+// The PEM blocks of `text`, each with its last line feed.
+std::vector<std::string> split_pem(std::string_view text);
+
+}  // namespace hamster::cluster
