@@ -2,6 +2,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <csignal>
 #include <cstdlib>
 #include <cstring>
 #include <iostream>
@@ -28,9 +29,17 @@ bool has_lost_output() {
     struct stat out = {};
     return ::fstat(STDOUT_FILENO, &out) != 0 || !(S_ISFIFO(out.st_mode) || S_ISSOCK(out.st_mode));
 }
+
+// The first process of a container ignores every signal for which it has no handler.
+void end_on_signals_as_first_process() {
+    if (::getpid() != 1) return;
+    for (const int number : {SIGTERM, SIGINT, SIGHUP})
+        (void)std::signal(number, [](int caught) { ::_exit(128 + caught); });
+}
 }  // namespace
 
 int main(int argc, char** argv) {
+    end_on_signals_as_first_process();
     const std::vector<std::string> words(argv + 1, argv + argc);
     hamster::cli::Terminal terminal{std::cout, std::cerr, environment};
     terminal.default_config = "/etc/hamster/hamster.conf";

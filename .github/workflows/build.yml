@@ -53,18 +53,22 @@ jobs:
       contents: write
     env:
       GH_REPO: ${{ github.repository }}
+      IS_CANDIDATE: ${{ contains(github.ref_name, '-') }}
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gh git gpg gpg-agent make
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
       - run: git config --system --add safe.directory "$PWD"
-      - name: Fetch the index of the last release, so that older versions stay in it
+      # apt offers the highest version, so the index of a final release must never have had a candidate.
+      - name: Fetch the index of the last release of the same kind, so that older versions stay in it
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
           last=$(gh api "repos/$GH_REPO/releases?per_page=100" --jq '
-            map(select(.published_at and any(.assets[]; .name == "apt.tar"))) | max_by(.published_at) | .tag_name // empty')
+            map(select(.published_at and any(.assets[]; .name == "apt.tar")))
+            | map(select((.tag_name | contains("-")) == (env.IS_CANDIDATE == "true")))
+            | max_by(.published_at) | .tag_name // empty')
           if [ -n "$last" ]; then
             gh release download "$last" --pattern apt.tar --dir "$RUNNER_TEMP"
             mkdir dist
@@ -80,7 +84,6 @@ jobs:
       - name: Draft the release
         env:
           GH_TOKEN: ${{ github.token }}
-          IS_CANDIDATE: ${{ contains(github.ref_name, '-') }}
         run: |
           tar -C dist -cf dist/apt.tar --remove-files apt
           gh release create "$GITHUB_REF_NAME" dist/* --draft --prerelease="$IS_CANDIDATE" --title "Hamster $(packaging/version)" \

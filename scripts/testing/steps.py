@@ -199,6 +199,14 @@ SLOW_REAL = [
         PROGRAMS,
         before="COMPRESS=also-encrypted",
     ),
+    processes(
+        "clients behind Traefik",
+        "-m 'not arm64'",
+        "tests/compat",
+        10,
+        PROGRAMS,
+        before="BEHIND_TRAEFIK=1",
+    ),
 ]
 SLOW_SIM = [
     simulation(f"more seeds: {name}", f"--{name} --first {gate + 1} --seeds {more}")

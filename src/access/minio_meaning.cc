@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
+#include <map>
 #include <ranges>
 #include <utility>
 
@@ -146,6 +147,33 @@ std::string with_statements(std::string_view text, json::array statements) {
     return json::serialize(document);
 }
 
+// Joins the statements that differ only in their resources.
+json::array joined_by_resource(json::array statements) {
+    json::array joined;
+    std::map<std::string, std::size_t> places;  // by all of a statement but its resources
+    for (json::value& one : statements) {
+        json::object rest = one.as_object();
+        const Texts resources = texts_in(rest.if_contains("Resource"));
+        if (!resources.empty()) rest["Resource"] = nullptr;
+        rest.erase("Sid");
+        const auto [place, is_new] = places.emplace(json::serialize(rest), joined.size());
+        if (is_new) {
+            joined.push_back(std::move(one));
+        } else {
+            add_names(&joined[place->second].as_object(), "Resource", resources);
+        }
+    }
+    return joined;
+}
+
+std::string with_added(std::string_view text, json::array statements, json::array added) {
+    for (json::value& one : added) {
+        one.as_object()["Sid"] = fmt::format("{}{}", kAddedSid, statements.size() + 1);
+        statements.push_back(std::move(one));
+    }
+    return with_statements(text, std::move(statements));
+}
+
 std::string with_meaning(std::string_view text) {
     json::array statements = statements_in(text);
     if (statements.empty()) return std::string(text);
@@ -155,11 +183,11 @@ std::string with_meaning(std::string_view text) {
         if (one.is_object()) drafts.push_back(add_meaning(&one.get_object(), &added));
     }
     deny_other_ways_to_share(drafts, &added);
-    for (json::value& one : added) {
-        one.as_object()["Sid"] = fmt::format("{}{}", kAddedSid, statements.size() + 1);
-        statements.push_back(std::move(one));
-    }
-    return with_statements(text, std::move(statements));
+    std::string whole = with_added(text, statements, added);
+    // They are joined only where that is needed, because as_written() must still recognize the
+    // policies that are stored already.
+    if (whole.size() <= kMostOfDocument) return whole;
+    return with_added(text, std::move(statements), joined_by_resource(std::move(added)));
 }
 
 std::string as_written(std::string_view text) {

@@ -250,7 +250,8 @@ PolicyResult<> check_admitted(const Statement& allowing) {
         const std::string what = fmt::format(
             "everybody can get a token of this provider, and no Condition of this Allow keeps "
             "other organizations out. Use the key {}:sub, with your whole name before any wildcard "
-            "in each value: repo:NAME/* at GitHub, project_path:NAME/* at GitLab, else "
+            "in each value: repo:NAME@ID/* at GitHub, and repo:NAME/* for its repositories from "
+            "before July 2026; project_path:NAME/* at GitLab; else "
             "organization:NAME:*. Or add StringEquals on a claim such as repository_owner_id",
             provider);
         return refuse(PolicyKind::kTrust, Fault::kSyntax, allowing.actions.front().line(), what);

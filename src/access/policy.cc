@@ -7,6 +7,7 @@
 
 #include "access/document.h"
 #include "access/elements.h"
+#include "access/minio_meaning.h"
 #include "access/refusal.h"
 #include "base/letters.h"
 #include "base/result.h"
@@ -228,7 +229,9 @@ PolicyResult<> check_keys(const Policy& policy) {
     return {};
 }
 
-PolicyResult<> check_size(std::string_view json, PolicyKind kind, std::size_t most_bytes) {
+namespace {
+
+std::size_t bytes_without_white_space(std::string_view json) {
     std::size_t bytes = 0;
     bool in_text = false;
     bool is_escaped = false;
@@ -237,6 +240,16 @@ PolicyResult<> check_size(std::string_view json, PolicyKind kind, std::size_t mo
         if (c == '"' && !is_escaped) in_text = !in_text;
         is_escaped = c == '\\' && !is_escaped;
     }
+    return bytes;
+}
+
+}  // namespace
+
+PolicyResult<> check_size(std::string_view json, PolicyKind kind, std::size_t most_bytes) {
+    std::size_t bytes = bytes_without_white_space(json);
+    // The statements that Hamster has added to a policy do not count against its author.
+    if (bytes > most_bytes && kind == PolicyKind::kIdentity && parse_policy(json, kind))
+        bytes = bytes_without_white_space(as_written_for_minio(json));
     if (bytes <= most_bytes) return {};
     return refuse(kind, Fault::kTooLong, Line{},
                   fmt::format("too large: {} bytes without white space; at most {} are allowed",

@@ -27,8 +27,8 @@ enum class PolicyKind : std::uint8_t {
 // AWS's limits in bytes, to be given to check_size().
 // https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html
 inline constexpr std::size_t kMostOfBucketPolicy = 20480;
-inline constexpr std::size_t kMostOfManagedPolicy = 6144;
-inline constexpr std::size_t kMostOfUserPolicies = 2048;  // all inline policies of one user
+inline constexpr std::size_t kMostOfManagedPolicy = 20480;  // MinIO's; AWS takes only 6144
+inline constexpr std::size_t kMostOfUserPolicies = 2048;    // all inline policies of one user
 inline constexpr std::size_t kMostOfGroupPolicies = 5120;
 inline constexpr std::size_t kMostOfRolePolicies = 10240;
 inline constexpr std::size_t kMostOfSessionPolicy = 2048;

@@ -20,6 +20,7 @@ hamster_room(admin
         ops/losses.cc ops/lost_secrets.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/sign_on.cc ops/status.cc
         ops/transfer/import_iam.cc
         ops/ask_members.cc ops/live/jobs.cc ops/redaction.cc ops/report.cc ops/live/trace.cc
+        ops/buckets.cc ops/free_space.cc
         ops/publish.cc ops/unsafe_objects.cc ops/usage.cc ops/user_keys.cc ops/users.cc
         ops/feed/target_status.cc ops/feed/webhooks.cc
         wording/operation_words.cc wording/records.cc wording/restores.cc wording/sentence.cc
@@ -42,7 +43,7 @@ hamster_test(admin SOURCES
     built_in_policies_test.cc
     metrics/activity_test.cc metrics/disk_trend_test.cc metrics/history_test.cc metrics/totals_test.cc
     request_reader_test.cc wording/operation_words_test.cc
-    change_log_test.cc fields_test.cc openapi_test.cc operation_test.cc ops/redaction_test.cc
+    change_log_test.cc fields_test.cc openapi_test.cc operation_test.cc ops/free_space_test.cc ops/redaction_test.cc
     alarms/assessment_test.cc alarms/key_comparison_test.cc alarms/standing_alarms_test.cc)
 if(BUILD_TESTING)
     target_compile_definitions(admin_test PRIVATE HAMSTER_ADMIN_TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata")

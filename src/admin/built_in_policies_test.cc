@@ -77,7 +77,7 @@ const std::set<std::string_view> kHiddenFromOperator{
     "admin:GetImport",       "admin:ListOnlyHere", "admin:ListSiteAllowances",
     "admin:ListSiteConsent", "admin:ListUsers",    "admin:ListPolicies",
     "admin:TestPolicies",    "admin:ListGroups",   "admin:ListProviders",
-    "admin:TraceRequests"};
+    "admin:TraceRequests",   "admin:ListBuckets"};
 
 unsigned deeds_of(const Operation& row) {
     if (row.has(kSocketOnly)) return 0;

@@ -26,6 +26,8 @@ struct NodeFacts {
     std::string name;
     std::string release;
     std::string s3_address;
+    std::string s3_url;  // for applications; empty: this node serves no S3
+    std::string region;
     std::string admin_address;
     // Such as http://BUCKET.localhost:8080/, with that very word. Empty: it serves no websites.
     std::string website_url;

@@ -10,6 +10,7 @@
 #include "admin/http_server.h"
 #include "admin/ops/access.h"
 #include "admin/ops/backup.h"
+#include "admin/ops/buckets.h"
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/compression.h"
 #include "admin/ops/copies.h"
@@ -235,6 +236,15 @@ const Operation kOperations[] = {
         get_restore, "Say how far the restore of a bucket is, or how the last one ended"),
     row("StopRestore", "POST /v1/restore/stop", "admin:RestoreBucket", kCluster,
         kChanges | kAfterStart, stop_restore, "Stop a restore; what is restored stays so"),
+
+    // Buckets
+    row("ListBuckets", "POST /v1/buckets", "admin:ListBuckets", kCluster,
+        kReads | kLongAnswer | kAfterStart, list_buckets,
+        "List buckets, and say where applications reach them"),
+    row("CreateBucket", "POST /v1/buckets/create", "admin:CreateBucket", kCluster,
+        kChanges | kAfterStart, create_bucket, "Make a bucket, with your rights in S3"),
+    row("DeleteBucket", "POST /v1/buckets/delete", "admin:DeleteBucket", kCluster,
+        kChanges | kAfterStart, delete_bucket, "Delete an empty bucket, with your rights in S3"),
 
     // Websites
     row("Publish", "POST /v1/publish", "admin:Publish", kCluster, kChanges | kCanLook | kAfterStart,

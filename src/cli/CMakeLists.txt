@@ -22,7 +22,7 @@ hamster_room(cli
         minio/server.cc minio/variables.cc minio/wishes.cc
         verbs/audit_export.cc verbs/audit_reads.cc verbs/audit_verify.cc verbs/compress.cc
         verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/disk.cc
-        verbs/confirm_move.cc verbs/history.cc verbs/publish.cc
+        verbs/confirm_move.cc verbs/history.cc verbs/publish.cc verbs/bucket.cc
         verbs/import.cc
         verbs/plan.cc plan/disk_plan.cc plan/plan_text.cc
         verbs/serve.cc

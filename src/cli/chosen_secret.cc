@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
 #include <iostream>
 
 #include "base/encoding.h"
@@ -17,9 +18,21 @@ namespace {
 
 constexpr std::size_t kMaxSavedSecretBytes = 4096;
 
+// A signal that ends the program at the prompt must not leave the terminal without its echo.
+void restore_echo_and_exit(int caught) {
+    termios modes{};
+    if (::tcgetattr(STDIN_FILENO, &modes) == 0) {
+        modes.c_lflag |= ECHO;
+        (void)::tcsetattr(STDIN_FILENO, TCSANOW, &modes);
+    }
+    ::_exit(128 + caught);
+}
+
 Result<std::string> type_secret(termios shown, Terminal& terminal, const std::string& what) {
     termios hidden = shown;
     hidden.c_lflag &= ~static_cast<tcflag_t>(ECHO);
+    const auto on_interrupt = std::signal(SIGINT, restore_echo_and_exit);
+    const auto on_termination = std::signal(SIGTERM, restore_echo_and_exit);
     if (::tcsetattr(STDIN_FILENO, TCSANOW, &hidden) != 0) {
         return fail(Code::kIo, "this terminal cannot hide the secret: give it in a file");
     }
@@ -27,6 +40,8 @@ Result<std::string> type_secret(termios shown, Terminal& terminal, const std::st
     std::string typed;
     std::getline(std::cin, typed);
     (void)::tcsetattr(STDIN_FILENO, TCSANOW, &shown);
+    (void)std::signal(SIGINT, on_interrupt);
+    (void)std::signal(SIGTERM, on_termination);
     terminal.err << "\n";
     return typed;
 }

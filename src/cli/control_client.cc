@@ -145,7 +145,7 @@ Result<http::Answer> exchange(http::ClientOptions client, http::Request request,
     TRY_ASSIGN(const std::unique_ptr<Loops> loops, Loops::create(options));
     Result<http::Answer> outcome = fail(Code::kClosed, "interrupted");
     (void)loops->run(exchange_main(loops.get(), std::move(client), std::move(request), &outcome),
-                     [](int) { ::_exit(kExitFailed); });
+                     nullptr);
     return outcome;
 }
 

@@ -94,10 +94,9 @@ std::string overview() {
     }
     return text +
            "\nQuick start:\n"
-           "  export HAMSTER_ACCESS_KEY_ID=hamster\n"
-           "  export HAMSTER_SECRET_ACCESS_KEY=keep-this-one-secret\n"
-           "  hamster init -data-dir ./data\n"
-           "  hamster serve -data-dir ./data\n\n"
+           "  HAMSTER_ACCESS_KEY_ID=admin HAMSTER_SECRET_ACCESS_KEY=keep-this-one-secret \\\n"
+           "    hamster serve -init -data-dir ./data\n"
+           "  hamster bucket create backups -user app -data-dir ./data  # second terminal\n\n"
            "`hamster help COMMAND` shows its flags. `hamster help -all` lists everything.\n";
 }
 

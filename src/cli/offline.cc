@@ -66,7 +66,7 @@ int work_beside(const Args& args, Terminal& terminal, const OfflineWork& work) {
     const auto loops = runtime::real::Loops::create(options);
     if (!loops) return report_error(terminal, loops.error());
     return (*loops)->run(check_and_work({loops->get(), std::move(*disks), {}}, &terminal, &work),
-                         [](int) { ::_exit(kExitFailed); });
+                         nullptr);
 }
 
 int work_on(const Args& args, Absent absent, Terminal& terminal, const OfflineWork& work) {

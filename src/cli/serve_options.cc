@@ -96,10 +96,8 @@ Result<std::vector<std::string>> bucket_names(std::string_view text) {
         text.remove_prefix(std::min(name.size() + 1, text.size()));
         if (name.empty()) continue;
         if (!s3::is_valid_new_bucket_name(name)) {
-            return fail(Code::kInvalid,
-                        fmt::format("-buckets: '{}' is no name for a bucket. It must be 3 to 63 "
-                                    "small letters, digits, '.' or '-'",
-                                    name));
+            return fail(Code::kInvalid, fmt::format("-buckets: '{}' is no name for a bucket. {}",
+                                                    name, s3::kBucketNameRules));
         }
         names.emplace_back(name);
     }
@@ -312,6 +310,7 @@ Result<node::Options> serve_options(const Args& args, const Terminal& terminal) 
         options.s3.takes_any_region = false;
     }
     options.s3.domain = s3::domains_of(args.value("domain").value_or(""));
+    options.s3.public_host = s3::domain_of(options.console.public_url);
     options.s3.signature_v2 = !args.is_on("no-signature-v2");
     options.s3.allows_plain_keys = args.is_on("allow-sse-c-http");
     options.s3.access_log = args.is_on("access-log");

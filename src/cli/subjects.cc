@@ -22,6 +22,14 @@ constexpr Example kDailyExamples[] = {
     {"metrics -history 6h"},
 };
 
+constexpr Example kBucketsExamples[] = {
+    {"bucket create backups -user restic"},
+    {"bucket create records -object-lock", "Make one whose versions can be locked"},
+    {"bucket list"},
+    {"bucket show backups"},
+    {"bucket delete scratch"},
+};
+
 constexpr Example kUsersExamples[] = {
     {"user create app"},
     {"policy attach app readonly", "Let this user read all buckets instead"},
@@ -202,6 +210,7 @@ constexpr Example kToolsExamples[] = {
 
 constexpr Subject kSubjects[] = {
     {"daily", "See whether all is well", kDailyExamples},
+    {"bucket", "Make a bucket for an application; list and delete buckets", kBucketsExamples},
     {"users", "Give an application or a person a key; set quotas", kUsersExamples,
      "Give each application a user of its own. A new user may make buckets, and use\n"
      "those. For other buckets it needs a policy: see `hamster help access`.\n"},

@@ -50,7 +50,7 @@ std::span<const Verb> verbs() {
               rotate_key_verbs(),  rotation_verbs(),    minio_verbs(),        bench_verbs(),
               about_verbs(),       site_verbs(),        site_consent_verbs(), confirm_move_verbs(),
               history_verbs(),     plan_verbs(),        export_verbs(),       apply_verbs(),
-              publish_verbs()}) {
+              publish_verbs(),     bucket_verbs()}) {
             rows.insert(rows.end(), some.begin(), some.end());
         }
         for (Verb& verb : rows) {

@@ -61,6 +61,7 @@ std::span<const Verb> objects_verbs();
 std::span<const Verb> plan_verbs();
 std::span<const Verb> recover_verbs();
 std::span<const Verb> publish_verbs();
+std::span<const Verb> bucket_verbs();
 std::span<const Verb> restore_verbs();
 std::span<const Verb> retention_verbs();
 std::span<const Verb> rotate_key_verbs();

@@ -179,4 +179,7 @@ inline std::uint64_t room_for_roles(std::uint64_t checkpoint, bool is_mirror, bo
 // and writes nothing. Empty: no label was found.
 runtime::Task<std::vector<std::string>> locate_disks(runtime::Drives* drives, SetOptions options);
 
+// Why no node can be made on these paths. It changes nothing. No error if they have one already.
+runtime::Task<Result<void>> check_disks_of_new_node(runtime::Drives* drives, SetOptions options);
+
 }  // namespace hamster::disks

@@ -9,6 +9,7 @@
 #include "iam/held_policies.h"
 #include "iam/managed_policies.h"
 #include "iam/parameters.h"
+#include "iam/policy_names.h"
 #include "iam/providers.h"
 #include "iam/sts.h"
 #include "iam/tags.h"
@@ -149,6 +150,7 @@ Outcome<> open_new(const Operation& operation, Call& call) {
         TRY(set_issuer(&entity, call.param("Url").value_or("")));
     } else {
         TRY_ASSIGN(*entity.mutable_name(), call.required(word_of(operation.kind) + "Name"));
+        if (operation.kind == Entity::POLICY) entity.set_name(stored_policy_name(entity.name()));
         entity.set_path(call.param("Path").value_or("/"));
     }
     TRY(check_names(entity));

@@ -7,6 +7,7 @@
 
 #include "access/mistakes.h"
 #include "base/letters.h"
+#include "iam/policy_names.h"
 #include "meta/schema/limits.h"
 #include "s3/auth/principals.h"
 #include "s3/front/request.h"
@@ -109,6 +110,15 @@ Outcome<> check_name(std::string_view field, std::string_view name, std::size_t 
                               base::lower(field.front()), field.substr(1), most));
 }
 
+Outcome<> check_policy_name(std::string_view name) {
+    if (name.size() <= meta::kMaxEntityName && is_encoded_policy_name(name)) return {};
+    auto checked = check_name("PolicyName", name, 128);
+    const std::string encoded = stored_policy_name(name);
+    if (!checked && encoded.size() <= meta::kMaxEntityName && is_encoded_policy_name(encoded))
+        checked.error().message += ". For the group of this name, write " + encoded;
+    return checked;
+}
+
 Outcome<> check_arn(std::string_view field, std::string_view arn, FaultCode malformed) {
     if (arn.size() < 20 || arn.size() > 2048) return invalid(field, "have 20 to 2048 characters");
     // arn:PARTITION:SERVICE:REGION:ACCOUNT:RESOURCE. Only region and account may be empty.
@@ -127,8 +137,10 @@ Outcome<> check_arn(std::string_view field, std::string_view arn, FaultCode malf
 
 Outcome<> check_names(const Entity& entity) {
     if (entity.kind() == Entity::PROVIDER) return {};  // set_issuer() has
-    const bool is_long = entity.kind() == Entity::GROUP || entity.kind() == Entity::POLICY;
-    TRY(check_name(word_of(entity.kind()) + "Name", entity.name(), is_long ? 128 : 64));
+    const std::size_t longest = entity.kind() == Entity::GROUP ? 128 : 64;
+    TRY(entity.kind() == Entity::POLICY
+            ? check_policy_name(entity.name())
+            : check_name(word_of(entity.kind()) + "Name", entity.name(), longest));
     const std::string& path = entity.path();
     if (path.starts_with('/') && path.ends_with('/') && path.size() <= kMaxPath &&
         is_printable(path)) {

@@ -33,6 +33,8 @@ void set_pair(Pairs* pairs, std::string_view name, std::string_view value);
 // ValidationError, as AWS words it.
 std::unexpected<Fault> invalid(std::string_view field, std::string_view constraint);
 Outcome<> check_name(std::string_view field, std::string_view name, std::size_t most);
+// Of a managed policy, as it is stored (policy_names.h).
+Outcome<> check_policy_name(std::string_view name);
 // It has the form of an ARN; it need not name anything. A wrong length is a ValidationError, a
 // wrong form is `malformed`: IAM and STS differ in that.
 Outcome<> check_arn(std::string_view field, std::string_view arn, FaultCode malformed);

@@ -10,6 +10,7 @@
 
 #include "base/encoding.h"
 #include "crypto/digest.h"
+#include "iam/policy_names.h"
 #include "s3/auth/built_in_policies.h"
 
 namespace hamster::iam {
@@ -23,17 +24,25 @@ constexpr int kMaxGivenPolicies = 100;
 constexpr auto kClaimedBuiltIns =
     std::to_array<std::string_view>({"consoleAdmin", "readonly", "readwrite", "writeonly"});
 
-// The claim is a list, or a text with commas.
-std::set<std::string> names_in_claim(const WebToken& token, std::string_view claim) {
+// The claim is a list, or a text with commas. An item of a list of groups is one name, whatever it
+// holds: else `cn=admins,ou=a` and `cn=admins,ou=b` would be the same group. MinIO's claim `policy`
+// names no groups, and its items may be lists themselves.
+std::set<std::string> names_in_claim(const WebToken& token, const std::string& claim) {
+    const bool has_commas = token.text_claims.contains(claim) || claim.ends_with("policy");
     std::set<std::string> names;
     for (const auto& [name, value] : token.claims) {
         if (name != claim) continue;
+        if (!has_commas) {
+            names.insert(policy_name_for_group(value));
+            continue;
+        }
         for (const auto part : std::views::split(value, ',')) {
             std::string one(part.begin(), part.end());
             one.erase(one.find_last_not_of(' ') + 1).erase(0, one.find_first_not_of(' '));
-            if (!one.empty()) names.insert(std::move(one));
+            names.insert(policy_name_for_group(one));
         }
     }
+    names.erase("");
     return names;
 }
 
@@ -52,7 +61,7 @@ Outcome<> check_token_rule(const proto::TokenRule& rule) {
         return refuse(kInvalidInput, fmt::format("name at most {} policies", kMaxGivenPolicies));
     }
     for (const std::string& name : rule.policies()) {
-        TRY(check_name("PolicyName", name, 128));
+        TRY(check_policy_name(name));
     }
     return {};
 }

@@ -60,11 +60,17 @@ void add_values(s3::SentFacts* out, const std::string& name, const json::value& 
 // the same.
 class ClaimReader {
   public:
-    Outcome<s3::SentFacts> read(const json::object& claims) && {
+    // `text_claims` may be null; else it gets what WebToken has under that name.
+    Outcome<s3::SentFacts> read(const json::object& claims, std::set<std::string>* text_claims) && {
         enter("", claims);
         while (!level_.empty()) {
             const std::size_t before = facts_.size();
-            for (const auto& [name, value] : std::exchange(level_, {})) take(name, *value);
+            for (const auto& [name, value] : std::exchange(level_, {})) {
+                if (text_claims != nullptr && value->is_string() && !above_.contains(name) &&
+                    !in_lists_.contains(name.substr(0, name.rfind('.'))))
+                    text_claims->insert(name);
+                take(name, *value);
+            }
             for (std::size_t i = before; i < facts_.size(); ++i) above_.insert(facts_[i].first);
         }
         if (bytes_ <= kMaxClaimsBytes) return std::move(facts_);
@@ -88,6 +94,7 @@ class ClaimReader {
         if (!has_room(name.size())) return;
         if (value.is_object()) return enter(name + ".", value.get_object());
         if (value.is_array()) {
+            in_lists_.insert(name);
             for (const json::value& one : value.get_array()) take(name, one);
         } else if (!above_.contains(name)) {
             add_values(&facts_, name, value);
@@ -96,6 +103,7 @@ class ClaimReader {
 
     std::vector<std::pair<std::string, const json::value*>> level_;
     std::set<std::string> above_;
+    std::set<std::string> in_lists_;
     s3::SentFacts facts_;
     std::size_t bytes_ = 0;
 };
@@ -145,7 +153,7 @@ Outcome<WebToken> parse_web_token(std::string_view text) {
     if (token.issuer.empty() || token.subject.empty() || token.expires_s <= 0) {
         return refuse(kInvalidIdentityToken, "The token must have the claims iss, sub and exp.");
     }
-    TRY_ASSIGN(token.claims, ClaimReader().read(claims));
+    TRY_ASSIGN(token.claims, ClaimReader().read(claims, &token.text_claims));
     read_tags(claims, &token);
     read_audiences(claims, &token);
     return token;
@@ -157,7 +165,7 @@ Outcome<s3::SentFacts> claims_in(std::string_view text) {
         text.remove_prefix(text.find('.') + 1);
         claims = object_in(decoded(text.substr(0, text.find('.'))));
     }
-    return ClaimReader().read(claims);
+    return ClaimReader().read(claims, nullptr);
 }
 
 s3::SentFacts claims_for_conditions(const WebToken& token) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,8 +26,9 @@ struct WebToken {
     std::vector<std::string> audiences;
     double not_before_s = 0;
     double expires_s = 0;
-    s3::SentFacts claims;  // as claims_in() gives them
-    s3::SentFacts tags;    // for the session
+    s3::SentFacts claims;               // as claims_in() gives them
+    std::set<std::string> text_claims;  // the names of those that are one value, and not in a list
+    s3::SentFacts tags;                 // for the session
 };
 // InvalidIdentityToken.
 Outcome<WebToken> parse_web_token(std::string_view text);

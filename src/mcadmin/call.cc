@@ -45,6 +45,12 @@ Outcome<boost::json::value> outcome_of_answer(const admin::HttpAnswer& answer) {
     return std::unexpected(std::move(fault));
 }
 
+// The `mc` of the image for development is a shell script, which cannot derive the key. Like every
+// header of this prefix it must be signed, so nobody on the way can add it to read a secret.
+bool has_plain_bodies(const Call& call) {
+    return call.head->header("x-amz-hamster-plain-bodies") == "true";
+}
+
 Task<Outcome<crypto::BoxKey>> derived_key(const Call* call, crypto::BoxRecipe recipe) {
     auto deriving = call->shared->key_queue.derive(call->who().user, call->signer->key().secret,
                                                    std::move(recipe));
@@ -108,6 +114,7 @@ Task<Outcome<boost::json::value>> Call::ask(const admin::Operation* operation,
 }
 
 Task<Outcome<std::string>> Call::open_body() const {
+    if (has_plain_bodies(*this)) co_return body;
     if (auto recipe = crypto::recipe_of_box(body)) {
         auto derived = co_await derived_key(this, std::move(*recipe));
         CO_TRY(derived);
@@ -120,11 +127,15 @@ Task<Outcome<std::string>> Call::open_body() const {
 }
 
 Answered Call::sealed_reply(std::string text) const {
+    s3::Reply reply;
+    reply.header("Content-Type", "application/octet-stream");
+    if (has_plain_bodies(*this)) {
+        reply.body = std::move(text);
+        co_return std::move(reply);
+    }
     Outcome<crypto::BoxKey> key = body_key.value_or(crypto::BoxKey());
     if (!body_key) key = co_await derived_key(this, crypto::new_box_recipe(shared->keys.random));
     CO_TRY(key);
-    s3::Reply reply;
-    reply.header("Content-Type", "application/octet-stream");
     reply.body = crypto::seal_box(*key, shared->keys.random, text);
     co_return std::move(reply);
 }

@@ -45,6 +45,8 @@ Outcome<> check_route_parameters(const Route& route, const s3::RequestHead& head
     const std::string known = fmt::format(" {} ", route.parameters);
     for (const s3::QueryParam& one : head.query) {
         if (!one.name.contains(' ') && known.contains(" " + one.name + " ")) continue;
+        // Newer clients send each option that they know, also one that is switched off.
+        if (one.has_value && (one.value.empty() || one.value == "false")) continue;
         return iam::refuse(
             iam::kNotImplemented,
             fmt::format("Hamster does not have the parameter {} of {}. Leave it out.",

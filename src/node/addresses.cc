@@ -67,4 +67,14 @@ std::string listen_address(const Options& options, const std::string& announced)
     return is_name || is_peer ? fmt::format(":{}", address->port) : given;
 }
 
+std::string s3_url_for_applications(const Options& options) {
+    if (!options.console.public_url.empty()) return options.console.public_url;
+    const auto address = base::parse_address(options.s3_address);
+    if (!address) return {};
+    // Nobody can connect to "all addresses".
+    return fmt::format("{}://{}:{}", options.tls_cert.empty() ? "http" : "https",
+                       address->kind == Address::Kind::kAny ? options.hostname : address->host,
+                       address->port);
+}
+
 }  // namespace hamster::node

@@ -19,4 +19,7 @@ Result<std::string> announced_address(const Options& options, const std::string&
 // A node with a name listens on all addresses: its name may lead to another one tomorrow.
 std::string listen_address(const Options& options, const std::string& announced);
 
+// -public-url, or else a guess from the address of S3. Empty: the node serves no S3.
+std::string s3_url_for_applications(const Options& options);
+
 }  // namespace hamster::node

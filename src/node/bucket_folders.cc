@@ -81,6 +81,21 @@ Task<Result<NewDiskTop>> look_at_top(const DiskOptions* disks,
     co_return top;
 }
 
+// None if one of them is taken.
+Task<Result<std::vector<NewDiskTop>>> look_at_tops(const DiskOptions* disks) {
+    std::vector<NewDiskTop> tops;
+    for (const std::string& path : disks->paths) {
+        auto drive = co_await disks->drives->open(path, false);
+        if (!drive) continue;  // who opens the disks makes it, or says what is wrong
+        (*drive)->guard(disks->hangs_after);
+        auto top = co_await look_at_top(disks, std::move(*drive));
+        CO_TRY(top);
+        if (top->is_taken) co_return std::vector<NewDiskTop>();
+        tops.push_back(std::move(*top));
+    }
+    co_return tops;
+}
+
 // No rename: that fails for a folder of another user, and for one in a layer of an image.
 Task<Result<void>> set_folder_aside(runtime::Drive* drive, std::string name) {
     runtime::Disk* const disk = &drive->disk();
@@ -101,18 +116,16 @@ bool may_be_bucket_folder(std::string_view name) {
     return s3::is_valid_new_bucket_name(name) && !is_name_of_node(name);
 }
 
+Task<bool> has_folders_to_set_aside(DiskOptions disks) {
+    const auto tops = co_await look_at_tops(&disks);
+    co_return tops&& std::ranges::any_of(
+        *tops, [](const NewDiskTop& top) { return !top.folders.empty(); });
+}
+
 Task<Result<void>> set_folders_aside(DiskOptions disks) {
-    std::vector<NewDiskTop> tops;
-    for (const std::string& path : disks.paths) {
-        auto drive = co_await disks.drives->open(path, false);
-        if (!drive) continue;  // who opens the disks makes it, or says what is wrong
-        (*drive)->guard(disks.hangs_after);
-        auto top = co_await look_at_top(&disks, std::move(*drive));
-        CO_TRY(top);
-        if (top->is_taken) co_return Result<void>{};
-        tops.push_back(std::move(*top));
-    }
-    for (const NewDiskTop& top : tops) {
+    const auto tops = co_await look_at_tops(&disks);
+    CO_TRY(tops);
+    for (const NewDiskTop& top : *tops) {
         for (const std::string& name : top.folders) {
             auto moved = co_await set_folder_aside(top.drive.get(), name);
             if (!moved) co_await put_folders_back(disks);

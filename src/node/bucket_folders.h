@@ -18,6 +18,8 @@ bool may_be_bucket_folder(std::string_view name);
 // Before a node is made, whose disks must be empty: moves the folders to .new-buckets.
 // It changes nothing if a disk has a node, or other people's files.
 runtime::Task<Result<void>> set_folders_aside(DiskOptions disks);
+// Whether that would move any.
+runtime::Task<bool> has_folders_to_set_aside(DiskOptions disks);
 // Undoes that, if the disks are refused.
 runtime::Task<void> put_folders_back(DiskOptions disks);
 

@@ -16,6 +16,7 @@ using runtime::Task;
 namespace {
 
 constexpr runtime::Micros kBucketsAgainAfter = std::chrono::milliseconds(500);
+constexpr runtime::Micros kLookForFoldersEvery = std::chrono::milliseconds(200);
 
 bool is_declared_bucket(const Options& options, const meta::View& view, const std::string& name) {
     return std::ranges::any_of(options.declared, [&](const auto& one) {
@@ -34,6 +35,13 @@ Task<void> FirstBuckets::start(jobs::Group* group) {
         folders_ = co_await find_bucket_folders(options_->disks);
     }
     auto made = co_await make_all();
+    if (options_->is_for_development) {
+        group->add({.name = "first-buckets",
+                    .is_chore = true,
+                    .every = kLookForFoldersEvery,
+                    .step = [this](jobs::Job*) { return take_new_folders(); }});
+        co_return;
+    }
     if (made) co_return;
     LOG_INFO("node", "-buckets: they are made when the cluster answers ({})", made.error().context);
     group->add({.name = "first-buckets",
@@ -48,6 +56,21 @@ jobs::Step FirstBuckets::try_again() {
         co_return jobs::Next::waits_for("a leader");
     CO_TRY(made);
     co_return jobs::Next::done();
+}
+
+// Set-ups for MinIO make a bucket with `mkdir`, in a hook that may run at any time.
+jobs::Step FirstBuckets::take_new_folders() {
+    const auto settings = metadata_->here().settings();
+    if (folders_.empty() && settings && settings->has_folders_as_buckets()) {
+        folders_ = co_await find_bucket_folders(options_->disks);
+        std::erase_if(folders_,
+                      [this](const BucketFolder& one) { return staying_.contains(one.path); });
+    }
+    const auto made = co_await make_all();
+    if (!made && made.error().code == Code::kUnavailable)
+        co_return jobs::Next::waits_for("a leader");
+    CO_TRY(made);
+    co_return jobs::Next::idle();
 }
 
 Task<Result<void>> FirstBuckets::make_all() {
@@ -67,8 +90,10 @@ Task<Result<void>> FirstBuckets::make_of_folders() {
     for (; settings.has_folders_as_buckets() && !folders_.empty(); folders_.pop_back()) {
         auto made = co_await make(folders_.back().bucket);
         CO_TRY_ASSIGN(const bool exists, made);
+        staying_.insert(folders_.back().path);
         if (!exists) continue;
         const auto removed = co_await remove_bucket_folder(folders_.back());
+        if (removed) staying_.erase(folders_.back().path);
         if (removed) continue;
         LOG_WARN("node", "the folder {} stays, but the objects of its bucket do not lie there: {}",
                  folders_.back().path, removed.error().context);

@@ -1,7 +1,9 @@
 // Makes the buckets that are missing, for root, as a plain CreateBucket would: those of
-// Options::buckets, and those of empty folders if the store has that setting. Control loop.
+// Options::buckets, and those of empty folders if the store has that setting. A node for
+// development goes on looking for such folders while it runs. Control loop.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,6 +31,7 @@ class FirstBuckets {
 
   private:
     jobs::Step try_again();
+    jobs::Step take_new_folders();
     runtime::Task<Result<void>> make_all();
     runtime::Task<Result<void>> make_of_folders();
     // False: it was refused, and the log says why.
@@ -40,6 +43,8 @@ class FirstBuckets {
     bool is_like_minio_;
     std::vector<std::string> left_;
     std::vector<BucketFolder> folders_;
+    std::set<std::string>
+        staying_;  // the paths of folders that have been tried, and are still there
 };
 
 }  // namespace hamster::node

@@ -8,6 +8,8 @@
 #include "cluster/trust/secrets.h"
 #include "cluster/trust/trust.h"
 #include "keys/key_ring.h"
+#include "meta/schema/limits.h"
+#include "meta/schema/node_rules.h"
 #include "node/addresses.h"
 #include "node/disks/open_disk.h"
 #include "node/disks/rules.h"
@@ -161,6 +163,28 @@ Task<Result<void>> found_shards(runtime::World* control, const Options* options)
     co_return Result<void>{};
 }
 
+// The first part of the machine's name. Empty: that is of no use for a node.
+std::string name_of_host(const Options& options) {
+    constexpr std::size_t kLongest = meta::kMaxLabelBytes - 5;  // for unique_default_name()
+    const std::string& host = options.host.empty() ? options.hostname : options.host;
+    const std::string name = host.substr(0, std::min(host.find('.'), kLongest));
+    const bool is_address = name.find_first_not_of("0123456789") == std::string::npos;
+    return meta::is_label(name) && !is_address && !name.starts_with('-') ? name : "";
+}
+
+// For a node whose machine has another one, or had one that is still a member.
+std::string unique_default_name(const Options& options, const base::NodeId& node) {
+    const std::string host = name_of_host(options);
+    return host.empty() ? node.hex().substr(0, 8) : host + "-" + node.hex().substr(0, 4);
+}
+
+// Not for nodes that form a cluster from a list of peers: they cannot know each other's names.
+void prefer_name_of_host(const Options& options, proto::Node* self) {
+    const std::string host = name_of_host(options);
+    if (options.name.empty() && options.peers.addresses.empty() && !host.empty())
+        self->set_name(host);
+}
+
 // A new member brings all its disks, so that it gets one layout for them.
 void bring_disks(const Options& options, const base::NodeId& node, proto::Node* self) {
     if (!has_labels(options)) return;
@@ -184,7 +208,7 @@ Result<proto::Node> describe_self(runtime::World* control, const Options& option
     // Its successor may never have come. It gets its name back when no other member has it.
     self.set_name(cluster::without_retired_mark(self.name(), node));
     if (!options.name.empty()) self.set_name(options.name);
-    if (self.name().empty()) self.set_name(node.hex().substr(0, 8));
+    if (self.name().empty()) self.set_name(unique_default_name(options, node));
     TRY_ASSIGN(*self.mutable_address(), announced_address(options, self.address()));
     if (options.zone) self.set_zone(*options.zone);
     if (options.capacity_bytes != 0) self.set_capacity_bytes(options.capacity_bytes);
@@ -217,6 +241,7 @@ Task<Result<Identity>> init_data_dir(runtime::World* control, crypto::KeySource*
     auto secrets = co_await found_secret(control, keys, &options);
     CO_TRY(secrets);
     CO_TRY_ASSIGN(proto::Node self, describe_self(control, options, identity.node, nullptr));
+    prefer_name_of_host(options, &self);
     auto saved = co_await save_first_host(&control->disk, self, options.host);
     CO_TRY(saved);
     auto meta_founded =
@@ -281,6 +306,8 @@ Task<Result<Identity>> join_data_dir(runtime::World* control, crypto::KeySource*
         fit_to_disk(&options, space.total_bytes);
     }
     CO_TRY_ASSIGN(proto::Node self, describe_self(control, options, identity.node, nullptr));
+    const std::string fallback_name = self.name();
+    prefer_name_of_host(options, &self);
     auto free = control->network.check_free(listen_address(options, self.address()));
     if (!free) co_return fail(std::move(free).error(), "the cluster address (-listen)");
     // A key service that fails does not keep the node out: its start seals the files then.
@@ -302,8 +329,14 @@ Task<Result<Identity>> join_data_dir(runtime::World* control, crypto::KeySource*
     }
     CO_TRY(saved);
     cluster::JoinWishes wishes{options.replaces, !options.accepts_less};
-    auto joined =
-        co_await cluster::join(control, decoded, *key, std::move(self), std::move(wishes));
+    auto joined = co_await cluster::join(control, decoded, *key, self, wishes);
+    // A member may have the name of the host. Any other reason for the refusal comes again.
+    if (!joined && joined.error().code == Code::kDenied && self.name() != fallback_name) {
+        self.set_name(fallback_name);
+        saved = co_await save_first_host(&control->disk, self, options.host);
+        CO_TRY(saved);
+        joined = co_await cluster::join(control, decoded, *key, std::move(self), std::move(wishes));
+    }
     CO_TRY(joined);
     if (!joined->survives_less.empty()) LOG_WARN("cluster", "{}", joined->survives_less);
     if (joined->acquaintances.nodes_size() == 2 && options.replaces.empty() &&

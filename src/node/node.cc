@@ -485,6 +485,8 @@ void NodeImpl::complete_backend(std::string name) {
     facts.allows_weak_keys = options_.allows_weak_root;
     facts.is_for_development = options_.is_for_development;
     facts.s3_address = options_.s3_address;
+    facts.s3_url = s3_url_for_applications(options_);
+    facts.region = options_.s3.region;
     facts.website_url = options_.website_url;
     facts.admin_address = options_.admin_address;
     facts.keeps_unknown_shards = options_.reconcile.keeps_unknown_shards;

@@ -25,6 +25,7 @@ namespace {
 constexpr runtime::Micros kOpenAgainAfter = std::chrono::seconds(1);
 // In a row, for I/O errors that no disk owns up to.
 constexpr int kMostFailedStarts = 3;
+constexpr int kMostTriesWithFolders = 10;
 
 class ServiceImpl final : public Service {
   public:
@@ -86,6 +87,10 @@ class ServiceImpl final : public Service {
     void keep_ports(bool keeps) const {
         if (process_.keep_ports) process_.keep_ports(keeps);
     }
+    [[nodiscard]] bool takes_folders() const {
+        return options_.founds_like_minio && beginning_.makes_node(options_) &&
+               !blocked_.has_seen_member();
+    }
     // Whether a start that waited has failed only because it was told to end.
     [[nodiscard]] bool has_ended(const Error& error) const {
         return error.code == Code::kClosed && end_->is_requested();
@@ -106,13 +111,18 @@ class ServiceImpl final : public Service {
 };
 
 Task<Result<void>> ServiceImpl::run() {
-    while (true) {
+    for (int tries = 1;; ++tries) {
         Result<void> done = co_await run_on_disks();
         if (done) co_return done;
         const Error error = name_failed_disk(std::move(done).error());
         options_.disks.set = nullptr;
         set_.reset();
         if (!is_stop_asked_) renew_end();
+        if (takes_folders() && tries < kMostTriesWithFolders) {
+            // A hook beside the server may have made a folder after the others were set aside.
+            const bool has_more = co_await has_folders_to_set_aside(options_.disks);
+            if (has_more) continue;
+        }
         const bool has_waited = co_await blocked_.wait(error);
         if (!has_waited) co_return std::unexpected(error);
         if (is_stop_asked_) co_return Result<void>{};
@@ -149,15 +159,14 @@ Task<Result<void>> ServiceImpl::open_disks() {
     disks::SetOptions wanted = set_options(process_.control, options_.disks);
     wanted.may_make = beginning_.makes_node(options_) && !blocked_.has_seen_member();
     wanted.check_mounted = process_.check_mounted;
-    const bool takes_folders = wanted.may_make && options_.founds_like_minio;
-    if (takes_folders) {
+    if (takes_folders()) {
         auto moved = co_await set_folders_aside(options_.disks);
         CO_TRY(moved);
     }
     wanted.make_room = [this](base::DiskId disk) { return make_room(disk); };
     auto opened =
         co_await disks::DiskSet::open(process_.control, process_.drives, std::move(wanted));
-    if (takes_folders && !opened && opened.error().code != Code::kConflict)
+    if (takes_folders() && !opened && opened.error().code != Code::kConflict)
         co_await put_folders_back(options_.disks);
     CO_TRY_ASSIGN(set_, opened);
     options_.disks.set = set_.get();

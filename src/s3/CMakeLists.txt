@@ -3,7 +3,8 @@ hamster_room(s3
         audit/caller.cc audit/notes.cc
         auth/access_check.cc auth/acl.cc auth/auth_header.cc auth/authenticator.cc auth/authorize.cc
         auth/built_in_policies.cc auth/denial.cc auth/explain_access.cc auth/fact_sources.cc auth/payload.cc
-        auth/permission.cc auth/policy_cache.cc auth/post_policy.cc auth/principals.cc auth/request_facts.cc
+        auth/permission.cc auth/policy_cache.cc auth/post_policy.cc auth/principals.cc auth/proxy_changes.cc
+        auth/request_facts.cc
         auth/read_only.cc auth/rights.cc auth/signature_checks.cc auth/sigv2.cc auth/sigv4.cc auth/stored_acls.cc
         events/event_json.cc events/event_names.cc events/key_filter.cc events/listener_rights.cc events/listening.cc events/rules.cc
         front/access_log.cc front/address.cc front/admission.cc front/node_limits.cc front/amz_headers.cc

@@ -11,6 +11,7 @@ import pytest
 from aws_cli import AWS, run_aws
 from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Hamster, aws_environment
 from marks import only_full
+from proxies import PlainTraefik
 from shrinking import shrinking
 
 DOMAIN = "objects.test"
@@ -25,7 +26,9 @@ def server():
 def pytest_configure_node(node):
     if not shared:
         shared.append(server().start())
-    node.workerinput.update(port=shared[0].port, data_dir=shared[0].data_dir,
+        if os.environ.get("BEHIND_TRAEFIK"):
+            shared.append(PlainTraefik(shared[0]))
+    node.workerinput.update(port=shared[-1].port, data_dir=shared[0].data_dir,
                             log_path=shared[0].log_path)
 
 
@@ -43,6 +46,7 @@ def hamster(request):
         yield types.SimpleNamespace(port=port, endpoint=f"http://127.0.0.1:{port}",
                                     data_dir=given["data_dir"], cli=Hamster.cli)
     else:
+        assert not os.environ.get("BEHIND_TRAEFIK"), "BEHIND_TRAEFIK needs pytest -n"
         with server() as node:
             yield node
 

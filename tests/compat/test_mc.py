@@ -9,6 +9,7 @@ import subprocess
 import pytest
 from accounts import verb
 from hamster_process import ACCESS_KEY, ROOT, SECRET_KEY
+from proxies import as_answered
 from shrinking import shrinking
 from trees import same
 from waiting import wait_for
@@ -100,7 +101,7 @@ def test_mirror_keeps_names_that_xml_lacks(
             mirror.kill()
     there = root.head_object(Bucket=new_bucket, Key="to/k")["Metadata"]
     there.pop("mm-source-mtime", None)  # of mc itself
-    assert there == metadata
+    assert there == as_answered(metadata)
 
 
 def test_versions_and_retention(mc, new_bucket, tmp_path):

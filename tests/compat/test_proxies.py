@@ -16,7 +16,7 @@ from boto3.s3.transfer import TransferConfig
 from botocore.config import Config
 from hamster_process import ACCESS_KEY, SECRET_KEY
 from marks import only_full
-from proxies import KINDS, S3_HOST, ClusterForProxies, Proxy
+from proxies import KINDS, S3_HOST, ClusterForProxies, Proxy, capitalized
 
 from cluster import wait_for
 
@@ -131,8 +131,8 @@ def test_metadata(proxy, s3, bucket):
         with pytest.MonkeyPatch.context() as patch:
             patch.setattr(http.client, "_MAXHEADERS", 300)
             got = s3.head_object(Bucket=bucket, Key="k")["Metadata"]
-        if proxy.kind == "caddy":  # the manual warns of this
-            metadata = {"-".join(map(str.capitalize, k.split("-"))): v for k, v in metadata.items()}
+        if proxy.kind in ("caddy", "traefik"):
+            metadata = capitalized(metadata)
         assert got == metadata
 
 
@@ -201,7 +201,8 @@ def test_the_next_request_after_a_refused_put(proxy, s3, bucket, size, expects):
         connection.endheaders()
         answer = http.client.HTTPResponse(connection.sock, method="PUT")
         is_asked_for = expects and answer.fp.peek().startswith(b"HTTP/1.1 100")
-        assert is_asked_for == (expects and proxy.kind == "nginx")  # it does not ask the node
+        # nginx does not ask the node, and behind Traefik the node must ask for the body.
+        assert is_asked_for == (expects and proxy.kind in ("nginx", "traefik"))
         if is_asked_for or not expects:
             with contextlib.suppress(OSError):  # the answer may be there already
                 connection.sock.sendall(bytes(size))

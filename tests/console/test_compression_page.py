@@ -12,7 +12,7 @@ def choose(console, mode):
 
 def test_it_is_switched_on_and_shows_what_it_saves(s3, root, console):
     s3.create_bucket(Bucket="logs")
-    console.sign_in(at="health/usage")
+    console.sign_in(at="access/settings")
     setting = console.page.get_by_role("group", name="Compression", exact=True)
     choose(console, "On")
     submit(console, "Save")
@@ -21,8 +21,9 @@ def test_it_is_switched_on_and_shows_what_it_saves(s3, root, console):
     wait_for(
         "the count", lambda: root.call("v1/usage/buckets").ok().get("compressed", {}).get("bodies")
     )
-    console.page.reload()
-    expect(setting).to_contain_text("Compression saves 2")
+    console.look("compression-of-the-store")
+    console.go("health/usage")
+    expect(console.page.get_by_text("Compression saves 2")).to_be_visible()
     console.look("compression-saved")
 
     rules = [{"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "AES256"}}]

@@ -175,10 +175,10 @@ def test_a_cluster_is_watched_while_its_nodes_die(cluster, open_console):
         "the alarm", lambda: [one for one in first.status()["alarms"] if one["name"] == "node_down"]
     )
     for part in ("name", "meaning", "action"):
-        expect(alarms.get_by_role("listitem").first).to_contain_text(told[part])
+        expect(alarms.get_by_role("listitem").first).to_contain_text(told[part].replace("`", ""))
     served = told["manual"].replace("docs/", "manual/").replace(".md", ".html")
     expect(alarms.get_by_role("link", name="the manual").first).to_have_attribute("href", served)
-    expect(verdict(console)).to_contain_text("Something needs your attention.")
+    expect(verdict(console)).to_contain_text("Needs your attention: n3 is down")
     expect(verdict(console)).not_to_contain_text("is safe")
     page.get_by_text("What survives how many more losses").click()
     console.look("health-alarm")

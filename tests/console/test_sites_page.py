@@ -35,6 +35,20 @@ def carry_token(source, target):
     expect(box(target)).to_contain_text("Second site")
 
 
+def test_a_new_bucket_is_copied_unless_one_chooses_otherwise(fresh, second, open_console):
+    console = open_console(fresh.admin).sign_in(at="buckets")
+    pair_sites(fresh, second)
+    console.button("New bucket").first.click()
+    fill(console.dialog, {"Name": "photos"})
+    expect(console.dialog).to_contain_text("The bucket is copied to the second site")
+    console.look("new-bucket-at-a-first-site")
+    console.dialog.get_by_role("checkbox").first.uncheck()
+    expect(console.dialog).to_contain_text("is not copied to the second site")
+    console.dialog.get_by_role("checkbox").first.check()
+    submit(console, "Create bucket")
+    wait_for("the copy", lambda: second.verb("bucket", "show", "photos").returncode == 0)
+
+
 @pytest.mark.full
 def test_from_pairing_to_a_planned_switch(fresh, second, open_console):
     s3 = client_at(fresh)

@@ -2,6 +2,8 @@
 # each with MinIO, and with the image for development. A named volume belongs to root.
 #   x-pair   the key pair of root, if it is not minioadmin, minioadmin
 #   x-init   what a second container does with MinIO's mc, once the health check has passed
+#   x-inside the same, with the programs of the image itself
+#   x-exit   its exit code after SIGTERM, if that is not 0
 #   x-then   what the application needs, also after a restart
 x-live: &live
   test: [CMD, curl, -f, "http://localhost:9000/minio/health/live"]
@@ -64,6 +66,48 @@ services:
     command: -euc 'mkdir -p /data/app /data/rules && /usr/bin/minio server --address ":9000" /data'
     healthcheck: *live
     x-init: mc stat store/rules
+
+  folder-from-a-late-hook:
+    <<: *usual
+    x-inside: mkdir -p /data/app
+    x-init: until mc stat store/app; do sleep 0.2; done
+
+  mc-of-the-image:
+    <<: *usual
+    x-inside: |
+      until mc alias set local http://localhost:9000 minioadmin minioadmin; do sleep 1; done
+      mkdir -p /tmp/icons; echo kept > /tmp/icons/logo.png
+      mc mb --ignore-existing local/app
+      mc cp --recursive /tmp/icons/ local/app/icons/
+      mc anonymous set download local/app/icons
+      mc version enable local/app
+      mc admin user add local writer password
+      mc admin policy attach local readwrite --user writer
+    x-init: ""
+    x-then: |
+      curl -f http://minio:9000/app/icons/logo.png | grep kept
+      echo kept | MC_HOST_as=http://writer:password@minio:9000 mc pipe as/app/note
+
+  check-with-wget:
+    <<: *usual
+    healthcheck:
+      test: [CMD, wget, --spider, -q, "http://localhost:9000/minio/health/live"]
+
+  user-made-at-the-start:
+    <<: *usual
+    entrypoint: sh
+    command: >-
+      -c "useradd -G root -u 1234 me; mkdir -p /data/app && chown -R me /data && exec su - me -s /bin/sh -c
+      'MINIO_ROOT_USER=admin MINIO_ROOT_PASSWORD=password MINIO_UPDATE=off exec /opt/bin/minio server --address :9000 --quiet /data'"
+    volumes: ["data:/data", "etc:/etc"]
+    healthcheck: *live
+    x-pair: admin password
+    x-init: mc stat store/app
+    x-exit: -15  # su ends itself with the signal that it has passed on
+
+  flags-of-older-releases:
+    <<: *usual
+    command: --no-compat -C /tmp/config server /data
 
   public-folder:
     <<: *usual

@@ -1,10 +1,12 @@
-"""nginx, Caddy and HAProxy with the files of deploy/proxies, on loopback.
+"""nginx, Caddy, HAProxy and Traefik with the files of deploy/proxies, on loopback.
 
 Only addresses, names and paths are replaced, and Caddy is kept from talking to anybody else.
 """
 
 import contextlib
 import http.client
+import json
+import os
 import socket
 import ssl
 import subprocess
@@ -18,12 +20,13 @@ from stand_ins import certificate
 
 from cluster import LIMIT_S, Cluster, wait_for
 
-KINDS = ["nginx", "haproxy", *only_full("caddy")]
+KINDS = ["nginx", "haproxy", *only_full("caddy", "traefik")]
 S3_HOST = "s3.test"
 CONSOLE_HOST = "console.test"
 NGINX = Path(SERVERS, "nginx")
 HAPROXY = Path(SERVERS, "haproxy")
 CADDY = Path(ROOT, "build", "caddy", "bin", "caddy")
+TRAEFIK = Path(ROOT, "build", "traefik", "bin", "traefik")
 QUIET_CADDY = "admin off\nauto_https off\nocsp_stapling off\nskip_install_trust\n"
 
 
@@ -42,6 +45,26 @@ def replaced(text, changes):
         assert old in text, old
         text = text.replace(old, str(new))
     return text
+
+
+def capitalized(metadata):
+    """With the names as Caddy and Traefik pass them on. The manual warns of this."""
+    return {"-".join(map(str.capitalize, k.split("-"))): v for k, v in metadata.items()}
+
+
+def as_answered(metadata):
+    """As a client of the shared node of tests/compat gets it."""
+    return capitalized(metadata) if os.environ.get("BEHIND_TRAEFIK") else metadata
+
+
+def traefik_command(home, port):
+    """With the routes of the file traefik-routes.yml in `home`."""
+    if not TRAEFIK.exists():
+        pytest.skip("`scripts/setup full` installs Traefik, but only with micromamba")
+    text = Path(ROOT, "deploy", "proxies", "traefik.yml").read_text("utf-8")
+    file = home / "traefik.yml"
+    file.write_text(replaced(text, {":443": f"127.0.0.1:{port}", "/etc/traefik": home}))
+    return [TRAEFIK, "--configFile", file]
 
 
 class Proxy:
@@ -92,14 +115,17 @@ class Proxy:
         file.write_text(self._text_of(file.name, changes))
         return [CADDY, "run", "--config", file]
 
+    def _traefik(self):
+        routes = self.home / "traefik-routes.yml"
+        routes.write_text(self._text_of(routes.name, {"timeout: 3s": "timeout: 20s"}))
+        return traefik_command(self.home, self.port)
+
     def __enter__(self):
         cert, key = certificate(self.home, f"{S3_HOST},DNS:*.{S3_HOST},DNS:{CONSOLE_HOST}")
         (self.home / "both.pem").write_bytes(cert.read_bytes() + key.read_bytes())
         cert.rename(self.ca)
         key.rename(self.home / "key.pem")
-        command = {"nginx": self._nginx, "haproxy": self._haproxy, "caddy": self._caddy}[
-            self.kind
-        ]()
+        command = getattr(self, "_" + self.kind)()
         with open(self.home / "log", "ab") as log:
             self.process = subprocess.Popen(
                 command, env={"HOME": str(self.home)}, stdout=log, stderr=log
@@ -117,7 +143,14 @@ class Proxy:
             contextlib.suppress(ConnectionError),
             socket.create_connection(("127.0.0.1", self.port)),
         ):
-            return True
+            return self.kind != "traefik" or self._has_routes()
+        return False
+
+    def _has_routes(self):
+        """Traefik listens before it has read them, and its certificate."""
+        with contextlib.suppress(ssl.SSLError), self.connect() as connection:
+            connection.request("GET", "/-/ready")
+            return connection.getresponse().status == 200
         return False
 
     def __exit__(self, *_):
@@ -146,3 +179,29 @@ class ClusterForProxies(Cluster):
         node.flags = ["-console", f"127.0.0.1:{node.console_port}", "-domain", S3_HOST]
         node.flags += ["-trusted-proxy", "127.0.0.1", "-allow-sse-c-http"]
         return node
+
+
+class PlainTraefik:
+    """In front of one node, for every host and without TLS, as compose files have it."""
+
+    def __init__(self, node):
+        self.port, home = free_port(), Path(node.home)
+        routes = {
+            "routers": {"all": {"rule": "PathPrefix(`/`)", "service": "node"}},
+            "services": {"node": {"loadBalancer": {"servers": [{"url": node.endpoint}]}}},
+        }
+        (home / "traefik-routes.yml").write_text(json.dumps({"http": routes}))
+        command = traefik_command(home, self.port)
+        self.process = subprocess.Popen(command, env={}, stdout=subprocess.DEVNULL)
+        wait_for("Traefik has its route", self._is_ready)
+
+    def _is_ready(self):
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=LIMIT_S)
+        with contextlib.closing(connection), contextlib.suppress(ConnectionError):
+            connection.request("GET", "/-/ready")
+            return connection.getresponse().status == 200
+        return False
+
+    def close(self):
+        self.process.kill()
+        self.process.wait()

@@ -67,6 +67,9 @@ class Service:
             source, target = volume.split(":")
             self.mounts[target] = home / source
             (home / source).mkdir(exist_ok=True)
+            if target == "/etc":  # the root is read-only here, unlike that of a container
+                output("cp", "-aT", image.root / "etc", home / source)
+                self.mounts["/etc/hosts"] = self.mounts.pop("/etc/hosts")
             if source.startswith("./"):
                 os.chown(home / source, 1000, 1000)
                 (home / source / ".gitignore").write_text("*\n")
@@ -124,7 +127,8 @@ class Service:
 
     def __exit__(self, failure, *_):
         self.process.terminate()
-        assert self.process.wait(LIMIT_S) == 0 or failure, self.log()
+        code = self.process.wait(LIMIT_S)
+        assert code == self.set_up.get("x-exit", 0) or failure, self.log()
 
 
 @needs_minio
@@ -141,11 +145,14 @@ def test_a_set_up_works_with_either(image, network, tmp_path, name, program):
         def writes():
             return [one for one in receiver.taken if b"s3:ObjectCreated" in one.body]
 
-        for init in set_up["x-init"], "":
+        for is_first, init in (True, set_up["x-init"]), (False, ""):
             receiver.taken.clear()
             with service:
                 if program == "minio":  # it passes some checks before it serves
                     service.execute("mc ready local")
+                if is_first and "x-inside" in set_up:
+                    done = service.execute("set -ex\n" + set_up["x-inside"])
+                    assert done.returncode == 0, done.stdout + done.stderr
                 service.beside(f"{init}\n{set_up['x-then']}")
                 if name.startswith("webhook"):
                     wait_for(service.log, writes)
@@ -167,6 +174,19 @@ def test_it_runs_as_any_user_on_a_new_volume(image, network, tmp_path):
     assert (tmp_path / "data/cluster.secret").stat().st_uid == 1234
 
 
+def test_secrets_under_the_names_of_minios_image_count(image, network, tmp_path):
+    set_up = {"volumes": ["data:/data", "secrets:/run/secrets"], "x-pair": "admin from-a-secret"}
+    service = Service(image, network, tmp_path, set_up)
+    (tmp_path / "secrets/access_key").write_text("admin\n")
+    (tmp_path / "secrets/secret_key").write_text("from-a-secret\n")
+    (tmp_path / "secrets/kms_master_key").write_text("ours:" + "A" * 43 + "=\n")
+    with service:
+        alias = "mc alias set own http://localhost:9000 "
+        assert service.execute(alias + "minioadmin minioadmin").returncode == 1
+        assert service.execute(alias + set_up["x-pair"]).returncode == 0
+        assert "ours" in service.execute("hamster kms key list").stdout
+
+
 def test_its_mc_claims_nothing_that_is_not_so(image, network, tmp_path):
     set_up = {"command": "server /else --address :7000", "volumes": ["data:/else"]}
     service = Service(image, network, tmp_path, set_up)
@@ -177,7 +197,7 @@ def test_its_mc_claims_nothing_that_is_not_so(image, network, tmp_path):
         assert service.execute(other.format(7000, LIMIT_S)).returncode == 0
         assert service.execute(other.format(7001, 1)).returncode == 124
         assert "no alias far" in service.execute("mc ready far").stderr
-        for words in "", "mb local/app", "ready --maintenance local":
+        for words in "", "ilm ls local/app", "ready --maintenance local":
             refused = service.execute("mc " + words)
             assert refused.returncode == 1
             assert "MINIO_DEFAULT_BUCKETS" in refused.stderr

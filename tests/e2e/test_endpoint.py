@@ -20,6 +20,10 @@ POLICY = '{"Statement":[{"Effect":"Allow","Action":"s3:GetObject","Resource":"*"
 # Every verb that takes -endpoint, in an order in which it has something to do, and its exit code.
 SCRIPT = {
     "apply store.yaml -dry-run": 0,
+    "bucket create photos -versioning": 0,
+    "bucket show absent": 1,
+    "bucket delete photos": 0,
+    "bucket list": 0,
     "user create ada": 0,
     "user create ada -json": 1,
     "user disable ada": 0,
@@ -223,6 +227,7 @@ def transcript(home, flags_for):
             assert run.returncode == code, run
             # How much progress is shown depends on the moment. Ids, secrets and times differ.
             told = run.stdout + (run.stderr if code != 0 else "")
+            told = told.replace(node.endpoint, "ENDPOINT")
             seen[line] = re.sub(r"[\w+/=.-]{20,}|\d{4}-\d\d-\d\d(T[\d:.]+Z)?", "*", told)
         return seen
 
@@ -231,7 +236,10 @@ def test_a_verb_does_the_same_both_ways(tmp_path):
     with concurrent.futures.ThreadPoolExecutor() as pool:
         local = pool.submit(transcript, tmp_path / "a", lambda node: f"-data-dir {node.data_dir}")
         remote = pool.submit(transcript, tmp_path / "b", lambda node: f"-endpoint {url_of(node)}")
-    assert remote.result() == local.result()
+    # A key names the key that has made it, and the control socket needs none.
+    maker, by_key = f',"made_by":"{ACCESS_KEY}"', remote.result()
+    assert maker in by_key["key list -json"]
+    assert {line: text.replace(maker, "") for line, text in by_key.items()} == local.result()
 
 
 @pytest.mark.parametrize("line", WATCHING)
@@ -372,7 +380,7 @@ def test_behind_nginx(nginx):
     assert '502 ("502 Bad Gateway"): a proxy has got no answer' in failure(f"{status}/down", 3)
     assert "follows no redirect" in failure(f"{status}/moved")
     assert "with the right path?" in failure(status)
-    assert "Say https://" in failure(f"status -endpoint http://127.0.0.1:{secure}/store")
+    assert "say https://" in failure(f"status -endpoint http://127.0.0.1:{secure}/store")
 
 
 class Answering(Web):

@@ -8,6 +8,7 @@ import os
 import pathlib
 import re
 import threading
+import time
 import urllib.parse
 
 import pytest
@@ -212,6 +213,23 @@ def test_folders_on_several_disks(new):
     node.run(*words, **NO_PAIR)
     listed = Client(node.port, "minioadmin", "minioadmin").request("GET", "/")[2]
     assert re.findall(b"<Name>(.*?)</Name>", listed) == [b"one", b"two", b"zero"]
+
+
+@pytest.mark.parametrize("disks", ["", "/{1...2}"])
+def test_for_development_a_folder_becomes_a_bucket_whenever_it_is_made(new, disks):
+    """Also in the middle of the first start, as by a hook of Kubernetes."""
+    node = new()
+    words = [node.data_dir + disks, "--development"]
+    node.data_dir += "/1" if disks else ""
+    node.begin(*words)
+    names = [f"bucket-{number}" for number in range(8)]
+    for name in names[:-1]:
+        node.mkdir(name)
+        time.sleep(0.015)
+    node.wait_ready()
+    node.mkdir(names[-1])
+    wait_for(node.log, lambda: node.buckets() == names)
+    wait_for("the folders go", lambda: not set(names) & set(os.listdir(node.data_dir)))
 
 
 def test_refused_disks_keep_their_folders_and_accepted_ones_get_their_parity(new):

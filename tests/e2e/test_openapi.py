@@ -38,6 +38,8 @@ CHANGES = {
     "Optimize": {"do": "look"},
     "SetProfile": {"profile": "auto"},
     "CreateJoinToken": {},
+    "CreateBucket": {"bucket": "brief"},
+    "DeleteBucket": {"bucket": "brief"},
     "Publish": {"bucket": "records", "do": "look"},
     "SetAuditReads": {"bucket": "records", "do": "on"},
     "StartScrub": {},

@@ -152,6 +152,6 @@ def test_a_node_may_be_silent_for_more_than_a_minute(nodes, tmp_path_factory):
     with contextlib.ExitStack() as stack, concurrent.futures.ThreadPoolExecutor() as pool:
         proxies = [
             stack.enter_context(Proxy(kind, tmp_path_factory.mktemp(kind), nodes))
-            for kind in ("nginx", "haproxy", "caddy")
+            for kind in ("nginx", "haproxy", "caddy", "traefik")
         ]
-        assert list(pool.map(copy, proxies)) == [200] * 3
+        assert list(pool.map(copy, proxies)) == [200] * 4

@@ -407,7 +407,7 @@ def test_a_remote_with_the_wrong_scheme_or_an_unknown_ca_gets_advice(tmp_path):
         wait_for(far.log, lambda: " ready: " in far.log())
         advice = {
             f"https://127.0.0.1:{site.port}": "try http://",
-            f"http://127.0.0.1:{far.port}": "try https://",
+            f"http://127.0.0.1:{far.port}": "Use https://",
             f"https://localhost:{far.port}": "(-ca)",
         }
         for number, (url, words) in enumerate(advice.items()):

@@ -1,6 +1,7 @@
 """What `make release` signs, and what apt on a bare Debian 13 makes of it. A bucket serves it."""
 
 import hashlib
+import json
 import os
 import re
 import shutil
@@ -272,3 +273,18 @@ def test_actionlint_accepts_the_workflow():
         pytest.skip("actionlint is installed only with micromamba")
     workflows = Path(ROOT, ".github/workflows").iterdir()
     output(program, f"-shellcheck={program.with_name('shellcheck')}", *workflows)
+
+
+@pytest.mark.parametrize("is_candidate, continued", [("false", "v1.0.0"), ("true", "v1.1.0-rc.1")])
+def test_the_workflow_continues_an_index_of_the_same_kind(is_candidate, continued):
+    workflow = Path(ROOT, ".github/workflows/build.yml").read_text()
+    choice = re.search(r"--jq '([^']*)'", workflow)[1]
+    releases = [
+        {"tag_name": tag, "published_at": f"2027-0{month}-01", "assets": [{"name": "apt.tar"}]}
+        for month, tag in enumerate(["v1.0.0-rc.1", "v1.0.0", "v1.1.0-rc.1"], 1)
+    ]
+    env = os.environ | {"IS_CANDIDATE": is_candidate}
+    found = subprocess.check_output(
+        ["jq", "-r", choice], input=json.dumps(releases), text=True, env=env
+    )
+    assert found.strip() == continued

@@ -129,6 +129,22 @@ def test_the_host_chooses_the_bucket(node: Server, site: Site) -> None:
     assert site.get("/-/ready", host="127.0.0.1").status == 200
 
 
+def test_scripts_without_a_type_can_run(node: Server, site: Site) -> None:
+    site.put("app.js")
+    site.put("plain.js", ContentType="text/plain")
+    site.put("page.html")
+    types = {key: site.get("/" + key).headers for key in ("app.js", "plain.js", "page.html")}
+    assert [headers["content-type"] for headers in types.values()] == [
+        "text/javascript",
+        "text/plain",
+        "binary/octet-stream",
+    ]
+    assert not any("x-content-type-options" in headers for headers in types.values())
+    by_s3 = site.call("head_object", Key="app.js")["ResponseMetadata"]["HTTPHeaders"]
+    assert by_s3["x-content-type-options"] == "nosniff"
+    assert by_s3["content-type"] == "binary/octet-stream"
+
+
 def test_folders_and_odd_names(site: Site) -> None:
     assert site.get("/docs/").body == b"docs/index.html"
     assert site.goes("/docs?a=1") == (302, "/docs/?a=1")

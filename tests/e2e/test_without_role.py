@@ -195,6 +195,24 @@ def test_a_claim_names_the_policies(node, issuer, open_role):
     assert writes(node, keys, "table/a") == [ENDED]
 
 
+def test_groups_get_policies_whatever_they_are_called(node, issuer):
+    node.json(*issuer.words("-policy-claim", "groups"))
+    folders = {"/staff": "a", "staff": "b", "authentik Admins": "c", "Büro/*": "d", "cn=x": "e"}
+    for group, folder in folders.items():
+        policy(node, group, rule("s3:*", f"{S3}lake/{folder}/*"))
+    keys_tried = [folder + "/k" for folder in folders.values()]
+    for group, folder in folders.items():
+        outcomes = writes(node, issuer.assume(node, groups=[group]), *keys_tried)
+        assert outcomes == ["done" if key[0] == folder else DENIED for key in keys_tried]
+    for other in "%2Fstaff", "/team/staff", "/Staff", " staff", "cn=x,ou=other", "guests,staff":
+        assert outcome(issuer.assume, node, groups=[other]) == DENIED
+    assert writes(node, issuer.assume(node, groups="guests, /staff"), "a/k") == ["done"]
+    assert "%2Fstaff" in node.verb("policy", "list").stdout
+    for name in "/staff", "authentik%20Admins":
+        node.json("policy", "delete", name)
+    assert outcome(issuer.assume, node, groups=["/staff", "authentik Admins"]) == DENIED
+
+
 def test_each_client_has_its_policies(node, issuer):
     rules = [{"audience": "app", "policies": ["readwrite"]}]
     rules += [{"audience": "fixed", "policies": ["readwrite", "later"]}]

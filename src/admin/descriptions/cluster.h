@@ -178,6 +178,7 @@ LayoutStatus
   reencode: The work of storing objects anew. Null: there is none.
   hindrance: What the layout waits for. Empty: nothing.
   unused: Space that stays empty because the disks differ in size.
+  fits_bytes: How much more fits, of large objects: after parity, until the first disk is full.
 ReencodeStatus WorkLeft Optimizing
   running: Objects are being stored anew.
   profile: The profile that they get.

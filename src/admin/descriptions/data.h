@@ -15,6 +15,29 @@ CompressionState
   follows_cluster: The bucket has no choice of its own.
   cluster_mode [off|on|also-encrypted]: What holds for buckets without a choice of their own.
   encrypts: New objects are encrypted here, so `on` compresses none.
+BucketPageRequest
+  bucket: Only this bucket.
+BucketPage
+  buckets: In the order of their names.
+  endpoint: Where applications reach S3: `-public-url`, or else a guess. Empty: the asked node
+    serves no S3.
+  region: The region that answers name.
+BucketInfo
+  name: The name of the bucket.
+  owner: The user who owns it, or `root`.
+  created: When it was made.
+  versioning: Whether it keeps older versions.
+  object_lock: Its versions can be locked.
+  objects: The current objects.
+  versions: All versions, with delete markers.
+  bytes: The size of all versions, and of uploads in progress.
+  settings: The settings that it has, such as `policy` and `lifecycle`.
+NewBucketRequest
+  owner: The user who gets it. Not given: root.
+  versioning: It keeps older versions. Not given: only at a first site, which copies no other
+    buckets.
+  object_lock: Its versions can be locked. That turns versioning on.
+  dry_run: Change nothing, but refuse what would be refused.
 PublishRequest
   do: Publish the bucket, take that back, or only see how it is.
   dry_run: Change nothing, and answer how it would be.

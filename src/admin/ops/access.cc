@@ -10,6 +10,7 @@
 #include "base/letters.h"
 #include "iam/giving.h"
 #include "iam/open_roles.h"
+#include "iam/policy_names.h"
 #include "iam/rules.h"
 #include "iam/web_token.h"
 #include "s3/auth/built_in_policies.h"
@@ -173,8 +174,9 @@ Outcome<> plan_policy(AccessChange& change, const PolicyRequest& request) {
 
 // IAM lets a policy have the name of a built-in one. Only the ARN tells them apart then.
 Outcome<Entity> policy_named(const meta::View& view, const std::string& name) {
-    TRY_ASSIGN(const auto found, name.starts_with("arn:") ? s3::policy_by_arn(view, name)
-                                                          : view.entity(Entity::POLICY, name));
+    TRY_ASSIGN(const auto found, name.starts_with("arn:")
+                                     ? s3::policy_by_arn(view, name)
+                                     : view.entity(Entity::POLICY, iam::stored_policy_name(name)));
     const Entity* const built_in = built_in_named(name);
     if (found && built_in != nullptr && !yields_its_name(*built_in)) {
         return iam::refuse(iam::kInvalidInput, "two policies have this name: say " +
@@ -335,11 +337,13 @@ Task<Result<PolicyList>> list_policies(UsersCall* node, Nothing /*request*/) {
 }
 
 Task<Result<Noted>> put_policy(UsersCall* node, PolicyRequest request) {
+    request.name = iam::stored_policy_name(request.name);
     return change_access(node, request.caller,
                          [=](AccessChange& change) { return plan_policy(change, request); });
 }
 
 Task<Result<Noted>> delete_policy(UsersCall* node, EntityRequest request) {
+    request.name = iam::stored_policy_name(request.name);
     return change_access(node, request.caller, [=](AccessChange& change) -> Outcome<> {
         TRY_ASSIGN(const auto stored, change.view->entity(Entity::POLICY, request.name));
         if (!stored && built_in_named(request.name) != nullptr)

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "admin/ops/free_space.h"
 #include "base/encoding.h"
 #include "base/node_names.h"
 #include "cluster/cluster.h"
@@ -218,6 +219,11 @@ Task<ClusterStatus> ask_for_cluster_status(const ClusterCall* node, cluster::Liv
     }
     std::ranges::sort(view.members, {}, &MemberStatus::node);
     add_what_disks_waste(&view);
+    if (view.layout) {
+        const proto::Layout& layout = status.layout().layout();
+        const placement::Profile profile{std::max(layout.k(), 1U), layout.m()};
+        view.layout->fits_bytes = bytes_that_fit(view.members, profile);
+    }
     co_return ClusterStatus{.view = std::move(view)};
 }
 

@@ -87,12 +87,13 @@ struct LayoutStatus {
     std::optional<ReencodeStatus> reencode{};
     std::string hindrance{};  // what the layout waits for
     std::vector<UnusedCapacity> unused{};
+    std::optional<std::uint64_t> fits_bytes{};  // free_space.h
     Fields fields() {
         return {
             flattened(&current),       {"version", &version},     {"width", &width},
             {"pinned", &pinned},       {"tolerates", &tolerates}, {"slots_moving", &slots_moving},
             {"degraded", &degraded},   {"stored", &stored},       {"reencode", &reencode, kOrNull},
-            {"hindrance", &hindrance}, {"unused", &unused}};
+            {"hindrance", &hindrance}, {"unused", &unused},       {"fits_bytes", &fits_bytes}};
     }
 };
 LayoutStatus layout_status(const proto::ClusterStatus& cluster);

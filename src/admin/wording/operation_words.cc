@@ -52,6 +52,10 @@ constexpr OperationWords kOperationWords[] = {
     {"StartBackup", "began a backup of the metadata"},
     {"StopRestore", "stopped the restore of {}"},
 
+    // Buckets
+    {"CreateBucket", "created the bucket {}"},
+    {"DeleteBucket", "deleted the bucket {}"},
+
     // Settings
     {"ClearQuota", "removed the quota of {}"},
     {"Publish", "published the bucket {} as a website"},

@@ -376,8 +376,11 @@ TEST_F(Configuration, CheckTellsEachSourceAndNoSecret) {
     const std::string file = save("hamster.conf", "zone = a\nregion = eu\nvault-token = hush\n");
     std::filesystem::permissions(file, std::filesystem::perms::all);
     env["HAMSTER_REGION"] = "us";
-    const std::string text = check(0, {"-json", "-node", "n1", "-token", "hush"});
-    EXPECT_FALSE(text.contains("hush") || check(0, {"-token", "hush"}).contains("hush"));
+    const std::string text = check(0, {"-json", "-node", "n1"});
+    EXPECT_FALSE(text.contains("hush"));
+    // `serve` would refuse to join with this token, from this directory.
+    EXPECT_FALSE(check(2, {"-token", "hush"}).contains("hush"));
+    EXPECT_FALSE(check(2, {"-token", "hush", "-json"}).contains("hush"));
     EXPECT_SAYS(text, "line 2 has no effect: HAMSTER_REGION wins");
     EXPECT_SAYS(text, "line 3 has a secret, and all users may read this file");
     std::map<std::string, std::string> rows;

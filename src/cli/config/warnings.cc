@@ -61,6 +61,16 @@ constexpr std::pair<std::string_view, std::string_view> kInPlaceOfMinio[] = {
     {"MINIO_STORAGE_CLASS_", "a store keeps its profile: see `hamster help set-profile`"},
     {"MINIO_PROMETHEUS_", "/metrics is at HAMSTER_ADMIN, and needs no token"},
     {"MINIO_API_CORS_", "see cors-origins in `hamster help settings`"},
+    {"MINIO_API_REQUESTS_", "set HAMSTER_REQUEST_LIMIT"},
+    {"MINIO_API_STALE_UPLOADS_", "a lifecycle rule of the bucket aborts incomplete uploads"},
+    {"MINIO_COMPRESS", "run `hamster compress on` once"},
+    {"MINIO_CI_CD", "set HAMSTER_SAME_DEVICE=true, or use the image hamster-dev"},
+    {"MINIO_ROOTDRIVE_", "set HAMSTER_SAME_DEVICE=true, or use the image hamster-dev"},
+    {"MINIO_HEAL_", "repair takes its share by itself: see `hamster help scrub`"},
+    {"MINIO_SCANNER_", "usage and lifecycle rules need no scanner here"},
+    {"MINIO_AUDIT_", "see `hamster help audit`"},
+    {"MINIO_LOGGER_", "a node logs to standard error: see HAMSTER_LOG_FORMAT"},
+    {"MINIO_UPDATE", "Hamster never looks for updates"},
     {"MINIO_", "Hamster has no such setting"},
 };
 

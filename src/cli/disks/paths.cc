@@ -59,6 +59,14 @@ Result<void> add_paths(const std::string& list, bool is_typed, std::vector<std::
             return fail(Code::kInvalid, fmt::format("{} must begin with /", pattern));
         }
         if (pattern.contains(" /")) return fail(Code::kInvalid, "put commas between the paths");
+        std::error_code ignored;
+        if (pattern.contains('*') && !std::filesystem::exists(pattern, ignored)) {
+            return fail(
+                Code::kInvalid,
+                fmt::format("{}: * is no wildcard here, because it would miss a disk that is "
+                            "not there. Write a range, as /mnt/disk{{1...4}}",
+                            pattern));
+        }
         TRY_ASSIGN(const auto named, expand_ranges(pattern));
         for (const std::string& path : named) {
             // As in -data-dir /mnt/disk1 -disks /mnt/disk{1...4}.

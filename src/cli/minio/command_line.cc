@@ -74,9 +74,15 @@ Result<void> add_usual_certificates(const std::string& home, bool has_tls, Serve
 Result<void> add_certificates(const Args& args, const Terminal& terminal, bool has_tls,
                               ServeCommand* serve) {
     const std::string named = args.value("certs-dir").value_or(args.value("S").value_or(""));
+    const auto config_dir = args.value("config-dir").value_or(args.value("C").value_or(""));
+    std::error_code error;
+    if (named.empty() && !config_dir.empty()) {
+        if (take_certificates(config_dir + "/certs", serve, &error) || !error) return {};
+        return fail(Code::kInvalid, fmt::format("--config-dir: {}/certs cannot be read: {}",
+                                                config_dir, error.message()));
+    }
     if (named.empty())
         return add_usual_certificates(set_or_empty(terminal, "HOME"), has_tls, serve);
-    std::error_code error;
     if (take_certificates(named, serve, &error)) return {};
     if (error) {
         return fail(Code::kInvalid,
@@ -115,6 +121,16 @@ bool has_root_keys(const Args& serve) {
            std::ranges::any_of(names, [&serve](const char* name) {
                return serve.sources->find_secret(name).has_value();
            });
+}
+
+// MinIO's image names these two secrets of Docker for everybody, so compose files only mount them.
+void add_default_secrets(Values* values) {
+    std::error_code ignored;
+    if (!std::filesystem::exists("/run/secrets/access_key", ignored) &&
+        !std::filesystem::exists("/run/secrets/secret_key", ignored))
+        return;
+    (*values)["MINIO_ROOT_USER_FILE"] = "/run/secrets/access_key";
+    (*values)["MINIO_ROOT_PASSWORD_FILE"] = "/run/secrets/secret_key";
 }
 
 }  // namespace
@@ -193,6 +209,10 @@ Terminal terminal_for_serve(const Args& args, const ServeCommand& serve, const T
         own.origins.push_back({name, "", older});
         std::erase(own.variables, older);
     }
+    const bool has_older_pair =
+        values.contains("MINIO_ROOT_USER") || values.contains("MINIO_ROOT_USER_FILE") ||
+        values.contains("MINIO_ROOT_PASSWORD") || values.contains("MINIO_ROOT_PASSWORD_FILE");
+    if (settings && !has_root_keys(settings->args) && !has_older_pair) add_default_secrets(&values);
     return with_values(own, std::move(values));
 }
 

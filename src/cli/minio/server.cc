@@ -191,11 +191,15 @@ constexpr Flag kMinioServerFlags[] = {
      "serve HTTPS with its public.crt and private.key. Else ~/.minio/certs, or /root/.minio/certs",
      ""},
     {"S", "DIR", "the same as -certs-dir", ""},
+    {"config-dir", "DIR", "the same as -certs-dir DIR/certs", ""},
+    {"C", "DIR", "the same as -config-dir", ""},
     {"same-device", "", "take several directories on one device, for a test", ""},
     {"development", "", "for development and CI, as in `serve`", ""},
     {"quiet", "", "log only warnings, errors and changes", ""},
     {"json", "", "log in JSON", ""},
     {"anonymous", "", "changes nothing: the log has no secrets anyway", ""},
+    {"compat", "", "changes nothing: ETags are always those of S3", ""},
+    {"no-compat", "", "changes nothing either", ""},
 };
 
 constexpr Verb kMinioVerbs[] = {

@@ -81,8 +81,12 @@ Result<void> read_origins(Variables* variables, Wishes* wishes) {
 Result<std::string> named_master_key(Variables* variables) {
     std::string plain = variables->take("MINIO_KMS_SECRET_KEY");
     Found file{variables->take("MINIO_KMS_SECRET_KEY_FILE"), "MINIO_KMS_SECRET_KEY_FILE"};
-    if (file.value.empty()) return plain;
     std::error_code ignored;
+    if (file.value.empty()) {
+        // Compose files only mount it, because MinIO's image names it.
+        file.value = "/run/secrets/kms_master_key";
+        if (!plain.empty() || !std::filesystem::exists(file.value, ignored)) return plain;
+    }
     const auto mounted = std::filesystem::path("/run/secrets") / file.value;
     if (std::filesystem::exists(mounted, ignored)) file.value = mounted.string();
     // MinIO's image names this one for everybody.
@@ -241,7 +245,10 @@ Result<void> grant(const Wishes& wishes, crypto::KeySource* random, node::Option
     if (!wishes.domains.empty()) options->s3.domain = wishes.domains;
     // Clients may still name any region: -region refuses some requests that MinIO takes.
     if (!wishes.region.empty()) options->s3.region = wishes.region;
-    if (!wishes.public_url.empty()) options->console.public_url = wishes.public_url;
+    if (!wishes.public_url.empty()) {
+        options->console.public_url = wishes.public_url;
+        options->s3.public_host = s3::domain_of(wishes.public_url);
+    }
     options->s3.console_url = wishes.console_url;
     options->must_encrypt = wishes.must_encrypt;
     if (!wishes.master_key.empty()) {

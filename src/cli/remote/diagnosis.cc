@@ -111,9 +111,9 @@ Error why_no_node(const Endpoint& endpoint, const http::Answer& answer) {
                             "running?",
                             url, gist_of(answer))};
     }
-    const bool wants_tls = !endpoint.origin.tls && status == 400 && answer.body.contains("HTTPS");
-    const std::string advice = wants_tls ? "Say https://"
-                               : status == 407
+    if (!endpoint.origin.tls && status == 400 && answer.body.contains("HTTPS"))
+        return {Code::kInvalid, url + " speaks only TLS: say https://"};
+    const std::string advice = status == 407
                                    ? "Check the name and the password in HTTP_PROXY"
                                    : fmt::format("Is this {}, with the right path?", kWhichAddress);
     return {Code::kInvalid, fmt::format("{} answers {}, which does not come from the admin API. {}",

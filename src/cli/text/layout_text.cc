@@ -129,6 +129,10 @@ std::string layout_text(const admin::LayoutStatus& layout) {
                                   describe(layout.current, "new objects"));
     if (!layout.pinned.empty()) out += " (chosen)";
     out += "\n";
+    if (layout.fits_bytes) {
+        out += fmt::format("About {} more of large objects fit, after parity and reserves\n",
+                           base::bytes_text(*layout.fits_bytes));
+    }
     if (!layout.unused.empty()) out += unused_text(layout);
     if (layout.slots_moving > 0) {
         out += fmt::format(

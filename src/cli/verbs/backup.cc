@@ -65,7 +65,7 @@ Result<void> take_out(const fs::path& from, const fs::path& to) {
     std::optional<Result<void>> named;
     (void)loops->run(
         name_copy_main(&loops->control(), part.filename().string(), to.filename().string(), &named),
-        [](int) { ::_exit(kExitFailed); });
+        nullptr);
     if (!named) return fail(Code::kUnavailable, "interrupted");
     if (!*named) fs::remove(part, error);
     return *named;

@@ -20,7 +20,10 @@
 #include "cli/serve_options.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
+#include "crypto/join_token.h"
+#include "node/disks/open_set.h"
 #include "runtime/real/drives/devices.h"
+#include "runtime/real/loops.h"
 #include "runtime/real/network.h"
 #include "runtime/real/text_file.h"
 
@@ -79,12 +82,72 @@ Result<void> check_ports_differ(const Args& args, const node::Options& options) 
     return {};
 }
 
+// A port that is in use is no error: the node may be running.
+Result<void> check_addresses_are_here(const node::Options& options) {
+    const std::pair<std::string_view, std::string> all[] = {{"-s3", options.s3_address},
+                                                            {"-admin", options.admin_address},
+                                                            {"-console", options.console.address},
+                                                            {"-website", options.website_address}};
+    boost::asio::io_context loop;
+    const auto network = runtime::real::make_network(loop);
+    for (const auto& [flag, address] : all) {
+        const auto free = address.empty() ? Result<void>{} : network->check_free(address);
+        if (!free && free.error().code == Code::kInvalid) return fail(free.error(), flag);
+    }
+    return {};
+}
+
+bool makes_node(const Args& args) {
+    return args.was_given("init") || args.was_given("token") || args.was_given("peers");
+}
+
+runtime::Task<int> check_new_disks_main(runtime::real::Loops* loops, const node::DiskOptions* disks,
+                                        Result<void>* verdict) {
+    disks::SetOptions wanted = node::set_options(&loops->control(), *disks);
+    wanted.check_mounted = [](const std::string& path) {
+        return runtime::real::check_mounted(path);
+    };
+    *verdict = co_await disks::check_disks_of_new_node(&loops->drives(), std::move(wanted));
+    co_return kExitOk;
+}
+
+// By the very code that judges the disks when a node is made.
+Result<void> check_new_disks(const node::DiskOptions& disks) {
+    TRY_ASSIGN(const auto loops, runtime::real::Loops::create({1, 1, "", false}));
+    Result<void> verdict;
+    loops->run(check_new_disks_main(loops.get(), &disks, &verdict), nullptr);
+    return verdict;
+}
+
+// True also where the check may not look.
+bool may_have_node(const std::filesystem::path& disk) {
+    std::error_code error;
+    return std::filesystem::exists(disk / node::kFormatFile, error) || error;
+}
+
+// What `serve` checks only when it makes the node.
+Result<void> check_new_node(const Args& args, const node::DiskOptions& disks) {
+    TRY(check_new_disks(disks));
+    if (std::ranges::any_of(disks.paths, may_have_node)) return {};
+    for (const std::string& path : disks.paths) {
+        std::error_code ignored;
+        if (std::filesystem::is_regular_file(path, ignored))
+            return fail(Code::kInvalid, path + " is a file: name a directory");
+    }
+    if (const auto token = args.value("token")) {
+        TRY(crypto::decode(*token));
+    }
+    return {};
+}
+
 Result<void> check_what_serve_opens(const Args& args, const node::Options& options) {
     TRY(check_ports_differ(args, options));
+    TRY(check_addresses_are_here(options));
     for (const std::string& path : options.disks.paths) {
         TRY(check_not_of_minio(path));
     }
-    return check_certificate(options);
+    TRY(check_certificate(options));
+    return makes_node(args) ? check_new_node(args, options.disks) : Result<void>{};
 }
 
 // Root reads everything, but the service does not run as root.
@@ -124,14 +187,8 @@ std::vector<std::string> warnings_of_check(const Args& args, const Terminal& ter
     std::vector<std::string> out = setting_warnings(args, terminal);
     if (const auto file = args.value("root-key-file")) warn_of_service(*file, *args.sources, &out);
     warn_of_closed_files(args, &out);
-    // No error: the check may run before `init`, or on another machine.
-    std::error_code error;
+    // No error: the check may run before `init`.
     const std::filesystem::path data_dir = args.at("data-dir");
-    const bool is_made =
-        args.was_given("init") || args.was_given("token") || args.was_given("peers");
-    const auto may_have_node = [&error](const std::filesystem::path& disk) {
-        return std::filesystem::exists(disk / node::kFormatFile, error) || error;
-    };
     const auto disks = disk_options(args);
     if (!disks || std::ranges::any_of(disks->paths, may_have_node)) return out;
     for (const std::string& path : disks->paths) {
@@ -140,7 +197,10 @@ std::vector<std::string> warnings_of_check(const Args& args, const Terminal& ter
         if (usable && ::geteuid() != 0) usable = check_ownership(path, false);
         if (!usable) out.push_back(usable.error().context);
     }
-    if (!is_made) {
+    if (!makes_node(args)) {
+        const auto fit = check_new_disks(*disks);
+        if (!fit && !std::ranges::contains(out, fit.error().context))
+            out.push_back(fit.error().context);
         out.push_back(
             fmt::format("{} holds no node yet. A newly installed service makes one at its first "
                         "start; else `serve` needs `init` or `join` first",

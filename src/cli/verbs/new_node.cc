@@ -119,7 +119,8 @@ constexpr Flag heading(std::string_view text, Flag first) {
 
 constexpr Flag kLogLevel = with_choices(
     "debug info warn error", {"log-level", "LEVEL", "debug, info, warn or error", "info"});
-constexpr Flag kNode{"node", "NAME", "a name for this node, unique in the cluster", ""};
+constexpr Flag kNode{"node", "NAME",
+                     "a name for this node, unique in the cluster. Else that of its host", ""};
 constexpr Flag kListen{
     "listen", "ADDRESS",
     "where the other nodes connect: IP:PORT or NAME:PORT, which is remembered, or "

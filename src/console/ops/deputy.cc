@@ -156,7 +156,8 @@ Task<S3Result<s3::Reply>> Deputy::perform(S3Request request) {
 }
 
 Task<S3Result<s3::Reply>> Deputy::perform_signed(s3::RequestHead head) {
-    CO_TRY_ASSIGN(s3::Address address, s3::parse_address(head, context_->settings->domain));
+    CO_TRY_ASSIGN(s3::Address address, s3::parse_address(head, context_->settings->domain,
+                                                         context_->settings->public_host));
     auto verified = co_await authenticator_->verify(&head, &address, request_id_);
     CO_TRY(verified);
     auto reply = co_await run(std::move(**verified));

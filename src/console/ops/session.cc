@@ -48,6 +48,11 @@ bool is_site_read_only(const Call& call) {
     return site && (meta::is_second_site(*site) || meta::has_stepped_down(*site));
 }
 
+bool has_second_site(const Call& call) {
+    const auto site = meta::site_of(call.context->metadata->here());
+    return site && meta::is_first_site(*site);
+}
+
 // The line does not say what was typed: people paste a secret into the wrong field.
 std::unexpected<iam::Fault> wrong_key(const Call& call) {
     s3::Identity nobody;
@@ -121,6 +126,7 @@ Task<Outcome<SessionFacts>> describe_session(Call* call, admin::Nothing /*reques
         .node = site.facts->name,
         .release = site.facts->release,
         .is_read_only = is_site_read_only(*call),
+        .has_second_site = has_second_site(*call),
         .keeps_sessions_ended = iam::are_stops_final(call->context->metadata->here()),
         .refuses_signature_v2 = !call->context->settings->signature_v2};
 }

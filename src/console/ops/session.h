@@ -62,7 +62,8 @@ struct SessionFacts {
     std::string cluster_id;
     std::string node;
     std::string release;
-    bool is_read_only = false;  // the whole site, because another one is or becomes the first
+    bool is_read_only = false;     // the whole site, because another one is or becomes the first
+    bool has_second_site = false;  // it copies the buckets that have versioning
     bool keeps_sessions_ended = false;  // when their user or key is switched on again
     bool refuses_signature_v2 = false;
     admin::Fields fields() {
@@ -84,6 +85,7 @@ struct SessionFacts {
                 {"node", &node},
                 {"release", &release},
                 {"is_read_only", &is_read_only},
+                {"has_second_site", &has_second_site},
                 {"keeps_sessions_ended", &keeps_sessions_ended},
                 {"refuses_signature_v2", &refuses_signature_v2}};
     }

@@ -55,11 +55,12 @@ Outcome<LinkOrigin> origin_of_links(const Call& call) {
     s3::RequestHead head;
     head.raw_path = "/";
     head.headers.push_back({"host", origin.host});
-    const auto address = s3::parse_address(head, call.context->settings->domain);
+    const s3::Settings& settings = *call.context->settings;
+    const auto address = s3::parse_address(head, settings.domain, settings.public_host);
     if (address && !address->is_in_host) return origin;
     const std::size_t port = std::min(origin.host.find(':'), origin.host.size());
     const std::string host = origin.host.substr(0, port);
-    origin.host.replace(0, port, s3::domain_above(host, call.context->settings->domain));
+    origin.host.replace(0, port, s3::domain_above(host, settings.domain));
     return origin;
 }
 

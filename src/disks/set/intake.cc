@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "disks/disk_set.h"
 #include "disks/set/choice.h"
 #include "disks/set/former.h"
 #include "disks/set/renewal.h"
@@ -65,7 +66,8 @@ std::unexpected<Error> too_many_disks() {
     return fail(Code::kInvalid, fmt::format("a node has at most {} disks", kMostDisksInSet));
 }
 
-Task<Result<void>> check_new_store(SetParts* set, std::vector<Sight> sights) {
+Task<Result<void>> check_new_store(Search* search, const SetOptions* options,
+                                   std::vector<Sight> sights) {
     if (std::ssize(sights) > kMostDisksInSet) co_return too_many_disks();
     const Sight& first = sights.front();
     for (const Sight& sight : sights) {
@@ -76,7 +78,7 @@ Task<Result<void>> check_new_store(SetParts* set, std::vector<Sight> sights) {
                             "cables, mounts and permissions. Nothing has been changed",
                             sight.path, sight.error->context));
         }
-        CO_TRY(check_not_unmounted(set->options, sight));
+        CO_TRY(check_not_unmounted(*options, sight));
         const bool is_begun = &sight == &first && !sight.error &&
                               std::ranges::contains(sight.names, "hamster.founding");
         if (!is_begun && !is_vacant(sight, true))
@@ -86,13 +88,13 @@ Task<Result<void>> check_new_store(SetParts* set, std::vector<Sight> sights) {
     const bool stands_apart =
         std::ranges::count(sights, parent_of(first.path),
                            [](const Sight& one) { return parent_of(one.path); }) == 1;
-    std::vector<Place> places = place_of_fast_dir(set->options);
+    std::vector<Place> places = place_of_fast_dir(*options);
     for (const Sight& sight : sights) {
-        const auto device = co_await set->search.device_of(sight.path);
+        const auto device = co_await search->device_of(sight.path);
         CO_TRY(device);
         const Place place{sight.path, *device};
         CO_TRY(check_place(place, places,
-                           set->options.allows_same_device || (&sight == &first && stands_apart)));
+                           options->allows_same_device || (&sight == &first && stands_apart)));
         places.push_back(place);
     }
     co_return Result<void>{};
@@ -200,9 +202,19 @@ Result<void> check_not_unmounted(const SetOptions& options, const Sight& sight) 
     return is_unmade && options.check_mounted ? options.check_mounted(sight.path) : Result<void>{};
 }
 
+Task<Result<void>> check_disks_of_new_node(runtime::Drives* drives, SetOptions options) {
+    Search search(drives, &options, true);
+    auto surveyed = co_await search.survey(std::nullopt);
+    CO_TRY_ASSIGN(Survey found, surveyed);
+    found.sights.resize(options.paths.size());
+    if (found.record || std::ranges::contains(found.sights.front().names, "hamster.format"))
+        co_return Result<void>{};
+    co_return co_await check_new_store(&search, &options, std::move(found.sights));
+}
+
 // Labels with record 0 count as nothing, so all disks have one before any is a part of the store.
 Task<Result<void>> found_set(SetParts* set, std::vector<Sight> sights) {
-    auto done = co_await check_new_store(set, sights);
+    auto done = co_await check_new_store(&set->search, &set->options, sights);
     CO_TRY(done);
     std::vector<std::shared_ptr<runtime::Drive>> drives;
     for (const Sight& sight : sights) {

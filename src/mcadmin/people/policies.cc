@@ -5,6 +5,7 @@
 #include "access/minio_meaning.h"
 #include "base/encoding.h"
 #include "base/text.h"
+#include "iam/policy_names.h"
 #include "mcadmin/people/holdings.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
@@ -31,7 +32,7 @@ Need need_to_read(const Entity& policy) {
 
 std::string name_of_arn(std::string_view arn) {
     std::string name(arn.substr(arn.rfind('/') + 1));
-    if (!s3::is_arn_of_built_in(arn)) return name;
+    if (!s3::is_arn_of_built_in(arn)) return iam::typed_policy_name(name);
     for (const char* const of_minio : {"readonly", "writeonly"}) {
         if (name == s3::built_in_for_minio(of_minio)->name()) return of_minio;
         if (name == of_minio) return std::string(arn);
@@ -44,7 +45,7 @@ Outcome<Entity> find_policy(const Scene& scene, const std::string& name) {
         TRY_ASSIGN(const auto found, s3::policy_by_arn(*scene.view, name));
         return found.value_or(blank(Entity::POLICY, name));
     }
-    TRY_ASSIGN(Entity stored, scene.find(Entity::POLICY, name));
+    TRY_ASSIGN(Entity stored, scene.find(Entity::POLICY, iam::stored_policy_name(name)));
     const Entity* const built_in = s3::built_in_for_minio(name);
     if (built_in == nullptr) return stored;
     if (!exists(stored)) return *built_in;
@@ -75,7 +76,7 @@ json::object document_json(std::string_view stored) {
 
 Outcome<> put_policy(Scene& scene, const std::string& name, std::string_view document) {
     scene.deed = {"PutPolicy", name};
-    TRY_ASSIGN(Entity policy, scene.find(Entity::POLICY, name));
+    TRY_ASSIGN(Entity policy, scene.find(Entity::POLICY, iam::stored_policy_name(name)));
     Need need{{"admin:PutPolicy"}, {{"iam:CreatePolicy", policy}}, {"admin:CreatePolicy"}};
     if (exists(policy))
         need.iam = {{"iam:CreatePolicyVersion", policy}, {"iam:DeletePolicyVersion", policy}};

@@ -120,9 +120,11 @@ Outcome<> check_exists(const Entity& entity) {
     std::string_view code = "XMinioAdminNoSuchUser";
     if (entity.kind() == Entity::GROUP) code = "XMinioAdminNoSuchGroup";
     if (entity.kind() == Entity::POLICY) code = "XMinioAdminNoSuchPolicy";
-    return iam::refuse({code, 404},
-                       fmt::format("The {} `{}` does not exist.",
-                                   base::lower_case(iam::word_of(entity.kind())), entity.name()));
+    const bool is_of_minio = entity.kind() == Entity::POLICY && entity.name() == "diagnostics";
+    return iam::refuse(
+        {code, 404},
+        fmt::format("The {} `{}` does not exist.{}", base::lower_case(iam::word_of(entity.kind())),
+                    entity.name(), is_of_minio ? " In Hamster, `auditor` does its job." : ""));
 }
 
 Entity blank(Entity::Kind kind, std::string_view name) {

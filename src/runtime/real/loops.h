@@ -32,7 +32,8 @@ class Loops {
     virtual Drives& drives() = 0;
     // Runs `main` on the control loop until it returns (its value is the exit code), then stops and
     // joins all threads; tasks still suspended then are destroyed. Once. `on_signal` is called on
-    // the control loop for SIGTERM, SIGINT and SIGHUP.
+    // the control loop for SIGTERM, SIGINT and SIGHUP. One that arrives while `main` ends is lost,
+    // so a program that goes on afterwards passes null: signals then keep their usual effect.
     virtual int run(Task<int> main, std::function<void(int)> on_signal) = 0;
 };
 

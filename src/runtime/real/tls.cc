@@ -1,8 +1,10 @@
 #include "runtime/real/tls.h"
 
 #include <openssl/err.h>
+#include <sys/socket.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <span>
@@ -31,6 +33,7 @@ struct TlsConnection {
     bool failed = false;       // OpenSSL forbids further calls after a fatal error
     std::string failure = {};  // one that no caller has been told yet
     base::Buffer gathered;
+    bool may_be_plain_http = false;  // of a server for clients, until its first bytes have come
 };
 using TlsPtr = std::shared_ptr<TlsConnection>;
 
@@ -126,8 +129,49 @@ std::size_t read_on(TlsConnection& on, MutableBytes out) {
     return filled;
 }
 
+// All ports with a certificate for clients speak HTTP. Somebody who types http:// would otherwise
+// see only a closed connection, which looks like a crash or a firewall.
+constexpr std::string_view kAnswerToPlainHttp =
+    "HTTP/1.1 400 Bad Request\r\nServer: Hamster\r\nContent-Type: text/xml\r\n"
+    "Connection: close\r\n\r\n"
+    "<Error><Code>InvalidRequest</Code><Message>This port speaks HTTPS, and the request was plain "
+    "HTTP. Use https:// in the address.</Message></Error>\n";
+// What is read and dropped after that answer. A close with unread bytes would reset the connection,
+// and the client might never see the answer.
+constexpr std::size_t kMaxDroppedBytes = 1024 * 1024;
+
+// Reads what has arrived, or waits for it. 0: the connection has ended, or failed.
+Task<std::size_t> receive_raw(TlsPtr on, MutableBytes out, int flags) {
+    while (is_usable(*on)) {
+        const auto n =
+            ::recv(on->connection->socket.native_handle(), out.data(), out.size(), flags);
+        if (n >= 0) co_return static_cast<std::size_t>(n);
+        if (errno != EAGAIN && errno != EINTR) break;
+        const auto ready = co_await wait_ready(on, Outcome::kWantRead);
+        if (!ready) break;
+    }
+    co_return std::size_t{0};
+}
+
+// A method of HTTP begins with a capital letter, and no record of TLS does.
+Task<void> refuse_plain_http(TlsPtr on) {
+    std::array<std::byte, 4096> bytes{};
+    std::size_t n = co_await receive_raw(on, MutableBytes(bytes).first(1), MSG_PEEK);
+    if (n == 0 || bytes[0] < std::byte{'A'} || bytes[0] > std::byte{'Z'}) co_return;
+    const int socket = on->connection->socket.native_handle();
+    // Nothing has been sent yet, so the socket has room for it.
+    (void)::send(socket, kAnswerToPlainHttp.data(), kAnswerToPlainHttp.size(), MSG_NOSIGNAL);
+    ::shutdown(socket, SHUT_WR);
+    on->connection->set_deadline(steady_now() + std::chrono::seconds(1));
+    for (std::size_t dropped = 0; n > 0 && dropped < kMaxDroppedBytes; dropped += n)
+        n = co_await receive_raw(on, bytes, 0);
+    on->connection->set_deadline(Time::never());  // the caller must see a close, not a timeout
+    on->connection->close();
+}
+
 Task<Result<std::size_t>> read_tls(TlsPtr on, MutableBytes out) {
     if (out.empty()) co_return std::size_t{0};
+    if (std::exchange(on->may_be_plain_http, false)) co_await refuse_plain_http(on);
     std::size_t n = 0;
     auto call = [&n, out](SSL* ssl) { return SSL_read_ex(ssl, out.data(), out.size(), &n); };
     auto done = co_await drive(on, call);
@@ -239,8 +283,11 @@ class TlsStream final : public SocketStream {
 }  // namespace
 
 std::unique_ptr<Stream> make_tls_stream(ConnectionPtr connection, SslPtr ssl) {
-    return std::make_unique<TlsStream>(
-        std::make_shared<TlsConnection>(std::move(connection), std::move(ssl)));
+    auto on = std::make_shared<TlsConnection>(std::move(connection), std::move(ssl));
+    // Only between nodes does a server ask for the certificate of its peer.
+    on->may_be_plain_http =
+        SSL_is_server(on->ssl.get()) == 1 && SSL_get_verify_mode(on->ssl.get()) == SSL_VERIFY_NONE;
+    return std::make_unique<TlsStream>(std::move(on));
 }
 
 Task<Result<std::unique_ptr<Stream>>> handshake(ConnectionPtr connection, SslPtr ssl) {

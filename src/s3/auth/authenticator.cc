@@ -9,6 +9,7 @@
 #include "crypto/digest.h"
 #include "meta/schema/limits.h"
 #include "s3/auth/post_policy.h"
+#include "s3/auth/proxy_changes.h"
 #include "s3/auth/rights.h"
 #include "s3/front/amz_headers.h"
 #include "s3/front/operations.h"
@@ -102,6 +103,33 @@ S3Result<Identity> identity_if_signed(const KeyInUse& key, bool matches,
     const ErrorCode code = key.credential != nullptr ? ErrorCode::kSignatureDoesNotMatch
                                                      : ErrorCode::kInvalidAccessKeyId;
     return std::unexpected(S3Error{code, {}, {{"AWSAccessKeyId", std::string(access_key_id)}}, {}});
+}
+
+bool signature_matches(const RequestHead& head, const Claim& claim, std::string_view payload_hash,
+                       const SigningKey& key) {
+    const auto matches = [&](ValueOrder order) {
+        const std::string canonical =
+            canonical_request(head, claim.signed_headers, payload_hash, order);
+        return same_signature(key.sign(string_to_sign(claim.amz_date, claim.scope, canonical)),
+                              claim.signature);
+    };
+    // minio-go does not sort the values of a repeated key. Its listening request has such a key.
+    return matches(ValueOrder::kSorted) ||
+           (head.method == "GET" && head.has_param("events") && matches(ValueOrder::kAsSent));
+}
+
+// Version 2 does not list what it signs, but covers all x-amz- headers. So if it fails, those that
+// a CDN may have added are removed, and it is tried once more.
+bool signature_matches_v2(RequestHead* head, const ClaimV2& claim, std::string_view host_bucket,
+                          std::string_view secret) {
+    const auto matches = [&] {
+        bool found = false;
+        for (const std::string& text : strings_to_sign_v2(*head, claim, host_bucket))
+            found |= same_signature(sign_v2(secret, text), claim.signature);
+        return found;
+    };
+    const auto is_foreign = [](const Header& one) { return is_foreign_amz_header(one.name); };
+    return matches() || (std::erase_if(head->headers, is_foreign) > 0 && matches());
 }
 
 Signing::Place place_of(bool presigned) {
@@ -215,26 +243,30 @@ runtime::Task<S3Result<>> Authenticator::prove_v4(RequestHead* head, Proof* proo
     CO_TRY_ASSIGN(const KeyInUse used,
                   key_in_use(found, claim.access_key_id, head->header(kTokenHeader)));
     const SigningKey& key = keys_.get(used.id, used.secret, claim.scope);
-    const std::string canonical = canonical_request(*head, claim.signed_headers, line);
-    const std::string expected = key.sign(string_to_sign(claim.amz_date, claim.scope, canonical));
-    bool matches = same_signature(expected, claim.signature);
-    // minio-go does not sort the values of a repeated key. Its listening request has such a key.
-    if (!matches && head->method == "GET" && head->has_param("events")) {
-        const std::string as_sent =
-            canonical_request(*head, claim.signed_headers, line, ValueOrder::kAsSent);
-        matches = same_signature(key.sign(string_to_sign(claim.amz_date, claim.scope, as_sent)),
-                                 claim.signature);
+    const auto is_signed = [&](const RequestHead& form) {
+        return signature_matches(form, claim, line, key);
+    };
+    std::optional<RequestHead> as_signed;
+    bool matches = has_all_headers(*head, claim.signed_headers) && is_signed(*head);
+    if (!matches) [[unlikely]] {
+        as_signed = find_head_as_signed(*head, claim.signed_headers, is_signed);
+        matches = as_signed.has_value();
     }
-    CO_TRY_ASSIGN(proof->identity, identity_if_signed(used, matches, claim.access_key_id));
+    auto signer = identity_if_signed(used, matches, claim.access_key_id);
+    if (!signer) name_missing_headers(*head, claim.signed_headers, &signer.error());
+    CO_TRY_ASSIGN(proof->identity, std::move(signer));
     proof->signing.place = place_of(claim.presigned);
     proof->signing.signed_ms = claim.signed_ms;
     if (proof->key != nullptr)
         *proof->key = {used.credential->secret, proof->identity, used.credential->token};
     CO_TRY(check_not_stopped(proof->identity, proof->signing));
+    // Before the next wait, in which another request can push the key out of the cache.
+    if (line.starts_with("STREAMING-"))
+        proof->seed = {std::string(claim.signature), key.raw(), claim.amz_date, {}};
     auto noting = credentials_->note_use(proof->identity, claim.scope.service);
     if (noting) co_await std::move(*noting);
-    if (line.starts_with("STREAMING-")) proof->seed = {expected, key.raw(), claim.amz_date, {}};
     proof->seed.scope = std::move(claim.scope);
+    if (as_signed) *head = std::move(*as_signed);  // last, because the claim points into the head
     co_return S3Result<>();
 }
 
@@ -254,10 +286,7 @@ runtime::Task<S3Result<>> Authenticator::prove_v2(RequestHead* head, const Addre
                   key_in_use(found, claim.access_key_id, head->header(kTokenHeader)));
     const std::string_view host_bucket =
         address->is_in_host ? std::string_view(address->bucket) : std::string_view();
-    bool matches = false;
-    for (const std::string& text : strings_to_sign_v2(*head, claim, host_bucket)) {
-        matches |= same_signature(sign_v2(used.secret, text), claim.signature);
-    }
+    const bool matches = signature_matches_v2(head, claim, host_bucket, used.secret);
     CO_TRY_ASSIGN(proof->identity, identity_if_signed(used, matches, claim.access_key_id));
     proof->signing.place = place_of(claim.presigned);
     proof->signing.is_version_2 = true;

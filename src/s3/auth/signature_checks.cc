@@ -5,6 +5,7 @@
 
 #include "base/dates.h"
 #include "base/encoding.h"
+#include "s3/front/amz_headers.h"
 #include "s3/front/query_headers.h"
 
 namespace hamster::s3 {
@@ -71,28 +72,42 @@ bool is_signed(const Claim& claim, std::string_view name) {
     return std::ranges::binary_search(claim.signed_headers, name);
 }
 
-// host, content-md5 and everything that begins with x-amz- must be signed: an unsigned header
+// host, content-md5 and every x-amz- header that asks for something must be signed: an unsigned one
 // could turn a signed request into another one. The signature covers x-amz-content-sha256 in any
-// case, as the payload line.
-S3Result<> check_coverage(const RequestHead& head, const Claim& claim) {
+// case, as the payload line. Returns the unsigned x-amz- headers that ask for nothing.
+S3Result<std::vector<std::string>> check_coverage(const RequestHead& head, const Claim& claim) {
     if (!is_signed(claim, "host")) return not_signed("host");
+    std::vector<std::string> added;
     for (const Header& header : head.headers) {
         if (header.name == "x-amz-content-sha256") continue;
         const bool must = header.name.starts_with("x-amz-") || header.name == "content-md5";
-        if (must && !is_signed(claim, header.name)) return not_signed(header.name);
+        if (!must || is_signed(claim, header.name)) continue;
+        if (!is_foreign_amz_header(header.name)) return not_signed(header.name);
+        added.push_back(header.name);
     }
-    return {};
+    return added;
+}
+
+S3Result<Claim> parse_claim(const RequestHead& head) {
+    return is_presigned(head) ? parse_presigned(head)
+                              : parse_authorization(head.header("authorization").value_or(""));
 }
 
 S3Result<> check_claim(RequestHead& head, Claim& claim, const WantedScope& wanted,
                        std::uint64_t now_ms) {
     TRY(set_time(head, claim));
     TRY(check_scope(claim, wanted));
-    TRY(check_coverage(head, claim));
-    TRY(hoist_params(head, &claim.signed_headers));
-    for (const std::string_view name : claim.signed_headers) {
-        if (!head.header(name)) return refuse(ErrorCode::kSignatureDoesNotMatch);
+    TRY_ASSIGN(const std::vector<std::string> added, check_coverage(head, claim));
+    if (!added.empty()) [[unlikely]] {
+        // They are removed, so that no code can ever act on something unsigned. That moves the
+        // header into which the claim points.
+        std::erase_if(head.headers, [&added](const Header& header) {
+            return std::ranges::contains(added, header.name);
+        });
+        TRY_ASSIGN(claim, parse_claim(head));
+        TRY(set_time(head, claim));
     }
+    TRY(hoist_params(head, &claim.signed_headers));
     return check_times(claim, now_ms);
 }
 
@@ -140,9 +155,7 @@ S3Result<Claim> checked_claim_v4(RequestHead& head, const WantedScope& wanted,
                                  std::uint64_t now_ms) {
     // The claim points into a header, which must stay where it is when parameters become headers.
     head.headers.reserve(head.headers.size() + head.query.size());
-    auto claim = is_presigned(head)
-                     ? parse_presigned(head)
-                     : parse_authorization(head.header("authorization").value_or(""));
+    auto claim = parse_claim(head);
     if (claim) {
         auto checked = check_claim(head, *claim, wanted, now_ms);
         if (!checked) claim = std::unexpected(std::move(checked).error());

@@ -27,7 +27,7 @@ struct WantedScope {
 };
 
 // Both put the parameters that stand for headers among the headers of `head` (query_headers.h).
-// A Claim points into `head`.
+// A Claim points into `head`. Version 4 also removes the unsigned headers that a CDN has added.
 S3Result<Claim> checked_claim_v4(RequestHead& head, const WantedScope& wanted,
                                  std::uint64_t now_ms);
 S3Result<ClaimV2> checked_claim_v2(RequestHead& head, std::uint64_t now_ms);

@@ -24,12 +24,6 @@ std::string_view label_under(std::string_view host, std::string_view domain) {
     return host.ends_with('.') ? host.substr(0, host.size() - 1) : std::string_view();
 }
 
-// The bucket that Host names; empty when it names none.
-std::string bucket_of_host(const RequestHead& head, std::string_view domain) {
-    const std::string host = lower_host_without_port(head.header("host").value_or(""));
-    return std::string(label_under(host, domain_above(host, domain)));
-}
-
 S3Result<> decode_key(std::string_view raw, Address& out) {
     auto key = base::uri_decode(raw);
     if (!key || !base::is_valid_utf8(*key)) return refuse(ErrorCode::kInvalidUri);
@@ -51,9 +45,17 @@ S3Result<> decode_bucket(std::string_view raw, Address& out) {
 
 }  // namespace
 
-bool is_ready_check(const RequestHead& head, std::string_view domain) {
+std::string bucket_of_host(const RequestHead& head, std::string_view domain,
+                           std::string_view public_host) {
+    const std::string host = lower_host_without_port(head.header("host").value_or(""));
+    if (host == public_host) return {};
+    return std::string(label_under(host, domain_above(host, domain)));
+}
+
+bool is_ready_check(const RequestHead& head, std::string_view domain,
+                    std::string_view public_host) {
     return head.raw_path == kReadyPath && (head.method == "GET" || head.method == "HEAD") &&
-           bucket_of_host(head, domain).empty();
+           bucket_of_host(head, domain, public_host).empty();
 }
 
 std::string domain_of(std::string_view text) {
@@ -97,13 +99,14 @@ S3Result<> check_key(std::string_view key) {
     return {};
 }
 
-S3Result<Address> parse_address(const RequestHead& head, std::string_view domain) {
+S3Result<Address> parse_address(const RequestHead& head, std::string_view domain,
+                                std::string_view public_host) {
     std::string_view rest = head.raw_path;
     if (!rest.starts_with('/')) return refuse(ErrorCode::kInvalidUri);
     rest.remove_prefix(1);
 
     Address address;
-    const std::string host_bucket = bucket_of_host(head, domain);
+    const std::string host_bucket = bucket_of_host(head, domain, public_host);
     address.is_in_host = !host_bucket.empty();
     std::string_view raw_bucket = host_bucket;
     if (host_bucket.empty()) {

@@ -20,15 +20,22 @@ struct Address {
 };
 
 // Path style, or virtual-hosted style when Host ends with `domain` (if not empty) or with
-// localhost, where SDKs do so by themselves. Percent escapes are decoded once; nothing is
+// localhost, where SDKs do so by themselves. `public_host` is that of the store's public URL: it
+// never names a bucket, whatever it ends with. Percent escapes are decoded once; nothing is
 // normalised. InvalidURI, InvalidBucketName, KeyTooLongError.
-S3Result<Address> parse_address(const RequestHead& head, std::string_view domain);
+S3Result<Address> parse_address(const RequestHead& head, std::string_view domain,
+                                std::string_view public_host = {});
+
+// The bucket that Host names by these rules; empty when it names none.
+std::string bucket_of_host(const RequestHead& head, std::string_view domain,
+                           std::string_view public_host);
 
 // What load balancers ask, which have no keys: whether this node is ready. No bucket is called `-`,
 // so a signed request cannot mean it.
 inline constexpr std::string_view kReadyPath = "/-/ready";
 // GET or HEAD of it. Where Host names a bucket the path is that of an object.
-bool is_ready_check(const RequestHead& head, std::string_view domain);
+bool is_ready_check(const RequestHead& head, std::string_view domain,
+                    std::string_view public_host = {});
 
 // What follows the bucket in host names, s3.example.com, out of what people write: an address with
 // scheme and port, *.S3.example.com, a dot at its end.

@@ -77,6 +77,11 @@ constexpr std::array kRows = {
     Row{"x-amz-object-annotation-directive", Rule::kIgnored},  // no object has annotations
     Row{"x-amz-object-ownership", Rule::kUsed},
     Row{"x-amz-security-token", Rule::kUsed},
+    Row{"x-amz-transition-default-minimum-object-size", Rule::kUsed},
+    Row{"x-amz-hamster-*", Rule::kUsed},
+    Row{"x-amz-optional-object-attributes", Rule::kIgnored},  // no object is being restored
+    Row{"x-amz-replication-status", Rule::kIgnored},          // s3/minio/extensions.h judges it
+    Row{"x-amz-rdma-token", Rule::kIgnored},                  // the same
     Row{"x-amz-bucket-namespace", Rule::kNotOffered, "global"},
     Row{"x-amz-write-offset-bytes", Rule::kNotOffered},
 };
@@ -90,15 +95,17 @@ bool fits(const Row& row, std::string_view name) {
     return name.starts_with(row.name.substr(0, row.name.size() - 1));
 }
 
+bool sounds_meaningful(std::string_view name) {
+    return std::ranges::any_of(kMeaningful,
+                               [name](std::string_view word) { return name.contains(word); });
+}
+
 Rule rule_of(const Header& header) {
     for (const Row& row : kRows) {
         if (!fits(row, header.name)) continue;
         return !row.value.empty() && row.value == header.value ? Rule::kIgnored : row.rule;
     }
-    const bool is_meaningful = std::ranges::any_of(kMeaningful, [&](std::string_view word) {
-        return header.name.find(word) != std::string::npos;
-    });
-    return is_meaningful ? Rule::kNotOffered : Rule::kIgnored;
+    return sounds_meaningful(header.name) ? Rule::kNotOffered : Rule::kIgnored;
 }
 
 bool is_plain_acl(std::string_view value) {
@@ -147,6 +154,11 @@ S3Result<> check_headers(const RequestHead& head, const Operation& operation) {
         TRY(check_header(header, operation));
     }
     return {};
+}
+
+bool is_foreign_amz_header(std::string_view name) {
+    return name.starts_with("x-amz-") && !sounds_meaningful(name) &&
+           std::ranges::none_of(kRows, [name](const Row& row) { return fits(row, name); });
 }
 
 }  // namespace hamster::s3

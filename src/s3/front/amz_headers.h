@@ -11,4 +11,8 @@ namespace hamster::s3 {
 // Refuses a request with a header that `operation` would have to ignore and must not.
 S3Result<> check_headers(const RequestHead& head, const Operation& operation);
 
+// Whether it begins with x-amz-, and yet means nothing to S3. CDNs add such headers after the
+// client has signed, as CloudFront does with x-amz-cf-id.
+bool is_foreign_amz_header(std::string_view name);
+
 }  // namespace hamster::s3

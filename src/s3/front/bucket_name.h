@@ -11,6 +11,11 @@ bool is_valid_bucket_name(std::string_view name);
 // Whether a new bucket can get it: also no dash beside a dot, which no host name has. Releases
 // before 0.7.0 made such buckets.
 bool is_valid_new_bucket_name(std::string_view name);
+// These rules, as a sentence for messages.
+inline constexpr std::string_view kBucketNameRules =
+    "It must be 3 to 63 small letters, digits, '.' or '-', with a letter or a digit at both ends "
+    "and on both sides of each dot. It must not look like an IP address, nor begin or end with "
+    "what AWS reserves, such as xn--";
 
 std::string bucket_arn(std::string_view name);
 

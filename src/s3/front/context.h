@@ -38,6 +38,7 @@ struct Settings {
     std::vector<access::AddressRange> proxies = {};  // whose X-Forwarded-For is believed
     std::string console_url = {};                    // where browsers reach it; empty: not known
     std::string website_domain = {};                 // as `domain`, for websites
+    std::string public_host = {};  // of -public-url; requests to it are path style
 };
 
 class AuditSink;

@@ -50,6 +50,8 @@ struct ServerOptions {
 
 inline constexpr std::size_t kWritePiece = 256 * 1024;      // bytes
 inline constexpr std::uint64_t kMaxDrainBytes = 64 * 1024;  // of an unread body, to keep on
+// Of a refused upload. That is more than the parts of common clients have.
+inline constexpr std::uint64_t kMaxDrainBehindTraefik = std::uint64_t{64} << 20U;
 // Of a refused body, read and dropped so that a client which sends all of it before it listens
 // (no Expect: 100-continue) gets the answer and not a reset. More than the parts SDKs cut.
 inline constexpr std::uint64_t kMaxLingerBytes = 64ULL << 20;

@@ -7,6 +7,7 @@
 
 #include "base/log.h"
 #include "s3/audit/notes.h"
+#include "s3/auth/payload.h"
 #include "s3/front/address.h"
 #include "s3/front/cross_origin.h"
 #include "s3/front/forwarded.h"
@@ -47,6 +48,33 @@ void tell_visitor(S3Error& error) {
     error.message =
         "Access Denied. This address is for S3 programs. The console has another one, which "
         "`hamster serve` prints.";
+}
+
+// It is held in memory before its sender is known, like the body of a request to IAM.
+constexpr std::size_t kMaxMeasuredBodyBytes = 1024 * 1024;
+
+// S3 must know the length of a body before it reads it. aws-chunked announces it in a header.
+bool needs_measuring(const RequestHead& head) {
+    return head.chunked && !ignores_body(head) && !head.header("x-amz-decoded-content-length");
+}
+
+// For a bucket that does not exist, or cannot.
+std::string advice_on_bucket_host(const RequestHead& head, const Settings& settings) {
+    const std::string_view host = head.header("host").value_or("");
+    return fmt::format(
+        " Its name is taken from the host. If clients put the bucket in the path there, start the "
+        "server with -public-url {}://{} (MINIO_SERVER_URL), or with -domain {}.",
+        is_encrypted(head, settings.proxies) ? "https" : "http", host, domain_of(host));
+}
+
+S3Result<Address> address_or_advice(const RequestHead& head, const Settings& settings) {
+    auto address = parse_address(head, settings.domain, settings.public_host);
+    if (!address && address.error().code == ErrorCode::kInvalidBucketName &&
+        !bucket_of_host(head, settings.domain, settings.public_host).empty()) {
+        address.error().message = std::string(row_of(address.error().code).message) +
+                                  advice_on_bucket_host(head, settings);
+    }
+    return address;
 }
 
 void trace_for_minio(const RequestHead& head, TraceEntry* entry) {
@@ -159,6 +187,7 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
     if (is_of_website()) website::keep_browser_headers(*head);
     if (exchange.log) exchange.log->note_head(*head, frontend_->context->settings->proxies);
     if (exchange.trace) exchange.trace->note_head(*head);
+    const bool waits_behind_traefik = head->expect_continue && head->header("x-forwarded-server");
     Admission admission(frontend_->waiting_room, stream_.get());
     exchange.admission = &admission;
     HttpBody http(&world(), stream_.get(), &received_, *head, frontend_->options.body, &admission);
@@ -173,13 +202,8 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
                                       : perform(&exchange, head, &http);
     S3Result<Reply> result = co_await std::move(performing);
     const bool is_there = result || result.error().code != ErrorCode::kNoSuchBucket;
-    if (!is_there && !exchange.bucket_host.empty()) {
-        result.error().message =
-            "The specified bucket does not exist. Its name is taken from the "
-            "host: to have buckets in the path there, start the server with "
-            "-domain " +
-            domain_of(exchange.bucket_host) + ".";
-    }
+    if (!is_there && !exchange.host_advice.empty())
+        result.error().message = "The specified bucket does not exist." + exchange.host_advice;
     if (!result) result = reply_to(exchange, result.error());
     Reply& reply = *result;
     // By which clients that signed for another region correct themselves.
@@ -190,6 +214,9 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
         add_cross_origin(frontend_->context, exchange.bucket, exchange.cors, reply);
     }
     exchange.note(reply);
+    // Traefik holds a reply back until the client has sent the body, which waits for that reply.
+    if (waits_behind_traefik && http.awaits_continue())
+        (void)co_await drain(&http, kMaxDrainBehindTraefik);
     // An unread body can be skipped when it is short; one that the client still holds back, or
     // that broke off, leaves the connection in doubt.
     const bool in_doubt = http.is_broken() || http.awaits_continue() ||
@@ -230,7 +257,7 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
         }
         co_return false;
     }
-    if (!http.is_done()) usable = co_await drain(&http);
+    if (!http.is_done()) usable = co_await drain(&http, kMaxDrainBytes);
     co_return usable;
 }
 
@@ -254,6 +281,19 @@ Reply Session::answer_ready_check() const {
     return reply;
 }
 
+runtime::Task<S3Result<>> Session::measure_body(RequestHead* head, HttpBody* http) {
+    const NodeLimits::EarlyBody early(&frontend_->waiting_room->limits());
+    if (!early.fits()) co_return refuse(ErrorCode::kSlowDown);
+    auto length = co_await http->measure(kMaxMeasuredBodyBytes);
+    CO_TRY_ASSIGN(head->content_length, length);
+    head->chunked = !head->content_length;
+    if (!head->chunked) co_return S3Result<>();
+    co_return refuse(
+        ErrorCode::kMissingContentLength,
+        "A body of more than 1 MiB needs a Content-Length. If the client has sent one, "
+        "a proxy has replaced it with Transfer-Encoding: chunked.");
+}
+
 runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead* head,
                                                 HttpBody* http) {
     if (frontend_->options.door != nullptr) {
@@ -261,7 +301,8 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
             co_await perform_at_door(frontend_->options.door, exchange, std::move(*head), http);
         co_return reply;
     }
-    if (is_ready_check(*head, frontend_->context->settings->domain)) {
+    const Settings& settings = *frontend_->context->settings;
+    if (is_ready_check(*head, settings.domain, settings.public_host)) {
         if (exchange->trace) exchange->trace->hide();
         co_return answer_ready_check();
     }
@@ -280,11 +321,11 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
                          "Another cluster looks for a node of its own at this address: `hamster "
                          "status` there says more.");
     }
-    CO_TRY_ASSIGN(Address && address, parse_address(*head, frontend_->context->settings->domain));
+    CO_TRY_ASSIGN(Address && address, address_or_advice(*head, settings));
     exchange->bucket = address.bucket;
     if (exchange->log) exchange->log->note_address(address);
     if (exchange->trace) exchange->trace->note_address(*head, address);
-    if (address.is_in_host) exchange->bucket_host = head->header("host").value_or("");
+    if (address.is_in_host) exchange->host_advice = advice_on_bucket_host(*head, settings);
     exchange->cors = cors_question(*head);
     if (head->method == "OPTIONS" && (!address.bucket.empty() || !exchange->cors.method.empty())) {
         auto reply = co_await answer_preflight(frontend_->context, address, exchange->cors);
@@ -300,8 +341,11 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
         co_return reply;
     }
     const bool is_visit = is_a_visitor(*head, address);
-    const std::string& console_url = frontend_->context->settings->console_url;
-    if (is_visit && !console_url.empty()) co_return send_visitor_to(console_url);
+    if (is_visit && !settings.console_url.empty()) co_return send_visitor_to(settings.console_url);
+    if (needs_measuring(*head)) [[unlikely]] {
+        auto measured = co_await measure_body(head, http);
+        CO_TRY(measured);
+    }
     auto verified = co_await frontend_->authenticator->verify(head, &address, exchange->request_id);
     if (!verified && is_audited(*frontend_->context)) {
         const auto meant = route(*head, address.level);
@@ -473,6 +517,7 @@ std::string Session::head_of(const Exchange& exchange, const Reply& reply, bool 
     framing.request_id = exchange.request_id;
     framing.close = close;
     framing.ends_by_close = exchange.ends_by_close;
+    framing.allows_sniffing = is_of_website();
     framing.keep_alive_1_0 = !close && exchange.http_minor == 0;
     return frontend_->reply_head->write(reply, framing);
 }
@@ -587,13 +632,14 @@ runtime::Task<bool> Session::send_chunks(Exchange* exchange, Reply* reply, bool 
     }
 }
 
-runtime::Task<bool> Session::drain(HttpBody* http) {
+runtime::Task<bool> Session::drain(HttpBody* http, std::uint64_t most_bytes) {
     std::array<std::byte, 4096> sink;
-    while (!http->is_done()) {
+    for (std::uint64_t taken = 0; !http->is_done() && taken <= most_bytes;) {
         auto n = co_await http->read_some(sink);
         if (!n) co_return false;
+        taken += *n;
     }
-    co_return true;
+    co_return http->is_done();
 }
 
 // Closing while the client still sends would reset the connection and may destroy the reply on

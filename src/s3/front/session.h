@@ -44,7 +44,7 @@ class Session {
         bool ends_by_close = false;            // the reply says no length
         const Operation* operation = nullptr;  // null until it is known
         std::string bucket;                    // that the URL names; empty: none
-        std::string bucket_host;               // that it was taken from; empty: from the path
+        std::string host_advice;               // if the bucket was taken from the host
         CorsQuestion cors;
         std::string query;        // its name, if it is one of IAM or STS
         bool is_of_door = false;  // a door has answered by itself: it is no request to S3
@@ -67,6 +67,8 @@ class Session {
     runtime::Task<bool> serve(RequestHead* head);
     runtime::Task<S3Result<Reply>> perform(Exchange* exchange, RequestHead* head, HttpBody* http);
     [[nodiscard]] Reply answer_ready_check() const;
+    // Gives `head` the length of a small body that a proxy has sent on in chunks.
+    runtime::Task<S3Result<>> measure_body(RequestHead* head, HttpBody* http);
     runtime::Task<Reply> perform_at_door(Door* door, Exchange* exchange, RequestHead head,
                                          HttpBody* http);
     runtime::Task<S3Result<Reply>> perform_form(Exchange* exchange, RequestHead head,
@@ -100,7 +102,7 @@ class Session {
     runtime::Task<bool> follow(Exchange* exchange, EndlessBody* body);
     runtime::Task<bool> write(Exchange* exchange, base::Bytes first, base::Bytes second);
     // Takes what is left of a refused body off the connection.
-    runtime::Task<bool> drain(HttpBody* http);
+    runtime::Task<bool> drain(HttpBody* http, std::uint64_t most_bytes);
     runtime::Task<void> linger();
     std::string head_of(const Exchange& exchange, const Reply& reply, bool close);
     // Counts the request and logs it. `is_sent`: all of the reply.

@@ -133,12 +133,16 @@ TEST_F(SessionTest, TransferEncodingChunked) {
     trailed.insert(trailed.size() - 2, "Trailer: x\r\n");
     exchange(put + trailed + get);
     EXPECT_EQ(seen.calls, 1);
-    // A plain body needs its length.
+    // A plain body needs its length. That of a small one is found by reading it.
     seen = Seen();
     const std::string plain = signed_request(head("PUT", "/bkt/key"), std::string(kUnsignedPayload),
                                              "Transfer-Encoding: chunked\r\n");
-    EXPECT_CODE(exchange(plain + "5\r\nabcde\r\n0\r\n\r\n" + get), "MissingContentLength");
+    const std::string large = "100001\r\n" + std::string(0x100001, 'a') + "\r\n0\r\n\r\n";
+    EXPECT_CODE(exchange(plain + large + get), "MissingContentLength");
+    EXPECT_CODE(exchange(plain + "5\r\nabcde\r\n", true), "IncompleteBody");
     EXPECT_EQ(seen.calls, 0);
+    EXPECT_EQ(count(exchange(plain + "5\r\nabcde\r\n0\r\n\r\n" + get), "HTTP/1.1 200"), 2);
+    EXPECT_EQ(seen.completed, 1);
 }
 
 TEST_F(SessionTest, CountsTheBytesOfABodyHoweverItComes) {

@@ -37,6 +37,12 @@ constexpr MinioAdvice kMinioAdvice[] = {
     {"config/notify", "Events go only to webhooks: use notify_webhook."},
     {"config/identity", "Use `hamster oidc add URL`."},
     {"config/audit", "Use `hamster audit export set`."},
+    {"config/compression", "Use `hamster compress on`."},
+    {"config/api",
+     "For CORS, use `hamster settings set cors-origins ORIGINS`. For the limit of requests, see "
+     "-request-limit in `hamster help serve`. For the others, see `hamster settings show`."},
+    {"config/region config/site", "Set HAMSTER_REGION or MINIO_REGION, and restart the node."},
+    {"config/storage_class", "Use `hamster set-profile`."},
     {"get-config set-config del-config help-config list-config clear-config restore-config config",
      "A node has flags, variables and a file: see `hamster config check`. For the whole cluster, "
      "use `hamster settings show`."},
@@ -46,8 +52,13 @@ constexpr MinioAdvice kMinioAdvice[] = {
     {"speedtest", "Use `hamster bench MODE`."},
     {"kms/key/create", "Use `hamster kms key create NAME`."},
     {"kms", "Use `hamster kms key list`."},
-    {"export-iam export-bucket-metadata", "For a backup, use `hamster backup-metadata FILE`."},
-    {"site-replication replication set-remote-target list-remote-targets remove-remote-target",
+    {"export-iam export-bucket-metadata",
+     "Use `hamster export`. For a backup, use `hamster backup-metadata FILE`."},
+    {"import-iam import-bucket-metadata",
+     "Use `hamster apply FILE`. To take them from a running MinIO, use `hamster import`."},
+    {"inspect profile profiling", "Use `hamster report`."},
+    {"site-replication", "Use `hamster site pair URL`."},
+    {"replication set-remote-target list-remote-targets remove-remote-target",
      "To replicate a bucket, use `hamster remote add NAME URL` and `hamster replication add BUCKET "
      "NAME`."},
     {"tier start-job list-jobs status-job describe-job cancel-job",

@@ -93,7 +93,8 @@ Reply reply_with_advice(const std::string& advice, bool is_head) {
 runtime::Task<Door*> door_for_minio(const Frontend* frontend, const RequestHead* head) {
     Door* const door = frontend->options.minio_admin;
     if (door == nullptr || !is_admin_path(*head)) co_return nullptr;
-    const auto address = parse_address(*head, frontend->context->settings->domain);
+    const Settings& settings = *frontend->context->settings;
+    const auto address = parse_address(*head, settings.domain, settings.public_host);
     if (!address || address->is_in_host) co_return nullptr;
     if (is_from_admin_client(*head)) co_return door;
     const bool is_free = co_await lacks_bucket_minio(frontend->context->metadata, true);
@@ -102,7 +103,8 @@ runtime::Task<Door*> door_for_minio(const Frontend* frontend, const RequestHead*
 
 runtime::Task<std::optional<Reply>> answer_for_minio(const Frontend* frontend,
                                                      const RequestHead* head) {
-    const auto address = parse_address(*head, frontend->context->settings->domain);
+    const Settings& settings = *frontend->context->settings;
+    const auto address = parse_address(*head, settings.domain, settings.public_host);
     if (!address || address->is_in_host) co_return std::nullopt;
     const std::optional<Probe> probe = probe_of(*head, address->key);
     if (is_admin_path(*head) && frontend->options.minio_admin != nullptr) co_return std::nullopt;

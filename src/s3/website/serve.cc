@@ -74,6 +74,22 @@ runtime::Task<S3Result<bool>> is_readable(Context* context, const VerifiedReques
     co_return found->has_value() && !(*found)->head().delete_marker();
 }
 
+// Browsers take modules and style sheets only with their proper type, whatever other headers say.
+// boto3 and Terraform upload all files without one.
+void add_missing_type(std::string_view key, Reply* reply) {
+    constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
+        {".js", "text/javascript"},
+        {".mjs", "text/javascript"},
+        {".css", "text/css"},
+        {".wasm", "application/wasm"}};
+    for (auto& [name, value] : reply->headers) {
+        if (name != "Content-Type" || !value.ends_with("/octet-stream")) continue;
+        for (const auto& [ending, type] : kTypes) {
+            if (key.ends_with(ending)) value = type;
+        }
+    }
+}
+
 Reply unless_moved(Reply reply) {
     for (const auto& [name, value] : reply.headers) {
         if (name == kMovedHeader) return redirect_to(301, value);
@@ -122,7 +138,10 @@ runtime::Task<S3Result<Reply>> serve_page(Context* context, const VerifiedReques
     }
     VerifiedRequest wanted = request->for_page(page.key, page.has_moved);
     auto reply = co_await read_page(context, std::move(wanted), body);
-    if (reply) co_return unless_moved(std::move(*reply));
+    if (reply) {
+        add_missing_type(page.key, &*reply);
+        co_return unless_moved(std::move(*reply));
+    }
 
     const S3Error& error = reply.error();
     const bool may_be_missing =

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <vector>
 
 #include "base/assert.h"
 
@@ -130,9 +131,28 @@ runtime::Task<S3Result<std::size_t>> HttpBody::read_chunked(base::MutableBytes o
     co_return *n;
 }
 
+runtime::Task<S3Result<std::optional<std::uint64_t>>> HttpBody::measure(std::size_t limit) {
+    HAMSTER_ASSERT(chunked_ && measured_.empty());
+    std::vector<std::byte> piece(kFramingRead);
+    while (!is_done() && measured_.size() <= limit) {
+        auto n = co_await read_chunked(piece);
+        CO_TRY(n);
+        measured_ += base::as_text(base::Bytes(piece).first(*n));
+    }
+    if (measured_.size() > limit) co_return std::optional<std::uint64_t>();
+    co_return std::optional<std::uint64_t>(measured_.size());
+}
+
 runtime::Task<S3Result<std::size_t>> HttpBody::read_some(base::MutableBytes out) {
     HAMSTER_ASSERT(!out.empty());
     if (broken_) co_return refuse(ErrorCode::kIncompleteBody);
+    if (measured_used_ < measured_.size()) [[unlikely]] {
+        const std::size_t n = std::min(out.size(), measured_.size() - measured_used_);
+        std::memcpy(out.data(), measured_.data() + measured_used_, n);
+        measured_used_ += n;
+        pace_->count(n);
+        co_return n;
+    }
     if (is_done()) co_return std::size_t{0};
     if (pace_->must_pause(bytes_left())) co_await pace_->pause();
     out = out.first(pace_->at_once(out.size()));

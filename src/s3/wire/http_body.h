@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "runtime/world.h"
@@ -50,6 +51,10 @@ class HttpBody final : public ByteSource {
 
     runtime::Task<S3Result<std::size_t>> read_some(base::MutableBytes out) override;
 
+    // Finds the length of a body in chunks, by reading it into memory. read_some() then gives it as
+    // usual. Nullopt: it has more than `limit` bytes. Call it before the first read.
+    runtime::Task<S3Result<std::optional<std::uint64_t>>> measure(std::size_t limit);
+
     // Nothing of the body is left on the connection.
     [[nodiscard]] bool is_done() const { return chunked_ ? chunks_.is_done() : left_ == 0; }
     // The client still waits for 100-continue: what it sends next cannot be known.
@@ -79,6 +84,8 @@ class HttpBody final : public ByteSource {
     bool broken_ = false;
     std::uint64_t left_;  // without chunks
     TransferChunks chunks_;
+    std::string measured_;           // what measure() has read
+    std::size_t measured_used_ = 0;  // how much of that read_some() has given
     // Off the connection, those that came with the head included. With chunks nobody knows how many
     // of these belong to the body before they are taken: they are counted then.
     std::uint64_t bytes_read_;

@@ -49,9 +49,9 @@ std::string ReplyHead::write(const Reply& reply, const ReplyFraming& framing) {
     out.reserve(512);
     append_status_line(out, reply.looks_good ? 200 : reply.status);
     // nosniff: a browser must not guess a type that would let stored bytes run as a script.
-    append_all(out,
-               {"Server: Hamster\r\nDate: ", date_, "\r\nx-amz-request-id: ", framing.request_id,
-                "\r\nx-amz-id-2: ", framing.request_id, "\r\nX-Content-Type-Options: nosniff\r\n"});
+    append_all(out, {"Server: Hamster\r\nDate: ", date_, "\r\nx-amz-request-id: ",
+                     framing.request_id, "\r\nx-amz-id-2: ", framing.request_id,
+                     framing.allows_sniffing ? "\r\n" : "\r\nX-Content-Type-Options: nosniff\r\n"});
     for (const auto& [name, value] : reply.headers) append_header(out, name, value);
     if (!is_bodyless(reply.status) && !framing.ends_by_close) {
         const std::uint64_t length = length_of(reply);

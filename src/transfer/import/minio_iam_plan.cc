@@ -9,6 +9,7 @@
 
 #include "base/letters.h"
 #include "iam/key_names.h"
+#include "iam/policy_names.h"
 #include "iam/rules.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/front/request.h"
@@ -133,7 +134,8 @@ class MinioIamPlanner {
         fate.denies = narrowed.denies;
         fate.is_narrowed = !narrowed.losses.empty();
         const bool is_reserved = is_ours || base::lower_case(name) == "ownbuckets";
-        Entity policy = blank(Entity::POLICY, is_reserved ? "minio-" + name : name);
+        Entity policy =
+            blank(Entity::POLICY, is_reserved ? "minio-" + name : iam::stored_policy_name(name));
         if (narrowed.document.empty() ||
             !iam::add_version(&policy, narrowed.document, here_->now_ms)) {
             say("policy", name, kLeftOut, narrowed.losses);

@@ -756,6 +756,8 @@ export const t = {
     // A new bucket
     createBucket: "Create bucket",
     keepVersions: "Keep versions",
+    copiedToSite: "The bucket is copied to the second site, because it keeps versions.",
+    notCopiedToSite: "Without versions, the bucket is not copied to the second site.",
     keepVersionsHint:
       "Files that are replaced or deleted can be brought back. Their old versions use space.",
     madeWithoutVersions: "The bucket was made, but it does not keep versions",
@@ -1468,11 +1470,13 @@ export const t = {
     unreadable: (amount: string) => `${amount} cannot be read now.`,
     upTo: (amount: string) => `Up to ${amount}`,
     verdict: "State of the data",
-    verdictCritical: "Act now: there is a critical alarm.",
+    verdictCritical: (what: string) => `Act now: ${what}`,
     verdictInfo: "Nothing needs to be done.",
     verdictOld: "The present state is not known.",
     verdictUnknown: "The node cannot tell right now.",
-    verdictWarning: "Something needs your attention.",
+    verdictWarning: (what: string) => `Needs your attention: ${what}`,
+    withMoreAlarms: (title: string, more: number) =>
+      more > 0 ? `${title}, and ${count(more, "more alarm", "more alarms")}.` : `${title}.`,
     whole: { disks: "a disk", nodes: "a node", hosts: "a host", zones: "a zone" },
     worstCase:
       "This is the worst case: shards that are moving or being restored may be there already.",
@@ -1491,7 +1495,9 @@ export const t = {
     whatToDo: "What to do",
 
     // The figures of the first screen
+    fitsAfterParity: (free: string) => `of large objects. The disks have ${free} free.`,
     freeSpace: "Free space",
+    roomFor: "Room for",
     health: "Health",
     leads: (node: string) => `${node} is the leader`,
     nodesUp: "Nodes up",
@@ -3494,7 +3500,7 @@ export const t = {
     askSkipKey: (key: string) => `Give up the failed versions of “${key}”?`,
     askStop: "Stop this replication?",
     askUncover: (key: string) => `Make “${key}” the same there?`,
-    bytes: "Size",
+    bytes: "Backlog",
     changeRemote: (name: string) => `Change ${name}`,
     compare: "Compare both sides",
     compareHint: "It reads the listings of both sides, and changes nothing.",

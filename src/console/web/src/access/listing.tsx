@@ -97,12 +97,14 @@ export function NameField(props: {
   label?: string;
   value: string;
   onChange: (name: string) => void;
+  takesAnyName?: boolean;
 }) {
-  const { label = t.ui.name, value, onChange } = props;
-  const isBad = !/^[\w+=,.@-]*$/.test(value);
+  const { label = t.ui.name, value, onChange, takesAnyName } = props;
+  const isBad = !takesAnyName && !/^[\w+=,.@-]*$/.test(value);
+  const change = (name: string) => onChange(takesAnyName ? name : name.trim());
   return (
     <Field label={label} error={isBad && t.access.badName}>
-      <Input required value={value} onChange={(name) => onChange(name.trim())} />
+      <Input required value={value} onChange={change} />
     </Field>
   );
 }

@@ -37,6 +37,7 @@ import {
   mayAttach,
   meaningOf,
   replacePolicy,
+  storedPolicyName,
   setAttached,
 } from "./policy_store";
 import { mayChange } from "./rights";
@@ -52,7 +53,8 @@ function rankOf({ name, isBuiltIn }: Policy): number {
 }
 
 function NewPolicy({ draft, onClose }: { draft?: string; onClose: () => void }) {
-  const save = async (name: string, document: string) => {
+  const save = async (typed: string, document: string) => {
+    const name = storedPolicyName(typed.trim());
     await createPolicy(name, document);
     go(links.access("policies", name), { replace: draft === undefined });
   };
@@ -62,6 +64,7 @@ function NewPolicy({ draft, onClose }: { draft?: string; onClose: () => void }) 
       description={t.access.newPolicyAbout}
       holders={[]}
       draft={draft}
+      takesAnyName
       save={save}
       onClose={onClose}
     />

@@ -19,10 +19,13 @@ interface PolicyDialogProps {
   save: (name: string, document: string) => Promise<unknown>;
   /** The text that a new one begins with. */
   draft?: string;
+  /** Of a managed policy, which can be named like a group of an identity provider. */
+  takesAnyName?: boolean;
   onClose: () => void;
 }
 
-export function PolicyDialog({ old, holders, save, draft = "", ...dialog }: PolicyDialogProps) {
+export function PolicyDialog(props: PolicyDialogProps) {
+  const { old, holders, save, draft = "", takesAnyName, ...dialog } = props;
   const [name, setName] = useState(old?.name ?? "");
   const [document, setDocument] = useState(() => formatPolicy(old?.document ?? draft));
   const [first] = useState(holders);
@@ -45,7 +48,7 @@ export function PolicyDialog({ old, holders, save, draft = "", ...dialog }: Poli
       onSubmit={submit}
     >
       {isMine && old && <OwnRightsWarning />}
-      {!old && <NameField value={name} onChange={setName} />}
+      {!old && <NameField value={name} onChange={setName} takesAnyName={takesAnyName} />}
       <PolicyEditor kind="identity" value={document} onChange={setDocument} user={user} />
     </Dialog>
   );

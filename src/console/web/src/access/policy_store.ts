@@ -116,6 +116,22 @@ export async function findPolicy(id: string, signal: AbortSignal): Promise<Whole
   };
 }
 
+/** As stored_policy_name() of src/iam/policy_names.h: `/staff` is stored as `%2Fstaff`. */
+export function storedPolicyName(typed: string): string {
+  const encode = (group: string) =>
+    Array.from(new TextEncoder().encode(group), (byte) => {
+      const letter = String.fromCharCode(byte);
+      const escaped = `%${byte.toString(16).toUpperCase().padStart(2, "0")}`;
+      return /[\w+=,.@-]/.test(letter) ? letter : escaped;
+    }).join("");
+  try {
+    if (encode(decodeURIComponent(typed)) === typed) return typed;
+  } catch {
+    // Its percent sign begins no escape.
+  }
+  return encode(typed);
+}
+
 /** Never replaces one, as the admin API would. */
 export async function createPolicy(name: string, document: string): Promise<void> {
   if ((await listPolicies()).some((one) => one.name.toLowerCase() === name.toLowerCase())) {

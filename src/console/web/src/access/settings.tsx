@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 
 import { type AdminAnswer, admin, may } from "../api";
 import { saveParts } from "../browse/download";
+import { CompressionSetting } from "../owner";
 import { t } from "../texts";
 import {
   Badge,
@@ -213,6 +214,7 @@ export function ClusterSettings() {
               <Origins value={values["cors-origins"]} />
               <OnOrOff name="drop-first-slash" values={values} />
               <OnOrOff name="folders-as-buckets" values={values} />
+              {may("admin:GetCompression") && <CompressionSetting />}
               <Retention values={values} />
               {may("admin:ExportDeclaration") && <Export />}
             </Settings>

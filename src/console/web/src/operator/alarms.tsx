@@ -6,7 +6,7 @@ import { href, links } from "../router";
 import { t } from "../texts";
 import { Badge, Facts, LinkButton, Name, Section, type Tone } from "../ui";
 import { allDisks, linkTo } from "./disks/facts";
-import { membersOf } from "./facts";
+import { membersOf, titleOf } from "./facts";
 import { Manual, Prose } from "./words";
 
 const MOST_LINKS = 6;
@@ -86,9 +86,16 @@ function AlarmCard({ alarms, steps }: { alarms: readonly Alarm[]; steps: readonl
         <Badge tone={tone}>{t.operator.severities[first.severity] ?? first.severity}</Badge>
         <div>
           {alarms.map((alarm) => (
-            <h3 key={alarm.subject}>
-              <Name wrap text={alarm.text} />
-            </h3>
+            <div key={alarm.subject}>
+              <h3>
+                <Name wrap text={titleOf(alarm)} />
+              </h3>
+              {titleOf(alarm) !== alarm.text && (
+                <p class="operator-alarm-text">
+                  <Prose text={`${alarm.text}.`} />
+                </p>
+              )}
+            </div>
           ))}
         </div>
       </div>

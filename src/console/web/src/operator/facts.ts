@@ -1,5 +1,5 @@
 // What follows from a status, by the rules of src/cli/verbs/status.cc and src/cli/text. Pure.
-import type { LayoutStatus, MemberStatus, Status } from "api-types";
+import type { Alarm, LayoutStatus, MemberStatus, Status } from "api-types";
 
 import { t } from "../texts";
 import { type Tone, formatBytes, formatDuration } from "../ui";
@@ -135,6 +135,12 @@ export function olderObjectsOf({ profile, stored }: LayoutStatus): string[] {
   return stored
     .filter((some) => !present.includes(some.profile))
     .map((some) => t.operator.storedAs(formatBytes(some.bytes), some.profile));
+}
+
+/** The first clause of an alarm's text, without details in brackets and without commands. */
+export function titleOf({ text }: Alarm): string {
+  const [first = text] = text.replace(/ \([^()]*\)/g, "").split(/[:;.] /);
+  return first.replaceAll("`", "");
 }
 
 /** Without those that an alarm repeats. */

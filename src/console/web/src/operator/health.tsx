@@ -42,8 +42,13 @@ function Space({ status }: { status: Status }) {
   const tone = (["danger", "warning"] as const).find((worst) => tones.includes(worst)) ?? "info";
   const used = formatPercent(1 - free / total);
   const unused = sum((status.cluster?.layout?.unused ?? []).map((node) => node.bytes));
+  const fits = status.cluster?.layout?.fits_bytes;
   return (
-    <Stat label={t.operator.freeSpace} value={formatBytes(free)}>
+    <Stat
+      label={fits === undefined ? t.operator.freeSpace : t.operator.roomFor}
+      value={formatBytes(fits ?? free)}
+    >
+      {fits !== undefined && <div>{t.operator.fitsAfterParity(formatBytes(free))}</div>}
       <Meter label={t.operator.usedSpace} value={total - free} max={total} tone={tone} />
       {known.length > 1 || members.length === 1
         ? t.operator.ofDisks(used, formatBytes(total))

@@ -39,6 +39,7 @@ import { NodePanel } from "./node_panel";
 import { Profile } from "./profile";
 import { WithStatus } from "./status";
 import { Upgrade, Work } from "./work";
+import { Prose } from "./words";
 
 /** With more nodes than this, tiles are smaller, and there is a filter. */
 const FEW = 12;
@@ -195,7 +196,7 @@ function Trouble({ status }: { status: Status }) {
   );
   return (
     <Notice tone={tone} actions={actions}>
-      {visible(status.summary ?? "")}
+      <Prose text={status.summary ?? ""} />
     </Notice>
   );
 }

@@ -3,7 +3,6 @@ import type { QuotaLimits, UsagePage, UsageRow } from "api-types";
 import { useState } from "preact/hooks";
 
 import { admin, may } from "../api";
-import { CompressionSetting } from "../owner";
 import { go, href, useRoute } from "../router";
 import { t } from "../texts";
 import {
@@ -19,7 +18,6 @@ import {
   Name,
   Notice,
   Select,
-  Settings,
   SizeInput,
   Table,
   formatBytes,
@@ -265,15 +263,7 @@ export function Usage() {
   const ask = () => void openDialog((close) => <QuotaDialog of="user" onClose={close} />);
   return (
     <div class="stack">
-      {may("admin:GetCompression") ? (
-        <Settings>
-          <CompressionSetting>
-            <Saved />
-          </CompressionSetting>
-        </Settings>
-      ) : (
-        <Saved />
-      )}
+      <Saved />
       <div class="row spread">
         <div class="row">
           <Select

@@ -5,9 +5,18 @@ import type { DomainDurability, Status, StoredAmount } from "api-types";
 import { may } from "../api";
 import { href } from "../router";
 import { language, t } from "../texts";
-import { Disclosure, Icon, type IconName, LinkButton, Table, type Tone, formatBytes } from "../ui";
+import {
+  Disclosure,
+  Icon,
+  type IconName,
+  LinkButton,
+  Table,
+  type Tone,
+  formatBytes,
+  visible,
+} from "../ui";
 import { allDisks } from "./disks/facts";
-import { membersOf, notesOf, sum } from "./facts";
+import { membersOf, notesOf, sum, titleOf } from "./facts";
 import { Prose } from "./words";
 
 const DOMAINS = ["disks", "nodes", "hosts", "zones"] as const;
@@ -66,6 +75,12 @@ function safetyText(status: Status, survivals: Survival[], isOld: boolean): stri
   return isSafe ? t.operator.safe(yes) : t.operator.allSurvive(yes, no);
 }
 
+/** The server lists the worst alarm first. */
+function attentionText({ alarms = [] }: Status): string {
+  const [worst, ...others] = alarms.filter(({ severity }) => severity !== "info");
+  return worst ? t.operator.withMoreAlarms(visible(titleOf(worst)), others.length) : "";
+}
+
 function headOf(status: Status, isOld: boolean): [string, Tone, IconName] {
   if (isOld) return [t.operator.verdictOld, "neutral", "clock"];
   switch (status.verdict) {
@@ -79,9 +94,9 @@ function headOf(status: Status, isOld: boolean): [string, Tone, IconName] {
           : "ok",
       ];
     case "warning":
-      return [t.operator.verdictWarning, "warning", "warning"];
+      return [t.operator.verdictWarning(attentionText(status)), "warning", "warning"];
     case "critical":
-      return [t.operator.verdictCritical, "danger", "error"];
+      return [t.operator.verdictCritical(attentionText(status)), "danger", "error"];
     default:
       return [t.operator.verdictUnknown, "neutral", "info"];
   }

@@ -1,5 +1,4 @@
 // Whether new files are compressed: those of a bucket or, without one, those of the cluster.
-import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 
 import { type AdminAnswer, admin, may } from "../api";
@@ -62,13 +61,7 @@ function CompressionDialog({ bucket, seen, onChanged, onClose }: CompressionDial
   );
 }
 
-export function CompressionSetting({
-  bucket,
-  children,
-}: {
-  bucket?: string;
-  children?: ComponentChildren;
-}) {
+export function CompressionSetting({ bucket }: { bucket?: string }) {
   const load = useLoad((signal) => admin("POST /v1/compression", { bucket }, signal), [bucket]);
   const edit = (seen: Compression) =>
     openDialog((close) => (
@@ -86,12 +79,7 @@ export function CompressionSetting({
         control: may("admin:SetCompression") && (
           <ChangeButton what={t.compression.title} onClick={() => edit(now)} />
         ),
-        children: (
-          <>
-            <NoEffect {...now} />
-            {children}
-          </>
-        ),
+        children: <NoEffect {...now} />,
       })}
     </StoredSetting>
   );

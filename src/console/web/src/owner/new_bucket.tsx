@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { call, hasCode, s3, session, xml } from "../api";
 import { go, links } from "../router";
 import { t } from "../texts";
-import { Checkbox, Dialog, Field, Input, Notice, toastError } from "../ui";
+import { Checkbox, Dialog, Field, Input, Notice, toastError, useLoad } from "../ui";
 import { setVersioning } from "./stored";
 
 const RESERVED = /^(xn--|sthree-|amzn-s3-demo-)|(-s3alias|--ol-s3|\.mrap|--x-s3|--table-s3)$/;
@@ -61,7 +61,10 @@ interface NewBucketProps {
 
 export function NewBucket({ onClose, onCreated }: NewBucketProps) {
   const [name, setName] = useState("");
-  const [keepsVersions, setKeepsVersions] = useState(false);
+  // The sites may have been paired since the session was read.
+  const facts = useLoad((signal) => call("session", {}, signal), []).data ?? session();
+  const [choice, setKeepsVersions] = useState<boolean | undefined>(undefined);
+  const keepsVersions = choice ?? facts.has_second_site;
   const [hasLock, setLock] = useState(false);
   const [refused, setRefused] = useState<{ name: string; why: string } | undefined>(undefined);
   const submit = async () => {
@@ -98,6 +101,11 @@ export function NewBucket({ onClose, onCreated }: NewBucketProps) {
         disabled={hasLock}
         onChange={setKeepsVersions}
       />
+      {facts.has_second_site && (
+        <Notice tone={keepsVersions || hasLock ? "info" : "warning"}>
+          {keepsVersions || hasLock ? t.owner.copiedToSite : t.owner.notCopiedToSite}
+        </Notice>
+      )}
       <Checkbox
         label={t.owner.objectLock}
         hint={t.owner.objectLockHint}

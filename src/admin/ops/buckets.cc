@@ -1,0 +1,235 @@
+#include "admin/ops/buckets.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <utility>
+
+#include "admin/dispatch.h"
+#include "admin/ops/metadata_calls.h"
+#include "base/encoding.h"
+#include "base/units.h"
+#include "meta/schema/site_versions.h"
+#include "meta/view/site.h"
+#include "meta/view/site_buckets.h"
+#include "meta/view/usage.h"
+#include "s3/front/bucket_name.h"
+#include "s3/ops/bucket/create_bucket.h"
+
+namespace hamster::admin {
+
+namespace buckets {
+namespace {
+
+using proto::BucketSetting;
+
+constexpr std::size_t kBucketsAtOnce = 1000;
+
+// What is worth telling about a bucket. Every bucket has the rows for public access and ownership.
+constexpr std::pair<BucketSetting::SettingCase, std::string_view> kShownSettings[] = {
+    {BucketSetting::kPolicy, "policy"},
+    {BucketSetting::kLifecycle, "lifecycle"},
+    {BucketSetting::kEncryption, "encryption"},
+    {BucketSetting::kCompression, "compression"},
+    {BucketSetting::kReplication, "replication"},
+    {BucketSetting::kNotifications, "notifications"},
+    {BucketSetting::kWebsite, "website"},
+    {BucketSetting::kCors, "cors"},
+    {BucketSetting::kTags, "tags"}};
+
+base::BucketId id_of(const proto::Bucket& bucket) {
+    return base::BucketId::from_bytes(bucket.bucket_id()).value_or(base::BucketId{});
+}
+
+Result<proto::Bucket> find_bucket(const meta::View& view, const std::string& name) {
+    TRY_ASSIGN(auto bucket, view.bucket(name));
+    if (bucket) return std::move(*bucket);
+    return fail(Code::kNotFound,
+                fmt::format("there is no bucket `{}`. `hamster bucket list` shows all", name));
+}
+
+std::string versioning_word(proto::Versioning versioning) {
+    if (versioning == proto::VERSIONING_NEVER) return "off";
+    return versioning == proto::VERSIONING_ENABLED ? "on" : "suspended";
+}
+
+Result<BucketInfo> describe(const meta::View& view, const proto::Bucket& bucket) {
+    TRY_ASSIGN(const proto::BucketCounters counters, view.counters(id_of(bucket)));
+    BucketInfo info{.name = bucket.name(),
+                    .created = base::iso8601(view.shown_date(bucket.created_ms())),
+                    .versioning = versioning_word(bucket.versioning()),
+                    .object_lock = bucket.has_lock(),
+                    .objects = counters.objects(),
+                    .versions = counters.versions(),
+                    .bytes = counters.bytes()};
+    const auto owner = base::UserId::from_bytes(bucket.owner()).value_or(base::UserId{});
+    TRY_ASSIGN(info.owner, meta::name_of_owner(view, owner));
+    for (const auto& [kind, word] : kShownSettings) {
+        TRY_ASSIGN(const auto setting, view.setting(id_of(bucket), kind));
+        if (setting) info.settings.emplace_back(word);
+    }
+    return info;
+}
+
+BucketPage empty_page(const NodeFacts& node) {
+    return {.endpoint = node.s3_url, .region = node.region};
+}
+
+Result<BucketPage> read_page(const NodeFacts& node, const meta::View& view,
+                             const BucketPageRequest& request) {
+    std::vector<proto::Bucket> rows;
+    if (request.bucket) {
+        TRY_ASSIGN(rows.emplace_back(), find_bucket(view, *request.bucket));
+    } else {
+        TRY_ASSIGN(rows,
+                   view.buckets(std::nullopt, "", request.after.value_or(""), kBucketsAtOnce));
+    }
+    BucketPage page = empty_page(node);
+    for (const proto::Bucket& row : rows) {
+        TRY_ASSIGN(page.buckets.emplace_back(), describe(view, row));
+    }
+    if (rows.size() == kBucketsAtOnce) page.next = rows.back().name();
+    return page;
+}
+
+// Owning a bucket gives access to it only to a user with the policy OwnBuckets.
+Result<std::string> id_of_owner(const meta::View& view, const std::string& name) {
+    if (name == "root") return std::string(base::UserId{}.view());
+    TRY_ASSIGN(const auto user, view.user_by_name(name));
+    if (!user) return fail(Code::kNotFound, fmt::format("there is no user `{}`", name));
+    if (!user->entity().lacks_own_buckets() && !user->entity().is_of_account())
+        return user->user_id();
+    return fail(
+        Code::kInvalid,
+        fmt::format("the user {} has no buckets of its own. Make the bucket without a user, "
+                    "and give that one a policy for it: see `hamster help access`",
+                    name));
+}
+
+struct Creation {
+    proto::Command command;
+    bool needs_versioning = false;  // a second command turns it on
+};
+
+Result<Creation> plan_creation(const Call& node, const meta::View& view,
+                               const NewBucketRequest& request, const base::BucketId& id) {
+    if (!s3::is_valid_new_bucket_name(request.bucket)) {
+        return fail(Code::kInvalid, fmt::format("`{}` is no name for a bucket. {}", request.bucket,
+                                                s3::kBucketNameRules));
+    }
+    if (request.object_lock && request.versioning == false)
+        return fail(Code::kInvalid, "a bucket with object lock always has versioning");
+    TRY_ASSIGN(const proto::Site site, meta::site_of(view));
+    // Only buckets with versioning are copied to a second site.
+    const bool has_versioning = request.versioning.value_or(meta::is_first_site(site));
+
+    proto::Bucket row;  // as root's: the caller's rights must not come from owning it
+    row.set_name(request.bucket);
+    row.set_bucket_id(std::string(id.view()));
+    row.set_owner(std::string(base::UserId{}.view()));
+    TRY(node.entrance->admit_to_bucket(view, row, "s3:CreateBucket"));
+    if (has_versioning || request.object_lock) {
+        TRY(node.entrance->admit_to_bucket(view, row, "s3:PutBucketVersioning"));
+    }
+    if (request.object_lock) {
+        TRY(node.entrance->admit_to_bucket(view, row, "s3:PutBucketObjectLockConfiguration"));
+    }
+    const std::string why(meta::why_read_only(site));
+    if (!why.empty()) return fail(Code::kPrecondition, why);
+    TRY_ASSIGN(const auto present, view.bucket(request.bucket));
+    if (present)
+        return fail(Code::kAlreadyExists, fmt::format("the bucket {} exists already", row.name()));
+
+    Creation creation{.command = {}, .needs_versioning = has_versioning && !request.object_lock};
+    TRY_ASSIGN(creation.command,
+               s3::ops::plan_bucket_of_root(view, request.bucket, node.facts.region, id));
+    proto::CreateBucket& create = *creation.command.mutable_create_bucket();
+    TRY_ASSIGN(*create.mutable_owner(), id_of_owner(view, request.owner.value_or("root")));
+    create.set_object_lock(request.object_lock);
+    return creation;
+}
+
+Result<proto::Command> plan_deletion(const Call& node, const meta::View& view,
+                                     const std::string& name) {
+    TRY_ASSIGN(const proto::Bucket bucket, find_bucket(view, name));
+    TRY(node.entrance->admit_to_bucket(view, bucket, "s3:DeleteBucket"));
+    TRY_ASSIGN(const proto::Site site, meta::site_of(view));
+    if (const std::string why(meta::why_read_only(site)); !why.empty()) {
+        // As in S3, a second site lets its operator delete where `site allow -deletes` says so.
+        TRY_ASSIGN(const proto::Allowance allowed, meta::allowance_of(view, id_of(bucket)));
+        if (!meta::is_second_site(site) || !allowed.deletes() || node.entrance->caller() != nullptr)
+            return fail(Code::kPrecondition, why);
+    }
+    TRY_ASSIGN(const proto::BucketCounters counters, view.counters(id_of(bucket)));
+    if (counters.versions() > 0) {
+        const bool has_versions = bucket.versioning() != proto::VERSIONING_NEVER;
+        return fail(
+            Code::kConflict,
+            fmt::format(
+                "the bucket {} holds {}, so it is not deleted. Empty it first, in "
+                "the console or with an S3 client{}",
+                name,
+                has_versions ? base::count_text(counters.versions(), "version")
+                             : base::count_text(counters.objects(), "object"),
+                bucket.has_lock()
+                    ? ". Locked versions stay until their locks end: see `hamster retention report`"
+                : has_versions ? ". Older versions and delete markers count too"
+                               : ""));
+    }
+    proto::Command command;
+    command.mutable_delete_bucket()->set_bucket_id(bucket.bucket_id());
+    return command;
+}
+
+// These commands are refused without a text when another request has come first.
+runtime::Task<Result<void>> commit_or_explain(Call* node, proto::Command command) {
+    auto proposed = co_await node->changes()->propose(std::move(command));
+    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    if (answer.status() == proto::Answer::OK) co_return Result<void>{};
+    if (!answer.detail().empty()) co_return fail(Code::kConflict, answer.detail());
+    if (answer.status() == proto::Answer::TOO_MANY_BUCKETS)
+        co_return fail(Code::kConflict, "the store or the owner has too many buckets");
+    co_return fail(Code::kConflict, "the bucket has changed meanwhile: see `hamster bucket show`");
+}
+
+}  // namespace
+}  // namespace buckets
+
+runtime::Task<Result<BucketPage>> list_buckets(Call* node, BucketPageRequest request) {
+    return read_on_pool<BucketPage>(node, [node, request](const meta::View& view) {
+        return buckets::read_page(node->facts, view, request);
+    });
+}
+
+runtime::Task<Result<BucketPage>> create_bucket(Call* node, NewBucketRequest request) {
+    auto viewed = co_await node->metadata->view();
+    CO_TRY(viewed);
+    std::array<std::byte, 16> random{};
+    node->control->random.fill(random);
+    const base::BucketId id{base::uuid_v7(node->metadata->stamp_now(), random)};
+    CO_TRY_ASSIGN(buckets::Creation creation, buckets::plan_creation(*node, *viewed, request, id));
+    node->waive_record();  // each command has its own
+    if (request.dry_run) co_return buckets::empty_page(node->facts);
+    auto made = co_await buckets::commit_or_explain(node, std::move(creation.command));
+    CO_TRY(made);
+    if (creation.needs_versioning) {
+        proto::Command command;
+        command.mutable_set_versioning()->set_bucket_id(std::string(id.view()));
+        command.mutable_set_versioning()->set_versioning(proto::VERSIONING_ENABLED);
+        made = co_await buckets::commit_or_explain(node, std::move(command));
+        if (!made) co_return fail(made.error(), "the bucket is made, but without versioning");
+    }
+    BucketPageRequest only{.bucket = request.bucket};
+    co_return co_await list_buckets(node, std::move(only));
+}
+
+runtime::Task<Result<Nothing>> delete_bucket(Call* node, BucketToDelete request) {
+    auto viewed = co_await node->metadata->view();
+    CO_TRY(viewed);
+    CO_TRY_ASSIGN(proto::Command command, buckets::plan_deletion(*node, *viewed, request.bucket));
+    auto deleted = co_await buckets::commit_or_explain(node, std::move(command));
+    CO_TRY(deleted);
+    co_return Nothing{};
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,215 @@
+// bucket: makes, lists, shows and deletes buckets, and prints what an application must be told.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <optional>
+#include <ostream>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "admin/ops/buckets.h"
+#include "admin/ops/users.h"
+#include "base/letters.h"
+#include "base/units.h"
+#include "cli/control_client.h"
+#include "cli/metrics/figures.h"
+#include "cli/text/shown_text.h"
+#include "cli/verbs.h"
+
+namespace hamster::cli {
+
+namespace {
+
+// People also write it as S3 clients take it: s3://photos/.
+std::string bucket_operand(const Args& args) {
+    std::string name = args.operands()[0];
+    if (name.starts_with("s3://")) name.erase(0, 5);
+    if (name.ends_with('/')) name.pop_back();
+    return name;
+}
+
+std::string bucket_table(const std::vector<admin::BucketInfo>& buckets) {
+    if (buckets.empty()) return "There are no buckets. To make one: hamster bucket create NAME";
+    std::vector<figures::Row> rows{{"BUCKET", "OWNER", "CREATED", "VERSIONING", "OBJECTS", "SIZE"}};
+    for (const admin::BucketInfo& one : buckets) {
+        rows.push_back({one.name, shown_text(one.owner),
+                        one.created.substr(0, one.created.find('T')),
+                        one.object_lock ? "on, with object lock" : one.versioning,
+                        std::to_string(one.objects), base::bytes_text(one.bytes)});
+    }
+    return fmt::format("{}", fmt::join(figures::aligned(rows, 4), "\n"));
+}
+
+std::string bucket_details(const admin::BucketPage& page) {
+    std::string text;
+    const auto line = [&text](std::string_view name, const std::string& value) {
+        text += fmt::format("{}{:<12} {}", text.empty() ? "" : "\n", name, value);
+    };
+    for (const admin::BucketInfo& bucket : page.buckets) {
+        line("bucket", bucket.name);
+        line("endpoint", page.endpoint.empty() ? "none: this node serves no S3" : page.endpoint);
+        line("region", page.region);
+        line("owner", shown_text(bucket.owner));
+        line("created", bucket.created);
+        line("versioning", bucket.versioning);
+        line("object lock", bucket.object_lock ? "on" : "off");
+        const std::string versions =
+            bucket.versioning == "off" ? "" : ", " + base::count_text(bucket.versions, "version");
+        line("holds", fmt::format("{}{}, {}", base::count_text(bucket.objects, "object"), versions,
+                                  base::bytes_text(bucket.bytes)));
+        if (bucket.settings.empty()) continue;
+        line("settings",
+             fmt::format("{}; `hamster export` shows them", fmt::join(bucket.settings, ", ")));
+    }
+    return text;
+}
+
+// One command, so that it can be pasted as a whole.
+std::string application_settings(const admin::BucketPage& page, const std::string& bucket,
+                                 const admin::NewKeyPair& pair) {
+    std::vector<std::string> variables{
+        "AWS_ACCESS_KEY_ID=" + shell_word(pair.access_key_id),
+        "AWS_SECRET_ACCESS_KEY=" + shell_word(pair.secret_access_key),
+        "AWS_DEFAULT_REGION=" + shell_word(page.region)};
+    if (!page.endpoint.empty()) {
+        variables.push_back("AWS_ENDPOINT_URL=" + shell_word(page.endpoint));
+        variables.push_back("RESTIC_REPOSITORY=" +
+                            shell_word(fmt::format("s3:{}/{}", page.endpoint, bucket)));
+    }
+    return fmt::format(
+        "\n\nThe new user {} owns it. The secret is shown this once; it cannot be read again.\n"
+        "An application needs the endpoint, the region, path-style addressing and this key pair.\n"
+        "If it reaches the store by another name, use that one, and give it to `serve "
+        "-public-url`.\n"
+        "For a shell; `restic init` then asks for a password of your choice:\n\n  export {}{}",
+        shown_text(pair.name), fmt::join(variables, " \\\n    "),
+        pair.warning ? "\n\nWarning: " + *pair.warning + "." : "");
+}
+
+// The user for a new bucket: either one that was made just now, or one that existed.
+struct BucketOwner {
+    std::optional<admin::NewKeyPair> pair{};
+    std::string remark{};  // about a user who existed
+};
+
+std::string remark_about(const admin::UserInfo& user) {
+    const std::string name = shell_word(user.name);
+    if (user.disabled) return "The user existed, and is disabled: hamster user enable " + name;
+    if (user.access_key_ids.empty())
+        return "The user existed, and has no key yet: hamster key create " + name;
+    return "The user existed, so no key is made. For a further one: hamster key create " + name;
+}
+
+Result<BucketOwner> find_or_make_owner(const Args& args, const std::string& name) {
+    TRY_ASSIGN(const auto list, ask(args, admin::list_users));
+    if (name == "root") return BucketOwner{.remark = "Root's key pair works for it."};
+    const auto found = std::ranges::find(list.users, name, &admin::UserInfo::name);
+    if (found != list.users.end()) return BucketOwner{.remark = remark_about(*found)};
+    for (const admin::UserInfo& user : list.users) {
+        if (!base::same_ignoring_case(user.name, name)) continue;
+        return fail(Code::kAlreadyExists,
+                    fmt::format("there is a user {}: write the name so, or choose another one",
+                                shown_text(user.name)));
+    }
+    TRY_ASSIGN(const auto pair, ask(args, admin::create_user, {.name = name}));
+    return BucketOwner{.pair = admin::NewKeyPair(pair)};
+}
+
+int run_bucket_create(const Args& args, Terminal& terminal) {
+    admin::NewBucketRequest request{.bucket = bucket_operand(args),
+                                    .object_lock = args.is_on("object-lock")};
+    if (args.is_on("versioning") && args.is_on("no-versioning")) {
+        return report_error(
+            terminal, {Code::kInvalid, "say -versioning or -no-versioning, not both"}, kExitUsage);
+    }
+    if (args.is_on("versioning") || args.is_on("no-versioning"))
+        request.versioning = args.is_on("versioning");
+    BucketOwner owner;
+    if (const auto user = args.value("user")) {
+        // No user is made for a bucket that would be refused.
+        admin::NewBucketRequest trial = request;
+        trial.dry_run = true;
+        const auto tried = ask(args, admin::create_bucket, trial);
+        if (!tried) return report_failure(terminal, tried.error());
+        const auto found = find_or_make_owner(args, *user);
+        if (!found) return report_failure(terminal, found.error());
+        owner = *found;
+        request.owner = user;
+    }
+    const std::optional<admin::NewKeyPair>& pair = owner.pair;
+    const auto page = ask(args, admin::create_bucket, request);
+    if (!page) {
+        if (pair) {
+            terminal.err << fmt::format(
+                "hamster: the user {0} is made. To get a key for it: hamster key create {0}\n",
+                shell_word(pair->name));
+        }
+        return report_failure(terminal, page.error());
+    }
+    boost::json::value json = page->as_sent;
+    std::string text = bucket_details(*page);
+    if (pair) {
+        json.as_object()["user"] = admin::to_json(*pair);
+        text += application_settings(*page, request.bucket, *pair);
+    } else if (request.owner) {
+        text += "\n\n" + owner.remark;
+    } else {
+        text +=
+            "\n\nRoot's key pair works for it. An application should have a user of its own:\n"
+            "next time add -user NAME, or see `hamster help users`.";
+    }
+    return show(args, terminal, json, text);
+}
+
+int run_bucket_list(const Args& args, Terminal& terminal) {
+    std::vector<admin::BucketInfo> buckets;
+    boost::json::array as_sent;
+    admin::BucketPageRequest request;
+    do {
+        const auto page = ask(args, admin::list_buckets, request);
+        if (!page) return report_failure(terminal, page.error());
+        buckets.insert(buckets.end(), page->buckets.begin(), page->buckets.end());
+        for (const boost::json::value& one : page->list_as_sent("buckets")) as_sent.push_back(one);
+        request.after = page->next;
+    } while (request.after);
+    return show(args, terminal, boost::json::object{{"buckets", as_sent}}, bucket_table(buckets));
+}
+
+int run_bucket_show(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::list_buckets, {.bucket = bucket_operand(args)},
+                        bucket_details);
+}
+
+int run_bucket_delete(const Args& args, Terminal& terminal) {
+    return ask_and_show(args, terminal, admin::delete_bucket, {.bucket = bucket_operand(args)},
+                        done_text);
+}
+
+constexpr Flag kBucketCreateFlags[] = {
+    kAskedNode,
+    {"user", "NAME", "this user owns it; a new one is made, and its key pair is shown", ""},
+    {"versioning", "", "keep older versions; the default where a second site is paired", ""},
+    {"no-versioning", "", "keep none; a second site then gets no copy of the bucket", ""},
+    {"object-lock", "", "let versions be locked; with versioning, and for good", ""},
+    kJson};
+
+constexpr Verb kBucketVerbs[] = {
+    {"bucket create", "BUCKET", "Make a bucket, and its user", kBucketCreateFlags,
+     run_bucket_create,
+     "With -user it prints all that an application must be told. That user can use the\n"
+     "buckets that it owns, and make more, but no others.\n"},
+    {"bucket list", "", "List the buckets", kClientFlags, run_bucket_list},
+    {"bucket show", "BUCKET", "Show a bucket, and where applications reach it", kClientFlags,
+     run_bucket_show},
+    {"bucket delete", "BUCKET", "Delete an empty bucket", kClientFlags, run_bucket_delete,
+     "It deletes no object and no version. Uploads in progress are aborted.\n"
+     "The user who owns the bucket stays.\n"},
+};
+
+}  // namespace
+
+std::span<const Verb> bucket_verbs() { return kBucketVerbs; }
+
+}  // namespace hamster::cli
