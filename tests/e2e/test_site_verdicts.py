@@ -3,6 +3,7 @@
 import contextlib
 import os
 import shutil
+from pathlib import Path
 
 import pytest
 from hamster_process import Hamster, wait_for
@@ -79,6 +80,25 @@ def test_a_second_site_that_went_back_to_a_snapshot(sites, tmp_path):
     site_call(first, "hand-over")
     wait_site(first, nothing_missing=True)
     assert listing(second) == listing(first)
+
+
+def test_replication_goes_on_after_the_second_site_went_back_by_one_version(sites, tmp_path):
+    first, second = sites
+    assert second.stop() == 0
+    birth = "disk.birth"  # a snapshot of the volume keeps its inode
+    shutil.copytree(second.data_dir, tmp_path / "s", ignore=shutil.ignore_patterns("*.sock", birth))
+    second.start()
+    client_at(first).put_object(**K, Body=b"later")
+    wait_for("the copy", lambda: listing(second) == listing(first))
+    wait_site(first, ready=True)
+    assert second.stop() == 0
+    for file in list(Path(second.data_dir).rglob("*")):
+        if file.is_file() and file.name != birth:
+            file.unlink()
+    shutil.copytree(tmp_path / "s", second.data_dir, dirs_exist_ok=True)
+    second.start()
+    client_at(first).put_object(**K, Body=b"next")
+    wait_for(first.log, lambda: listing(second) == listing(first))
 
 
 @pytest.mark.full

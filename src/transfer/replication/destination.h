@@ -108,7 +108,7 @@ class Destination {
     // It changes when the bucket is another one, or may have lost something.
     [[nodiscard]] virtual const std::string& epoch() const = 0;
     // When it was opened, it had lost something without knowing.
-    [[nodiscard]] virtual bool went_back() const { return false; }
+    [[nodiscard]] virtual bool went_back() const = 0;
     // The remote has the version afterwards, once, with its tags and locks. The versions of a key
     // are sent one after the other, the oldest first. A Failure is of the whole link, which waits
     // and connects again.

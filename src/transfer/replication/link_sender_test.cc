@@ -47,6 +47,7 @@ class ToldDestination final : public Destination {
     ToldDestination(FarSide* far, Throttle* throttle) : far_(far), throttle_(throttle) {}
     [[nodiscard]] bool is_hamster() const override { return far_->is_hamster; }
     [[nodiscard]] const std::string& epoch() const override { return far_->epoch; }
+    [[nodiscard]] bool went_back() const override { return false; }
     Task<Outcome<Arrival>> send(Shipment shipment) override {
         const std::string key = shipment.key;
         co_await far_->world->clock.sleep(milliseconds(1 + far_->world->random.below(20)));

@@ -125,6 +125,7 @@ class OtherStore final : public Destination {
 
     [[nodiscard]] bool is_hamster() const override { return false; }
     [[nodiscard]] const std::string& epoch() const override { return epoch_; }
+    [[nodiscard]] bool went_back() const override { return false; }
     Task<Outcome<ComparedPage>> compare(std::string after) override {
         return without_races(&parts_, compare_page(&parts_, std::move(after)));
     }

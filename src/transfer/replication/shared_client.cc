@@ -22,6 +22,7 @@ class DestinationInTurn final : public Destination {
 
     [[nodiscard]] bool is_hamster() const override { return real_->is_hamster(); }
     [[nodiscard]] const std::string& epoch() const override { return real_->epoch(); }
+    [[nodiscard]] bool went_back() const override { return real_->went_back(); }
     Task<s3client::Outcome<ComparedPage>> compare(std::string after) override {
         return real_->compare(std::move(after));
     }
