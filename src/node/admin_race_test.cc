@@ -57,6 +57,36 @@ TEST(AdminRace, DisablingBringsBackNoUserAndNoName) {
     }
 }
 
+// The request was authorized against the tags of that version.
+TEST(AdminRace, TagsGoToTheNullVersionThatTheAnswerNames) {
+    Scene scene;
+    scene.start();
+    const auto s3 = [&scene](const std::string& start, const std::string& body) {
+        return scene.to_s3({}, "s3", start, body);
+    };
+    constexpr int kRounds = 3 * kRaceRounds;
+    scene.ask(s3("PUT /box", ""));
+    for (int round = 0; round < kRounds; ++round)
+        scene.ask(s3(fmt::format("PUT /box/{}", round), ""));
+    scene.ask(s3("PUT /box?versioning=",
+                 "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"));
+    int on_null_version = 0;
+    for (int round = 0; round < kRounds; ++round) {
+        const std::string path = fmt::format("/box/{}", round);
+        const auto answers =
+            race(&scene, s3("PUT " + path, ""),
+                 s3("PUT " + path + "?tagging=",
+                    "<Tagging><TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet></Tagging>"),
+                 round);
+        ASSERT_EQ(status_of(answers[1]), 200) << answers[1];
+        const bool names_null = answers[1].contains("x-amz-version-id: null");
+        on_null_version += names_null ? 1 : 0;
+        const std::string newest = scene.ask(s3("GET " + path + "?tagging=", ""));
+        EXPECT_EQ(newest.contains("<Key>a</Key>"), !names_null) << round << answers[1];
+    }
+    EXPECT_GT(on_null_version, 0);
+}
+
 TEST(AdminRace, ADeletedUserLeavesNoKey) {
     Scene scene;
     scene.start();

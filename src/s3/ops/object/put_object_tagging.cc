@@ -23,11 +23,12 @@ runtime::Task<S3Result<Reply>> replace_tags(Context* context, const VerifiedRequ
     put.set_bucket_id(access.bucket.bucket_id());
     put.set_key(request->key());
     // The tags of the version that was found, and not of one that is newer by then.
-    const auto found = base::VersionId::from_bytes(version.version_id());
+    const auto found =
+        base::VersionId::from_bytes(version.version_id()).value_or(base::VersionId{});
     if (wanted) {
         put.set_version_id(std::string(wanted->view()));
-    } else if (found && !found->is_zero()) {
-        put.set_version_id(version.version_id());
+    } else if (access.bucket.versioning() != proto::VERSIONING_NEVER) {
+        put.set_version_id(std::string(found.view()));
     }
     *put.mutable_tags() = std::move(tags);
     auto committed = co_await commit(context, request, std::move(command));
