@@ -1,5 +1,7 @@
-// The two addresses of a node's cluster port: where the others reach it, which the metadata has,
-// and where it listens, which nobody remembers. Pure.
+// Derives a node's network addresses from its options. The cluster port, on which nodes talk to
+// each other, has two: the advertised address, where other nodes reach it and which is stored in
+// the metadata, and the listen address, which is computed at each start and never stored. All
+// functions are pure.
 #pragma once
 
 #include <string>
@@ -9,17 +11,19 @@
 
 namespace hamster::node {
 
-// What the options say of the first, without a guess: -advertise, a -listen that names one address,
-// or the entry of -peers that is called like this node. Empty: nothing.
+// Returns the advertised address if the options state it: -advertise, a -listen that names one
+// address, or the entry of -peers that has this node's name. Otherwise returns an empty string.
 std::string told_address(const Options& options);
 
-// `before`: what it was; empty: the node is new.
+// Returns the address to advertise, falling back on the previous one or on the host name. `before`
+// is the previous one, and is empty for a new node.
 Result<std::string> announced_address(const Options& options, const std::string& before);
 
-// A node with a name listens on all addresses: its name may lead to another one tomorrow.
+// A node that is known by a DNS name listens on all addresses, because the name may later resolve
+// to another one.
 std::string listen_address(const Options& options, const std::string& announced);
 
-// -public-url, or else a guess from the address of S3. Empty: the node serves no S3.
+// Returns -public-url, or else a guess from the S3 address. Empty if the node does not serve S3.
 std::string s3_url_for_applications(const Options& options);
 
 }  // namespace hamster::node

@@ -110,7 +110,7 @@ Task<Result<bool>> has_metadata(runtime::Disk* disk) {
 Task<Result<proto::Epoch>> set_metadata_aside(runtime::Disk* disk, Identity* identity,
                                               proto::Epoch epoch) {
     forget_floor(&epoch);
-    // First, because a release that knows no epochs would let the node vote.
+    // The format is raised first, because a release that knows no epochs would let the node vote.
     Identity next = *identity;
     next.format = std::max(next.format, meta::kRecordsRecoveriesFrom);
     auto done = co_await note_format(disk, next);

@@ -1,6 +1,10 @@
-// Sets aside metadata that must not be used any more, so that the node returns to its cluster
-// without it (docs/adr/0029). The metadata is moved, never deleted, and the shards stay as they
-// are. It runs before the stores are opened.
+// Moves a node's metadata out of use, so that the node rejoins its cluster and receives the
+// metadata of the other members (docs/adr/0029). This is needed when its own copy is damaged or
+// lost, or when the cluster was recovered without it. The files are moved to meta/set-aside-N,
+// never deleted, and the shards are not touched.
+//
+// These functions run before the stores are opened. "Epoch" is the recovery epoch
+// (cluster/membership/epoch.h).
 #pragma once
 
 #include "base/result.h"
@@ -10,16 +14,16 @@
 
 namespace hamster::node {
 
-// Whether meta/ holds a log, a vote or a store.
+// Whether meta/ holds a Raft log, a vote file or a metadata store.
 runtime::Task<Result<bool>> has_metadata(runtime::Disk* disk);
 
-// Answers the epoch, in which the node is returning now. After an interruption the next start does
-// the rest.
+// Moves the metadata and returns the stored epoch, whose state is now RETURNING (rejoining). If it
+// is interrupted, the next start finishes the move.
 runtime::Task<Result<proto::Epoch>> set_metadata_aside(runtime::Disk* disk, Identity* identity,
                                                        proto::Epoch epoch);
 
-// At each start: sets aside what is to be, and lets a member return that has lost its metadata.
-// Answers the epoch to start in. `has_others`: the node knows other members.
+// Called at each start. Finishes a pending move, and makes a member that has lost its metadata
+// rejoin. Returns the epoch to start in. `has_others` says that the node knows other members.
 runtime::Task<Result<proto::Epoch>> prepare_epoch(runtime::Disk* disk, Identity* identity,
                                                   bool has_others);
 

@@ -19,7 +19,8 @@ using runtime::Task;
 
 namespace {
 
-// This is longer than the others remember a leader that was this node, or that needed it.
+// Longer than the other members keep reporting a leader that was this node, or that needed its
+// vote.
 constexpr runtime::Micros kFirstPause = std::chrono::seconds(4);
 // Each start reads the whole log, so the pauses grow to this many times the first.
 constexpr int kLongestPause = 8;

@@ -1,8 +1,10 @@
-// A member of a cluster whose disks keep it from starting. It does not exit: a supervisor would
-// restart it for ever, and no command reaches a container in a crash loop. It says why it waits,
-// and holds no lock meanwhile, so that `hamster recover` can run beside it. If the other members
-// have a leader, they have all committed changes, and the node takes their metadata by itself.
-// Control loop.
+// Handles a cluster member that cannot start because of its disks. The process waits and retries
+// instead of exiting: a supervisor would restart it for ever, and no command reaches a container in
+// a crash loop. While it waits it reports the reason and holds no lock, so `hamster recover` can
+// run beside it.
+//
+// If the other members have a leader, they have all committed changes, and the node replaces its
+// metadata with theirs automatically. Used by `Service`, on the control loop.
 #pragma once
 
 #include "node/service.h"
@@ -17,9 +19,11 @@ class BlockedMember {
         : process_(process), options_(options), waiting_(process->control, options) {}
 
     // Called after a failed start, with all disks closed. Returns true when it is time to start
-    // again or to stop. Returns false at once for a node alone, and for an error in the settings.
+    // again or to stop. Returns false at once for a single-node cluster, and for a configuration
+    // error.
     runtime::Task<bool> wait(Error error);
-    // From then on, an empty directory is a disk that is not mounted, and no new node.
+    // Whether the disks were found to belong to a member. If so, an empty directory means an
+    // unmounted disk, and no new node may be created in it.
     [[nodiscard]] bool has_seen_member() const { return has_seen_member_; }
 
   private:

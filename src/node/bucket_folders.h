@@ -1,5 +1,7 @@
-// Empty folders in the top of a disk, which stand for buckets as they do in MinIO. A folder is
-// removed once its bucket exists, so that a deleted bucket does not come back. Control loop.
+// Finds empty folders at the top of a data disk, so that the node can create a bucket for each.
+// Setups written for MinIO create buckets this way, with `mkdir`. A folder is removed once its
+// bucket exists, so that a deleted bucket does not come back. The buckets themselves are created in
+// first_buckets.h. Runs on the control loop.
 #pragma once
 
 #include <memory>
@@ -12,24 +14,24 @@
 
 namespace hamster::node {
 
-// It is the name of a bucket, and of nothing that a node keeps there.
+// Whether this is a valid bucket name, and not the name of one of the node's own files.
 bool may_be_bucket_folder(std::string_view name);
 
-// Before a node is made, whose disks must be empty: moves the folders to .new-buckets.
-// It changes nothing if a disk has a node, or other people's files.
+// Moves the folders to .new-buckets, because a new node needs empty disks. It changes nothing if a
+// disk already holds a node or foreign files.
 runtime::Task<Result<void>> set_folders_aside(DiskOptions disks);
-// Whether that would move any.
+// Whether set_folders_aside() would move any folder.
 runtime::Task<bool> has_folders_to_set_aside(DiskOptions disks);
-// Undoes that, if the disks are refused.
+// Undoes set_folders_aside(), for when the disks turn out to be unusable.
 runtime::Task<void> put_folders_back(DiskOptions disks);
 
 struct BucketFolder {
-    std::weak_ptr<runtime::Drive> drive;  // a disk that fails must be let go
+    std::weak_ptr<runtime::Drive> drive;  // weak, so that a failed disk can be released
     std::string path;                     // on the drive
     std::string bucket;
 };
 
-// On the disks of a running node, with those that were set aside.
+// Lists the folders on the disks of a running node, including those in .new-buckets.
 runtime::Task<std::vector<BucketFolder>> find_bucket_folders(DiskOptions disks);
 runtime::Task<Result<void>> remove_bucket_folder(BucketFolder folder);
 

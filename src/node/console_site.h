@@ -1,5 +1,7 @@
-// The console and the admin API of a node: one more S3 server on each I/O loop, behind a door. They
-// have a listener of their own, or get their connections from the admin address. Control loop.
+// Serves the web console and the admin API of a node. It runs one more S3 server on each I/O loop,
+// with the console's endpoint in front of it. These servers either have a listener of their own
+// (-console), or take over connections that were accepted on the admin address, which also serves
+// /metrics and the health checks. Called on the control loop.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +17,7 @@
 
 namespace hamster::node {
 
-// It is the handler of the admin address from the start, and serves the console after open().
+// Handles the admin address from the beginning of a start, and serves the console after open().
 class ConsoleSite final : public admin::HttpHandler {
   public:
     // The pointers outlive it.
@@ -23,10 +25,12 @@ class ConsoleSite final : public admin::HttpHandler {
                 const s3::Settings* settings);
 
     using MakeFront = std::function<std::unique_ptr<Front>(runtime::World*, const console::Site*)>;
-    // When the backend is complete. `tls`: that of S3, or null.
+    // Call when the admin backend is fully initialized. `tls` is the S3 server's TLS setup, or
+    // null.
     runtime::Task<Result<void>> open(std::vector<runtime::World*> io, MakeFront make_front,
                                      runtime::TlsServer* tls, iam::Fetch fetch);
-    // Once, and before the server of the admin address stops. True when every request had finished.
+    // Call once, before the server of the admin address stops. Returns true if all requests
+    // finished within `limit`.
     runtime::Task<bool> drain(runtime::Micros limit);
 
     runtime::Task<admin::HttpAnswer> handle(admin::HttpRequest request) override;

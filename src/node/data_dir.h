@@ -1,18 +1,19 @@
-// The data directory: what it is, whose it is, and whether this binary may use it.
+// Locks, creates and validates a node's data directory: which cluster and node it belongs to, and
+// whether this release can read its format. Error messages tell the operator what to do. The
+// directory holds:
 //
-//   hamster.format   identity and format version, human readable, checksummed; written last by
-//                    init, so a directory with it is complete. docs/formats/data-directory.md
-//   cluster.secret   0600; seals the secrets in the metadata. It and its like:
-//   cluster/trust/secrets.h node.key  node.crt  ca.crt  cluster.acquaintances cluster/trust/trust.h
-//   cluster.epoch    after a recovery: cluster/membership/epoch.h
-//   node.told        what `serve` was told last about the node: saved_flags.h
+//   hamster.format   identity and format level, human readable, checksummed. Written last by
+//                    init, so a directory with it is complete (docs/formats/data-directory.md)
+//   cluster.secret   mode 0600; encrypts the secrets in the metadata (cluster/trust/secrets.h)
+//   node.key, node.crt, ca.crt, cluster.acquaintances
+//                    TLS credentials and the known members (cluster/trust/trust.h)
+//   cluster.epoch    the recovery epoch, after a recovery (cluster/membership/epoch.h)
+//   node.told        the flags that `serve` was last given (saved_flags.h)
 //   lock             held by the process that uses the directory
-//   reserve          space against a full disk: reserve.h
-//   meta/  shards/   the stores
-//   checkpoints/     copies of the metadata: meta/recovery/checkpoints.h
+//   reserve          space that is released when the disk fills up (reserve.h)
+//   meta/  shards/   the metadata store and the shard store
+//   checkpoints/     copies of the metadata (meta/recovery/checkpoints.h)
 //   admin.sock       the control socket of the running node
-//
-// Errors say what to do.
 #pragma once
 
 #include <cstdint>
@@ -29,11 +30,11 @@ namespace hamster::node {
 
 inline constexpr std::string_view kFormatFile = "hamster.format";
 inline constexpr std::size_t kMaxFormatBytes = 4096;
-// While it exists the node does not agree to a higher level of its cluster. An operator's file:
-// `hamster hold-level`.
+// While this file exists, the node refuses a higher format level for its cluster. The operator
+// creates it with `hamster hold-level`.
 inline constexpr std::string_view kHoldFile = "level.held";
 inline constexpr std::string_view kFoundingFile = "hamster.founding";  // an init under way
-// While it exists the node waits for its peers, and has served no client: form.h.
+// While this file exists, the node waits for its peers and has served no client (form.h).
 inline constexpr std::string_view kFormingFile = "cluster.forming";
 using cluster::kSecretFile;
 inline constexpr std::string_view kLockFile = "lock";
@@ -43,8 +44,9 @@ inline constexpr std::string_view kShardsDir = "shards";
 inline constexpr std::string_view kCheckpointsDir = "checkpoints";
 inline constexpr std::string_view kControlSocket = "admin.sock";
 
-// Ends the messages about a directory without a node. Whoever runs init where a member's disk is
-// not mounted gets a second store with the same keys, and what it acknowledges nobody else sees.
+// Returns the error for a directory without a node, with advice to check the mount. Running init
+// where a member's disk is not mounted would create a second store with the same access keys, whose
+// acknowledged writes no other node sees.
 Error no_node_error(std::string_view facts);
 
 // In the top of every drive of MinIO.
@@ -59,10 +61,11 @@ struct Identity {
     base::NodeId node;
     std::uint64_t created_ms = 0;
     bool is_newcomer = false;  // joined a cluster; otherwise founded it
-    // The highest level that its cluster may have: a release that does not know it cannot use the
-    // directory.
+    // The highest format level that its cluster may have reached. A release that does not know this
+    // level cannot use the directory.
     std::uint32_t format = meta::kFirstLevel;
-    // `hamster server` has made the store, in 0.17.0 or later: MinIO's variables count there.
+    // The store was created by `hamster server` (0.17.0 or later), so MinIO's variables apply to
+    // it.
     bool is_like_minio = false;
     bool operator==(const Identity&) const = default;
 };
@@ -75,27 +78,27 @@ Result<Identity> parse_identity(std::string_view text, std::uint32_t known = met
 // missing.
 runtime::Task<Result<Identity>> claim_data_dir(runtime::Disk* disk,
                                                std::uint32_t known = meta::kLevel);
-// From here on the directory is `identity.format`'s; durable when it returns.
+// Rewrites the format file with `identity`. The change is durable on return.
 runtime::Task<Result<void>> note_format(runtime::Disk* disk, Identity identity);
 
-// Whether the directory is empty, or has only what an init or a join left that was interrupted;
-// then it takes the lock. False: it has a node, or had one. Other files are refused.
+// Returns true and takes the lock if the directory is empty or holds only the remains of an
+// interrupted init or join. Returns false if it has or had a node. Foreign files are an error.
 runtime::Task<Result<bool>> claim_if_unmade(runtime::Disk* disk);
-// Removes what such an init or join left. A node that was never finished has voted for nothing and
-// holds nothing.
+// Removes the remains of an interrupted init or join. This is safe, because such a node has never
+// voted and holds no data.
 runtime::Task<Result<void>> discard_unfinished(runtime::Disk* disk);
 
 // A file, or a directory with all in it.
 runtime::Task<Result<void>> remove_tree(runtime::Disk* disk, std::string top);
 
-// Takes the lock and answers the identity to found the node with: a new one, or that of an init
-// that was interrupted. Refuses a directory that holds anything but hamster's own half-made files.
+// Takes the lock and returns the identity for a new cluster's first node: a fresh one, or that of
+// an interrupted init. Refuses a directory that holds anything but Hamster's own unfinished files.
 runtime::Task<Result<Identity>> begin_init(runtime::World* world,
                                            std::uint32_t known = meta::kLevel);
 // The same for a node that joins `cluster`, whose level is not known yet.
 runtime::Task<Result<Identity>> begin_join(runtime::World* world, base::ClusterId cluster,
                                            std::uint32_t known = meta::kLevel);
-// The stores are founded: the directory is complete. `is_forming`: with kFormingFile.
+// Marks the directory as complete, once its stores exist. `is_forming` also creates kFormingFile.
 runtime::Task<Result<void>> finish_init(runtime::Disk* disk, Identity identity,
                                         bool is_forming = false);
 

@@ -46,7 +46,7 @@ std::string mark_of_unfinished(const transfer::DeclaredBucket& bucket) {
     return fmt::format("{}{}\n", kUnfinishedBucket, bucket.name);
 }
 
-// Those that begin so, or all others.
+// Returns the lines that begin with `start`, or with `begin_so` false all other lines.
 std::string noted_lines(std::string_view text, std::string_view start, bool begin_so) {
     std::string lines;
     for (const auto part : std::views::split(text, '\n')) {
@@ -154,7 +154,7 @@ Task<Result<void>> Declarations::start(jobs::Group* group) {
     co_return Result<void>{};
 }
 
-// Not to be ready is not enough: clients that do not ask would store clear text.
+// Failing the readiness check is not enough: clients that ignore it would store plaintext.
 Task<Result<void>> Declarations::wait_for_encryption() {
     for (bool is_first = true; options_->must_encrypt; is_first = false) {
         CO_TRY_ASSIGN(const bool is_on, node_->key_ring->encrypts_all(node_->metadata->here()));
@@ -194,8 +194,8 @@ Task<Result<void>> Declarations::apply_all() {
             applied = co_await note(noted_lines(marks_, kUnfinishedBucket, false), true);
         }
         if (applied) continue;
-        // An upgrade goes on only when this node is ready, and a full store needs clients that
-        // delete. Once it was ready it stays so: else all nodes could drop out together.
+        // A rolling upgrade continues only when this node is ready, and a full store needs clients
+        // that delete. A node that was ready stays ready, or all nodes could drop out together.
         const bool must_serve =
             applied.error().code == Code::kNoSpace ||
             (!is_cluster_silent(applied.error()) && is_level_low() && !is_early()) ||
@@ -224,7 +224,7 @@ Task<Result<void>> Declarations::apply(const Declared* one) {
     CO_TRY_ASSIGN(const proto::Site site, meta::site_of(*viewed));
     const std::string mark = mark_of_declared(*one, node_->facts.node);
     if (is_first_start_ && !marks_.contains(mark)) {
-        // Like a restart, a further node must not bring back a key that was revoked.
+        // A node that joins later must not bring back a revoked key, just as a restart must not.
         CO_TRY_ASSIGN(const bool is_late, was_set_up_before(node_->facts.node, *wanted, *viewed));
         const std::string lines = is_late ? marks_ + mark : marks_;
         const auto noted = co_await note(lines);
@@ -232,7 +232,8 @@ Task<Result<void>> Declarations::apply(const Declared* one) {
     }
     const bool is_known = !mark.empty() && marks_.contains(mark);
     if (meta::is_second_site(site) || meta::has_stepped_down(site)) {
-        // It is noted all the same: a restart after a promotion must not undo what has followed.
+        // It is still recorded as applied: a restart after a promotion must not undo replicated
+        // changes.
         LOG_WARN("node", "this site follows another one, and does not apply {}: do that there",
                  one->source);
     } else if (is_known) {
@@ -286,7 +287,8 @@ Task<Result<void>> Declarations::note_keys(const transfer::Declaration* wanted) 
     co_return noted;
 }
 
-// Older marks go, so that going back to an earlier file is a change, too.
+// Drops the marks of earlier declarations, so that going back to an earlier file counts as a
+// change.
 std::string Declarations::present_marks() const {
     std::string marks =
         noted_lines(marks_, kSeenKeyLine, true) + noted_lines(marks_, kUnfinishedBucket, true);
@@ -309,8 +311,9 @@ Task<Result<void>> Declarations::note(std::string lines, bool is_last) {
     co_return written;
 }
 
-// Notes what is about to change. Else half of it would pass for somebody's change, after a crash or
-// in the eyes of the next declaration: a bucket would stay without its lock.
+// Records what is about to change. Otherwise a half-applied declaration would look like an
+// operator's change, after a crash or to the next declaration, and a bucket could stay without its
+// object lock.
 Task<Result<void>> Declarations::announce(const transfer::Declaration* wanted, std::string source,
                                           bool is_new) {
     if (marks_.empty()) co_return Result<void>{};  // all are applied in full
@@ -363,7 +366,7 @@ Task<Result<void>> Declarations::change(const transfer::Declaration* wanted, std
     co_return Result<void>{};
 }
 
-// What differs now, somebody has changed since: perhaps in an emergency.
+// Whatever differs now was changed on purpose, perhaps in an emergency, so it is only logged.
 Task<Result<void>> Declarations::revisit(const transfer::Declaration* wanted, std::string source) {
     for (const transfer::DeclaredBucket& bucket : wanted->buckets) {
         if (!marks_.contains(mark_of_unfinished(bucket))) continue;

@@ -1,4 +1,9 @@
-// Applies Options::declared when a node starts. Control loop.
+// Applies the declarations in Options::declared when a node starts. A declaration lists the
+// buckets, users, keys and policies that the store should have, as a file for `hamster apply` does.
+//
+// The file node.applied records what this node has applied. A declaration that is unchanged since
+// an earlier start is not applied again, so a restart does not undo what an operator changed in the
+// meantime. Runs on the control loop.
 #pragma once
 
 #include <cstddef>
@@ -16,15 +21,17 @@ class Declarations {
     // Both outlive it.
     Declarations(admin::Backend* node, const Options* options) : node_(node), options_(options) {}
 
-    // Before the log gets its first entry. A first start lasts, through crashes, until all is
-    // applied.
+    // Call before the Raft log gets its first entry. The node stays in its "first start", even
+    // across crashes, until all declarations have been applied.
     runtime::Task<Result<void>> open(runtime::Disk* disk, bool has_no_log);
-    // An error: the node is alone, and its store refuses one. A member of a cluster starts anyway,
-    // because the others need its vote and its shards, and goes on trying in the background.
+    // Fails if the store of a single-node cluster refuses a declaration. A member of a larger
+    // cluster starts anyway, because the others need its vote and its shards, and retries in the
+    // background.
     runtime::Task<Result<void>> start(jobs::Group* group);
-    // After start(), for Options::must_encrypt. kClosed: the node is stopped meanwhile.
+    // With Options::must_encrypt, waits until all new objects are encrypted. Call after start().
+    // Returns kClosed if the node is stopped meanwhile.
     runtime::Task<Result<void>> wait_for_encryption();
-    // Why the node must not be ready yet; empty: it may.
+    // Why the node must not report itself ready yet. Empty if it may.
     [[nodiscard]] const std::string& lack() const { return lack_; }
 
   private:
@@ -50,7 +57,7 @@ class Declarations {
     std::size_t done_ = 0;
     std::string marks_;  // the lines of node.applied
     std::string lack_;
-    std::optional<runtime::Time> answered_at_;  // when the cluster first did
+    std::optional<runtime::Time> answered_at_;  // when the cluster first responded
 };
 
 }  // namespace hamster::node

@@ -1,4 +1,6 @@
-// What a node makes its store match when it starts: Options::declared.
+// One declaration that a node applies when it starts: the buckets, users, keys and policies that
+// the store should have. The command line builds these from a file or from MinIO's environment
+// variables, and passes them in Options::declared. declarations.h applies them.
 #pragma once
 
 #include <functional>
@@ -16,14 +18,15 @@ namespace hamster::node {
 
 struct Declared {
     std::string source;  // for people: the path of a file, or "MinIO's variables"
-    // With its secrets. Null: there is nothing to do for this store. It is asked at each try, on
-    // the control loop, with a confirmed view that has what the earlier ones have changed.
+    // Builds the declaration, including its secrets, or returns null if there is nothing to do for
+    // this store. Called at each attempt, on the control loop, with a linearizable view that
+    // includes the changes of the preceding declarations.
     std::function<Result<std::shared_ptr<const transfer::Declaration>>(const meta::View&)> make;
-    // It differs whenever the declaration or one of its secrets does. If this node has applied it
-    // at an earlier start, only missing buckets are made: a restart undoes nobody's change, and is
-    // never refused. Empty: it is applied in full at each start.
+    // Changes whenever the declaration or one of its secrets does. If this node has applied the
+    // same fingerprint at an earlier start, only missing buckets are created, so a restart undoes
+    // no change and is never refused. If empty, the declaration is applied in full at each start.
     std::string fingerprint;
-    bool lists_others = false;  // the log names what the store has besides
+    bool lists_others = false;  // log what the store has that the declaration does not name
 };
 
 }  // namespace hamster::node

@@ -19,7 +19,8 @@ namespace hamster::node {
 
 namespace {
 
-// Of the record of a key. One whose details are cut may have.
+// Whether this feed record of a key says that a declaration set its secret. A record with truncated
+// details counts as one.
 bool has_declared_secret(const proto::FeedRecord& record) {
     const std::string& details = record.details();
     return record.operation() == "Apply" &&

@@ -1,5 +1,10 @@
-// A start sets each key pair of a declaration only once, so it never brings back one that was
-// revoked or replaced since (docs/adr/0107). Pure over a view; not for a loop.
+// Keeps a restart from bringing back a revoked access key. A node sets each key pair of its
+// declaration (declared.h) only once, and records an HMAC of the pair in the file node.applied. A
+// pair that was revoked or replaced since then is left out when the declaration is applied again
+// (docs/adr/0107).
+//
+// It only reads a metadata view, but that may take long: call it on the blocking pool, not on an
+// event loop.
 #pragma once
 
 #include <cstdint>
@@ -21,12 +26,13 @@ class SeenKeys {
   public:
     SeenKeys(const base::NodeId& node, std::string_view lines);
 
-    // Takes out of `wanted` what would bring an ended pair back, and answers their access keys.
-    // If the store lacks a key, it may read the whole feed.
+    // Removes from `wanted` whatever would restore a revoked or replaced pair, and returns their
+    // access key ids. If the store lacks a key, this may read the whole change feed.
     Result<std::vector<std::string>> leave_out_ended(const meta::View& view,
                                                      const admin::Identities& identities,
                                                      transfer::Declaration* wanted) const;
-    // For its pairs that have no line yet. `view` is from after it was applied.
+    // Returns lines for node.applied for the pairs of `wanted` that have none yet. `view` must be
+    // from after `wanted` was applied.
     [[nodiscard]] Result<std::string> new_lines(const meta::View& view,
                                                 const transfer::Declaration& wanted) const;
 
@@ -37,7 +43,7 @@ class SeenKeys {
 
     base::NodeId node_;
     std::set<std::string> marks_;
-    // By access key: how far the feed had come when its newest pair was noted.
+    // By access key id: the feed's next sequence number when the key's newest pair was recorded.
     std::map<std::string, std::uint64_t> noted_at_;
 };
 

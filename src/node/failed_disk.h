@@ -1,5 +1,6 @@
-// What a start says when it fails because of the disk: that first, and no advice that loses data if
-// it was only a cable.
+// Rewrites the error of a failed start for the operator when the disk is the cause. The message
+// names the disk failure first, and adds no recovery advice that would lose data if the cause was
+// only a loose cable.
 #pragma once
 
 #include "base/result.h"
@@ -7,12 +8,13 @@
 
 namespace hamster::node {
 
-// Other errors stay as they are. Pure.
+// Rewrites the errors of a full, read-only or failing disk, and returns others unchanged. Pure.
 Error name_failed_disk(Error error);
-// The same, and also for what looks like damage of one file on a disk that takes no write.
+// Like name_failed_disk(), but also tries a write, to recognize a failing disk behind what looks
+// like one damaged file.
 runtime::Task<Error> examine_failed_start(runtime::Disk* disk, Error error);
 
-// Adds the advice to an error from opening the metadata, if that is damaged.
+// Adds recovery advice to an error from opening the metadata, if it reports corruption.
 Error name_damaged_metadata(Error error);
 // Whether it comes from RocksDB, whose errors Disk::errors() does not count.
 bool is_store_error(const Error& error);

@@ -1,6 +1,7 @@
-// Makes the buckets that are missing, for root, as a plain CreateBucket would: those of
-// Options::buckets, and those of empty folders if the store has that setting. A node for
-// development goes on looking for such folders while it runs. Control loop.
+// Creates missing buckets when a node starts, owned by root and as a plain CreateBucket would. They
+// are those in Options::buckets and, if the cluster has that setting, one for each empty folder at
+// the top of a disk (bucket_folders.h). A node in development mode keeps polling for new folders
+// while it runs. Runs on the control loop.
 #pragma once
 
 #include <set>
@@ -25,8 +26,8 @@ class FirstBuckets {
           is_like_minio_(identity.is_like_minio),
           left_(options->buckets) {}
 
-    // Returns when they are there, or when the cluster does not answer. Then it goes on trying in
-    // the background: the node must start although most others are down.
+    // Returns when the buckets exist, or when the cluster does not respond. In that case it retries
+    // in the background, because a node must be able to start while most others are down.
     runtime::Task<void> start(jobs::Group* group);
 
   private:

@@ -69,7 +69,7 @@ class Newcomer {
 
   private:
     Task<Result<void>> get_in();
-    // Nullopt: it is to found.
+    // Returns nullopt if this node is to create the cluster.
     Task<Result<std::optional<Invitation>>> wait_in(cluster::Lobby* lobby);
     Task<Result<Invitation>> ask_for_token(cluster::JoinPeers join);
     Task<Result<void>> found();
@@ -135,7 +135,7 @@ Task<Result<void>> Newcomer::get_in() {
 }
 
 Task<Result<std::optional<Invitation>>> Newcomer::wait_in(cluster::Lobby* lobby) {
-    std::optional<std::vector<std::string>> spells;  // of the last round, if all were empty
+    std::optional<std::vector<std::string>> spells;  // of the last round, if all peers were empty
     for (;;) {
         std::vector<std::string> asked = options_.peers.addresses;
         if (!self_.address.empty() && !options_.peers.has(self_.address)) {
@@ -296,7 +296,8 @@ Task<Result<void>> Forming::wait_for_layout(objects::DataPath* data_path) {
     co_return Result<void>{};
 }
 
-// Each node asks after its own port is open. So of two such stores, one at least sees the other.
+// Each node asks only after its own port is open, so of two separate stores at least one sees the
+// other.
 Task<Result<void>> Forming::check_peers(cluster::Cluster* cluster, Identity identity) {
     const cluster::PeerList& peers = options_->peers;
     if (!key_ || peers.addresses.empty()) co_return Result<void>{};

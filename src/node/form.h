@@ -1,9 +1,11 @@
-// How nodes with the same Options::peers become one cluster by themselves, and never two
-// (docs/adr/0040-peers-form-one-cluster.md). Control loop.
+// Bootstraps a cluster from a static list of peers (Options::peers). Nodes with the same list
+// become exactly one cluster, never two, without an operator's help
+// (docs/adr/0040-peers-form-one-cluster.md).
 //
-// First an empty node founds or joins: form_data_dir(). Then it runs, but serves no client until
-// the cluster has formed: Forming. Both wait as long as it takes, and say why. They end with
-// kClosed when Options::stop is requested.
+// There are two phases. In form_data_dir() an empty node either creates the cluster or joins it.
+// Then the node runs, but `Forming` keeps it from serving clients until the cluster has formed.
+// Both phases wait without a timeout and report what they wait for. They return kClosed when
+// Options::stop is requested. Runs on the control loop.
 #pragma once
 
 #include <optional>
@@ -36,7 +38,8 @@ class Forming {
                                      Identity identity);
 
   private:
-    // Of a node that has served. One that is alone waits while a peer serves another cluster.
+    // For a node that has served before. A single-node cluster waits here while one of its peers
+    // serves another cluster.
     runtime::Task<Result<void>> check_peers(cluster::Cluster* cluster, Identity identity);
     runtime::Task<Result<void>> wait_for_layout(objects::DataPath* data_path);
     runtime::Task<Result<void>> wait_for_peers(cluster::Cluster* cluster, Identity identity);

@@ -1,5 +1,8 @@
-// The S3 server of one I/O loop, with its own cache of credentials and its IAM service. All of that
-// runs on this loop only. The methods are called from the control loop.
+// The S3 front end of one I/O loop: an S3 server with its own listener, credential cache and IAM
+// service. A node creates one for each loop and each kind of address (S3, websites, console).
+//
+// All of its parts run on that I/O loop only. The methods are called from the control loop, and the
+// coroutines among them switch to the I/O loop themselves.
 #pragma once
 
 #include <memory>
@@ -30,21 +33,20 @@ class Front {
           iam::Fetch fetch, const s3::ServerOptions& options, const console::Site* site,
           mcadmin::Shared* mc_admin);
 
-    // Before open(). `sink` outlives the front.
+    // Call these four before open(). What they are given must outlive the front end.
     void audit_to(s3::AuditSink* sink) { context_.audit = sink; }
-    // The same. It answers a first site with the parts of `transfers`.
+    // Serves the requests of the first site (the one that takes writes) when this is its replica.
     void answer_sites(transfer::Context transfers);
-    // The same.
     void trace_to(s3::Trace* trace) { context_.trace = trace; }
-    // The same.
     void mend_with(reconcile::LostBytes* lost_bytes) { context_.lost_bytes = lost_bytes; }
 
     // Binds the address. Connections wait until serve().
     runtime::Task<Result<void>> open(std::string address, runtime::TlsServer* tls);
     runtime::Task<void> serve();
-    // A connection that was accepted elsewhere.
+    // Serves a connection that was accepted elsewhere, until it closes.
     runtime::Task<void> serve_to_end(std::unique_ptr<runtime::Stream> stream);
-    // Once, also when open() failed or was never called. True when every request had finished.
+    // Call once, even if open() failed or was never called. Returns true if all requests finished
+    // within `limit`.
     runtime::Task<bool> drain(runtime::Micros limit);
 
   private:

@@ -1,25 +1,26 @@
-// Recognizes an incomplete copy of a data directory, such as one from an archive that was cut
-// short.
+// Detects an incomplete copy of a data directory, such as one from a truncated archive.
 //
-// A node alone with one disk has nothing to repair such a copy from. So it lists its files when it
-// stops, and the start of a copy compares them with this list. The list lies both in meta/ and in
-// shards/. A start needs both directories, and an archive can end within only one of them, so one
-// list is always there. Control loop, with the lock of the data directory.
+// A single-node cluster with one disk has nothing to repair such a copy from. So it writes a list
+// of its files and their sizes when it stops, and a start from a copy checks the files against the
+// list. The list is stored both in meta/ and in shards/. A start needs both directories, and an
+// archive can end within only one of them, so one list is always there. Call on the control loop,
+// with the lock of the data directory held.
 #pragma once
 
 #include "runtime/world.h"
 
 namespace hamster::node {
 
-// Releases that open lower formats would change the files, and leave the list.
+// Releases that open lower formats would change the files without removing the list.
 inline constexpr std::uint32_t kInventoryFromFormat = 20;
 
 // After all stores are closed. A failure costs only the check.
 runtime::Task<void> write_inventory(runtime::Disk* disk);
-// Reason::kIncompleteCopy, unless `accepts_loss`: files that nothing can replace are missing or
-// short. If only others are, the directory is marked as a copy: disk.birth may be among them.
+// Fails with Reason::kIncompleteCopy if irreplaceable files are missing or truncated, unless
+// `accepts_loss`. If it passes although files are missing, it marks the directory as a copy,
+// because disk.birth, by which copies are otherwise detected, may be among them.
 runtime::Task<Result<void>> check_inventory(runtime::Disk* disk, bool accepts_loss);
-// Before a file changes whose absence would refuse a start.
+// Call before changing any file whose absence would make check_inventory() fail.
 runtime::Task<void> remove_inventory(runtime::Disk* disk);
 
 }  // namespace hamster::node

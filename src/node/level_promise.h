@@ -1,6 +1,8 @@
-// Before a cluster rises to a level, the leader asks each node for a promise. A node promises by
-// writing the level into its format file: from then on, releases that do not know the level refuse
-// the data directory. It promises nothing while its operator holds the level. Control loop.
+// A node's part in raising the cluster's format level, which says what all nodes can read. Before
+// it raises the level, the leader requests a promise from each node. A node promises by writing the
+// level into its format file, after which releases that do not know the level refuse the data
+// directory. It refuses while the operator keeps a downgrade possible with `hamster hold-level`.
+// Runs on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -18,9 +20,10 @@ class LevelPromise {
     LevelPromise(runtime::Disk* disk, Identity* identity, std::uint32_t known)
         : disk_(disk), identity_(identity), known_(known) {}
 
-    // Durable when it returns, and noted in the identity. kPrecondition: the node refuses.
+    // On success the promise is durable, and the identity is updated. Returns kPrecondition if the
+    // node refuses.
     runtime::Task<Result<void>> promise(proto::PromiseRequest asked);
-    // By `hamster hold-level`.
+    // Whether `hamster hold-level` is in effect.
     runtime::Task<bool> is_held();
 
   private:

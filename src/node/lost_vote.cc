@@ -22,7 +22,8 @@ namespace {
 
 constexpr runtime::Micros kOthersStartWithin = std::chrono::minutes(1);
 constexpr runtime::Micros kSurveyEvery = std::chrono::seconds(1);
-// For less than this a leader is remembered that was this node, or needed it.
+// Longer than the other members keep reporting a leader that was this node, or that needed its
+// vote.
 constexpr runtime::Micros kLeaderRemembered = std::chrono::seconds(3);
 
 // Its path; empty: there is none.

@@ -145,7 +145,7 @@ class NodeImpl final : public Node {
     crypto::KeySource* keys_;
     Options options_;
     RootMarks root_;
-    // Destroyed from the bottom up: whoever uses a part stands below it.
+    // Members are destroyed from the bottom up, so each is declared after those that it uses.
     base::Metrics metrics_;
     jobs::Runner runner_{control_, [this] { return group_ && meta::leads(*group_); }};
     kv::Stalls metadata_stalls_;
@@ -374,7 +374,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
     co_return Result<void>{};
 }
 
-// The group has applied the verdict of a recovery, if there is one.
+// If a recovery has left a verdict, the Raft group has applied it by now.
 Task<Result<void>> NodeImpl::begin_epoch() {
     auto verdict = co_await meta::read_verdict(&control_->disk, std::string(kMetaDir));
     CO_TRY(verdict);
@@ -631,7 +631,7 @@ Task<Result<void>> NodeImpl::open_fronts() {
     s3::ServerOptions server = server_options(false);
     auto opened = co_await listen_on_all_loops(options_.s3_address, server);
     if (!opened) co_return fail(std::move(opened).error(), "the S3 address (-s3) cannot be used");
-    // The places for connections are shared: the descriptors of the process bound them.
+    // Websites share the connection limit of S3, since the process's file descriptors bound both.
     server.serves_websites = true;
     opened = co_await listen_on_all_loops(options_.website_address, server);
     if (!opened) {
@@ -655,7 +655,7 @@ Task<Result<void>> NodeImpl::listen_on_all_loops(std::string address, s3::Server
     co_return Result<void>{};
 }
 
-// It has places of its own: clients of S3 cannot keep an operator out.
+// The console has its own connection limit, so that S3 clients cannot lock an operator out.
 Task<Result<void>> NodeImpl::open_console() {
     if (!options_.console.is_on) co_return Result<void>{};
     ConsoleSite::MakeFront make = [this, server = server_options(true)](runtime::World* world,

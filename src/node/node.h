@@ -1,5 +1,10 @@
-// Builds a node from its parts and takes it down again in order, for the real binary and for the
-// simulator alike. It only wires: the work is done in the modules below. Control loop.
+// A Hamster node, and all of its options. This is the composition root: it builds a node from the
+// parts of the other modules and shuts them down in order, for the real binary and for the
+// simulator alike. It also declares the functions that prepare a data directory (init and join) and
+// that size the options to the machine.
+//
+// Call it on the control loop, the thread that runs Raft and the background work. service.h opens
+// and reopens a node for `hamster serve`.
 #pragma once
 
 #include <cstdint>
@@ -46,26 +51,26 @@ std::string_view version();  // of this binary
 struct Declared;
 
 struct Options {
-    // What the node says about itself. Where it is empty or nullopt, what was said before stands.
-    std::string name;                  // unique in the cluster; at first: the start of the node id
-    std::string listen;                // of the cluster port: addresses.h
+    // How the node describes itself to the cluster. An empty field keeps its previous value.
+    std::string name;                  // unique; default: from host name and node id
+    std::string listen;                // address of the cluster port: addresses.h
     std::string advertise;             // host:port where others reach it; empty: from `listen`
     std::optional<std::string> zone;   // "": none
-    std::uint64_t capacity_bytes = 0;  // at first: the size of the disk
+    std::uint64_t capacity_bytes = 0;  // default: the size of the disk
     std::string host;                  // the machine: nodes on one fail together
     std::string hostname;              // what the operating system calls itself
     std::string release{version()};    // the simulator has older ones
     // For a bug report: the machine and the libraries, and the settings without their secrets.
     std::map<std::string, std::string> system;
     std::map<std::string, std::string> settings;
-    std::string replaces;              // a joiner: name or id of the member whose place it takes
-    bool accepts_less = true;          // a joiner: also if the cluster then survives less
-    cluster::PeerList peers;           // with whom it forms a cluster: form.h
-    std::vector<std::string> buckets;  // are made if they are missing
-    bool founds_like_minio = false;    // a store that it makes: Identity::is_like_minio
-    Result<void> may_found;            // an error: why it makes none
-    std::string first_profile;         // of a store that it makes; empty: automatic
-    bool must_encrypt = false;         // it serves no client until all new objects are encrypted
+    std::string replaces;                       // on join: name or id of the member to replace
+    bool accepts_less = true;                   // on join: even if fault tolerance drops
+    cluster::PeerList peers;                    // with whom it forms a cluster: form.h
+    std::vector<std::string> buckets;           // created if they are missing
+    bool founds_like_minio = false;             // for a new store: Identity::is_like_minio
+    Result<void> may_found;                     // an error forbids creating a new store
+    std::string first_profile;                  // erasure profile of a new store; empty: auto
+    bool must_encrypt = false;                  // serve only once new objects are encrypted
     std::string s3_address = "127.0.0.1:9000";  // empty: no S3 here
     std::string admin_address;                  // empty: no admin endpoint
     std::string website_address;                // empty: no websites here
@@ -75,19 +80,19 @@ struct Options {
     std::string tls_cert;                       // both or none
     std::string tls_key;
     admin::RootCredential root;
-    bool is_isolated = false;          // a test of a clone: cluster/membership/copy_guard.h
+    bool is_isolated = false;          // to test a clone: cluster/membership/copy_guard.h
     bool allows_weak_root = false;     // a well-known key pair, for tests
     bool is_for_development = false;   // raises an alarm
     crypto::KeyWrappers key_wrappers;  // of master keys that are protected outside of the cluster
     std::optional<admin::RootCredential> second_root;      // accepted as well
-    std::uint32_t seeker_rounds = cluster::kSeekerRounds;  // fewer where nothing is secret
-    iam::Fetch fetch;                                      // asks OpenID providers for their keys
-    // The store is made to match them, in this order, before the node is ready: declared.h.
+    std::uint32_t seeker_rounds = cluster::kSeekerRounds;  // PBKDF2 rounds; fewer in tests
+    iam::Fetch fetch;                                      // fetches the keys of OpenID providers
+    // Applied in this order before the node becomes ready (declared.h).
     std::vector<std::shared_ptr<const Declared>> declared;
     s3::Settings s3;
     console::Options console;
     limit::Options limit;
-    int shed_status = 503;  // of SlowDown; or 429
+    int shed_status = 503;  // HTTP status of SlowDown: 503 or 429
     objects::Options objects;
     reconcile::Options reconcile;
     feed::Options feed;
@@ -105,17 +110,17 @@ struct Options {
     std::uint64_t descriptor_limit = 0;  // of the process; 0: not known
     std::uint64_t (*count_descriptors)() = nullptr;    // that it has open; may block
     runtime::Micros drain = std::chrono::seconds(30);  // for requests under way at stop()
-    // Called once when the node learns that it was removed from its cluster: it had better stop.
+    // Called once when the node learns that it was removed from its cluster and should stop.
     std::function<void()> on_removed;
-    // Called once when the node learns that its cluster was recovered without it. It takes no part
-    // any more: stop it and open it again.
+    // Called once when the node learns that its cluster was recovered without it. It no longer
+    // takes part in the cluster: stop it and open it again.
     std::function<void()> on_superseded;
     // Called again and again while the shard index is damaged and the cluster can do without this
     // node. To have the index rebuilt, stop the node and open it again.
     std::function<void()> on_damaged_index;
     // A start that waits for other nodes ends with kClosed when this is requested. May be null.
     const runtime::Stop* stop = nullptr;
-    // Called when the reason changes for which a start waits.
+    // Called whenever the reason for which a start is waiting changes.
     std::function<void(const std::string&, Reason)> on_waiting;
 };
 
@@ -124,14 +129,15 @@ inline constexpr std::string_view kDefaultListen = "127.0.0.1:7946";
 // Segment, log and reserve sizes that suit a disk of `total` bytes. Pure.
 void fit_to_disk(Options* options, std::uint64_t total_bytes);
 
-// What shards can take of one of several disks of this size: proto::Disk::capacity_bytes. Pure.
+// Returns how much of a disk of this size shards may use, on a node with several disks
+// (proto::Disk::capacity_bytes). Pure.
 std::uint64_t shard_capacity_of(std::uint64_t total_bytes);
 
-// Shares out the `most` file descriptors that the process may have, so that none of its parts takes
-// another's. Pure.
+// Divides the process's limit of `most` file descriptors among its parts, so that none can starve
+// another. Pure.
 void fit_to_descriptors(Options* options, std::uint64_t most);
 
-// Caches that suit a process which may use so much memory. Pure.
+// Sizes the caches for a process that may use `memory_bytes`. Pure.
 void fit_to_memory(Options* options, std::uint64_t memory_bytes);
 
 // Makes a data directory a node of a new cluster: identity, cluster secret, empty stores. May be
@@ -145,8 +151,8 @@ runtime::Task<Result<Identity>> init_data_dir(runtime::World* control, crypto::K
 runtime::Task<Result<Identity>> join_data_dir(runtime::World* control, crypto::KeySource* keys,
                                               Options options, std::string token);
 
-// Keeps the cluster from a higher level, or no longer; answers where it is. Also while the node
-// runs.
+// Sets or clears the hold that keeps the cluster from raising its format level. Returns the level
+// in the node's format file. Works while the node runs.
 runtime::Task<Result<std::uint32_t>> hold_level(runtime::World* control, bool is_held);
 
 class Node {
@@ -163,7 +169,7 @@ class Node {
     virtual runtime::Task<void> stop() = 0;
     // Reads the TLS files again; on an error the old certificate stays.
     virtual Result<void> reload_tls() = 0;
-    // From here on these are the key pairs of root. On an error the old ones stay.
+    // Replaces root's key pairs. On an error the old ones stay.
     virtual Result<void> set_root(admin::RootCredentials pairs) = 0;
     [[nodiscard]] virtual const Identity& identity() const = 0;
     virtual admin::Identities& identities() = 0;

@@ -102,7 +102,8 @@ Task<Result<Draft>> draft_own(runtime::World* control, meta::GroupOptions group,
     co_return draft_of(std::move(standing));
 }
 
-// After a recovery, what is here may be newer by its entries, and yet come from an older state.
+// Whether `stamp_ms` lies in the period that the last recovery lost. The local metadata may then
+// have newer log entries than a backup, and yet descend from an older state.
 Task<bool> is_of_lost_time(runtime::Disk* disk, std::uint64_t stamp_ms) {
     auto epoch = co_await cluster::load_epoch(disk);
     auto rescued = co_await meta::rescued_to(disk, std::string(kMetaDir));
@@ -110,7 +111,7 @@ Task<bool> is_of_lost_time(runtime::Disk* disk, std::uint64_t stamp_ms) {
     co_return stamp_ms > **rescued&& stamp_ms <= epoch->steps().rbegin()->at_ms();
 }
 
-// The backup in the place of all that is here, unless that is newer.
+// Plans to replace all local metadata with the backup, unless the local metadata is newer.
 Task<Result<Draft>> draft_backup(runtime::World* control, meta::GroupOptions group,
                                  runtime::Disk* disk, std::string backup, Result<Draft> own) {
     const bool is_unusable =
@@ -153,7 +154,7 @@ Awaited awaited_of(const cluster::Surveyed& other, const Draft& draft) {
     return awaited;
 }
 
-// After a rollback, or the loss of its log: it answers, but makes no majority with this node.
+// A member that was rolled back or has lost its log responds, but forms no quorum with this node.
 bool is_out_of_step(const cluster::Surveyed& other) {
     if (!other.health) return false;
     if (other.health->has_lost_log()) return true;
@@ -337,7 +338,7 @@ Task<Result<void>> rejoin(runtime::World* control) {
     CO_TRY_ASSIGN(Identity identity, claimed);
     auto before = co_await cluster::load_epoch(&control->disk);
     auto rescued = co_await meta::rescued_to(&control->disk, std::string(kMetaDir));
-    proto::Epoch epoch;  // the first one leads to every other
+    proto::Epoch epoch;  // the initial epoch, from which any other can be adopted
     epoch.set_keeps_shards(!before || before->keeps_shards() || !before->steps().empty() ||
                            !rescued || rescued->has_value());
     auto moved = co_await set_metadata_aside(&control->disk, &identity, std::move(epoch));

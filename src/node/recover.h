@@ -1,5 +1,11 @@
-// `hamster recover`, on the data directory of a node that is not running (docs/adr/0029). Making a
-// plan changes nothing, except that it finishes a step that was interrupted.
+// Implements `hamster recover`: disaster recovery on the data directory of a stopped node whose
+// metadata is damaged or whose cluster has lost its quorum for good (docs/adr/0029). The node is
+// either made the only voter, with its own metadata, a checkpoint or a backup, or it is made to
+// rejoin the others.
+//
+// A recovery is planned first and performed afterwards. Planning contacts the other members, and
+// refuses if a recovery would create a second cluster. It changes nothing, except that it finishes
+// a step that was interrupted.
 #pragma once
 
 #include <cstdint>
@@ -14,13 +20,13 @@
 
 namespace hamster::node {
 
-// Another member, which will be awaited.
+// Another member, which the recovered cluster will expect back, and the metadata that it reports.
 struct Awaited {
     enum class Has : std::uint8_t {
         kNoAnswer,
         kNoMetadata,
         kOlder,  // or the same
-        kNewer,  // metadata than what is to be used
+        kNewer,  // than the metadata that the recovery will use
     };
     proto::Node node;
     bool is_voter = false;
@@ -29,9 +35,9 @@ struct Awaited {
 };
 
 struct RecoveryPlan {
-    // Where the metadata is damaged or missing: what takes its place. Else it goes on as it is.
+    // What replaces damaged or missing metadata. If nullopt, the present metadata is used.
     std::optional<meta::Rescue> rescue;
-    bool sets_aside = false;  // what is in meta/ now
+    bool sets_aside = false;  // the present content of meta/ is moved aside first
     meta::PastState state;
     std::uint64_t newest_ms = 0;  // the latest cluster time that anybody has seen
     bool is_in_doubt = false;     // this node's metadata was not what the others had
@@ -41,20 +47,23 @@ struct RecoveryPlan {
     [[nodiscard]] bool loses_nothing() const { return rescue && rescue->is_complete; }
 };
 
-// `backup`: a file on `disk`; empty: none. kPrecondition: there is nothing to recover, or the
-// cluster can go on without it. Each error says what to do.
+// `backup` is the path of a metadata backup on `disk`, or empty. Returns kPrecondition if there is
+// nothing to recover, or if the cluster can continue without a recovery. Each error says what to
+// do.
 runtime::Task<Result<RecoveryPlan>> plan_recovery(runtime::World* control, Options options,
                                                   runtime::Disk* disk, std::string backup);
-// From its next start on the node votes alone. After an interruption it is planned again.
+// From its next start on, the node is the only voter. After an interruption, plan again.
 runtime::Task<Result<void>> perform_recovery(runtime::World* control, Options options,
                                              RecoveryPlan plan);
 
 // kPrecondition: this node knows no others that could have the metadata.
 runtime::Task<Result<void>> check_rejoin(runtime::World* control);
-// The node sets its metadata aside, keeps its shards, and follows whichever epoch it meets.
+// Sets the node's metadata aside and keeps its shards. At its next start the node adopts the
+// recovery epoch and the metadata of the other members.
 runtime::Task<Result<void>> rejoin(runtime::World* control);
 
-// The shards that are kept only because of a recovery.
+// Shards that garbage collection would remove, but that are kept after a recovery in case newer
+// metadata is restored.
 struct KeptShards {
     struct Count {
         std::uint64_t shards = 0;
@@ -66,7 +75,7 @@ struct KeptShards {
     bool has_uncounted = false;        // on such a disk
 };
 runtime::Task<Result<KeptShards>> count_kept_shards(runtime::World* control, Options options);
-// Nothing newer will be restored: they may go.
+// Declares that no newer metadata will be restored, so that these shards may be collected.
 runtime::Task<Result<void>> release_kept_shards(runtime::World* control);
 
 }  // namespace hamster::node

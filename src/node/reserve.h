@@ -1,13 +1,14 @@
-// The file `reserve` holds disk space against other programs. When they have filled the disk, the
-// node gives the space back, so that it can start, read and delete; when there is space, the file
-// grows again. It shrinks in pieces, because the other program may take each piece, too: the last
-// pieces are only for the metadata's log, and the very last only for starts. Its content means
-// nothing, and the node works without it. Control loop.
+// Manages the file `reserve`, a ballast file that holds disk space against other programs. When
+// they have filled the disk, the node shrinks the file, so that it can still start, read and
+// delete. When there is space again, the file grows back. It shrinks in steps, because the other
+// program may take each released piece too. The last pieces are released only for the Raft log, and
+// the very last only for a start. Its content means nothing, and the node works without it.
 //
-// Where the disk copies on write, the file is noise, written in small pieces: ZFS allocates nothing
-// ahead and compresses zeros, and btrfs frees what it allocated at once only as a whole.
+// On a copy-on-write file system the file is random data, written in small pieces: ZFS preallocates
+// nothing and compresses zeros, and btrfs frees a single allocation only as a whole.
 //
-// It also measures what a quota leaves, so that a quota counts as a full disk (disk_quota.h).
+// The class also measures how much a file system quota leaves, so that an exhausted quota counts as
+// a full disk (disk_quota.h). Runs on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -22,17 +23,19 @@ namespace hamster::node {
 
 class Reserve {
   public:
-    // `bytes`: its whole size; 0: there is none, and nothing is done. `log_file_bytes`: what the
-    // log takes at once.
+    // `bytes` is the full size of the file; 0 disables it. `log_file_bytes` is what the Raft log
+    // allocates at once.
     Reserve(runtime::World* control, jobs::Runner* runner, std::uint64_t bytes,
             std::uint64_t log_file_bytes);
 
     // Before the stores are opened.
     runtime::Task<void> make_room_to_start();
-    // For another file of the log. False: there is no reserve, and another try is of no use.
+    // Releases space for another log file. Returns false if there is no reserve, so a retry is
+    // useless.
     runtime::Task<bool> make_room_for_log();
 
-    // From here on it follows the free space by itself.
+    // Starts a job that shrinks and grows the file with the free space. `log_waits` says whether
+    // the log is blocked by a full disk.
     void start(std::function<bool()> log_waits);
     runtime::Task<void> stop() { return jobs_.stop(); }
 
@@ -49,14 +52,14 @@ class Reserve {
     runtime::Task<Result<void>> remake(std::uint64_t most_bytes);
     runtime::Task<Result<void>> fill_with_noise(runtime::File* file, std::uint64_t size);
     runtime::Task<void> wait_for_space(std::uint64_t free_before);
-    // A disk that does not say counts as having space.
+    // A disk that does not report its free space counts as having enough.
     [[nodiscard]] std::uint64_t free_bytes() const;
 
     runtime::World* control_;
     const std::uint64_t bytes_;
     const std::uint64_t log_file_bytes_;
     std::uint64_t held_ = 0;  // what is known to be allocated; a copy of the file may have holes
-    bool has_given_ = false;  // since it was whole
+    bool has_given_ = false;  // it has shrunk since it last had its full size
     runtime::Semaphore one_change_{1};
     runtime::Semaphore one_for_log_{1};
     runtime::Time next_for_log_{INT64_MIN};

@@ -1,5 +1,6 @@
-// Holds the key pairs of root, and makes the marks by which nodes see whether they have the same
-// pairs (cluster/trust/root_keys.h). A mark never shows a pair. Control loop; pairs() any thread.
+// Holds root's key pairs, and computes the "marks" by which nodes check that they were given the
+// same pairs (cluster/trust/root_keys.h). A mark is a keyed digest, and never reveals a pair. Use
+// it on the control loop; only pairs() may be called from any thread.
 #pragma once
 
 #include <cstdint>
@@ -20,9 +21,11 @@ class RootMarks {
     void set(admin::RootCredentials pairs);
 
     [[nodiscard]] const admin::RootPairs* pairs() const { return &pairs_; }
-    // For members: one mark for each cluster secret that this node has.
+    // Returns the marks to compare with other members: one for each cluster secret that this node
+    // has.
     [[nodiscard]] std::vector<std::string> for_members(cluster::Secrets* secrets) const;
-    // For a stranger that looks for the node `sought` of `cluster`.
+    // Returns the mark for a caller that is not a member and searches for node `sought` of
+    // `cluster`.
     [[nodiscard]] std::string for_seeker(const base::ClusterId& cluster,
                                          const base::NodeId& sought) const;
 

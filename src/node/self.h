@@ -1,5 +1,6 @@
-// Makes this node's row for the metadata from its options. An option that is not given keeps the
-// value that the row had. Only for node/.
+// Builds this node's row for the metadata (name, address, zone, capacity, host and release) from
+// its options. It is used by init, by join and at each start. An option that is not given keeps the
+// value that the row had. Internal to node/.
 #pragma once
 
 #include "base/ids.h"
@@ -9,7 +10,7 @@
 
 namespace hamster::node {
 
-// `before`: its row in the metadata, for what the options leave open; may be null.
+// `before` is the node's present row, or null for a new node.
 Result<proto::Node> describe_self(runtime::World* control, const Options& options,
                                   base::NodeId node, const proto::Node* before);
 

@@ -23,7 +23,7 @@ using runtime::Task;
 namespace {
 
 constexpr runtime::Micros kOpenAgainAfter = std::chrono::seconds(1);
-// In a row, for I/O errors that no disk owns up to.
+// Consecutive starts that fail with an I/O error which cannot be attributed to a disk.
 constexpr int kMostFailedStarts = 3;
 constexpr int kMostTriesWithFolders = 10;
 
@@ -263,7 +263,7 @@ Task<Result<void>> ServiceImpl::serve_once() {
 
 Task<Result<void>> ServiceImpl::open_node() {
     runtime::Disk* const disk = &set_->world()->disk;
-    Result<bool> accepts = false;  // nobody has accepted what is lost later
+    Result<bool> accepts = false;  // a reopening must not accept later losses
     if (!has_opened_)
         accepts = co_await may_accept_loss(disk, options_.shards.accept_lost_segments);
     CO_TRY(accepts);
@@ -276,7 +276,7 @@ Task<Result<void>> ServiceImpl::open_node() {
     co_return Result<void>{};
 }
 
-// Until enough disks work, or the node is to stop. Whoever asks meanwhile hears why.
+// Waits until enough disks work, or the node is asked to stop. Meanwhile it reports the reason.
 Task<void> ServiceImpl::wait_for_disks() {
     Result<void> opened = co_await set_->reopen();
     if (opened) co_return;
@@ -300,7 +300,8 @@ Task<void> ServiceImpl::wait_for_disks() {
     co_await server.stop();
 }
 
-// No watch runs yet while the node starts, and the store can lie elsewhere.
+// Takes the metadata store's drive out of use after an I/O error, so that the store moves
+// elsewhere. No disk monitor runs yet during a start.
 void ServiceImpl::blame_place_of_store(const Error& error) {
     if (error.code != Code::kIo || !set_->has_labels() || set_->must_reopen()) return;
     const auto drive = set_->world()->disk.drive_of(fmt::format("{}/store", kMetaDir));

@@ -1,6 +1,8 @@
-// A node from the start of its process to the end, for `hamster serve` and the simulator alike. It
-// finds the disks, makes the node if it is new, and opens it again whenever that is needed: after a
-// recovery elsewhere, or when the metadata store has lost its disk. Control loop.
+// Runs a node for the whole life of its process, for `hamster serve` and the simulator alike. It
+// finds the disks, initializes them or joins a cluster if they are empty, and opens the node
+// (node.h). It closes and reopens the node in the same process whenever that is needed: after the
+// cluster was recovered without it, when the metadata store has lost its disk, or to rebuild a
+// damaged shard index. Runs on the control loop.
 #pragma once
 
 #include <functional>
@@ -13,11 +15,11 @@
 
 namespace hamster::node {
 
-// What becomes of empty disks, besides what Options::peers says.
+// What to do with empty disks, besides Options::peers: join with `token`, or create a new cluster.
 struct Beginning {
     std::string token;
     bool may_init = false;
-    // Asked before the node is opened. False: run() ends without that. May be null.
+    // Called before the node is opened. If it returns false, run() ends instead. May be null.
     std::function<bool(const Identity&)> may_serve = {};
 
     [[nodiscard]] bool makes_node(const Options& options) const {
@@ -25,13 +27,14 @@ struct Beginning {
     }
 };
 
-// All that these point to outlives whoever is given them. The disks of the Worlds are not used.
+// The resources of the process, which outlive their users. The disks of the Worlds are not used.
 struct Process {
     runtime::World* control = nullptr;
     std::vector<runtime::World*> io;
     runtime::Drives* drives = nullptr;
     crypto::KeySource* keys = nullptr;
-    // While true, clients of a listener that closes wait for the next one. May be null.
+    // While set to true, the ports stay bound when a listener closes, so that clients wait for the
+    // next listener. May be null.
     std::function<void(bool)> keep_ports = {};
     std::function<Result<void>(const std::string&)> check_mounted = {};  // as in disks::SetOptions
 };
@@ -44,13 +47,13 @@ class Service {
                                          std::function<void()> on_ready = {});
     virtual ~Service() = default;
 
-    // Once. Returns when all is closed: after ask_to_stop(), or because a start has failed.
-    // A member of a cluster waits instead if its disks are the cause (blocked_member.h).
+    // Call once. Returns when everything is closed: after ask_to_stop(), or because a start has
+    // failed. If its disks are the cause, a member of a cluster waits instead (blocked_member.h).
     virtual runtime::Task<Result<void>> run() = 0;
     virtual void ask_to_stop() = 0;
     // Null while it starts, stops, or opens again. Not to be kept across a co_await.
     virtual Node* node() = 0;
-    // Only while there is a node(). They also count whenever it is opened again.
+    // Replaces root's key pairs, also for later reopenings. Call only while node() is not null.
     virtual Result<void> set_root(admin::RootCredentials pairs) = 0;
 };
 

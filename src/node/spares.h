@@ -1,6 +1,7 @@
-// Second copies, in spare/, of the small files that say who a node is: one bad sector must not cost
-// the node. cluster.secret and cluster.epoch have stricter rules, and their readers keep their
-// spares. Control loop, with the lock of the data directory.
+// Keeps backup copies, in spare/, of the small files that identify a node: its format file, key,
+// certificates, known members and saved flags. One bad sector must not make the node unusable.
+// cluster.secret and cluster.epoch have stricter rules, so the code that reads them maintains their
+// copies. Call on the control loop, with the lock of the data directory held.
 #pragma once
 
 #include <string>
@@ -10,14 +11,14 @@
 
 namespace hamster::node {
 
-// Copies the files that have changed and are whole. What fails is left to the next call.
+// Copies the files that have changed and are valid. A copy that fails is retried by the next call.
 runtime::Task<void> refresh_spares(runtime::Disk* disk);
-// Before a change of the file that its copy must never undo.
+// Removes a file's copy. Call before a change that a restore from the copy must never undo.
 runtime::Task<Result<void>> drop_spare(runtime::Disk* disk, std::string name);
-// Replaces the files that are unreadable or cut short, and keeps them as NAME.damaged. One that is
-// missing or has other bytes may be an operator's doing, and is left to its reader.
+// Restores the files that are unreadable or truncated, and keeps the originals as NAME.damaged. A
+// file that is missing or has other content is left alone, since an operator may have changed it.
 runtime::Task<Result<void>> restore_from_spares(runtime::Disk* disk);
-// The name of a file's replacement before it is in place.
+// Returns the temporary name of a restored file before it is renamed into place.
 std::string restored_name(std::string_view name);
 
 }  // namespace hamster::node

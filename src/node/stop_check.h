@@ -1,6 +1,7 @@
-// Says whether this node can be stopped, as `hamster can-stop` does, for callers without a key.
-// Each answer comes from a check that began after the question. However many ask, the leader gets
-// one question a second at most.
+// Reports whether this node can be stopped safely, as `hamster can-stop` does, for unauthenticated
+// health checks on the S3 address. Each result comes from a check that began after the call.
+// Concurrent calls share a check, so the leader gets at most one request a second from this node
+// however many clients poll.
 #pragma once
 
 #include <cstdint>
@@ -13,10 +14,10 @@ namespace hamster::node {
 
 class StopCheck {
   public:
-    // `node` outlives it, and has started before the first question.
+    // `node` outlives it, and has started before the first call.
     explicit StopCheck(admin::Backend* node) : node_(node) {}
 
-    // False also if nobody can tell. Any loop.
+    // Returns false also if the check fails. May be called from any loop.
     runtime::Task<bool> may_stop();
 
   private:

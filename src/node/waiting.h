@@ -1,5 +1,6 @@
-// A start that waits for other nodes: it says why, in the log and to whoever asks, and can be
-// stopped. Only for node/. Control loop.
+// Helps a node that has to wait during its start, for example for peers or disks. It sleeps between
+// attempts, ends the sleep when the node is asked to stop, and reports the reason for waiting in
+// the log, through Options::on_waiting and over HTTP. Internal to node/. Runs on the control loop.
 #pragma once
 
 #include <string>
@@ -9,14 +10,15 @@
 
 namespace hamster::node {
 
-// As the handler of an admin address or a control socket it says: alive, but not ready.
+// As the HTTP handler of an admin address or a control socket, it reports "alive, but not ready".
 class Waiting final : public admin::HttpHandler {
   public:
     // The pointers outlive it.
     Waiting(runtime::World* control, const Options* options)
         : control_(control), options_(options), said_at_(control->clock.now()) {}
 
-    // kClosed: the node is to stop.
+    // Reports `why`, unless it is empty, and sleeps for `time`. Returns kClosed if the node is
+    // asked to stop.
     runtime::Task<Result<void>> pause(std::string why, runtime::Micros time, Reason reason = {});
 
     runtime::Task<admin::HttpAnswer> handle(admin::HttpRequest request) override;
@@ -27,11 +29,11 @@ class Waiting final : public admin::HttpHandler {
     runtime::World* control_;
     const Options* options_;
     std::string why_ = "asking the peers";
-    std::string said_;  // in the log
+    std::string said_;  // the reason that was logged last
     runtime::Time said_at_;
 };
 
-// The error names -admin.
+// Binds the admin address. An error names the flag -admin.
 Result<std::unique_ptr<runtime::Listener>> listen_for_admin(runtime::World* control,
                                                             const std::string& address);
 

@@ -1,5 +1,7 @@
-// Lets -accept-lost-segments count for one start. A flag that is left in a service would otherwise
-// give up every disk that is missing later. Control loop.
+// Makes the flag -accept-lost-segments take effect for one start only. The flag lets a node start
+// although segment files with shards are missing. If it were left in a service definition, it would
+// silently accept every later loss too, so its use is recorded in the file node.accepted. Runs on
+// the control loop.
 #pragma once
 
 #include "base/result.h"
@@ -7,10 +9,11 @@
 
 namespace hamster::node {
 
-// Before the node opens: whether the flag counts. A start without it makes it count again.
+// Returns whether the flag takes effect. Call before the node opens. A start without the flag
+// clears the record.
 runtime::Task<Result<bool>> may_accept_loss(runtime::Disk* disk, bool has_flag);
-// The stores have opened with it. Before any client writes: else the flag could, after a crash,
-// give up what came later.
+// Records that the stores have opened with the flag. Call before any client writes, or after a
+// crash the flag could accept the loss of newer data.
 runtime::Task<void> note_loss_accepted(runtime::Disk* disk);
 
 }  // namespace hamster::node

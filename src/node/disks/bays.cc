@@ -18,9 +18,9 @@ using runtime::Task;
 namespace {
 
 constexpr Micros kLookAtBayEvery = std::chrono::milliseconds(10);
-// Each commit waits for a mirror, so it gets only this part of DiskOptions::hangs_after.
+// Each commit waits for the mirrors, so their timeout is DiskOptions::hangs_after divided by this.
 constexpr int kMirrorHangsAfterPart = 5;
-// Times DiskOptions::retry_after: an hour. A disk that works for so long is forgiven.
+// In units of DiskOptions::retry_after: an hour. Working for so long resets a disk's failure count.
 constexpr int kLongestRetry = 360;
 // Times DiskOptions::hangs_after: a minute. A dead disk that opens has failed again by then.
 constexpr int kLastingReturn = 3;
@@ -94,7 +94,8 @@ void Bays::read_parity() {
     const auto layout = metadata_->here().layout();
     if (!layout || layout->version() == 0) return;
     parity_ = layout->m();
-    // An object is lost with its metadata, so the one with the most parity sets the number.
+    // An object is lost with its metadata, so the highest parity of any blob sets the number of
+    // mirrors.
     const auto stored = metadata_->here().geometries();
     if (!stored) return;
     std::uint32_t most = std::max(parity_, 1U);
@@ -279,7 +280,7 @@ void Bays::take_out_the_failed() {
     const std::vector<BayPtr> used = in_use();
     const auto moving = static_cast<std::size_t>(std::ranges::count_if(
         used, [limit](const BayPtr& bay) { return bay->disk->drive()->stuck_for() < limit / 2; }));
-    // Where many stand still, it is the machine or a controller, and that may pass.
+    // If many disks are stuck, the cause is the machine or a controller, and may be transient.
     const bool are_few_stuck = moving > 0 && used.size() - moving <= std::max(parity_, 1U);
     for (const BayPtr& bay : used) {
         const bool holds_up = (bay->member.is_mirror || bay->member.has_store) && are_few_stuck &&
@@ -289,7 +290,8 @@ void Bays::take_out_the_failed() {
     }
 }
 
-// The same rule, for when this loop waits in a read of the metadata store.
+// Lets another thread apply the same timeout while this loop is blocked in a read of the metadata
+// store.
 void Bays::instruct_deputy() {
     if (jobs_.is_ending()) return;
     runtime::Deputy::Orders orders;

@@ -1,5 +1,10 @@
-// Takes the disks of a node into use and out of it, and tries those again that are out. The only
-// disk of a node never goes out of use. Control loop. docs/internals/disks.md
+// The disk supervisor of a node. It opens each disk's shard store and hands it to the data path and
+// the reconciler, takes a disk out of use when it fails or hangs, and retries such disks with
+// backoff. A disk that only refuses writes keeps serving reads. A node's only disk is never taken
+// out of use.
+//
+// It follows disks::DiskSet, which finds the disks and mirrors the metadata on some of them. Runs
+// on the control loop. See docs/internals/disks.md.
 #pragma once
 
 #include <map>
@@ -18,16 +23,17 @@ class DataPath;
 
 namespace hamster::node {
 
-// The place of one disk, whatever becomes of it.
+// The supervisor's record of one disk, which persists while the disk goes in and out of use.
 struct Bay {
-    // kReadOnly counts as out of use, except that the shards are read.
+    // kTried means that a retry is under way. kReadOnly counts as out of use, but its shards are
+    // read.
     enum class State : std::uint8_t { kOpening, kInUse, kClosing, kOut, kTried, kReadOnly };
-    disks::Member member;  // as the set said last; without its drive, which must be let go
+    disks::Member member;  // last state in the set; without the drive, so it can be released
     State state = State::kOut;
     std::shared_ptr<OpenDisk> disk;  // null while kOut, kTried and kReadOnly
     std::shared_ptr<ReadOnlyDisk> read_only;
-    runtime::Time since;  // in use, or not
-    // For -rebuild-after. It stays through a return that does not last.
+    runtime::Time since;  // when it last went into or out of use
+    // For -rebuild-after. It is not reset if the disk comes back only briefly.
     std::optional<runtime::Time> out_since;
     runtime::Time retry_at;
     std::uint32_t failures = 0;  // how often it has gone out of use lately
@@ -46,36 +52,39 @@ class Bays {
     Bays(runtime::World* control, jobs::Runner* runner, const Options* options,
          base::Metrics* metrics);
 
-    // A start calls these three in this order. The first comes before the metadata is opened.
+    // A start calls the next three in this order. Call prepare() before the metadata is opened.
     runtime::Task<void> prepare(base::NodeId node);
-    // Fails if no disk opens. It does not wait for a few that take long.
+    // Fails if no disk opens. It does not wait for slow disks if parity can cover for them.
     runtime::Task<Result<void>> open(meta::Replica* metadata, objects::DataPath* data_path);
     // After Reconciler::start().
     void start(reconcile::Reconciler* reconciler);
 
     [[nodiscard]] bool has_started() const { return reconciler_ != nullptr; }
 
-    // And a stop these: at once, after the data path, and after the metadata.
+    // A shutdown calls end() first, stop_stores() after the data path has stopped, and stop() after
+    // the metadata has.
     void end();
     runtime::Task<void> stop_stores();
     runtime::Task<void> stop();
 
-    // As Reserve::make_room_for_log(). Nullopt: on each mirror.
+    // Calls Reserve::make_room_for_log() on `disk`, or with nullopt on each disk that holds
+    // metadata.
     runtime::Task<bool> make_room(std::optional<base::DiskId> disk);
-    // Takes note of what has changed in the set.
+    // Opens and closes disks to match the present members of the disk set.
     void follow_set();
-    // Until it is in use; or out, and the error says why.
+    // Waits until the disk is in use. Fails with the reason if it stays out of use or takes too
+    // long.
     runtime::Task<Result<void>> wait_for(BayPtr bay);
     runtime::Task<Result<void>> retry_now(BayPtr bay);
 
     [[nodiscard]] const std::map<std::uint32_t, BayPtr>& all() const { return bays_; }  // by number
     [[nodiscard]] std::vector<BayPtr> in_use() const;
     [[nodiscard]] BayPtr find(const base::DiskId& disk) const;  // may be null
-    // It has been in use for long enough to get shards again.
+    // Whether the disk has been back in use for long enough to get shards again.
     [[nodiscard]] bool has_proved_itself(const Bay& bay) const;
-    // The drive of the metadata store is cut off.
+    // Whether the drive of the metadata store has been taken out of use.
     [[nodiscard]] bool has_lost_store() const;
-    // Of new blobs.
+    // The number of parity shards of new blobs.
     [[nodiscard]] std::uint32_t parity() const { return parity_; }
     void read_parity();
     [[nodiscard]] const MetadataScrub& metadata_scrub() const { return metadata_scrub_; }
@@ -120,7 +129,7 @@ class Bays {
     std::uint32_t parity_ = 0;
     std::size_t shared_among_ = 0;
     runtime::Time started_;
-    std::vector<base::DiskId> made_;  // they have a store, and the set is to note that
+    std::vector<base::DiskId> made_;  // disks with a new shard store that the set has yet to record
     runtime::Semaphore one_record_{1};
     MetadataScrub metadata_scrub_;
     runtime::Gate changes_;

@@ -1,5 +1,7 @@
-// Where the control API listens. A node with several disks also listens on none of them, so that
-// the verbs reach it when -data-dir is dead. Control loop.
+// Opens the Unix sockets on which the control API listens, through which local `hamster` commands
+// reach the node. The usual socket is in the data directory. A node with several disks also listens
+// on sockets outside of its disks, so that commands still reach it when the disk of -data-dir is
+// dead. Runs on the control loop.
 #pragma once
 
 #include <map>
@@ -18,9 +20,10 @@ class ControlSockets {
     ControlSockets(runtime::World* control, const Options* options, admin::HttpHandler* handler)
         : control_(control), options_(options), handler_(handler) {}
 
-    // Listens where it does not yet. Serving goes on without a socket: only the verbs are lost.
+    // Opens the sockets that are missing. A failure is only logged: the node serves without a
+    // socket, but local commands cannot reach it.
     void open();
-    // From here on it follows the disks. The group is stopped before stop().
+    // Starts a job that opens and closes sockets as disks come and go. Stop `group` before stop().
     void follow(jobs::Group* group);
     runtime::Task<void> stop();
 
@@ -31,7 +34,7 @@ class ControlSockets {
     runtime::World* control_;
     const Options* options_;
     admin::HttpHandler* handler_;
-    std::map<std::string, std::string> spares_;                          // by path
+    std::map<std::string, std::string> spares_;  // socket address by disk path
     std::map<std::string, std::unique_ptr<admin::HttpServer>> servers_;  // by address
 };
 

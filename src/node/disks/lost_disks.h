@@ -1,4 +1,7 @@
-// What can be done with a stopped node that has too few disks to start. Control loop.
+// Offline operations for a stopped node that has too few of its disks to start. Such a node refuses
+// to start because the remaining disks could hold an outdated Raft log and vote. The operator can
+// accept that as a recovery (`hamster recover -lost-disks`), or in a single-node cluster vouch for
+// the remaining disks and replace a missing one (`hamster disk replace`). Runs on the control loop.
 #pragma once
 
 #include <map>
@@ -19,12 +22,12 @@ bool has_too_few_disks(const Error& error);
 struct RemainingDisks {
     std::shared_ptr<runtime::Drive> drive;
     std::optional<proto::SetRecord> record;       // a node with one directory has none
-    std::map<base::NodeId, proto::Node> members;  // empty for a node that was always alone
+    std::map<base::NodeId, proto::Node> members;  // empty if it was never in a cluster
     bool has_disk_of_lone_node = false;           // some disk is from before the node had a cluster
     bool is_isolated = false;
     std::uint64_t last_used_ms = 0;  // a node that writes renews its labels each minute
 };
-// It locks and writes nothing. Returns nothing if no disk can be read.
+// Takes no lock and writes nothing. Returns nullopt if no disk can be read.
 runtime::Task<std::optional<RemainingDisks>> look_at_remaining_disks(DiskOptions options);
 
 // `hamster recover -lost-disks`: the next start goes on with the remaining disks, as a recovery.
@@ -35,8 +38,9 @@ struct MissingDisk {
     std::string path;
     std::uint64_t others_last_used_ms = 0;
 };
-// Finds the disk with this name or path. kUnavailable: the node is not short of disks, and has to
-// run for a replacement. Any other error says why replace_missing_disk() does not help.
+// Finds the missing disk with this name or path. Returns kUnavailable if the node has enough disks,
+// and so must be running for a replacement. Any other error says why replace_missing_disk() cannot
+// help.
 runtime::Task<Result<MissingDisk>> find_missing_disk(Process process, DiskOptions options,
                                                      std::string name);
 // `hamster disk replace` on a node alone. The operator vouches that the node has not run without

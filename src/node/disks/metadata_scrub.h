@@ -1,6 +1,8 @@
-// The job that scrubs the log, the checkpoints and the secrets of this node: once a day, and as a
-// part of `hamster scrub`. What no mirror can repair is written anew from the metadata store.
-// Control loop. docs/internals/mirrors.md#the-scrub
+// The background job that verifies this node's Raft log, checkpoints and secret files on its disks.
+// It runs once a day, and as part of `hamster scrub`. A damaged file is repaired from a mirror,
+// which is another disk with a copy. A log file or checkpoint that no mirror can repair is
+// rewritten from the metadata store. Runs on the control loop. See
+// docs/internals/mirrors.md#the-scrub.
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,9 @@
-// The disks of a node as the cluster and the operator see them. It keeps their rows in the metadata
-// true, gives up those that stay out of use, and lets go of those that were removed. Control loop.
+// Connects a node's local disks to the cluster metadata and to the admin API (`hamster disk`). A
+// background job keeps the disks' rows in the metadata up to date. It marks a disk DEAD once it has
+// been out of use for too long, so that its shards are rebuilt elsewhere, marks it ACTIVE when it
+// works again, and releases disks that were removed from the cluster.
+//
+// Opening and closing the disks is left to the disk supervisor (bays.h). Runs on the control loop.
 #pragma once
 
 #include <map>
@@ -24,7 +28,8 @@ class NodeDisks final : public admin::DiskControl {
           made_(control->clock.now()) {}
 
     void start(jobs::Group* group);
-    // Before its first layout, a new store would put bodies on one disk. kClosed: it is to stop.
+    // Waits until a new single-node cluster has a layout over all its disks; without one it would
+    // store bodies on one disk. Returns kClosed if the node is asked to stop.
     runtime::Task<Result<void>> wait_for_first_layout(objects::DataPath* data_path);
     Bays& bays() { return *bays_; }
 
@@ -44,7 +49,7 @@ class NodeDisks final : public admin::DiskControl {
 
   private:
     jobs::Step keep_rows();
-    // The row of this node, with all that was acknowledged.
+    // Returns this node's row by a linearizable read.
     runtime::Task<Result<proto::Node>> read_self();
     runtime::Task<Result<void>> commit(proto::Command command);
     runtime::Task<Result<void>> announce();
@@ -55,7 +60,7 @@ class NodeDisks final : public admin::DiskControl {
     // node_disks_status.cc
     [[nodiscard]] proto::DiskHealth health_of(const Bay& bay) const;
     [[nodiscard]] Result<runtime::DiskSpace> space() const;
-    // Nullopt: it is in use, or being opened.
+    // Returns how long the disk has been out of use, or nullopt if it is in use or being opened.
     [[nodiscard]] std::optional<runtime::Micros> out_for(const proto::Disk& row) const;
     [[nodiscard]] std::string why_not_rebuilt(runtime::Micros lasts) const;
 

@@ -1,5 +1,7 @@
-// One disk from its opening until it goes out of use: its reserve, its shards and its watch.
-// Control loop.
+// The resources of one disk while it is in use: its space reserve (node/reserve.h), its shard store
+// and its health monitor (disks::Watch). The disk supervisor creates one each time it takes a disk
+// into use; recovery also uses it to read a disk's shards. Call stop() before destroying it. Runs
+// on the control loop.
 #pragma once
 
 #include <functional>
@@ -12,7 +14,7 @@
 
 namespace hamster::node {
 
-// On the fast directory.
+// The folder in the fast directory (-fast-dir, on an SSD) that holds the disks' shard indexes.
 inline constexpr std::string_view kIndexesDir = "index";
 
 class OpenDisk {
@@ -21,13 +23,14 @@ class OpenDisk {
     OpenDisk(runtime::World* control, jobs::Runner* runner, const Options* options,
              const disks::Member& member);
 
-    // Before open_store(), of a disk that comes after the start: -accept-lost-segments is over.
+    // Call before open_store() for a disk that is opened after the node's start, to which
+    // -accept-lost-segments must not apply.
     void accept_no_loss() { sized_.accept_lost_segments = false; }
-    // `stores`: how many share the budgets of the node.
+    // `stores` is the number of shard stores that share the node's budgets.
     runtime::Task<Result<void>> open_store(std::size_t stores, base::Metrics* metrics);
     runtime::Task<void> open_watch(disks::Watch::Links links, base::Metrics* metrics);
     void start(std::function<bool()> log_waits);
-    // These two may be repeated.
+    // Both are idempotent.
     runtime::Task<void> stop_store();
     runtime::Task<void> stop();
 
@@ -57,7 +60,7 @@ class OpenDisk {
     bool is_stopped_ = false;
 };
 
-// Those of Options::disks, or the one disk of a node without a set.
+// Returns the disks of Options::disks, or the only disk of a node without a disk set.
 std::vector<disks::Member> members_of(const Options& options, const base::NodeId& node);
 bool has_labels(const Options& options);
 

@@ -1,4 +1,6 @@
-// What a node is told about its disks.
+// The options for a node's disks (Options::disks): their paths, and the timeouts after which a disk
+// counts as hung, is retried, or is given up and rebuilt on the others. The command line fills in
+// the first fields, and `Service` the last three.
 #pragma once
 
 #include <chrono>
@@ -19,21 +21,20 @@ struct DiskOptions {
     std::vector<std::string> paths;  // -data-dir, then -disks; absolute
     std::string fast_dir;            // empty: none
     bool allows_same_device = false;
-    // Longer than a sleeping disk needs to spin up.
+    // The I/O timeout. It is longer than a sleeping disk needs to spin up.
     runtime::Micros hangs_after = std::chrono::seconds(20);
-    // A disk that is out of use is tried again: after this at first, and less often if it fails
-    // again and again.
+    // The first delay before a disk that is out of use is retried. It grows with repeated failures.
     runtime::Micros retry_after = std::chrono::seconds(10);
     runtime::Micros rebuild_after = std::chrono::minutes(10);  // max(): never by itself
     runtime::Micros look_every = std::chrono::milliseconds(250);
-    // For a path of a disk: where the control API also listens, on none of the disks. Empty or
-    // null: nowhere.
+    // Maps the path of a disk to the address of an extra control socket outside of all disks. If it
+    // is null or returns an empty string, there is none.
     std::function<std::string(const std::string&)> spare_address;
 
     // These are set by the Service. Without them the node has one disk, that of its World.
     disks::DiskSet* set = nullptr;
     runtime::Drives* drives = nullptr;
-    // The node cannot go on as it is, for this reason: stop it and open it again.
+    // Requests that the node be stopped and opened again, for the given reason.
     std::function<void(const std::string&)> reopen;
 };
 

@@ -1,6 +1,7 @@
-// The shards of a disk that takes no writes. Opening a shard store writes to its index, so this
-// works with a copy of the index on another disk, the host. Control loop.
-// docs/internals/disks.md#a-read-only-disk
+// Keeps the shards of a disk readable after it has stopped accepting writes, for example because
+// its file system was remounted read-only. Opening a shard store writes to its index, so the store
+// is opened with a temporary copy of the index on another disk, called the host. Used by the disk
+// supervisor, on the control loop. See docs/internals/disks.md#a-read-only-disk.
 #pragma once
 
 #include <memory>

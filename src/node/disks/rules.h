@@ -1,4 +1,7 @@
-// What a node says of its disks in the metadata, and when it gives one up. Pure, except where said.
+// The decisions behind node_disks.h: how a node's disks are described in their metadata rows, which
+// rows need an update, and when a disk that is out of use is given up, so that its shards are
+// rebuilt on other disks. The functions are pure, except that those about capacity query the
+// drives.
 #pragma once
 
 #include <cstdint>
@@ -20,15 +23,17 @@ std::vector<proto::Disk> rows_of(std::span<const disks::Member> members, const O
 bool share_file_system(const disks::Member& a, const disks::Member& b);
 
 bool was_removed(const proto::Node& self, const proto::Disk& disk);
-// Those of `seen` that the row of the node lacks, or describes otherwise.
+// Returns the disks of `seen` that the node's row lacks or describes differently.
 std::vector<proto::Disk> news_among(std::vector<proto::Disk> seen, const proto::Node& self);
 
 struct Absence {
     runtime::Micros lasts{0};
-    std::size_t undecided = 0;  // disks of the node that are out of use and ACTIVE, this one too
+    // the node's disks that are out of use but still ACTIVE, this one too
+    std::size_t undecided = 0;
     std::uint32_t parity = 0;
 };
-// Why a disk that is out of use is not given up, for people. Empty: it is to be.
+// Returns the reason, for the operator, why a disk that is out of use is not given up yet. An empty
+// string means that it should be given up now.
 std::string rebuild_waits_for(const Absence& absence, runtime::Micros rebuild_after);
 
 }  // namespace hamster::node

@@ -1,4 +1,6 @@
-// The space that the disks of all members have for shards. Control loop.
+// Estimates how much free space the disks of all members have for shards, for the reconciler. Disks
+// that hold metadata keep some of their free space for it, which has to be subtracted. Runs on the
+// control loop.
 #pragma once
 
 #include "admin/backend.h"
@@ -7,8 +9,8 @@
 
 namespace hamster::node {
 
-// The status of the cluster, in which what disks keep for the metadata does not count as free.
-// Nodes do not tell how much that is, but all have the same metadata. `set` may be null.
+// Returns the cluster status with that space subtracted. Nodes do not report the amount, but all
+// have the same metadata, so it is estimated from the local copy. `set` may be null.
 runtime::Task<Result<proto::ClusterStatus>> space_for_shards(const admin::Backend* node,
                                                              runtime::Disk* home,
                                                              const disks::DiskSet* set);

@@ -25,7 +25,7 @@ namespace {
 
 // Longer than the others remember a leader that was this node.
 constexpr runtime::Micros kHearOthersEvery = std::chrono::seconds(3);
-// So often the others have no leader: then they need the vote of this node.
+// After so many rounds without a leader, the others are taken to need this node's vote.
 constexpr int kRoundsWithoutLeader = 3;
 
 Task<Result<meta::InspectedGroup>> inspect_left(runtime::World* control, meta::GroupOptions group) {
@@ -48,8 +48,8 @@ Task<Result<void>> go_on_alone(runtime::World* control, meta::GroupOptions group
     co_return co_await meta::write_verdict(control, std::string(kMetaDir), state, 0);
 }
 
-// As a node that was set back in time: until it has caught up, its vote counts only where all
-// voters agree (docs/adr/0060). The new term is stored here, so that the log keeps its end.
+// Treats the node like one that was rolled back: until it has caught up, its vote counts only where
+// all voters agree (docs/adr/0060). The new term is stored here, so that the log keeps its end.
 Task<Result<void>> weaken_vote(runtime::World* control) {
     runtime::Disk* const disk = &control->disk;
     const std::string path = std::string(kMetaDir) + "/vote";
@@ -69,8 +69,8 @@ Task<Result<void>> weaken_vote(runtime::World* control) {
     co_return co_await cluster::store_witnessed(disk, std::move(seen));
 }
 
-// Whether the others have a leader. With `needs_all`, it says no only if all of them are there:
-// then the witness finds it out if this node lacks entries.
+// Returns whether the others have a leader. With `needs_all`, it returns false only if all of them
+// respond, because the rollback detector then finds out whether this node lacks entries.
 Task<Result<bool>> hear_others(runtime::World* control, const Options* options, base::NodeId self,
                                proto::Acquaintances known, bool needs_all) {
     auto credentials =

@@ -1,15 +1,19 @@
-// After `hamster recover -lost-disks`, the log and the vote may be older than what the node has
-// acknowledged. A node that is alone goes on as after any recovery: it keeps unknown shards, and
-// holds locked buckets. A member first hears the others. Control loop, before the metadata is
-// opened.
+// Makes it safe to start after `hamster recover -lost-disks`, when the Raft log and vote on the
+// remaining disks may be older than what the node has acknowledged.
+//
+// A single-node cluster continues as after any recovery: it keeps shards that its metadata does not
+// know, and puts a hold on buckets with object lock. A member first contacts the others. If they
+// have a leader, it rejoins with their metadata. Otherwise, if there are other voters, its vote
+// counts only in unanimous elections until it has caught up. Runs on the control loop, before the
+// metadata is opened.
 #pragma once
 
 #include "node/node.h"
 
 namespace hamster::node {
 
-// Does nothing unless the set may be stale. It waits as long as it takes, and says why. kClosed:
-// the node is to stop.
+// Does nothing unless the disk set may be stale. It waits without a timeout, and reports why.
+// Returns kClosed if the node is asked to stop.
 runtime::Task<Result<void>> settle_staleness(runtime::World* control, const Options* options,
                                              Identity* identity);
 

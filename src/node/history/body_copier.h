@@ -1,6 +1,10 @@
-// Stores a body of a second history anew in the current one. Neither layout says where its shards
-// are now, so it asks every disk of the cluster, and those that the node no longer uses. The bytes
-// are copied as they are stored, which needs no key of a client. Control loop.
+// Copies an object's data from a second history into the current one, as a new blob. A second
+// history is a diverged copy of the metadata, with changes that the metadata in use lacks
+// (histories.h).
+//
+// Neither history's layout says where the shards are now, so it searches every disk of the cluster,
+// and those that the node no longer uses. The bytes are copied as they are stored, so no
+// customer-provided key (SSE-C) is needed. Runs on the control loop.
 #pragma once
 
 #include <vector>
@@ -16,7 +20,7 @@ struct BodySources {
     std::vector<shards::Store*> former_disks;  // they outlive the copies
 };
 
-// kNotFound: too few shards are left. The caller commits the body, or discards it.
+// Returns kNotFound if too few shards are left. The caller commits the body, or discards it.
 runtime::Task<Result<objects::StoredBody>> copy_body(admin::Backend* node, jobs::Job* job,
                                                      const BodySources* sources,
                                                      base::BlobId named);

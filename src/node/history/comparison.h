@@ -1,11 +1,13 @@
-// Finds what only a second history has, and decides where a restore may put it (docs/adr/0117).
+// Compares a second history (a diverged copy of the metadata, see histories.h) with the current
+// one. It finds the object versions that only the second has, and decides where a restore may put
+// each (docs/adr/0117).
 //
 // A version that the current history lacks was either written in the second one, or deleted in the
-// current one. The two feeds tell which: their chains are equal up to the fork, and the current one
-// records each removal after it. Where it no longer reaches back so far, every such version counts
-// as the second history's own, but none goes back to its key.
+// current one. The two change feeds tell which: their hashes are equal up to the fork, and the
+// current feed records each removal after it. If that feed no longer reaches back to the fork,
+// every such version counts as written in the second history, but none is restored to its own key.
 //
-// It only reads, and may block. One thread at a time.
+// It only reads, and may block. Use it from one thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -36,8 +38,8 @@ struct RestorePlan {
         kLock,     // both have the version, and the second history has locked it more strictly
         kInPlace,  // it goes back to its key
         kApart,    // it goes to recovery_bucket_of()
-        // Both have it, but the second history has stored it anew and may have removed the shards
-        // that the current one names. If it has, this is kApart.
+        // Both have the version, but the second history has rewritten its blob and may have removed
+        // the shards that the current one refers to. If it has, this is treated as kApart.
         kApartIfLost,
     };
     Kind kind = Kind::kNothing;
@@ -48,17 +50,19 @@ struct RestorePlan {
 
 // The name of the bucket for the versions of `bucket` that cannot go back to their keys.
 std::string recovery_bucket_of(const proto::Bucket& bucket);
-// The id of a version there. A null version gets one, because several may come for one key.
+// Returns a version's id in that bucket. A null version gets a real id, because several may be
+// restored for one key.
 std::string recovery_id_of(const proto::Version& version);
 
 class HistoryComparison {
   public:
     explicit HistoryComparison(meta::View other) : other_(std::move(other)) {}
 
-    // Once, before all else. Puts the changes that no restore repeats into `report`.
+    // Call once, first. Adds to `report` the second history's changes that a restore does not
+    // repeat.
     Result<void> begin(const meta::View& current, admin::HistoryReport* report);
-    // Looks at the next versions of `bucket`, in listing order, and answers those for which there
-    // is something to do. nullopt: the bucket has ended, and the next call begins another one.
+    // Examines the next versions of `bucket` in listing order, and returns those that need an
+    // action. Returns nullopt at the end of the bucket; the next call then begins another bucket.
     Result<std::optional<std::vector<OtherVersion>>> next_page(const meta::View& current,
                                                                const proto::Bucket& bucket);
     // `current` is at least as new as in all earlier calls.

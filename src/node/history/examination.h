@@ -1,5 +1,7 @@
-// One pass over a second history: reads it, lists what only it has, and restores that if it is
-// asked to. A pass can be repeated, and then finds only what is still missing. Control loop.
+// One pass over a second history (a diverged copy of the metadata, see histories.h). It loads that
+// metadata into a temporary store, lists what the current metadata lacks (comparison.h) and, on
+// request, restores it (restorer.h). A pass can be repeated, and then finds only what is still
+// missing. Runs on the control loop.
 #pragma once
 
 #include <optional>
@@ -20,7 +22,7 @@ struct Examination {
     const crypto::SecretRing* secrets = nullptr;
     jobs::Job* job = nullptr;
     runtime::World* scratch = nullptr;               // its disk gets kHistoryScratchDir
-    std::optional<proto::Caller> restores_for = {};  // nullopt: it changes nothing
+    std::optional<proto::Caller> restores_for = {};  // nullopt: only compare
     std::vector<shards::Store*> former_disks = {};
 };
 

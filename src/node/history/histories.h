@@ -1,6 +1,12 @@
-// Looks for second histories on the disks of this node, compares each with the metadata in use, and
-// tells the cluster of those that have something of their own (docs/adr/0117). One job does this,
-// and also what the operator asks for, so no two passes overlap. Control loop.
+// Manages the second histories on this node's disks, for `hamster history`. A second history is a
+// diverged copy of the metadata, with changes that the metadata in use lacks. One can be left when
+// a member rejoins after a recovery, or when a disk comes back that was used without the others
+// (docs/adr/0117).
+//
+// This class finds such copies, compares each with the metadata in use, and records those with
+// changes of their own in the cluster's metadata, so that all nodes keep their shards. One job does
+// this and also the operator's restores and discards, so passes never overlap. Runs on the control
+// loop.
 #pragma once
 
 #include <list>
@@ -21,7 +27,8 @@ class Histories final : public admin::HistoryControl {
     // The pointers outlive it. `node` is complete when start() is called.
     Histories(admin::Backend* node, const Options* options) : node_(node), options_(options) {}
 
-    // Lists the disks in use before it returns, so that no status calls such a node well.
+    // Scans the disks in use before it returns, so that no status reports a node with a second
+    // history as healthy.
     runtime::Task<void> start(jobs::Group* group, const crypto::SecretRing* secrets);
     // Whether a history on any member may need shards that the metadata in use does not know.
     [[nodiscard]] bool may_need_orphans() const;
@@ -44,7 +51,7 @@ class Histories final : public admin::HistoryControl {
         admin::HistoryReport report = {};
         std::optional<Source> source = {};
         proto::Applied end = {};
-        bool has_nothing = false;  // of its own, so it is not shown
+        bool has_nothing = false;  // no changes of its own, so it is not shown
         bool needs_restart = false;
         std::uint32_t failures = 0;
         runtime::Time due{INT64_MIN};  // of the next comparison

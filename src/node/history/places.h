@@ -1,4 +1,6 @@
-// Where second histories lie on a disk, and the file that marks one as settled. Control loop.
+// Locates second histories (diverged copies of the metadata, see histories.h) in the set-aside-N
+// folders of a disk. A history that needs no more attention is "settled": it gets a marker file,
+// and later searches skip it. Runs on the control loop.
 #pragma once
 
 #include <string>
@@ -16,9 +18,9 @@ struct HistoryPlace {
     std::string secrets;  // the folder of its cluster secret with a slash, or empty for the top
 };
 
-// Those below `meta/`, which a member has set aside when it rejoined. Settled ones are left out.
+// Returns the unsettled histories below `meta/`, which a member set aside when it rejoined.
 runtime::Task<Result<std::vector<HistoryPlace>>> histories_of_member(runtime::Disk* disk);
-// The same of those that were set aside when this disk came back.
+// Returns the unsettled histories that were set aside when this disk came back into use.
 runtime::Task<Result<std::vector<HistoryPlace>>> histories_of_disk(runtime::Disk* disk);
 
 runtime::Task<Result<void>> mark_settled(runtime::Disk* disk, std::string dir);

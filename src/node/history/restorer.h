@@ -1,6 +1,7 @@
-// Commits what a HistoryComparison has planned. Versions come in as an import brings them, so they
-// keep their ids, dates, ETags and locks, and apply lets them replace nothing that a client has
-// written. Control loop.
+// Restores object versions and locks from a second history (a diverged copy of the metadata, see
+// histories.h), as a HistoryComparison has planned. Versions are committed the way an import
+// commits them, so they keep their ids, dates, ETags and locks, and the state machine never lets
+// them replace what a client has written. Runs on the control loop.
 #pragma once
 
 #include <utility>
@@ -16,11 +17,12 @@ class HistoryRestorer {
     HistoryRestorer(admin::Backend* node, jobs::Job* job, BodySources sources, proto::Caller caller)
         : node_(node), job_(job), sources_(std::move(sources)), caller_(std::move(caller)) {}
 
-    // Under this name, with the versioning, default retention and default encryption of `like`.
+    // Creates a bucket with the name, versioning, default retention and default encryption of
+    // `like`.
     runtime::Task<Result<void>> create_bucket(proto::Bucket like);
-    // Asked again after the body was copied: false if clients have overtaken the plan meanwhile.
+    // Called after the body was copied. Returns false if clients' writes have invalidated the plan.
     using IsStillPlanned = std::function<runtime::Task<Result<bool>>()>;
-    // kConflict: plan it again.
+    // Returns kConflict if the version has to be planned again.
     runtime::Task<Result<void>> restore(OtherVersion one, RestorePlan plan, IsStillPlanned check);
 
   private:
