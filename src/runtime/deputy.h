@@ -1,6 +1,10 @@
-// The control loop decides when a drive hangs, but cannot while it waits for that drive itself.
-// Then its deputy decides, on a thread of its own. A simulated drive holds no loop, and needs none.
-// Control loop.
+// A backup watchdog for the drive that holds the metadata store. Normally the control loop (the
+// thread that runs Raft and the background work) decides that a drive hangs, and cuts it off, which
+// fails all its pending I/O. It cannot do so while it is itself blocked on that drive. This
+// watchdog then decides in its place, on a thread of its own.
+//
+// Call it from the control loop only. The simulator needs none, because a simulated drive never
+// blocks a loop.
 #pragma once
 
 #include <cstddef>
@@ -13,9 +17,10 @@ namespace hamster::runtime {
 
 class Deputy {
   public:
-    // If no new orders come for `limit`, and `suspect` is stuck for as long, it is cut off. But
-    // first `needed` of the `others`, and at least one, must finish a write: else the whole machine
-    // may stand still. All are guarded.
+    // If give() is not called again within `limit`, and `suspect` has been stuck for as long, the
+    // watchdog cuts `suspect` off. But first `needed` of the `others`, and at least one, must
+    // complete an fsync: otherwise the whole machine may be stalled, and not this drive. All of the
+    // drives must be guarded (Drive::guard()).
     struct Orders {
         const Drive* suspect = nullptr;  // null: do nothing
         std::vector<const Drive*> others;
@@ -25,7 +30,7 @@ class Deputy {
 
     static std::unique_ptr<Deputy> make();
     virtual ~Deputy() = default;
-    // They replace the last ones, and keep no drive open.
+    // Replaces the previous settings and restarts the timeout. The watchdog keeps no drive open.
     virtual void give(const Orders& orders) = 0;
 };
 

@@ -1,6 +1,7 @@
-// A quota of the file system that its free space does not show, such as a qgroup of btrfs or the
-// quota of a user. It can only be found by trying. node::Reserve does that, and limits
-// Disk::space() to what it finds, so that all other code sees a full disk. Any loop.
+// Detects a file system quota that the reported free space does not reflect, such as a btrfs qgroup
+// or a user quota. Such a quota can only be found by trying to allocate space. node::Reserve does
+// that, and caps Disk::space() at what it finds, so that all other code sees an ordinary full disk.
+// May be used from any event loop.
 #pragma once
 
 #include <algorithm>
@@ -16,12 +17,13 @@ class DiskQuota {
     static constexpr std::uint64_t kNoLimit = UINT64_MAX;
 
     virtual ~DiskQuota() = default;
-    // Grows when a quota refuses a write (EDQUOT), perhaps on another disk of this process.
+    // Counts the writes that a quota has refused (EDQUOT), possibly on another disk of this
+    // process.
     virtual std::uint64_t refusals() = 0;
-    // Takes so much space and gives it back. False only if a quota refuses it.
+    // Allocates `bytes` and frees them again. Returns false only if a quota refuses the allocation.
     virtual Task<bool> allows(std::uint64_t bytes) = 0;
 
-    // Disk::space() shows at most so many bytes as free.
+    // The most bytes that Disk::space() reports as free.
     [[nodiscard]] std::uint64_t limit() const { return limit_; }
     void set_limit(std::uint64_t bytes) { limit_ = bytes; }
 

@@ -1,5 +1,10 @@
-// Counts what one process asks of its disk, so that a timed write can say what it had to wait
-// behind. Any thread, without locks: counts that are read while others work may be off by those.
+// I/O counters for one disk of this process. A node measures the latency of its disks with small
+// probe writes (File::write_timed()); these counters tell how much other I/O a probe had to wait
+// behind, so that a busy disk can be told from a failing one. They also count durable writes and
+// I/O errors.
+//
+// Thread-safe and lock-free. A count that is read during other operations may be off by those
+// operations.
 #pragma once
 
 #include <algorithm>
@@ -12,7 +17,7 @@ namespace hamster::runtime {
 
 class DiskTraffic {
   public:
-    // One operation, for as long as the disk works on it.
+    // Counts one operation as in flight for the lifetime of this object.
     class Operation {
       public:
         Operation(DiskTraffic* traffic, std::uint64_t bytes) : traffic_(traffic), bytes_(bytes) {
@@ -32,21 +37,22 @@ class DiskTraffic {
         std::uint64_t bytes = 0;
     };
     struct Mark {
-        Amount ended;  // first: whatever has ended has begun
+        Amount ended;  // read first, so that it never exceeds `begun`
         Amount begun;
     };
     [[nodiscard]] Mark mark() const { return {ended_.load(), begun_.load()}; }
 
-    // Of a write that began at `mark`, has just ended, and is no Operation itself. It waited behind
-    // what was under way then, or behind what has ended since, whichever is more.
+    // Describes a timed write that began at `mark`, has just completed, and was not itself counted
+    // as an Operation. It is taken to have waited behind the I/O that was in flight at `mark`, or
+    // the I/O that has completed since, whichever is more.
     [[nodiscard]] TimedWrite timed(const Mark& mark, Micros took) const {
         const Amount now = ended_.load();
         return {took, std::max(mark.begun.operations, now.operations) - mark.ended.operations,
                 std::max(mark.begun.bytes, now.bytes) - mark.ended.bytes};
     }
 
-    // Whether timed writes take as long as on a hard disk. Controllers and virtual disks do not
-    // tell the kernel truly whether they rotate.
+    // Whether timed writes take as long as on a hard disk. This is measured because controllers and
+    // virtual disks do not reliably report to the kernel whether they are rotational.
     [[nodiscard]] bool is_slow() const { return slow_writes_ >= 2; }
     void note_timed(const TimedWrite& write) {
         using std::chrono::milliseconds;
@@ -71,7 +77,7 @@ class DiskTraffic {
         std::atomic<std::uint64_t> bytes{0};
     };
 
-    std::atomic<std::uint64_t> slow_writes_{0};  // since the last quick one
+    std::atomic<std::uint64_t> slow_writes_{0};  // since the last fast write
     Count begun_;
     Count ended_;
     std::atomic<std::uint64_t> durable_writes_{0};

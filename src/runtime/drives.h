@@ -1,5 +1,10 @@
-// The directories of a node that lie on different devices. Each has threads of its own, and can be
-// given up while calls are stuck in it. Any thread, except where said.
+// Interfaces for a node that stores data on several devices. A `Drive` is one open data directory,
+// with its files (`Disk`), its block device and its blocking threads. `Drives` opens them.
+//
+// A failing device can block a system call for ever, and must not take the node with it. So a drive
+// can be guarded: its system calls then run on threads of its own, under a timeout. A guarded drive
+// can be cut off, which fails all its pending and later I/O at once, even while threads are still
+// stuck in the kernel. Thread-safe, except where noted.
 #pragma once
 
 #include <memory>
@@ -11,57 +16,61 @@
 
 namespace hamster::runtime {
 
-// Begins the Device::name of a ZFS pool whose disks cannot be found out. Other nodes read it too.
+// The prefix of Device::name for a ZFS pool whose member disks cannot be determined. Other nodes
+// parse it too.
 inline constexpr std::string_view kUnseenPool = "zfs:";
 
-// What a directory lies on. A text is empty if it is not known.
+// The block device under a directory. A string is empty if its value is unknown.
 struct Device {
     std::string key;   // equal for directories that fail together, such as two partitions of a disk
     std::string name;  // /dev/sdb
     std::string serial;
     std::string model;
     bool is_rotational = false;
-    bool is_system = false;  // it has the root file system
+    bool is_system = false;  // it holds the root file system
     // Equal for directories that share their free space, such as two datasets of a ZFS pool.
     std::string file_system = {};
 };
 
-// One directory, from its opening until it fails. Its files keep it alive. Destroying it never
-// waits for the device.
+// One data directory, from when it is opened until it fails. Its open files keep it alive. Its
+// destructor never waits for the device.
 class Drive {
   public:
     virtual ~Drive() = default;
     [[nodiscard]] virtual const std::string& path() const = 0;
     [[nodiscard]] virtual const Device& device() const = 0;
     virtual Disk& disk() = 0;
-    // For work that may block on this device. Calculations go on to the pool of the process.
+    // For work that may block on this device. CPU-bound work is forwarded to the process-wide pool.
     virtual BlockingPool& pool() = 0;
 
-    // For a node that can do without this drive. From here on no call blocks a loop, and a call
-    // that is stuck for `limit` cuts the drive off. Only Disk::lock() may still wait, for two
-    // seconds at most (kTimeout): open its file first. Before, it uses the threads of the process.
+    // Moves the drive's I/O from the process-wide threads to its own, for a node that can run
+    // without this drive. From now on no call blocks an event loop, and a call that is stuck for
+    // `limit` cuts the drive off. Only Disk::lock() may still block, for at most two seconds
+    // (kTimeout), so open the lock file first.
     virtual void guard(Micros limit) = 0;
     [[nodiscard]] virtual bool is_guarded() const = 0;
-    // Ends all calls since guard(), and all later ones, with kIo; their memory is not touched any
-    // more. A write that was under way may still arrive. Until then a lock stays taken.
+    // Fails all calls that began since guard(), and all later ones, with kIo. Their buffers are not
+    // touched afterwards. A write that was in flight may still reach the device; until it has, file
+    // locks stay held.
     virtual void cut_off(std::string why) = 0;
-    // Empty: it is not cut off.
+    // Returns an empty string if the drive is not cut off.
     [[nodiscard]] virtual std::string why_cut_off() const = 0;
-    // For how long a call since guard() has waited while no write has reached the device.
+    // How long a call that began since guard() has been pending while no write has completed on the
+    // device.
     [[nodiscard]] virtual Micros stuck_for() const = 0;
 };
 
 class Drives {
   public:
     virtual ~Drives() = default;
-    // Writes nothing, unless `create` makes a missing directory. kNotFound, kDenied, kIo; kTimeout
-    // if the path hangs. Control loop.
+    // Writes nothing, except that `create` creates a missing directory. Fails with kNotFound,
+    // kDenied or kIo, or with kTimeout if the path hangs. Control loop only.
     virtual Task<Result<std::shared_ptr<Drive>>> open(std::string path, bool create) = 0;
-    // Where local file systems are mounted. It touches none of them.
+    // Returns the mount points of local file systems, without accessing any of them.
     virtual std::vector<std::string> mount_points() = 0;
 };
 
-// `world` with the files and the threads of the drive, which must outlive it.
+// Returns a copy of `world` that uses the files and threads of `drive`, which must outlive it.
 inline World world_on(const World& world, Drive* drive) {
     return {world.executor, world.clock, world.random, drive->disk(), world.network, drive->pool()};
 }

@@ -1,6 +1,7 @@
-// Reads a payload and the bytes around it into new memory, and hashes the payload. A guarded drive
-// does all that in one call on its own thread and hands the memory over, where File::read() would
-// have to copy it. Any loop.
+// Reads a stored record (a header, a payload and a trailer) into newly allocated memory, and hashes
+// the payload. It is an optimization for reading shard data: a drive that runs its I/O on its own
+// threads (Drive::guard()) does all of this in one call on such a thread and hands the buffer over,
+// whereas File::read() would have to copy it. May be called from any event loop.
 #pragma once
 
 #include <optional>
@@ -16,13 +17,14 @@ struct FileRange {
     bool operator==(const FileRange&) const = default;
 };
 
-// Three ranges of a file, one behind the other.
+// Where a record lies in a file: three consecutive ranges, beginning at `offset`.
 struct Framing {
     std::uint64_t offset = 0;
     std::size_t head_bytes = 0;
     std::size_t payload_bytes = 0;
     std::size_t tail_bytes = 0;
-    FileRange ahead{};  // advice: a hard disk is asked for this first, into the page cache
+    // A read-ahead hint: on a hard disk, this range is prefetched into the page cache first.
+    FileRange ahead{};
 
     [[nodiscard]] std::size_t bytes() const { return head_bytes + payload_bytes + tail_bytes; }
 };
@@ -33,19 +35,21 @@ struct Framed {
     std::uint64_t hash = 0;        // XXH3 of the payload
 };
 
-// nullopt: the file ends too early. Errors as of File::read().
+// nullopt if the file ends before the record does. Errors are those of File::read().
 using FramedRead = Result<std::optional<Framed>>;
 Task<FramedRead> read_framed(File* file, Framing framing);
 
-// A File that may have a cheaper way than read().
+// A File that may implement read_framed() more cheaply than through read().
 class FramingFile : public File {
   public:
     virtual Task<FramedRead> read_framed(Framing framing) = 0;
     [[nodiscard]] virtual bool is_on_slow_device() const = 0;
 };
-// Whether the timed writes of its drive take as long as on a hard disk. nullopt: it cannot tell.
+// Whether timed writes on the file's drive take as long as on a hard disk. Returns nullopt if the
+// file cannot tell.
 std::optional<bool> is_on_slow_device(const File* file);
-// For such a File: the way through read(), and its second half.
+// For implementations of `FramingFile`: the fallback through File::read(), and the step that splits
+// the bytes that were read.
 Task<FramedRead> read_and_unframe(File* file, Framing framing);
 std::optional<Framed> unframe(base::Buffer all, Framing framing);
 

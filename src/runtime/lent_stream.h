@@ -1,5 +1,9 @@
-// A connection of one loop, for use on another. The admin address belongs to the control loop,
-// which must not hash and cut the bodies of uploads: so it only moves the bytes for an I/O loop.
+// A proxy that lets one event loop use a Stream that belongs to another. Each operation is
+// forwarded to the owning loop, and the caller resumes on its own.
+//
+// Connections to the admin address belong to the control loop, which runs Raft and must not spend
+// its time on hashing and erasure-coding uploads. With this proxy it only moves the bytes, and an
+// I/O loop does the rest.
 #pragma once
 
 #include <optional>
@@ -12,13 +16,14 @@ namespace hamster::runtime {
 
 class LentStream final : public Stream {
   public:
-    // On the loop `home`. `stream` must live until that loop has run all that was posted to it
-    // while this one lived. `received` has been read from it already, and is read here first.
+    // Construct it on `home`, the loop that owns `stream`. `stream` must stay alive until that loop
+    // has run everything that this proxy posted to it. `received` holds bytes that were already
+    // read from `stream`; reads return them first.
     LentStream(Executor home, Stream* stream, std::string received);
 
     Task<Result<std::size_t>> read_some(base::MutableBytes out) override;
     Task<Result<void>> write(std::vector<base::Bytes> pieces) override;
-    // For the operations that begin from here on.
+    // Applies only to operations that begin later.
     void set_deadline(Time deadline) override { deadline_ = deadline; }
     Task<void> shutdown() override;
     void close() override;
@@ -33,7 +38,7 @@ class LentStream final : public Stream {
     Time deadline_{};
 };
 
-// Stream::has_ended(), also of a lent one, which must ask its own loop.
+// Like Stream::has_ended(), but also works for a `LentStream`, which has to query the owning loop.
 Task<bool> has_ended(const Stream* stream);
 
 }  // namespace hamster::runtime

@@ -1,4 +1,7 @@
-// The one pseudo-random generator: xoshiro256++ seeded through splitmix64. Not for keys.
+// The project's pseudo-random number generator (xoshiro256++, seeded through splitmix64), and two
+// small hash functions. Their output is the same on every machine and build, which the
+// deterministic simulator depends on. They are not cryptographically secure: never use them for
+// keys.
 #pragma once
 
 #include <array>
@@ -27,7 +30,7 @@ constexpr std::uint64_t mix_text(std::uint64_t seed, std::string_view text) {
     return hash;
 }
 
-// One loop at a time.
+// Not thread-safe.
 class Prng final : public Random {
   public:
     explicit Prng(std::uint64_t seed) {
@@ -35,7 +38,8 @@ class Prng final : public Random {
             word = seed = mix64(seed);
         }
     }
-    // An independent stream for one purpose: draws of one do not shift those of another.
+    // Returns an independent generator for one purpose, so that drawing from one generator does not
+    // change what another yields.
     static Prng split(std::uint64_t seed, std::string_view purpose) {
         return Prng(mix_text(seed, purpose));
     }

@@ -19,7 +19,8 @@ struct BlockingCall {
 
     static void run(void* state) {
         auto* const self = static_cast<BlockingCall*>(state);
-        // It ends here. The caller may count on that: a store is closed when nobody holds it.
+        // The function is destroyed at the end of this scope. Callers may rely on that: a store is
+        // closed when its last reference is dropped.
         Fn work = std::move(*self->fn);
         self->result.emplace(work());
     }

@@ -1,5 +1,6 @@
-// A stop that ends a sleep. A class with tasks that sleep has one Stop, and its stop() requests it.
-// Any loop.
+// A stop signal with a cancellable sleep, similar to std::stop_source. A class whose background
+// tasks sleep owns one `Stop`, and requests it in its own stop(), so that shutdown need not wait
+// for the timers. May be used from any event loop.
 #pragma once
 
 #include <atomic>
@@ -13,13 +14,13 @@ namespace hamster::runtime {
 
 class Stop {
   public:
-    // Ends all sleeps, and those that begin later.
+    // Ends all current sleeps, and makes later ones return at once.
     void request();
     [[nodiscard]] bool is_requested() const { return is_requested_; }
-    // Ends the sleeps that have begun, and stops nothing.
+    // Ends the current sleeps early, without requesting a stop.
     void wake();
-    // False: the stop is requested. If it was before the call, this does not suspend: a loop must
-    // end then.
+    // Returns false if a stop was requested. If that happened before the call, this does not
+    // suspend, so a loop that ignores the result would spin.
     Task<bool> sleep(Clock* clock, Micros duration) const;
 
   private:

@@ -1,6 +1,9 @@
-// Waiting: Gate, Event, Semaphore, Queue, when_all. Everything here belongs to one loop and must
-// be used on it only. All of it waits on one kind of list (waiter.h), so that a simulated crash
-// can destroy every waiter of a node without resuming it.
+// Synchronization primitives for coroutines: Gate, Event, Signal, Semaphore, Queue and when_all(),
+// and spawn() to start a background task. None is thread-safe: each object belongs to one event
+// loop and must be used only there.
+//
+// All of them suspend on a `WaiterList` (waiter.h), so that a simulated crash can destroy every
+// waiting coroutine of a node without resuming it.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +18,8 @@
 
 namespace hamster::runtime {
 
-// Counts running tasks. close() waits until the last has left; entering a closed gate asserts.
+// Counts running tasks, like Seastar's gate. close() waits until the last one has left. Entering a
+// closed gate fails an assertion.
 class Gate {
   public:
     Gate() = default;
@@ -31,7 +35,8 @@ class Gate {
     Task<void> close();
 
   private:
-    // True while a simulated crash tears a node down: frames died without leaving.
+    // True while a simulated crash tears a node down: its coroutines were destroyed without calling
+    // leave().
     static bool abandoned();
     std::size_t count_ = 0;
     bool closed_ = false;
@@ -55,7 +60,8 @@ class Event {
     WaiterList waiters_;
 };
 
-// A condition to be re-checked after each wake-up: wait() suspends until the next notify_all().
+// Like a condition variable: wait() suspends until the next notify_all(), and the caller must then
+// check its condition again.
 class Signal {
   public:
     void notify_all();
@@ -80,8 +86,8 @@ class Semaphore {
     WaiterList waiters_;
 };
 
-// Bounded queue. push() waits while full; pop() waits while empty and answers nullopt once the
-// queue is closed and drained. push() after close() drops the item and answers false.
+// A bounded queue. push() waits while it is full. pop() waits while it is empty, and returns
+// nullopt once it is closed and drained. After close(), push() drops the item and returns false.
 template <class T>
 class Queue {
   public:

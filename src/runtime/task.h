@@ -1,8 +1,12 @@
-// Coroutines. Task<T> is asio's awaitable on a type-erased executor: the same type over a real
-// io_context and over the simulator's executor.
-// Rules (docs/architecture.md, "Coroutines"): parameters by value or a pointer whose owner
-// outlives the gate; one co_await per statement; never resume on another loop than the one that
-// suspended; after every co_await re-read shared state.
+// The coroutine type of all asynchronous code. Task<T> is Asio's awaitable on a type-erased
+// executor, so the same code runs on a real io_context and on the simulator's executor. A "loop" is
+// one single-threaded event loop.
+//
+// The rules (docs/internals/runtime.md, "Coroutines"):
+// - Pass parameters by value, or as a pointer whose owner outlives the task's Gate (sync.h).
+// - Write one co_await per statement.
+// - Always resume on the loop that suspended.
+// - Read shared state again after every co_await.
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>
@@ -23,7 +27,7 @@ using Executor = asio::any_io_executor;
 template <class T = void>
 using Task = asio::awaitable<T>;
 
-// Lets everything run that is already waiting for its turn on this loop.
+// Suspends the caller until everything that is already queued on this loop has run.
 Task<void> yield();
 
 namespace detail {

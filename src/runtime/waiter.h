@@ -1,6 +1,8 @@
-// The one list every suspended task of ours waits on. A waiter registers with the registry of the
-// incarnation (simulation) or loop (production) that suspended it, so that a crash, or the end of
-// the process, can take every frame out of its containers and destroy it without resuming it.
+// The wait list under all synchronization primitives of sync.h. Every suspended coroutine is also
+// linked into a registry: that of its event loop in production, or that of its incarnation (one run
+// of a simulated process, from boot to crash) in simulation. Through the registry, a simulated
+// crash or the end of the process can find every suspended coroutine and destroy it without
+// resuming it. Not thread-safe.
 #pragma once
 
 #include <boost/asio/associated_executor.hpp>
@@ -66,7 +68,7 @@ class WaiterRegistry {
     void abandon_all();
     [[nodiscard]] bool empty() const { return head_ == nullptr; }
 
-    // Of the handler running on this thread now; null where nothing needs it.
+    // The registry of the handler that is running on this thread. Null where none is needed.
     static WaiterRegistry*& current();
     // True on this thread while abandon_all(), or the teardown after it, runs.
     static bool& abandoning();
@@ -76,7 +78,8 @@ class WaiterRegistry {
     Waiter* head_ = nullptr;
 };
 
-// First in, first out. One loop. An empty list has no memory of its own: most are never waited on.
+// A FIFO list of suspended coroutines of one event loop. An empty list allocates nothing, because
+// most lists are never waited on.
 class WaiterList {
   public:
     WaiterList() = default;

@@ -1,6 +1,10 @@
-// The world: everything a node may touch outside its own memory. Product code reaches it only
-// through these interfaces, so the same code runs on Linux (runtime/real) and in the simulator
-// (runtime/sim). A World belongs to one loop; its parts may be shared between the loops of a node.
+// The interfaces through which a node reaches everything outside its own memory: clock, random
+// numbers, disk, network and a thread pool. `World` bundles them. Product code uses no other way,
+// so the same code runs on Linux (runtime/real) and in the deterministic simulator (runtime/sim).
+//
+// A "loop" is a single-threaded event loop. A node has one control loop, which runs Raft and the
+// background work, and one I/O loop per core for S3 requests. A World belongs to one loop; the
+// objects that it refers to may be shared between the loops of a node.
 #pragma once
 
 #include <chrono>
@@ -32,9 +36,11 @@ struct Time {
     static constexpr Time never() { return {INT64_MAX}; }
 };
 
-// How long the machine has run, by a clock that nobody can set and that outlives the process.
+// The time since the machine booted, by a clock that cannot be set and that keeps running across
+// restarts of the process.
 struct Uptime {
-    std::string boot_id;  // only times with the same one can be compared; empty: none can
+    // Only uptimes with the same boot id can be compared. If it is empty, none can.
+    std::string boot_id;
     std::uint64_t ms = 0;
 };
 
@@ -42,9 +48,9 @@ struct Uptime {
 class Timer {
   public:
     virtual ~Timer() = default;
-    // Once, on the loop that the timer was made for.
+    // Call it once, on the loop that the timer was created for.
     virtual Task<void> wait() = 0;
-    // Before or during wait(). Any loop.
+    // Ends the sleep. May be called before or during wait(), from any loop.
     virtual void end() = 0;
 };
 
@@ -77,9 +83,9 @@ class Random {
     }
 };
 
-// How long one write took, and what else this process gave the disk to do meanwhile.
+// The latency of one write, and how much other I/O of this process was on the disk meanwhile.
 struct TimedWrite {
-    Micros took{0};  // without the waits for a thread, a processor or a loop
+    Micros took{0};  // excludes waiting for a thread, a CPU or a loop
     std::uint64_t other_operations = 0;
     std::uint64_t other_bytes = 0;
 };
@@ -95,20 +101,21 @@ class File {
     // Written and on stable storage (data and the metadata needed to read it) when it returns.
     // kNoSpace leaves the file usable; after kIo the caller must stop using the file.
     virtual Task<Result<void>> write_durable(std::uint64_t offset, std::vector<Bytes> pieces) = 0;
-    // As write_durable(), to measure the disk.
+    // Like write_durable(), but also measures the latency. For probing the disk.
     virtual Task<Result<TimedWrite>> write_timed(std::uint64_t offset, Bytes block) = 0;
-    // Handed to the device, past the page cache; durable after a later sync() of this file, through
-    // any File. Only one of several syncs may learn that it is lost.
+    // Writes to the device, bypassing the page cache. The data is durable after a later sync() of
+    // this file, through any File object. If it is lost, possibly only one of several sync() calls
+    // reports that.
     virtual Task<Result<void>> write_direct(std::uint64_t offset, std::vector<Bytes> pieces) = 0;
     // Written to the cache only; durable after a later sync().
     virtual Task<Result<void>> write(std::uint64_t offset, std::vector<Bytes> pieces) = 0;
     virtual Task<Result<void>> sync() = 0;
-    // Reserves space; `zeroed` also writes zeros (pre-written: later durable writes need no
-    // metadata update). Extends the size. kNoSpace when it does not fit. It reserves nothing where
-    // Disk::copies_on_write().
+    // Reserves space and extends the file's size. `zeroed` also writes zeros, so that later durable
+    // writes to the range need no metadata update. Fails with kNoSpace if the range does not fit.
+    // Reserves nothing if Disk::copies_on_write().
     virtual Task<Result<void>> allocate(std::uint64_t offset, std::uint64_t length,
                                         bool zeroed) = 0;
-    // Gives the space back; the range reads as zeros. Not durable until sync().
+    // Punches a hole: frees the space, and the range reads as zeros. Not durable until sync().
     virtual Task<Result<void>> punch(std::uint64_t offset, std::uint64_t length) = 0;
     virtual Task<Result<void>> truncate(std::uint64_t size) = 0;
     // Drops its clean pages from the page cache, so that the next read tests the device.
@@ -121,15 +128,15 @@ struct DiskSpace {
     std::uint64_t total_bytes = 0;
 };
 
-// What the file system keeps of a file apart from its bytes, so that damage to these leaves it.
-// It follows a rename, and goes when the file is removed or replaced.
+// A file's attributes. The file system stores them apart from the content, so they survive damage
+// to the content. They follow a rename, and disappear when the file is removed or replaced.
 struct Inode {
-    std::uint64_t written_ns = 0;  // when a program last wrote to it; only to be compared
-    std::string tag;               // of Disk::set_tag(); empty: it has none
-    // No program that copies files can choose these.
-    std::uint64_t born_ns = 0;  // 0: the file system cannot be relied on to keep it
+    std::uint64_t written_ns = 0;  // the modification time; only for comparisons
+    std::string tag;               // set by Disk::set_tag(); empty if there is none
+    // A program that copies the file cannot preserve the following values.
+    std::uint64_t born_ns = 0;  // the creation time; 0 if the file system does not keep it reliably
     std::uint64_t number = 0;
-    bool is_number_lasting = false;  // the next mount shows the same
+    bool is_number_lasting = false;  // the inode number is stable across mounts
     bool is_foreign = false;         // its owner is neither the user of this process nor root
 };
 
@@ -147,35 +154,39 @@ class Disk {
     virtual Task<Result<void>> rename(std::string from, std::string to) = 0;
     virtual Task<Result<void>> make_dir(std::string path) = 0;  // parents too; existing is fine
     virtual Task<Result<void>> sync_dir(std::string path) = 0;  // "" is the data directory
-    // Names in a directory, sorted, without what file managers leave everywhere, such as .DS_Store.
-    // kNotFound when it does not exist.
+    // Returns the names in a directory, sorted, without those that file managers leave everywhere,
+    // such as .DS_Store. Fails with kNotFound if the directory does not exist.
     virtual Task<Result<std::vector<std::string>>> list(std::string path) = 0;
     virtual Task<Result<Inode>> inode(std::string path) = 0;
-    // At most 64 bytes, durably. Fails for a symbolic link, and without extended attributes.
+    // Durably stores a tag of at most 64 bytes in an extended attribute. Fails for a symbolic link,
+    // and if the file system has no extended attributes.
     virtual Task<Result<void>> set_tag(std::string path, std::string tag) = 0;
-    // Exclusive lock on a file for the life of this Disk, which may ask for it again; kConflict
-    // when another process has it.
+    // Locks a file exclusively for the lifetime of this Disk. Idempotent. Fails with kConflict if
+    // another process holds the lock.
     virtual Result<void> lock(std::string path) = 0;
     virtual Result<DiskSpace> space() = 0;
     // Null for a Disk that is not one directory of a file system.
     virtual DiskQuota* quota() { return nullptr; }
-    // As btrfs and ZFS do. Then each write needs free space, also over old bytes; zeros may take
-    // none; and what one call wrote may come back only as a whole.
+    // Whether the file system is copy-on-write, like btrfs and ZFS. If so, every write needs free
+    // space, even an overwrite; zeros may take no space; and the space that one call wrote may be
+    // freed only as a whole.
     virtual bool copies_on_write() = 0;
-    // Hastens the moment at which space() shows what was freed. It may take seconds.
+    // Prompts the file system to release freed space, so that space() shows it sooner. May take
+    // seconds.
     virtual Task<Result<void>> settle_space() = 0;
-    // Calls of write_durable() on its files. It only grows.
+    // Counts the calls of write_durable() on this disk's files. Monotonic.
     virtual std::uint64_t durable_writes() = 0;
-    // Reads, writes and syncs of its files that ended with kIo. It only grows.
+    // Counts the reads, writes and syncs of this disk's files that failed with kIo. Monotonic.
     virtual std::uint64_t errors() = 0;
     // Absolute path for libraries that open files themselves (RocksDB); empty in simulation.
     virtual std::string real_path(std::string_view path) = 0;
-    // The drive on which real_path() lies, so that such a library can be guarded too. May be null.
+    // Returns the drive that holds real_path(), so that the I/O of such a library can also run
+    // under the drive's timeout. May be null.
     virtual std::shared_ptr<Drive> drive_of(std::string_view /*path*/) { return nullptr; }
 };
 
-// A whole small file at a time. write_file replaces atomically and durably (temporary + rename +
-// directory sync); `mode` are Unix permission bits.
+// Read or write a whole small file. write_file() replaces the file atomically and durably: it
+// writes a temporary file, renames it and syncs the directory.
 Task<Result<std::string>> read_file(Disk* disk, std::string path, std::size_t limit);
 Task<Result<void>> write_file(Disk* disk, std::string path, std::string content);
 
@@ -185,7 +196,8 @@ struct LocalProcess {
         std::uint32_t uid = 0;
         std::string name;  // the number, if it has none
     };
-    std::uint32_t pid = 0;  // 0: it runs where we cannot see it, as outside of our container
+    // 0 if the process is not visible to us, for example outside our container
+    std::uint32_t pid = 0;
     User user;
     std::optional<User> login;  // who logged in to start it; sudo does not change this
 };
@@ -204,27 +216,33 @@ class Stream {
     virtual Task<void> shutdown() = 0;
     // Fails everything pending. Idempotent.
     virtual void close() = 0;
-    // Does what close() does, also while Network::start_tls() has the stream. Not after its end.
+    // Returns a function that does what close() does, and also works while Network::start_tls()
+    // owns the stream. Do not call it after the stream is destroyed.
     virtual std::function<void()> closer() {
         return [this] { close(); };
     }
     virtual std::string peer() const = 0;  // address:port
-    // Who has connected to a unix socket; nullopt for other streams. Reads two small files.
+    // Returns the process that connected to a unix socket, or nullopt for other streams. Reads two
+    // small files.
     virtual std::optional<LocalProcess> local_peer() const { return std::nullopt; }
-    // Whether the other side has closed or reset, or we have. It reads nothing. False: not known.
+    // Whether either side has closed or reset the connection. Consumes no data. False also if that
+    // is unknown.
     virtual bool has_ended() const { return false; }
     virtual bool is_tls() const { return false; }
-    // Ends the TLS handshake, within the deadline. Only of use before peer_certificates().
+    // Completes the TLS handshake within the deadline. Only needed before peer_certificates().
     virtual Task<Result<void>> handshake() { co_return Result<void>{}; }
-    // DER, the peer's own first, once the handshake is done: it has proved to hold that one's key,
-    // and nothing else about them is checked. Empty when it showed none.
+    // Returns the peer's certificate chain in DER, leaf first, once the handshake is done. The peer
+    // has proved that it holds the leaf's private key; nothing else is verified. Empty if the peer
+    // presented no certificate.
     virtual std::vector<std::string> peer_certificates() const { return {}; }
-    // For a stream with nothing pending that goes on on another loop. It forgets its deadline.
-    // Until Network::adopt() there it can only be destroyed, by any loop.
+    // Detaches a stream that has no pending operation from its loop, to move it to another, and
+    // clears its deadline. Until Network::adopt() is called there, the stream may only be
+    // destroyed, which any loop may do.
     virtual void leave_loop() {}
 };
 
-// What a node shows to other nodes: DER. Without `certificate` (a newcomer): nothing.
+// The TLS credentials that a node presents to other nodes, in DER. A node that has not joined yet
+// has no `certificate`, and presents nothing.
 struct NodeTls {
     std::string certificate;
     std::string key;  // PKCS#8
@@ -237,8 +255,8 @@ class Listener {
     virtual Task<Result<std::unique_ptr<Stream>>> accept() = 0;  // kClosed after close()
     virtual void close() = 0;
     virtual std::uint16_t port() const = 0;
-    // Of listen_nodes() only: what it shows to whoever connects from here on. On an error it goes
-    // on with what it had.
+    // Replaces the credentials that are presented to new connections. Only for a listener of
+    // listen_nodes(). On an error the old credentials stay in use.
     virtual Result<void> show(std::shared_ptr<const NodeTls> tls);
 };
 
@@ -248,7 +266,7 @@ class TlsServer {
     virtual ~TlsServer() = default;
     // Reads the files again; on an error the old certificate stays in use.
     virtual Result<void> reload() = 0;
-    // When the certificate in use ends, ms since 1970; 0: it does not say. Any thread.
+    // When the current certificate expires, in ms since 1970; 0 if unknown. Thread-safe.
     [[nodiscard]] virtual std::uint64_t ends_ms() = 0;
 };
 
@@ -266,37 +284,44 @@ class Network {
     // `address` is ip:port, [ip6]:port. Several loops may listen on the same address. `tls` may be
     // null and must outlive the listener's streams.
     virtual Result<std::unique_ptr<Listener>> listen(std::string address, TlsServer* tls) = 0;
-    // Whether listen() can have this address for itself. Because our loops share a port, the kernel
-    // would also share it with another process of this user, without a word. Connects to nobody.
+    // Checks that no other socket listens on this address, without connecting to it. Our loops
+    // share a port (SO_REUSEPORT), so listen() would silently share it with another process of the
+    // same user too.
     virtual Result<void> check_free(const std::string& address) = 0;
     virtual Task<Result<std::unique_ptr<Stream>>> connect(std::string address, Time deadline) = 0;
-    // All addresses of a host, which may be an address itself, as connect() takes them: at least
-    // one, the most promising first. kNotFound. In simulation the name of a machine is its address.
+    // Returns all addresses of a host (a name or an IP address) in the form that connect() takes:
+    // at least one, the most promising first. Fails with kNotFound. In simulation, a machine's name
+    // is its address.
     virtual Task<Result<std::vector<std::string>>> resolve(std::string host, std::uint16_t port,
                                                            Time deadline);
-    // Goes on with TLS, as the client, on what connect() gave. A certificate that does not fit
-    // fails here. kUnsupported in simulation.
+    // Performs the client's TLS handshake on a stream from connect(). Fails if the server's
+    // certificate is not accepted. Returns kUnsupported in simulation.
     virtual Task<Result<std::unique_ptr<Stream>>> start_tls(std::unique_ptr<Stream> plain,
                                                             TlsTarget target, Time deadline);
-    // Between nodes: TLS 1.3 with certificates of both sides, each taken as it is: who the peer is
-    // must be judged from Stream::peer_certificates() after handshake(), by whoever uses the
-    // stream.
+    // Connections between nodes use mutual TLS 1.3, but this layer accepts any certificate. The
+    // user of the stream must authenticate the peer, from Stream::peer_certificates() after
+    // handshake().
     virtual Result<std::unique_ptr<Listener>> listen_nodes(std::string address,
                                                            std::shared_ptr<const NodeTls> tls);
     virtual Task<Result<std::unique_ptr<Stream>>> connect_node(std::string address,
                                                                std::shared_ptr<const NodeTls> tls,
                                                                Time deadline);
-    // Makes a stream one of this loop, after Stream::leave_loop(). If that fails, it is closed.
+    // Attaches a stream to this loop after Stream::leave_loop(). If that fails, the stream is
+    // closed.
     virtual void adopt(Stream* /*stream*/) {}
     // PEM files; TLS 1.2 and later.
     virtual Result<std::unique_ptr<TlsServer>> load_tls(std::string cert_path,
                                                         std::string key_path) = 0;
 };
 
-// What a thread of the pool does most of the time. Calculations run on one thread per core at most,
-// so that a durable write never queues behind the hashing of large bodies. kBackground is long
-// work that no S3 request waits for, such as a scan of all rows: it has a low priority. kReads
-// are reads of cold metadata: however many wait, they take no thread from other work.
+// What a job in the pool spends its time on, which decides the threads that run it:
+// - kWaits blocks in system calls.
+// - kComputes is CPU-bound. It gets at most one thread per core, so that a durable write never
+//   queues behind the hashing of large bodies.
+// - kBackground is long work that no S3 request waits for, such as a scan of all rows. It runs at a
+//   low priority.
+// - kReads reads uncached metadata. However many of these are queued, they take no thread from
+//   other work.
 enum class WorkKind : std::uint8_t { kWaits, kComputes, kBackground, kReads };
 
 // Threads for work that would block a loop. In simulation the work runs inline after a delay.
@@ -315,8 +340,8 @@ struct World {
     BlockingPool& pool;
 };
 
-// Runs `fn` on the pool, resumes on the caller's loop with what it returned; what `fn` holds has
-// been let go by then. `fn` must own or outlive what it touches until the returned task has
+// Runs `fn` on the pool and resumes on the caller's loop with its result. By then `fn` and its
+// captures have been destroyed. Whatever `fn` accesses must stay alive until the returned task has
 // finished.
 template <class Fn>
 Task<std::invoke_result_t<Fn>> run_blocking(BlockingPool* pool, Fn fn,

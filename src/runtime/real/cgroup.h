@@ -1,6 +1,7 @@
-// How much of the machine this process may use: the lowest limit of its cgroup and of those above
-// it, version 1 or 2. What cannot be read is no limit. `root` stands before /proc and /sys: empty
-// but in tests. Blocks.
+// Finds out how much memory and how many CPU cores this process may use, for example in a
+// container. The result is the lowest limit of its cgroup and that cgroup's ancestors, in cgroup v1
+// or v2. A file that cannot be read counts as no limit. `root` is a prefix for the paths /proc and
+// /sys, and is empty except in tests. All functions block.
 #pragma once
 
 #include <cstddef>
@@ -10,9 +11,9 @@
 namespace hamster::runtime::real {
 
 std::uint64_t memory_limit(std::uint64_t machine_bytes, const std::string& root = "");
-// A part of a core counts as a whole one.
+// A fractional CPU limit is rounded up.
 std::size_t core_limit(std::size_t machine_cores, const std::string& root = "");
-// The limit, of the cores on which the process may run. At least 1.
+// core_limit() applied to the cores on which the process may run. At least 1.
 std::size_t usable_cores();
 
 }  // namespace hamster::runtime::real

@@ -1,5 +1,6 @@
-// The data directory on Linux. One Disk is shared by all loops of a process; every call may come
-// from any of them. Blocking calls run on the pool.
+// The Linux implementation of `Disk` (runtime/world.h): file and directory operations inside one
+// data directory. One Disk is shared by all event loops of a process, and any of them may call it.
+// Its blocking system calls run on a thread pool.
 #pragma once
 
 #include <memory>
@@ -9,14 +10,15 @@
 
 namespace hamster::runtime::real {
 
-// `root` must exist, or is made (with parents, mode 0700) when `create` is set. Large durable
-// writes run on `bulk`, if there is one: then no small write waits for a thread behind them.
+// `root` must exist, unless `create` is set; then it is created with its parents, with mode 0700.
+// Large durable writes run on `bulk`, if given, so that no small write waits for a thread behind
+// them.
 Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, BlockingPool* pool,
                                         BlockingPool* bulk = nullptr);
 
 struct Runner;  // drives/calls.h
 
-// The same for a drive, which its files keep alive.
+// The same for the directory of a `Drive`. Open files keep `drive` alive.
 Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, const Runner& runner,
                                         std::weak_ptr<Drive> drive);
 

@@ -103,7 +103,8 @@ Result<void> write_to_device(OpenFile& file, std::uint64_t offset,
     return {};
 }
 
-// The page cache reads many blocks as one, and fails them all for one bad sector. As pread().
+// Like pread(), but with O_DIRECT. The fallback after an I/O error: the page cache reads many
+// blocks at once, and fails all of them for one bad sector.
 ssize_t read_past_cache(const OpenFile& file, std::uint64_t offset, MutableBytes out) {
     constexpr std::size_t kMostBytes = 1 << 20;
     const std::size_t skipped = offset % base::kBlock;
@@ -179,8 +180,8 @@ Result<void> OpenFile::write_direct(std::uint64_t offset, const std::vector<Byte
     std::optional<int> error = write_past_cache(*this, offset, pieces, 0);
     shared.unlock();
     if (!error) {
-        // Pages that fail later would tell only one sync, and perhaps none through another
-        // descriptor. So this write waits for its own, alone.
+        // A writeback error would be reported to only one sync, and perhaps to none through another
+        // descriptor. So this write syncs its own pages, under the exclusive lock.
         const auto alone = exclude();
         error = write_buffered_durably(buffered.get(), offset, pieces);
     }
@@ -237,8 +238,8 @@ Result<void> write_zeros(OpenFile& file, std::uint64_t offset, std::uint64_t len
     return file.sync();
 }
 
-// Where each write takes new blocks, zeros are written in vain. And btrfs would free no part of an
-// allocated range before all of it is unused.
+// allocate() for copy-on-write file systems. Every write takes new blocks there, so writing zeros
+// is useless. And btrfs would free no part of a preallocated range until all of it is unused.
 Result<void> extend(const OpenFile& file, std::uint64_t offset, std::uint64_t length, bool zeroed) {
     TRY_ASSIGN(const std::uint64_t size, file.size());
     if (zeroed && offset < size) {
@@ -377,7 +378,7 @@ Task<FramedRead> read_framed_at(FilePtr file, BlockingPool* pool, Framing framin
     co_return co_await run_blocking(pool, std::move(read));
 }
 
-// Disks of virtio and Xen say so whatever they lie on.
+// virtio and Xen disks report themselves as rotational, whatever backs them.
 bool surely_rotates(const Device& device) {
     return device.is_rotational && !device.name.starts_with("/dev/vd") &&
            !device.name.starts_with("/dev/xvd");
@@ -499,7 +500,7 @@ class RealFile final : public FramingFile {
 
 }  // namespace
 
-// Only its owner may ask for that. Others do without.
+// Only the file's owner may set O_NOATIME. For others the failure is ignored.
 void keep_access_time(const Fd& file) { (void)::fcntl(file.get(), F_SETFL, O_NOATIME); }
 
 std::unique_ptr<File> make_file(std::shared_ptr<OpenFile> file, Runner runner,

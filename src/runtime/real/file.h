@@ -1,5 +1,7 @@
-// An open file on Linux: buffered reads and writes on one descriptor, durable and direct writes
-// past the page cache on a second one where the file system allows it.
+// The Linux implementation of `File` (runtime/world.h). A file has two descriptors: one for
+// buffered reads and writes, and one with O_DIRECT for durable and direct writes, if the file
+// system supports that. `OpenFile` makes the blocking system calls; make_file() wraps it in the
+// asynchronous interface, which runs them on other threads.
 #pragma once
 
 #include <atomic>
@@ -15,7 +17,8 @@
 
 namespace hamster::runtime::real {
 
-// What an operation in flight shares with its handle. All calls block; any thread.
+// The state that a File shares with its operations in flight. All methods block, and are
+// thread-safe.
 struct OpenFile {
     OpenFile(std::string of, Fd buffered_fd, Fd direct_fd, std::shared_ptr<DiskTraffic> of_disk,
              bool disk_copies_on_write = false)
@@ -36,31 +39,34 @@ struct OpenFile {
     Result<void> punch(std::uint64_t offset, std::uint64_t length) const;
     Result<void> truncate(std::uint64_t size) const;
     Result<std::uint64_t> size() const;
-    // As os_error(), and counts what the device is to blame for.
+    // Like os_error(), but also counts the error if it is an I/O error of the device.
     [[nodiscard]] std::unexpected<Error> failed(int error, const char* operation) const;
 
     const std::string path;  // for messages
     const Fd buffered;
-    const Fd direct;  // none when the file system has no O_DIRECT, or for reading only
+    const Fd direct;  // none if the file system lacks O_DIRECT, or the file is read-only
     const std::shared_ptr<DiskTraffic> traffic;
     const bool copies_on_write;
-    // Off for good once the file system refused a direct write after all.
+    // Cleared for good if the file system accepted O_DIRECT at open, but then refuses a direct
+    // write.
     std::atomic<bool> use_direct;
 
   private:
     std::shared_lock<std::shared_mutex> share() const;
     std::unique_lock<std::shared_mutex> exclude() const;
 
-    // Where the disk copies on write, nothing syncs while a direct write runs in the file: btrfs
-    // can then lose checksums in a power cut.
+    // On a copy-on-write file system, this keeps syncs from overlapping direct writes to the file.
+    // Otherwise btrfs can lose checksums in a power failure.
     mutable std::shared_mutex writing_;
-    mutable std::mutex entrance_;  // to writing_: a stream of writes does not starve a sync
+    // Taken before `writing_`, so that a stream of writes cannot starve a sync.
+    mutable std::mutex entrance_;
 };
 
-// A durable or direct write of so many bytes is a bulk write.
+// Durable and direct writes of at least this size run on separate threads.
 inline constexpr std::size_t kBulkWriteBytes = 256 * 1024;
 
-// Noting a read may wait for the journal, even if the cache has the bytes.
+// Sets O_NOATIME. Updating the access time can block on the file system's journal, even for a read
+// from the page cache.
 void keep_access_time(const Fd& file);
 
 // `drive` may be null.

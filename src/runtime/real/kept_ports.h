@@ -1,5 +1,6 @@
-// Listening sockets that outlive their listeners for a moment, so that clients wait and are not
-// refused while a node opens again. One for all loops of a process. Any thread.
+// Holds listening sockets open between the closing of a listener and the creation of its successor.
+// While a node reopens within the same process, new clients then wait in the kernel's accept queue
+// and are not refused. One instance serves all event loops of a process. Thread-safe.
 #pragma once
 
 #include <map>
@@ -13,13 +14,13 @@ namespace hamster::runtime::real {
 
 class KeptPorts {
   public:
-    // False closes those that nobody has taken.
+    // Turns retention on or off. Turning it off closes the sockets that no listener has taken.
     void set_keeping(bool keeps) {
         const std::scoped_lock lock(mutex_);
         keeps_ = keeps;
         if (!keeps) sockets_.clear();
     }
-    // Keeps it, or closes it.
+    // Retains the socket if retention is on, and closes it otherwise.
     void give(const std::string& address, Fd socket) {
         const std::scoped_lock lock(mutex_);
         if (keeps_) sockets_.emplace(address, std::move(socket));
@@ -28,7 +29,7 @@ class KeptPorts {
         const std::scoped_lock lock(mutex_);
         return sockets_.contains(address);
     }
-    // May be empty.
+    // Returns an empty Fd if no socket is retained for the address.
     Fd take(const std::string& address) {
         const std::scoped_lock lock(mutex_);
         auto found = sockets_.extract(address);

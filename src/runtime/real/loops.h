@@ -1,4 +1,7 @@
-// The real world: one io_context(1) per thread. Thin: no decisions.
+// Creates and runs the event loops of a real process, each an Asio io_context on its own thread.
+// There is one control loop, on which a node runs Raft and its background work, and several I/O
+// loops, on which it serves S3 connections. Each loop gets a `World` (runtime/world.h) with the
+// real clock, disk and network. This layer is thin and holds no policy.
 #pragma once
 
 #include <cstddef>
@@ -20,15 +23,16 @@ struct Options {
     bool create_data_dir = false;  // made with mode 0700 when absent; otherwise kNotFound
 };
 
-// The loops of one process, one Loops per process: a control loop on the calling thread and I/O
-// loops on their own.
+// Create one per process. The control loop runs on the thread that calls run(); each I/O loop has a
+// thread of its own.
 class Loops {
   public:
     static Result<std::unique_ptr<Loops>> create(Options options);
     virtual ~Loops() = default;
     virtual World& control() = 0;
     virtual std::vector<World*> io() = 0;
-    // Also without a data directory. The end of run() cuts off those that are guarded.
+    // Available also without a data directory. When run() ends, it fails all pending I/O of the
+    // guarded drives (Drive::cut_off()).
     virtual Drives& drives() = 0;
     // Runs `main` on the control loop until it returns (its value is the exit code), then stops and
     // joins all threads; tasks still suspended then are destroyed. Once. `on_signal` is called on

@@ -1,5 +1,6 @@
-// Listening and connecting on Linux; unix:/absolute/path is an address here, too. One Network per
-// loop.
+// The Linux implementation of `Network` (runtime/world.h): listening and connecting over TCP, with
+// or without TLS. It also accepts unix:/absolute/path as an address. Each event loop has its own
+// Network, which must be used only on that loop.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -12,14 +13,17 @@ namespace hamster::runtime::real {
 std::unique_ptr<Network> make_network(asio::io_context& loop);
 
 class KeptPorts;
-// For a network of make_network(), before its loop runs. Not for listen_nodes().
+// Makes the listeners of `network` leave their sockets in `kept` when they close, and reuse them
+// from there. `network` must come from make_network(), and its loop must not run yet. Does not
+// apply to listen_nodes().
 void keep_ports_in(Network* network, std::shared_ptr<KeptPorts> kept);
 
-// ip:port or [ip6]:port for what people write: also :port for all addresses, and a name of this
-// machine. kInvalid; kUnavailable: the name does not lead here, or not yet. Blocks.
+// Converts a configured listen address to ip:port or [ip6]:port. It also accepts :port for all
+// addresses, and a host name of this machine. Fails with kInvalid, or with kUnavailable if the name
+// does not resolve to this machine, or not yet. Blocks.
 Result<std::string> address_to_listen_on(const std::string& address);
 
-// Whether it is of use as TlsTarget::ca_path. Blocks.
+// Checks that the file is usable as TlsTarget::ca_path. Blocks.
 Result<void> check_ca_file(const std::string& path);
 
 }  // namespace hamster::runtime::real

@@ -1,4 +1,5 @@
-// Errors and file descriptors of the operating system, for this room only.
+// Helpers for making system calls: the conversion of errno to `Error`, an owning file descriptor,
+// and a retry on EINTR. Private to the runtime module.
 #pragma once
 
 #include <unistd.h>
@@ -12,7 +13,7 @@
 
 namespace hamster::runtime::real {
 
-// An errno as an Error. Everything nobody reacts to specially is kIo.
+// Converts an errno to an Error. Every errno that no caller handles specially becomes kIo.
 std::unexpected<Error> os_error(int error, std::string_view what);
 
 // Counts the calls of this process that failed with EDQUOT. os_error() notes them by itself.

@@ -1,5 +1,6 @@
-// Certificates, keys and CAs in PEM files, read as text_file.h reads, and the CAs of the system.
-// For this room only. Blocks.
+// Loads certificates, private keys and trusted CAs from PEM files into an OpenSSL context, and
+// finds the system's CA bundle. The files are read through text_file.h. All functions block.
+// Private to the runtime module.
 #pragma once
 
 #include <openssl/ssl.h>
@@ -10,13 +11,14 @@
 
 namespace hamster::runtime::real {
 
-// What a server shows: its own certificate first, then those above it.
+// Loads the chain that a server presents: its own certificate first, then the issuers.
 Result<void> use_chain_file(SSL_CTX* context, const std::string& path);
 Result<void> use_key_file(SSL_CTX* context, const std::string& path);
 
-// Makes a client trust the CAs in this file or this text, and no others; neither: the system's.
+// Makes a client trust only the CAs in the file `ca_path` or the text `ca_pem`. If both are empty,
+// it trusts the system's CAs.
 Result<void> trust_cas(SSL_CTX* context, const std::string& ca_path, const std::string& ca_pem);
-// Changes when the file of these CAs is replaced.
+// Returns a value that changes when the CA file is replaced.
 std::string stamp_of_cas(const std::string& ca_path);
 
 }  // namespace hamster::runtime::real

@@ -1,5 +1,7 @@
-// Threads for calls that block. Any thread may post; stop() lets the running work finish and drops
-// what is queued.
+// The production implementation of `BlockingPool` (runtime/world.h): threads for work that would
+// block an event loop, such as fsync or the hashing of a large body. Each `WorkKind` has its own
+// limit or its own threads, so that one kind cannot starve another. Any thread may post. stop()
+// lets running jobs finish and drops the queued ones.
 #pragma once
 
 #include <condition_variable>
@@ -19,20 +21,21 @@ namespace hamster::runtime::real {
 
 class ThreadPool final : public BlockingPool {
   public:
-    // Beside `threads`, from the first such job on. A short job seldom waits for a long one.
+    // Additional threads for WorkKind::kBackground, started with the first such job. There are
+    // enough that a short job seldom waits for a long one.
     static constexpr std::size_t kBackgroundThreads = 4;
     // The same for WorkKind::kReads: enough to keep an SSD busy.
     static constexpr std::size_t kReadingThreads = 16;
 
-    // `computing`: of the threads, how many may calculate at the same time; at least 1.
-    // `waiting`: the same for calls that wait.
+    // Of the `threads`, at most `computing` (at least 1) run CPU-bound jobs at a time, and at most
+    // `waiting` run jobs that block.
     ThreadPool(std::size_t threads, std::size_t computing, std::size_t waiting = SIZE_MAX);
     ThreadPool(const ThreadPool&) = delete;
     ThreadPool& operator=(const ThreadPool&) = delete;
     ~ThreadPool() override;
 
     void post(std::move_only_function<void()> work, WorkKind kind) override;
-    // Joins the threads. Called on no thread of the pool; idempotent.
+    // Joins the threads. Must not be called from one of them. Idempotent.
     void stop();
 
   private:
@@ -56,7 +59,8 @@ class ThreadPool final : public BlockingPool {
     std::size_t waiting_ = 0;
     bool stopping_ = false;
     std::vector<std::thread> threads_;
-    std::unique_ptr<ThreadPool> background_;  // a thread cannot get its priority back
+    // Separate threads, because a thread cannot raise its priority again.
+    std::unique_ptr<ThreadPool> background_;
     std::unique_ptr<ThreadPool> reading_;
 };
 

@@ -1,18 +1,21 @@
-// Threads that keep a core busy for seconds must not delay those that serve requests.
+// Adjusts the Linux scheduling of the calling thread, so that background work that keeps a core
+// busy for seconds, such as a compaction, does not delay the threads that serve requests. The
+// changes are best effort: a refusal by the kernel is ignored.
 #pragma once
 
 namespace hamster::runtime::real {
 
-// What make_way() adds to the niceness of a thread. It then has a third of the weight of the
-// others: with less, it would starve on a busy node.
+// What make_way() adds to a thread's nice value. The thread then has a third of the normal
+// scheduling weight; with less, it would starve on a busy node.
 inline constexpr int kNicer = 5;
 
-// Lowers the priority of the calling thread, for good. A second call does nothing.
+// Permanently lowers the priority of the calling thread. A second call does nothing.
 void make_way();
-// Of the calling thread. A new thread has the priority of the one that starts it, but not this.
+// A thread-local flag that make_way() sets. A new thread inherits the priority of its creator, but
+// not this flag.
 bool& has_made_way();
-// A patient thread has its full share of the processor, but takes no core from another one when it
-// is woken. Of the calling thread; a new thread is like the one that starts it.
+// Switches the calling thread to SCHED_BATCH, or back. Such a thread gets its full share of the
+// CPU, but does not preempt another thread when it wakes up. New threads inherit the policy.
 void set_patient(bool is_patient);
 
 }  // namespace hamster::runtime::real

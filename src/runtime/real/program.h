@@ -1,4 +1,6 @@
-// Runs another program and hands back what it prints. Blocks: for the pool.
+// Runs an external program as a child process, with limits on its time and output, and returns its
+// standard output. The call blocks until the program ends, so make it on the thread pool and not on
+// an event loop.
 #pragma once
 
 #include <chrono>
@@ -15,10 +17,11 @@ struct ProgramLimits {
     std::size_t output_bytes = 64U << 10U;                     // more is an error
 };
 
-// `arguments`: the program's path first. It gets `input` on its standard input, and the environment
-// of this process without the variables that begin with HAMSTER_. SIGPIPE must be ignored, as Loops
-// does it. kNotFound: it cannot be started; kInvalid: it failed, and the context has what it said
-// on its standard error; kTimeout, kTooLarge.
+// `arguments` begins with the program's path. The program gets `input` on its standard input, and
+// the environment of this process without the variables that begin with HAMSTER_. SIGPIPE must be
+// ignored, which `Loops` arranges. Fails with kNotFound if the program cannot be started; with
+// kInvalid, and its standard error as the context, if it fails; and with kTimeout or kTooLarge if
+// it exceeds a limit.
 Result<std::string> run_program(const std::vector<std::string>& arguments, std::string_view input,
                                 const ProgramLimits& limits = {});
 

@@ -1,4 +1,6 @@
-// Host names with c-ares: a static binary does not have glibc's resolver. For this room only.
+// Resolves host names asynchronously with c-ares, because the static binary cannot use glibc's
+// resolver. Results are not cached. Private to the runtime module; other code calls
+// Network::resolve().
 #pragma once
 
 #include <string>
@@ -8,8 +10,8 @@
 
 namespace hamster::runtime::real {
 
-// As Network::resolve() says. It waits on the loop, so a name server that is silent holds no thread
-// that a write needs.
+// Implements Network::resolve(). It waits on the event loop, so an unresponsive name server does
+// not occupy a pool thread that a write needs.
 Task<Result<std::vector<std::string>>> look_up(LoopExecutor loop, std::string host,
                                                std::uint16_t port, Time deadline);
 

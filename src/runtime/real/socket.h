@@ -1,4 +1,7 @@
-// Sockets of one loop: the plain stream, and the coarse ticker that enforces deadlines.
+// The socket layer under the Linux `Network`: a connected socket with a deadline (`Connection`),
+// and the unencrypted `Stream` on top of it. Deadlines are coarse: one periodic timer per event
+// loop (`Ticker`) checks all connections that have one. Everything here belongs to one loop, and is
+// not thread-safe.
 #pragma once
 
 #include <boost/asio/as_tuple.hpp>
@@ -26,7 +29,8 @@ inline constexpr asio::as_tuple_t<asio::use_awaitable_t<>> kAwait{};
 
 // Deadlines are enforced at this granularity, by one timer per loop.
 inline constexpr std::chrono::milliseconds kTick{250};
-// Operations that finish at once before a stream lets others of its loop run.
+// After this many operations that complete without suspending, a stream yields to the other tasks
+// of its loop.
 inline constexpr unsigned kInlineOperations = 32;
 
 // Connection::peer of a connection that a unix socket has accepted.
@@ -46,14 +50,16 @@ class Connection {
 
     void set_deadline(Time deadline);
     void close();
-    // As Stream::leave_loop() and Network::adopt().
+    // Implement Stream::leave_loop() and Network::adopt().
     void leave_loop();
     void join(const LoopExecutor& loop, std::shared_ptr<Ticker> ticker);
     [[nodiscard]] bool is_open() const { return socket.is_open(); }
     [[nodiscard]] bool has_ended();  // as Stream's
-    // What a failed operation means: a deadline, a close of ours, or the other side.
+    // Converts a failed operation to an Error, by its cause: the deadline, a local close, or the
+    // peer.
     [[nodiscard]] Error explain(const ErrorCode& error, const char* what) const;
-    // Why no operation may start; kClosed or kTimeout.
+    // False if no operation may start, because the socket is closed (kClosed) or has timed out
+    // (kTimeout).
     [[nodiscard]] bool is_usable() const { return socket.is_open() && !timed_out_; }
     // True every so often: the caller then yields to the loop once.
     [[nodiscard]] bool must_yield() { return ++inline_operations_ % kInlineOperations == 0; }
@@ -99,7 +105,8 @@ Time steady_now();
 std::string to_text(const tcp::endpoint& endpoint);
 // Common settings of every connection: TCP_NODELAY, few unsent bytes, non-blocking.
 void prepare(Socket& socket);
-// For a TCP connection whose other end is known.
+// Tunes a TCP connection for its peer: within one machine it selects Reno congestion control, which
+// costs less CPU than BBR.
 void fit_to_peer(Socket& socket, const tcp::endpoint& peer);
 
 // A stream of this machine's network, with TLS or without.
@@ -114,7 +121,7 @@ class SocketStream : public Stream {
 };
 
 std::unique_ptr<Stream> make_plain_stream(ConnectionPtr connection);
-// Ends what make_plain_stream() gave, and leaves its connection open.
+// Destroys a stream of make_plain_stream(), and returns its connection, still open.
 ConnectionPtr take_connection(std::unique_ptr<Stream> plain);
 
 }  // namespace hamster::runtime::real

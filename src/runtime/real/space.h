@@ -1,4 +1,5 @@
-// The size and the free space of file systems. Any thread.
+// Queries the size and the free space of a file system, and probes it for quotas. These are the
+// system calls behind Disk::space() and `DiskQuota`. Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -8,14 +9,14 @@
 
 namespace hamster::runtime::real {
 
-// Of the file system that holds the open file or directory. It may block.
+// Returns the space of the file system that holds the open file or directory. May block.
 Result<DiskSpace> space_of(int fd);
 
-// As DiskQuota::allows(), in the open directory. It blocks.
+// Implements DiskQuota::allows() with a temporary file in the open directory. Blocks.
 bool quota_allows(int directory, std::uint64_t bytes);
 
-// For tests: from now on, a file system that is larger counts as having this size, and at most so
-// much of it as free. So alarms and reserves do not depend on how full the disk of a developer is.
+// For tests: caps the size and the free space that space_of() reports from now on, so that alarms
+// and space reserves do not depend on how full a developer's disk is.
 void limit_disk_sizes(std::uint64_t bytes);
 
 }  // namespace hamster::runtime::real

@@ -1,6 +1,7 @@
-// The random numbers of a real loop. A machine that is set back to a snapshot with memory would
-// draw the same ones again, and a repeated request id gets the answer of the first request. So the
-// time of each draw goes into it, and into all later ones. Not for keys. One loop at a time.
+// The production implementation of `Random`: a pseudo-random generator with the wall clock mixed
+// into every draw and all later ones. Without that, a VM that is restored from a snapshot with its
+// memory would generate the same numbers again, and a request with a repeated id would get the
+// response of the earlier request. Not for keys, and not thread-safe.
 #pragma once
 
 #include <chrono>

@@ -1,13 +1,17 @@
-// Names that file managers and NAS systems put into any folder. Pure.
+// Recognizes the files and folders that file managers and NAS systems create in any directory, such
+// as .DS_Store or #recycle. Directory listings skip them, so that they are not mistaken for
+// Hamster's data. The functions look only at the name, and do no I/O.
 #pragma once
 
 #include <string_view>
 
 namespace hamster::runtime::real {
 
-// Notes about a folder and its files, such as .DS_Store. They may be deleted with the folder.
+// Whether the name is that of a file manager's metadata, such as .DS_Store or Thumbs.db. Such
+// entries may be deleted with their folder.
 bool is_litter(std::string_view name);
-// Litter, or a folder of snapshots or of deleted files, which is never touched.
+// Whether listings skip the name: true for all that is_litter() accepts, and for snapshot and trash
+// folders, which are never modified.
 bool is_stray(std::string_view name);
 
 }  // namespace hamster::runtime::real

@@ -1,4 +1,5 @@
-// Tells systemd how this process is, as sd_notify(3) describes it. Any thread.
+// Reports the state of this process (waiting, ready or stopping) to systemd, with the protocol of
+// sd_notify(3). A failure to send is at most logged. Thread-safe.
 #pragma once
 
 #include <string>

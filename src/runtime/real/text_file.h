@@ -1,5 +1,6 @@
-// The one reader of files that people name in a flag or a variable: keys, tokens, certificates,
-// policies. Pipes are files, too. Blocks. Errors begin with the path.
+// Reads the files that an operator names in a flag or an environment variable: keys, tokens,
+// certificates and policies. All such files are read through these functions, which also accept
+// pipes. They block. Error messages begin with the path.
 #pragma once
 
 #include <cstddef>
@@ -9,10 +10,11 @@
 
 namespace hamster::runtime::real {
 
-// As it was saved. No copy stays in freed memory.
+// Returns the bytes unchanged. Leaves no copy of them in freed memory, because they may be secret.
 Result<std::string> read_saved_file(const std::string& path, std::size_t max_bytes);
 
-// As base::plain_text() gives it; `max_bytes` counts that form.
+// Returns the content as normalized by base::plain_text(). `max_bytes` applies to the normalized
+// text.
 Result<std::string> read_text_file(const std::string& path, std::size_t max_bytes);
 
 }  // namespace hamster::runtime::real

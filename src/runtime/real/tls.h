@@ -1,8 +1,9 @@
-// TLS over a non-blocking socket: OpenSSL reads the descriptor itself and writes through a
-// TlsOutbox; the loop only waits for readiness.
-// The handshake happens inside the first read or write, or in handshake().
-// Contexts are made in tls_context.cc (for clients and their servers) and node_tls.cc (between
-// nodes).
+// TLS streams over non-blocking sockets, with OpenSSL. OpenSSL reads from the descriptor itself and
+// writes through a `TlsOutbox`; the event loop only waits for readiness. The handshake happens
+// inside the first read or write, or in handshake().
+//
+// The contexts are created in tls_context.cc (for serving clients and for calling other servers)
+// and in node_tls.cc (for connections between nodes).
 #pragma once
 
 #include <openssl/ssl.h>
@@ -27,9 +28,9 @@ using SslContextPtr = std::unique_ptr<SSL_CTX, FreeSsl>;
 // A record's largest payload: small pieces are gathered up to it.
 inline constexpr std::size_t kTlsRecord = 16 * 1024;
 
-// OpenSSL's oldest error of this thread, for people.
+// Returns the oldest error in this thread's OpenSSL error queue, as readable text.
 std::string tls_error();
-// What all contexts have in common.
+// Creates a context with the settings that all contexts share.
 Result<SslContextPtr> make_tls_context(const SSL_METHOD* method);
 
 // The certificate of a listening side. Any thread.
@@ -51,14 +52,16 @@ class RealTlsServer final : public TlsServer {
     SslContextPtr context_;  // guarded by mutex_
 };
 
-// Client settings, made once for each choice of CAs. As in TlsTarget.
+// Creates a client context, which can be reused for all connections with the same trusted CAs. The
+// parameters are those of `TlsTarget`.
 Result<SslContextPtr> make_client_context(bool verify, const std::string& ca_path,
                                           const std::string& ca_pem = {});
 // For one connection to `server_name` (a DNS name or an address).
 Result<SslPtr> make_client(SSL_CTX* context, const std::string& server_name, bool verify);
 
-// Between nodes: TLS 1.3, Ed25519, no resumption; no certificate of a peer is judged. kInvalid says
-// what is wrong with `tls`. A context holds copies.
+// Contexts for connections between nodes: TLS 1.3, Ed25519, no session resumption. They do not
+// verify the peer's certificates; the user of the stream must. They fail with kInvalid if `tls` is
+// malformed. A context keeps its own copy of the credentials.
 Result<SslContextPtr> make_node_server_context(const NodeTls& tls);
 Result<SslContextPtr> make_node_client_context(const NodeTls& tls);
 SslPtr accept_node(SSL_CTX* context);
@@ -67,7 +70,8 @@ SslPtr call_node(SSL_CTX* context);
 std::vector<std::string> peer_certificates(const SSL* ssl);
 
 std::unique_ptr<Stream> make_tls_stream(ConnectionPtr connection, SslPtr ssl);
-// Client side: finishes the handshake, so that a certificate that does not fit fails here.
+// Completes the client's handshake, so that a rejected certificate fails here and not in the first
+// read or write.
 Task<Result<std::unique_ptr<Stream>>> handshake(ConnectionPtr connection, SslPtr ssl);
 
 }  // namespace hamster::runtime::real

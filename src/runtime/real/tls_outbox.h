@@ -1,6 +1,7 @@
-// Where OpenSSL writes the records of a connection. They go straight to the socket, or are
-// collected, so that a whole slice takes one system call and not sixteen. Either way they leave in
-// order, also those that a read causes. One loop.
+// The write side of a TLS connection: an OpenSSL BIO that passes encrypted records straight to the
+// socket, or batches them. Batching sends a whole slice (256 KiB of a shard) with one system call
+// and not sixteen. In both modes records leave in order, including those that OpenSSL writes during
+// a read. Belongs to one event loop.
 #pragma once
 
 #include <openssl/bio.h>
@@ -15,9 +16,10 @@ namespace hamster::runtime::real {
 
 class TlsOutbox {
   public:
-    // Plain bytes between two calls of send(): a slice, and what goes before it.
+    // The most plaintext between two calls of send(): one slice and what precedes it.
     static constexpr std::size_t kPlainBytes = (256UL + 16) * 1024;
-    // In the process. Each holds its memory for as long as its peer does not read.
+    // How many connections of the process may batch at a time. Each holds its buffer for as long as
+    // its peer does not read.
     static constexpr std::size_t kMostCollecting = 64;
 
     explicit TlsOutbox(Connection* connection) : connection_(connection) {}
@@ -25,15 +27,15 @@ class TlsOutbox {
     TlsOutbox& operator=(const TlsOutbox&) = delete;
     ~TlsOutbox();
 
-    // The caller owns it. It must not outlive this.
+    // The caller owns the BIO, which must not outlive this object.
     BIO* make_bio();
 
-    // Does nothing while too many others collect.
+    // Starts batching, unless kMostCollecting connections already do.
     void collect();
     [[nodiscard]] bool is_collecting() const { return records_.capacity() > 0; }
-    // Waits until the socket has taken all that is collected.
+    // Waits until the socket has accepted all batched records.
     Task<Result<void>> send();
-    // If something is not sent, all later writes fail.
+    // Stops batching. If records are still unsent, all later writes fail.
     void stop_collecting();
 
     // Calls of send(2) by this thread that took bytes.

@@ -1,6 +1,6 @@
-// Sockets in the file system: "unix:/absolute/path" as an address. For this room only. The
-// descriptors are given to the TCP classes of Asio, which care about the protocol only when asked
-// for addresses.
+// Unix domain sockets, for addresses of the form "unix:/absolute/path". The descriptors are handed
+// to Asio's TCP classes, which works because those depend on the protocol only when they are asked
+// for addresses. Private to the runtime module.
 #pragma once
 
 #include <optional>
@@ -14,8 +14,8 @@ namespace hamster::runtime::real {
 
 // The path of such an address; nullopt for every other kind.
 std::optional<std::string> unix_path(std::string_view address);
-// Listens, readable and writable by the owner only; replaces a socket that nobody closed. Whoever
-// calls holds a lock that says no other process listens there.
+// Listens on a socket that only its owner can read and write. Replaces a stale socket file, so the
+// caller must hold a lock that proves that no other process listens there.
 Result<Fd> listen_unix(const std::string& path, int backlog);
 // kNotFound when there is no socket; kIo when nobody listens.
 Result<Fd> connect_unix(const std::string& path);

@@ -1,5 +1,7 @@
-// One simulated connection: two pipes, two ends, and the streams over them. The fault model is at
-// the top of network.h.
+// A simulated TCP connection, for the deterministic simulator: two ends, one pipe of delayed
+// segments in each direction, and the `Stream` for each end. A `side` is the index of an end: 0
+// connected, 1 accepted. The faults that a connection can suffer are described at the top of
+// network.h.
 #pragma once
 
 #include <array>
@@ -27,7 +29,7 @@ struct Pipe {
     std::deque<Segment> segments;
     std::size_t taken = 0;      // bytes of the first segment that were read
     std::size_t in_flight = 0;  // bytes written and not yet read
-    std::optional<Time> hello;  // between nodes: when the reader hears the writer's handshake
+    std::optional<Time> hello;  // between nodes: when the writer's TLS handshake reaches the reader
     std::optional<Time> end;    // when the reader learns that nothing more comes
     bool holds_reset = false;   // a cut link keeps the reader from learning of a reset
     Time last_arrival{};
@@ -40,11 +42,11 @@ struct End {
     bool closed = false;
     Time closed_at{};
     bool reset = false;
-    std::shared_ptr<const NodeTls> tls;  // what it shows; null: a plain connection
+    std::shared_ptr<const NodeTls> tls;  // the credentials that it presents; null without TLS
     bool shaken = false;                 // its handshake is done
     Time deadline = Time::never();
-    Time alarm = Time::never();  // the earliest timer under way for the deadline
-    WaiterList waiters;          // its reader and its writer: both look again when woken
+    Time alarm = Time::never();  // the earliest pending timer for the deadline
+    WaiterList waiters;          // its reader and its writer; both check again when woken
 };
 
 struct Connection {
@@ -61,10 +63,10 @@ std::unique_ptr<Stream> make_stream(std::shared_ptr<NetworkState> net, Connectio
 // `side` is gone without a close: the other end learns of it, after a latency and once the link
 // lets it through.
 void send_reset(NetworkState& net, const ConnectionPtr& on, std::size_t side);
-// What a cut since `since` has kept from `side` goes on its way.
+// Sends on what a link, cut since `since`, has held back from `side`.
 void release_held(NetworkState& net, const ConnectionPtr& on, std::size_t side, Time since);
-// Between nodes, of the end that connected: begins the handshake and waits, until `deadline`, for
-// the other end's part, which that gives when it first uses the stream.
+// Begins the TLS handshake between nodes, for the end that connected. Waits until `deadline` for
+// the reply, which the other end sends when it first uses its stream.
 Task<Result<void>> begin_handshake(NetworkState* net, ConnectionPtr on, Time deadline);
 
 }  // namespace hamster::runtime::sim

@@ -1,4 +1,6 @@
-// The simulated disk as one incarnation sees it.
+// The simulator's implementation of `Disk` (runtime/world.h), which loses, tears and corrupts data
+// as a real disk may. One instance serves one incarnation, that is, one run of a simulated process
+// from boot to crash. The content lives in `DiskState`, which survives crashes.
 //
 // The fault model
 // - write(), allocate(), punch(), truncate() change a cache. A later sync() that succeeds makes

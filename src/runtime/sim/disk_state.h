@@ -1,5 +1,7 @@
-// A disk of one simulated machine: its directory tree, what of it is durable, its space, its
-// faults. Survives crashes of the machine. The fault model is in disk.h.
+// The state of one simulated disk: its directory tree, which parts of it are durable, its used
+// space and its injected faults. It survives crashes of its machine; each incarnation (one run of
+// the process, from boot to crash) accesses it through a new `Disk`. The fault model, and the I/O
+// boundaries at which a test can crash the machine, are described in disk.h.
 #pragma once
 
 #include <cstdint>
@@ -42,7 +44,8 @@ void make_tree_readable(const NodePtr& root);
 
 class DiskState {
   public:
-    // With `first`, it is a further disk of that one's machine, which counts the boundaries of all.
+    // If `first` is given, this is an additional disk of the same machine, and `first` counts the
+    // I/O boundaries of all of them.
     DiskState(Scheduler* scheduler, std::string name, std::shared_ptr<DiskState> first = nullptr,
               std::uint64_t number = 0);
 
@@ -90,7 +93,7 @@ class DiskState {
     [[nodiscard]] std::size_t open_files() const { return open_files_; }
     [[nodiscard]] std::size_t most_open() const { return most_open_; }
     void crash();
-    // Changes with each crash: handles of an older epoch are dead.
+    // Changes with each crash, which invalidates the handles that were opened before it.
     [[nodiscard]] std::uint64_t epoch() const { return epoch_; }
 
     [[nodiscard]] const DiskFaults& faults() const { return faults_; }
@@ -111,7 +114,7 @@ class DiskState {
     void empty();
     // Changes places with a second disk, which is empty at first. Only between incarnations.
     void swap_disks();
-    void set_back(const DiskImage& image);  // only between incarnations
+    void set_back(const DiskImage& image);  // restores the image; only between incarnations
 
   private:
     struct EntryChange {

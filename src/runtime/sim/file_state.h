@@ -1,5 +1,7 @@
-// One simulated file: what the machine sees (cached), what a crash cannot take (durable), and the
-// operations in between. Pure: no time, no coroutines. The fault model is in disk.h.
+// The content of one simulated file, in three parts: what reads return (cached), what is certain to
+// survive a crash (durable), and the pending changes between the two. At a crash, each pending
+// change is kept, lost or torn at random. This is a pure data structure, without time or
+// coroutines. The fault model is described in disk.h.
 #pragma once
 
 #include <cstddef>
@@ -28,8 +30,8 @@ class FileState {
     [[nodiscard]] const Image& cached() const { return cached_; }
     [[nodiscard]] const Image& durable() const { return durable_; }
 
-    // What a crash leaves at the least: also durable changes that wait for older ones, which may or
-    // may not survive themselves.
+    // The least that a crash leaves: durable(), plus the durable changes that are queued behind
+    // older changes, which may or may not survive.
     [[nodiscard]] Image certain() const;
 
     // Into the cache; durable after a sync that starts later.
@@ -50,7 +52,7 @@ class FileState {
     bool make_unreadable(std::uint64_t offset);
     void make_readable();
     void cut(std::uint64_t size);
-    // With what is certain() of this one, and nothing pending.
+    // Returns a file with the content of certain(), and no pending changes.
     [[nodiscard]] FileState copy() const;
 
   private:

@@ -1,5 +1,6 @@
-// The content of a simulated file: sparse 4 KiB pages, shared between copies until written.
-// A page is a hole (absent), reserved and zero (null), or data.
+// The bytes of a simulated file, stored as sparse 4 KiB pages. Copies share their pages until one
+// is written, so snapshots are cheap. A page is a hole (absent from the map), allocated but zero (a
+// null pointer), or data. Tests can also flip bits and mark sectors as unreadable.
 #pragma once
 
 #include <array>
@@ -33,8 +34,8 @@ class Image {
     void grow(std::uint64_t size);     // never shrinks
     void flip_bit(std::uint64_t bit);  // of mapped data; a hole stays a hole
 
-    // The sector with this byte, until all of it is written, zeroed, punched or cut off. False: it
-    // lies in a hole or behind the end.
+    // Makes the sector that holds this byte unreadable, until all of it is written, zeroed, punched
+    // or truncated. Returns false if it lies in a hole or beyond the end.
     bool make_unreadable(std::uint64_t offset);
     void make_readable() { unreadable_.clear(); }
     [[nodiscard]] bool is_readable(std::uint64_t offset, std::uint64_t length) const;

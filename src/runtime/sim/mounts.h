@@ -1,4 +1,6 @@
-// The volumes of one simulated machine, and the paths that lead to them. Survives its crashes.
+// The mount table of one simulated machine: its volumes (simulated file systems), and the paths at
+// which they are mounted. Tests change it through `Machine` to simulate nodes with several disks,
+// and the simulated process sees it through `Drives`. It survives crashes of the machine.
 #pragma once
 
 #include <deque>
@@ -19,7 +21,7 @@ struct VolumeState {
     Device device;
     bool is_dead = false;
     bool hangs = false;
-    Signal moves;                                        // it may have ceased to hang
+    Signal moves;  // notified when the volume may have stopped hanging
     std::map<std::string, std::function<bool()>> locks;  // by file: whether it is still taken
 };
 
@@ -34,7 +36,7 @@ class Mounts {
     Volume& unmount(const std::string& path);
 
     Volume& first() { return volumes_.front(); }
-    // Null: nothing is at `path` or above it. `inside`: the rest of the path.
+    // Returns the volume at or above `path`, or null. `inside` receives the rest of the path.
     Volume* find(const std::string& path, std::string* inside) const;
     [[nodiscard]] std::vector<std::string> points() const;
     void crash();

@@ -1,4 +1,5 @@
-// The simulated network: byte streams between machines and the harness.
+// The simulator's implementation of `Network` (runtime/world.h): byte streams between simulated
+// machines and the test harness, with injected latency, resets and partitions.
 //
 // The fault model
 // - Bytes arrive in order, in chunks of any size, after a random latency each; a read returns any
@@ -48,7 +49,8 @@ class NetworkState {
     void heal_links();
     void reset_connections(const std::string& a, const std::string& b);
     [[nodiscard]] bool is_cut(const std::string& from, const std::string& to) const;
-    // What was to arrive after this moment has not: now, or since when the link is cut.
+    // The time up to which data has been delivered over this link: now, or the moment at which it
+    // was cut.
     [[nodiscard]] Time horizon(const std::string& from, const std::string& to) const;
     // Woken whenever a link has healed.
     WaiterList& links_changed() { return links_changed_; }

@@ -1,6 +1,10 @@
-// The heart of the simulator: ready handlers, timers, virtual time, random streams, the trace.
-// One thread. Handlers belong to an incarnation (a life of a machine, or the harness); discarding
-// an incarnation destroys everything queued for it without running any of it.
+// The event loop of the deterministic simulator. On one thread, it runs the ready handlers and
+// timers of all simulated machines, advances virtual time, provides the seeded random streams, and
+// keeps a hash of all events (the trace), by which two runs can be compared.
+//
+// Every handler belongs to an incarnation: one run of a machine's process from boot to crash, or
+// the test harness. Ending an incarnation destroys everything that is queued for it, without
+// running any of it.
 #pragma once
 
 #include <boost/asio/execution.hpp>
@@ -25,8 +29,8 @@ using Action = std::move_only_function<void()>;
 
 class Scheduler;
 
-// One life of a machine. Kept alive by executors that refer to it; `scheduler` becomes null when
-// it has ended.
+// One run of a machine's process. The executors that refer to it keep it alive. `scheduler` becomes
+// null when it has ended.
 struct Incarnation {
     Incarnation(Scheduler* owner, std::uint32_t number) : scheduler(owner), id(number) {}
 
@@ -108,14 +112,14 @@ class Scheduler {
     Scheduler& operator=(const Scheduler&) = delete;
     ~Scheduler();
 
-    // Begins a life; it lasts until end().
+    // Begins an incarnation, which lasts until end().
     Incarnation* begin();
     // Marks it dead, destroys its waiters, timers and queued handlers, runs `teardown`, then
     // asserts that no frame of it is left anywhere.
     void end(Incarnation* incarnation, const std::function<void()>& teardown);
 
-    // Parks what is ready of it, and what becomes ready until resume(). Asserts that it is not
-    // paused; resume() asserts that it is.
+    // Holds back the incarnation's ready handlers, and those that become ready, until resume().
+    // pause() asserts that it is not paused, and resume() that it is.
     void pause(Incarnation* incarnation);
     void resume(Incarnation* incarnation);
 

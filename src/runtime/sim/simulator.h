@@ -1,5 +1,7 @@
-// The simulated world: one thread, virtual time, everything drawn from one seed. Same seed and
-// same program => same trace hash. The fault model is at the top of disk.h and network.h.
+// The deterministic simulator, in which tests run whole clusters with the real product code. It
+// uses one thread and virtual time, and derives every random choice from one seed, so the same seed
+// and program always give the same trace hash. The fault models are described at the top of disk.h
+// and network.h. An incarnation is one run of a machine's process, from boot to crash.
 //
 // A task that belongs to one incarnation must not await a task that runs on another: when that one
 // dies, so does the waiting frame. Use run_on(), or spawn and a flag.
@@ -64,7 +66,7 @@ class Simulator {
     // Starts `task` on the harness and steps until it has finished. Asserts when nothing is left
     // to do before it has (a deadlock), or after `limit` of virtual time.
     void run(Task<void> task, Micros limit = std::chrono::hours(24));
-    // Steps until `done` answers true or `limit` of virtual time has passed; answers done().
+    // Steps until `done` returns true or `limit` of virtual time has passed. Returns done().
     bool run_until(const std::function<bool()>& done, Micros limit);
     // Starts `task` on the running incarnation of `machine` and steps until it has finished (true)
     // or the machine has crashed (false). Otherwise like run().
@@ -163,7 +165,7 @@ class Machine {
     // Reads that touch the 512 bytes around `offset` answer kIo, also after a crash, until all of
     // them are written again or given back. False: there is no such file, or no sector there.
     bool make_unreadable(const std::string& path, std::uint64_t offset);
-    // It was the cable: all sectors can be read again, with what they held.
+    // Makes all sectors readable again, with their old content, as after a cable fault.
     void make_readable();
     // Whether no sector of the file is unreadable; true if there is no such file.
     [[nodiscard]] bool is_readable(const std::string& path) const;
@@ -171,7 +173,8 @@ class Machine {
     void cut_file(const std::string& path, std::uint64_t size);
     // What is durable on the disk now, like a snapshot of a volume. Also while the machine runs.
     [[nodiscard]] std::shared_ptr<const DiskImage> take_image() const;
-    // The disk is as in the image, which can be used again. Asserts that no incarnation is running.
+    // Rolls the disk back to the image, which can be used again. Asserts that no incarnation is
+    // running.
     void set_back(const DiskImage& image);
     // Of a file as the running incarnation sees it; 0: there is none.
     [[nodiscard]] std::uint64_t size_of(const std::string& path) const;

@@ -1,6 +1,9 @@
-// One file system of a simulated machine, as a test handles it. The process reaches it through
-// Machine::drives(). It has the faults of disk.h, crashes with its machine, and lives as long as
-// the simulator. Every call is allowed while the process runs, also from a task.
+// A test's handle on one file system of a simulated machine. With it the test can make the disk
+// die, hang, roll back or corrupt files. The simulated process reaches the volume through
+// Machine::drives().
+//
+// A volume has the fault model of disk.h, crashes with its machine, and lives as long as the
+// simulator. Every method may be called while the process runs, also from a task.
 #pragma once
 
 #include <cstdint>
@@ -19,12 +22,13 @@ class Volume {
   public:
     explicit Volume(std::shared_ptr<VolumeState> state) : state_(std::move(state)) {}
 
-    // Every call answers kIo, also those that hang. What was not synced is lost, as in a crash.
+    // From now on every call fails with kIo, including those that hang. Unsynced data is lost, as
+    // in a crash.
     void die();
     // It can be opened again, with its data. A Drive from before its death stays dead.
     void revive();
     [[nodiscard]] bool is_dead() const;
-    // No call ends, also after a crash. Drives::open() answers kTimeout.
+    // From now on no call completes, even after a crash. Drives::open() fails with kTimeout.
     void hang();
     // The stuck calls are carried out now, also those of a Drive that was cut off.
     void unhang();
@@ -36,7 +40,8 @@ class Volume {
     Device& device();
 
     [[nodiscard]] std::shared_ptr<const DiskImage> take_image() const;
-    // The image may be of another volume. Each Drive that is open on it is dead from here on.
+    // Rolls the volume back to the image, which may be of another volume. Every Drive that is open
+    // on it fails from now on.
     void set_back(const DiskImage& image);
 
     // As those of Machine.

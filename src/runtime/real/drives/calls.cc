@@ -16,17 +16,18 @@ namespace {
 
 constexpr Micros kCallIsLate = std::chrono::milliseconds(200);
 constexpr Micros kSpaceIsFresh = std::chrono::milliseconds(20);
-// The free space comes from memory within microseconds. An old figure is worth a short wait, which
-// a disk that hangs causes only once.
+// The kernel returns the free space from memory within microseconds. So if the cached value is this
+// old, a short wait for a new one is worthwhile. A hung disk causes that wait only once.
 constexpr Micros kSpaceIsOld = std::chrono::seconds(1);
 constexpr Micros kSpacePatience = std::chrono::milliseconds(2);
-// Nothing fills so much in this time, and each measuring wakes a thread.
+// With this much free space the cached value is used for longer: the disk cannot fill up in that
+// time, and each measurement wakes a thread.
 constexpr std::uint64_t kRoomyBytes = 16ULL << 30U;
 constexpr Micros kRoomLasts = std::chrono::seconds(2);
 
 }  // namespace
 
-// Who closes the last descriptor of a file system that was detached waits for its unmount.
+// Closing the last descriptor of a lazily unmounted file system blocks until the unmount is done.
 DriveCalls::~DriveCalls() {
     if (directory_ != nullptr && is_guarded()) threads().post([last = std::move(directory_)] {});
 }

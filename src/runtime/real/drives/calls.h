@@ -1,6 +1,10 @@
-// The system calls of one drive. Once it is guarded they run on its own threads, and their callers
-// can be answered while a thread is still stuck in the device. So a call owns all that it uses,
-// and reaches its caller's memory only through borrow(). Any thread.
+// Runs the system calls of one drive (a data directory on its own device) so that a hung device
+// cannot block the node. Once the drive is guarded (Drive::guard()), its calls run on dedicated
+// threads under a timeout. When the drive is cut off, all callers get an error at once, although a
+// thread may still be stuck in the kernel.
+//
+// A call can therefore outlive its caller. It must own everything that it uses, and may access the
+// caller's memory only inside borrow(). Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -26,11 +30,16 @@
 namespace hamster::runtime::real {
 
 struct CallKind {
-    bool is_bulk = false;        // no small call waits for a thread behind these
-    bool holds_caller = false;   // maybe a loop: it waits for no thread behind reads of shards
-    bool is_progress = false;    // no cache can answer it: its end shows that the device works
-    bool changes_space = false;  // its caller may ask for the free space next
-    bool is_long_read = false;   // its loop has more to do, and keeps its core
+    // A large write. It runs on separate threads, so that no small call queues behind it.
+    bool is_bulk = false;
+    // The caller is blocked, and may be an event loop. The call must not queue behind shard reads.
+    bool holds_caller = false;
+    // No cache can satisfy the call, so its completion proves that the device works.
+    bool is_progress = false;
+    // The free space is measured again afterwards, because the caller may query it next.
+    bool changes_space = false;
+    // A large read. Its thread does not preempt the event loop, which has more to do.
+    bool is_long_read = false;
 };
 
 inline constexpr CallKind kChangesSpace{.changes_space = true};
@@ -38,17 +47,19 @@ inline constexpr CallKind kChangesSpace{.changes_space = true};
 class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
   public:
     using Work = std::move_only_function<void()>;
-    // A call that takes so many times the limit cuts the drive off, even if others end.
+    // A single call that takes this many times the timeout cuts the drive off, even if other calls
+    // complete.
     static constexpr int kLimitsOfOneCall = 4;
 
     explicit DriveCalls(std::string path) : path_(std::move(path)) {}
     ~DriveCalls();
     // Once, before the first call on a file. Blocks.
     Result<void> attach(int directory);
-    // Leads to the directory, whatever is mounted at its path later. Empty: there is no /proc.
+    // A path under /proc/self/fd that leads to the directory, whatever is later mounted at its
+    // original path. Empty if there is no /proc.
     [[nodiscard]] const std::string& anchor() const { return anchor_; }
 
-    // As those of Drive.
+    // These implement the methods of `Drive` with the same names.
     void guard(Micros limit) { limit_us_ = std::max<std::int64_t>(1, limit.count()); }
     [[nodiscard]] bool is_guarded() const { return limit_us_ != 0; }
     void cut_off(std::string why);
@@ -59,7 +70,9 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     [[nodiscard]] bool is_needed() const { return is_guarded() || is_cut_off(); }
     [[nodiscard]] std::unexpected<Error> refusal() const;
 
-    // Several times a second. `was_paused`: the process itself has not run since the last time.
+    // Cuts the drive off if a call has exceeded the timeout. Call it several times a second.
+    // `was_paused` says that the whole process was suspended since the last check; that time does
+    // not count.
     void watch(bool was_paused);
 
     // `fn` returns a Result. Resumes on the caller's loop.
@@ -72,7 +85,8 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
         if (!has_ended) co_return calls->refusal();
         co_return std::move(*result).value();
     }
-    // Blocks. nullopt: the drive was cut off, or `patience` has passed; then `fn` must not borrow.
+    // Runs `fn` and blocks for its result. Returns nullopt if the drive was cut off or `patience`
+    // has elapsed. With `patience`, `fn` must not use borrow(), because the caller may be gone.
     template <class Fn>
     std::optional<std::invoke_result_t<Fn>> call(Fn fn, std::optional<Micros> patience = {}) {
         const auto result = std::make_shared<std::optional<std::invoke_result_t<Fn>>>();
@@ -80,9 +94,10 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
         if (!wait(std::move(work), patience)) return std::nullopt;
         return std::move(*result);
     }
-    // Nobody waits for it.
+    // Runs `work` without waiting for it.
     void post(Work work, CallKind kind = {}) { begin(std::move(work), kind, nullptr); }
-    // For a call: runs `touch`, which must not block, unless the caller has left.
+    // For use inside a call: runs `touch`, which may access the caller's memory and must not block.
+    // Returns false, without running it, if the drive was cut off and the caller may be gone.
     template <class Touch>
     bool borrow(Touch touch) {
         const std::shared_lock lock(borrowed_);
@@ -91,21 +106,23 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
         touch();
         return true;
     }
-    // Closing a file may block too. Whoever lets go of the result last does not wait for that.
+    // Wraps `thing` so that a guarded drive destroys it on one of its own threads, because closing
+    // a file may block too.
     template <class T>
     std::shared_ptr<T> own(std::shared_ptr<T> thing) {
         T* const raw = thing.get();
         return std::shared_ptr<T>(raw, [self = shared_from_this(), thing = std::move(thing)](
                                            T*) mutable { self->dispose(std::move(thing)); });
     }
-    // A lock: kept until the drive is cut off and no call is under way.
+    // Holds a file lock until the drive is cut off and no call is in flight.
     void keep_while_in_use(Fd lock);
-    // Cuts it off. Unless a call is stuck, the locks are free when this returns.
+    // Cuts the drive off. Unless a call is stuck, the file locks are released when this returns.
     void close();
-    // As it was a moment ago, and after the last call that changes it.
+    // Returns a recent, cached measurement, which includes the effect of the last call that changed
+    // the free space.
     Result<DiskSpace> space();
     ReadAhead& read_ahead() { return read_ahead_; }
-    // So far. Each call changes threads twice, and each borrow is a copy.
+    // Totals so far. Each call costs two thread switches, and each borrow() one copy.
     [[nodiscard]] std::uint64_t calls_made() const { return next_call_; }
     [[nodiscard]] std::uint64_t borrows() const { return borrows_; }
 
@@ -159,7 +176,7 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
 struct Runner {
     BlockingPool* pool = nullptr;
     BlockingPool* bulk = nullptr;
-    std::shared_ptr<DriveCalls> calls;  // null: it is no drive
+    std::shared_ptr<DriveCalls> calls;  // null if the disk does not belong to a `Drive`
 
     [[nodiscard]] bool is_guarded() const { return calls != nullptr && calls->is_needed(); }
     // `fn` owns all that it uses.
@@ -170,8 +187,8 @@ struct Runner {
     }
 };
 
-// Aligned memory for the call that runs on this thread, until the next use. `large` holds it if it
-// is too much to be kept.
+// Returns an aligned, thread-local scratch buffer, valid until the next use on this thread. A
+// buffer that is too large to be cached is stored in `large`.
 MutableBytes call_memory(std::size_t bytes, base::Buffer* large);
 
 }  // namespace hamster::runtime::real

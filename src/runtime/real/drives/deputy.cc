@@ -14,7 +14,8 @@ namespace hamster::runtime {
 
 namespace {
 
-// No cache can answer this, and it needs no file. Blocks.
+// Tests the device with an fsync of the directory, which no cache can satisfy and which needs no
+// file. Blocks.
 bool touch_drive_durably(real::DriveCalls* calls) {
     const real::Fd directory(::open(calls->anchor().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     if (!directory || ::futimens(directory.get(), nullptr) != 0) return false;
@@ -50,7 +51,8 @@ class ThreadDeputy final : public Deputy {
     }
 
   private:
-    // Time is counted in turns, so a pause of the whole process is only one.
+    // Time is counted in wake-ups of the thread, so a pause of the whole process counts as only
+    // one.
     static constexpr std::int64_t kTurnsOfLimit = 16;
 
     void run() {
@@ -68,14 +70,16 @@ class ThreadDeputy final : public Deputy {
         } else if (!answers_) {
             ask_others();
         } else if (*answers_ < needed_) {
-            // When a controller wakes up, one of its disks is the last to answer.
+            // Restart the wait: when a stalled controller recovers, one of its disks is the last to
+            // respond.
             turns_ = kTurnsOfLimit / 2;
         } else if (turns_ >= kTurnsOfLimit && stuck >= limit_) {
             suspect->cut_off("it hangs");
         }
     }
 
-    // The loop sends them no probes now, so they would look well whatever is wrong.
+    // The blocked control loop sends no probes to the other drives, so they would look healthy even
+    // if they were not.
     void ask_others() {
         answers_ = std::make_shared<std::atomic<std::size_t>>(0);
         for (const auto& weak : others_) {

@@ -1,5 +1,7 @@
-// What Linux says about the device under a directory. It reads /proc, /sys, /run/udev, /etc/fstab
-// and units of systemd, never the directory. What is not there stays unknown. Any thread.
+// Finds out which block device and which mount lie under a directory, so that a node can tell which
+// of its directories fail together, and whether a disk is not mounted. It reads /proc, /sys,
+// /run/udev, /etc/fstab and systemd's mount units, but never the directory, which may hang.
+// Whatever those sources lack is left unknown. Thread-safe.
 #pragma once
 
 #include <string>
@@ -9,23 +11,23 @@
 
 namespace hamster::runtime::real {
 
-// `path`: absolute, without symbolic links. `number`: of its file system, as "8:17". `top` stands
-// before the paths of the system's files; tests have their own. `btrfs_id`: the UUID of its
-// file system, if that is a btrfs.
+// `path` is absolute and has no symbolic links. `number` is the device number of its file system,
+// such as "8:17". `top` is a prefix for the paths of the system's files, for tests. `btrfs_id` is
+// the UUID of the file system, if it is btrfs.
 Device device_of(const std::string& path, const std::string& number, const std::string& top = "",
                  const std::string& btrfs_id = "");
 
 // Changes when something else is mounted at the path, or above it.
 std::string mount_id_of(const std::string& path);
-// Of all that is mounted. No id comes again while a file of its mount is open.
+// Returns the ids of all mounts. An id is not reused while a file of its mount is open.
 std::vector<std::string> mount_ids();
 
-// kInvalid: /etc/fstab or a unit of systemd has a mount at this absolute path or above it, and that
-// is not there. The path need not exist. It follows symbolic links, so it may block on a path that
-// hangs.
+// Fails with kInvalid if /etc/fstab or a systemd unit declares a mount at or above this absolute
+// path, and it is not mounted. The path need not exist. This follows symbolic links, so it may
+// block on a path that hangs.
 Result<void> check_mounted(const std::string& path, const std::string& top = "");
 
-// Of file systems on local disks, sorted.
+// Returns the mount points of the file systems on local disks, sorted.
 std::vector<std::string> local_mount_points(const std::string& top = "");
 
 }  // namespace hamster::runtime::real

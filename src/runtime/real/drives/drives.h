@@ -1,5 +1,7 @@
-// Drives on Linux. One thread watches all that are guarded, so a drive is cut off even while the
-// control loop waits for it.
+// The Linux implementation of `Drives` (runtime/drives.h), which opens the data directories of a
+// node. One watchdog thread checks the I/O timeouts of all guarded drives (those that run their I/O
+// on their own threads). So a hung drive is cut off, and its pending I/O fails, even while the
+// control loop is blocked on it.
 #pragma once
 
 #include <memory>
@@ -11,14 +13,15 @@ namespace hamster::runtime::real {
 
 class LinuxDrives : public Drives {
   public:
-    // `pool` outlives it.
+    // `pool` must outlive the result.
     static std::unique_ptr<LinuxDrives> create(BlockingPool* pool);
-    // Once the loops stand still, and before `pool` stops: cuts off the guarded drives. Afterwards
-    // no thread of a drive touches a loop. Idempotent.
+    // Cuts off the guarded drives. Call it after the event loops have stopped, and before `pool`
+    // stops. Afterwards no thread of a drive accesses a loop. Idempotent.
     virtual void stop() = 0;
 };
 
-// For a library that makes its own system calls. Null: `drive` is null, or not of LinuxDrives.
+// For a library that makes its own system calls, such as RocksDB. Returns null if `drive` is null
+// or was not opened by `LinuxDrives`.
 std::shared_ptr<DriveCalls> calls_of(const Drive* drive);
 
 }  // namespace hamster::runtime::real

@@ -1,6 +1,6 @@
-// Has a hard disk read long runs into the page cache, each in one go. The kernel's own read-ahead
-// makes the head jump between the readers of a file, and goes on past the end of a shard.
-// Any thread.
+// Explicit read-ahead for hard disks: prefetches a long range of a file into the page cache in one
+// sequential pass. The kernel's own read-ahead makes the disk head seek between concurrent readers
+// of a file, and reads past the end of a shard. Thread-safe.
 #pragma once
 
 #include <fcntl.h>
@@ -17,10 +17,12 @@ namespace hamster::runtime::real {
 // One for each drive.
 class ReadAhead {
   public:
-    // Of the runs that wait for the disk: half a second, for which a write may wait behind them.
+    // The most prefetched bytes that may be outstanding. They take about half a second, for which a
+    // write may have to wait.
     static constexpr std::uint64_t kMostBytes = 68 << 20;
 
-    // Asks for `run`, if there is room for it, and calls `read`, which reads a part of it. Blocks.
+    // Prefetches `run`, if that stays within kMostBytes, and calls `read`, which reads a part of
+    // it. Blocks.
     template <class Read>
     auto with(int file, FileRange run, Read read) {
         if (!take_room(run.bytes)) return read();
@@ -38,7 +40,8 @@ class ReadAhead {
         return false;
     }
     void ask_for(int file, FileRange run) {
-        // Linux cuts a call down to the device's largest request or read-ahead. Each has this much.
+        // Linux truncates a prefetch to the device's largest request or read-ahead size. Every
+        // device allows this much.
         constexpr std::uint64_t kPiece = 128 << 10;
         const std::lock_guard alone(asking_);
         for (std::uint64_t at = 0; at < run.bytes; at += kPiece) {

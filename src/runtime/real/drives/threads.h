@@ -1,5 +1,6 @@
-// Threads that begin when there is work, end when there has been none for a while, and are never
-// joined: one may be stuck in a device for ever. Any thread.
+// An elastic thread pool for the I/O of one drive. Threads start on demand, up to a maximum, and
+// exit after ten idle seconds. They are detached and never joined, because one may be stuck in a
+// hung device for ever. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -10,7 +11,8 @@ namespace hamster::runtime::real {
 
 class LazyThreads {
   public:
-    // `name` is a literal. `are_patient`: see set_patient().
+    // `name` must be a string literal. `are_patient` runs the threads with SCHED_BATCH; see
+    // set_patient().
     LazyThreads(const char* name, std::size_t most, bool are_patient = false);
     LazyThreads(const LazyThreads&) = delete;
     LazyThreads& operator=(const LazyThreads&) = delete;
