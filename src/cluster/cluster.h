@@ -1,5 +1,7 @@
-// The cluster as one node has it: its conversations, its port, and the jobs that keep it in shape.
-// Control loop.
+// The cluster module as one node runs it: the connections to the other members, the cluster port,
+// and the background jobs that manage membership, layout and certificates. The node constructs it,
+// attaches the metadata replica and the shard server, calls open(), and must await stop() before
+// destroying it. Use it only on the control loop, the thread that runs Raft.
 #pragma once
 
 #include <memory>
@@ -22,15 +24,15 @@ namespace hamster::cluster {
 
 class Cluster {
   public:
-    // Pointers outlive this.
+    // The pointers must outlive this object.
     Cluster(runtime::World* control, jobs::Runner* runner, const Links::Loops& loops,
             crypto::KeySource* keys, Secrets* secrets, NodeId self, Credentials credentials,
             proto::Acquaintances acquaintances, proto::Epoch epoch);
 
-    // For the group and the shard server, which must be attached before open().
+    // The transports for the metadata replica and the data path. Attach both before open().
     [[nodiscard]] meta::Wire* wire() { return &links_; }
     [[nodiscard]] objects::Remote* remote() { return &links_; }
-    // From here on the roster follows the metadata.
+    // From here on the list of members is kept up to date from the metadata.
     void attach(meta::Replica* replica);
     void attach(objects::ShardServer* server) { links_.attach(server); }
     void attach(CopyGuard* guard) {
@@ -38,14 +40,14 @@ class Cluster {
         links_.attach(guard);
     }
     [[nodiscard]] CopyGuard* copy_guard() const { return copy_guard_; }
-    // Whether this node has the secret under which the metadata here is sealed.
+    // Whether this node has the cluster secret that encrypts the secrets in its metadata.
     [[nodiscard]] bool has_secret() const { return has_secret_; }
 
-    // Opens the port at `listen` and takes part. `self` is what this node says about itself.
+    // Listens on the cluster port at `listen` and starts the jobs. `self` describes this node.
     Result<void> open(proto::Node self, const std::string& listen, Host host,
                       PeerDesk::Setting peers);
-    // Hands over leadership if others can lead, then says no more and hears nothing. Also when
-    // open() failed or was never called.
+    // Transfers leadership if there are other voters, then stops the jobs and closes all
+    // connections. Must also be called if open() failed or was never called.
     runtime::Task<void> stop();
 
     [[nodiscard]] const Roster& roster() const { return roster_; }
@@ -53,21 +55,21 @@ class Cluster {
     [[nodiscard]] Homecoming& homecoming() { return homecoming_; }
     [[nodiscard]] Keeper& keeper() { return *keeper_; }
     [[nodiscard]] JoinServer& join_server() { return *join_server_; }
-    // Of the cluster secret and the CA; after open().
+    // This node's part in rotations of the cluster secret and the CA. Valid after open().
     [[nodiscard]] RotationPart& rotation() { return *rotation_part_; }
-    // ms since 1970; 0: it is not known yet.
+    // When this node's certificate expires, in ms since 1970; 0 if that is not known yet.
     [[nodiscard]] std::uint64_t certificate_ends_ms() const {
         return rotation_part_ ? rotation_part_->certificate_ends_ms() : 0;
     }
-    // As this node's row says, or what it knew when it joined; nullptr: neither.
+    // This node's row in the metadata, or else the record that it got when it joined, or nullptr.
     [[nodiscard]] const proto::Node* self() const { return roster_.find(self_); }
     // Where this node is reached; after open().
     [[nodiscard]] const std::string& address() const { return address_; }
-    // What the metadata here says; after attach().
+    // The format level according to the local metadata. Valid after attach().
     [[nodiscard]] std::uint32_t level() const { return replica_->level(); }
-    // As of Links.
+    // See Links::mistaken().
     [[nodiscard]] std::string mistaken() const { return links_.mistaken(); }
-    // Who holds blobs that name no holder.
+    // The first member. It holds the blobs from before the first layout that name no holder.
     [[nodiscard]] NodeId founder() const { return founder_; }
 
   private:
@@ -82,7 +84,7 @@ class Cluster {
     Secrets* secrets_;
     bool has_secret_ = true;
     const NodeId self_;
-    proto::Acquaintances acquaintances_;  // as the file has them
+    proto::Acquaintances acquaintances_;  // the members, as last saved in cluster.acquaintances
     bool is_keeping_ = false;             // that file is being written
     NodeId founder_;
     std::string address_;

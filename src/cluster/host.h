@@ -1,4 +1,6 @@
-// What a node does for its cluster. Control loop.
+// The callbacks and settings that a node gives to its `Cluster`. Through them the cluster module,
+// which lies below the node in the order of modules, reads the node's health and notifies it of
+// events. All callbacks are called on the control loop.
 #pragma once
 
 #include <functional>
@@ -14,7 +16,7 @@
 
 namespace hamster::cluster {
 
-// What a member says about the sources of its master key, as in proto::Health.
+// Where a member gets its master key from, as it has reported in proto::Health.
 struct NodeKeys {
     std::string node;  // its name
     bool is_heard = true;
@@ -24,26 +26,30 @@ struct NodeKeys {
 };
 
 struct Host {
-    std::function<proto::Health()> health;                                       // must not wait
-    std::function<proto::ShardGaps()> gaps = [] { return proto::ShardGaps(); };  // the same
-    // Durable when it returns. kPrecondition: not this node, or not now.
+    std::function<proto::Health()> health;  // must not block
+    // Returns the shards that this node has lost. Must not block.
+    std::function<proto::ShardGaps()> gaps = [] { return proto::ShardGaps(); };
+    // Durably records that this node will never again run a release below the requested format
+    // level. Fails with kPrecondition if the node cannot promise that, or not now.
     std::function<runtime::Task<Result<void>>(proto::PromiseRequest)> promise;
     std::function<runtime::Task<bool>()> holds_level;
-    // The metadata after this entry says of the node what it says itself.
+    // Called when this node's row, as of the given log index, matches its configuration.
     std::function<runtime::Task<void>(base::LogIndex)> on_known;
-    // It has met a later epoch, and has to be stopped and started: homecoming.h.
+    // Called when the node has met a later recovery epoch and must restart; see homecoming.h.
     std::function<void()> on_superseded;
-    std::uint32_t level = meta::kLevel;                    // the highest it knows
-    std::function<std::vector<std::string>()> root_marks;  // root_keys.h
-    // The same for who looks for a node of a cluster.
+    std::uint32_t level = meta::kLevel;  // the highest format level that this release knows
+    // Returns the fingerprints of root's key pairs; see root_mark() in root_keys.h.
+    std::function<std::vector<std::string>()> root_marks;
+    // Computes the proof that is sent when dialing a node of a cluster; see root_keys.h.
     std::function<std::string(const base::ClusterId&, const base::NodeId&)> seeker_mark;
-    // Root's first key pair seals node.key, with so many rounds of PBKDF2: see KeySealing.
+    // Root's first key pair encrypts node.key, with `root_rounds` of PBKDF2; see KeySealing.
     std::function<RootPair()> root_pair;
     std::uint32_t root_rounds = 0;
-    // The files of the key and the certificates were written.
+    // Called after the files of the node's key and certificates were written.
     std::function<runtime::Task<void>()> on_credentials;
-    // Each second one of the two. The leader has the members compared, and gets how they differ;
-    // the others are told that. Empty: they do not.
+    // Every second one of these two is called. The leader compares the members' master keys and
+    // gets a description of any difference; the others receive that text. Empty means no
+    // difference.
     std::function<std::string(std::vector<NodeKeys>)> compare_keys;
     std::function<void(std::string)> on_key_difference;
     bool is_like_minio = false;  // nodes that join inherit it: node::Identity

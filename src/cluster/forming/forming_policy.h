@@ -1,5 +1,7 @@
-// What a node makes of the answers of its peers. Pure; any thread. Why no second cluster comes of
-// it: docs/adr/0040-peers-form-one-cluster.md.
+// Decides how nodes that were started with `-peers` bootstrap a cluster. From the responses of its
+// peers (peer_talk.h), an empty node decides whether to wait, to join, or to found the cluster. A
+// new member decides whether the cluster is complete and may serve clients. The functions are pure.
+// docs/adr/0040-peers-form-one-cluster.md explains why no second cluster can be founded.
 #pragma once
 
 #include <string>
@@ -16,13 +18,14 @@ struct WaitForPeers {
     std::string why;  // for people
 };
 
-// An empty node.
+// What a node that belongs to no cluster yet knows about itself.
 struct EmptySelf {
-    std::string spell;    // as in PeerAnswer
+    std::string spell;    // a random id for this period of being empty (`spell` in PeerAnswer)
     std::string address;  // where the others reach it; empty: not known yet
-    std::string entry;    // of the list; empty: not known yet, or it is not listed
+    std::string entry;    // its entry in the peer list; empty: not known yet, or not listed
 };
-// `self`, with the entry that has led to this very node, if it had none and exactly one has.
+// Returns `self`, with `entry` filled in if it was empty and exactly one entry has led to this
+// node.
 EmptySelf find_self(const PeerList& peers, EmptySelf self, const std::vector<Heard>& heard);
 
 struct JoinPeers {
@@ -30,28 +33,28 @@ struct JoinPeers {
     std::vector<std::string> members;  // their addresses
     bool is_forming = false;
 };
-// Every peer is empty, and this node is the first. It may found when a later round, which began
-// after this one had ended, gives the same spells: between the two, all were empty at once.
+// Every peer is empty, and this node is first in the list. It may found the cluster if a second
+// round, begun after this one ended, returns the same ids: then all were empty at the same time.
 struct AllEmpty {
     std::vector<std::string> spells;
 };
 using EmptyStep = std::variant<WaitForPeers, JoinPeers, AllEmpty>;
-// `heard`: of all of `peers`, in their order, and of the node's own address. A node does nothing
-// before that has led to itself: else it could take the place of a member that is only down.
+// `heard` has the responses of all `peers`, in their order, and of the node's own address. The node
+// waits until that address leads to itself, or it could replace a member that is only down.
 EmptyStep next_empty_step(const PeerList& peers, const EmptySelf& self,
                           const std::vector<Heard>& heard);
 
 // The address of a peer whose cluster has formed, and is not `cluster`. Empty: there is none.
 std::string who_serves_another(const base::ClusterId& cluster, const std::vector<Heard>& heard);
 
-// For a member of `cluster` that has not served yet.
+// The outcomes for a member of `cluster` that has not served clients yet.
 struct HasFormed {};  // another member says so
 struct AllJoined {};  // every peer is a member
 using FormingStep = std::variant<WaitForPeers, HasFormed, AllJoined>;
 FormingStep next_forming_step(const base::ClusterId& cluster, const std::vector<Heard>& heard);
 
-// Whether the members have their places and votes, so that a first object gets its redundancy.
-// `waited`: since all have joined.
+// Whether the members have their slots and votes, so that the first object gets its redundancy.
+// `waited` is the time since all have joined; the conditions are relaxed as it grows.
 bool has_taken_shape(const proto::ClusterStatus& status, runtime::Micros waited);
 
 }  // namespace hamster::cluster

@@ -1,5 +1,7 @@
-// The cluster port of a node that is empty: it tells its peers so. While a lobby is open, its node
-// neither founds nor joins. Control loop.
+// Listens on the cluster port of a node that belongs to no cluster yet, and responds to its peers
+// that the node is empty (peer_talk.h). The bootstrap with `-peers` relies on this response, so the
+// node must neither found nor join a cluster while the listener is open. Await stop() before
+// destroying it. Use it only on the control loop.
 #pragma once
 
 #include <memory>
@@ -12,7 +14,7 @@ namespace hamster::cluster {
 
 class Lobby {
   public:
-    // The pointers outlive it. It has a new spell, whatever `self` has.
+    // The pointers must outlive this object. It replaces the random id in `self` with a new one.
     Lobby(runtime::World* control, crypto::KeySource* keys, const crypto::Key256& key,
           const PeerList* peers, EmptySelf self);
 

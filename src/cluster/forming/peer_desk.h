@@ -1,7 +1,8 @@
-// Where a member answers peers that have the join secret: it says whose member it is, and gives an
-// empty one a token. If a member that is down has the address of that one, it is to be replaced,
-// and gives up its name. That happens only while every object can be read without it: its disk may
-// just not be mounted. Control loop.
+// Serves discovery requests (peer_talk.h) on a node that is already a member. It tells a peer that
+// knows the join secret which cluster this is, and gives an empty peer a join token. If a member
+// that is down has the same address as that peer, the peer replaces it and takes over its name.
+// That is allowed only while every object is readable without the old member, because its disk may
+// merely be unmounted. Use it only on the control loop.
 #pragma once
 
 #include <functional>
@@ -18,7 +19,7 @@ class Keeper;
 class PeerDesk {
   public:
     struct Setting {
-        std::optional<crypto::Key256> key = {};  // of the join secret; without it, it refuses
+        std::optional<crypto::Key256> key = {};  // from the join secret; if absent, all are refused
         std::function<bool()> is_forming = {};
     };
 
@@ -46,10 +47,11 @@ class PeerDesk {
     Setting setting_;
 };
 
-// Whether the member `old` may be replaced unasked. The error says why not, and what to do. Pure.
+// Checks whether `old` may be replaced without the operator. The error says why not, and what to
+// do.
 Result<void> judge_replacement(const proto::ClusterStatus& status, const proto::Node& old);
 
-// What the member was called before it had to give up its name. Pure.
+// Strips the suffix that a member's name gets when its replacement takes over the name.
 std::string without_retired_mark(const std::string& name, const NodeId& node);
 
 // The member whose place `joiner` takes: it has the same address, and no successor. Null: there is

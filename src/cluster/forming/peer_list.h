@@ -1,4 +1,6 @@
-// The nodes that form a cluster by themselves, and the secret by which they know each other. Pure.
+// The configuration for bootstrapping a cluster without join tokens: the addresses from `-peers`,
+// and the join secret (HAMSTER_JOIN_SECRET) by which those nodes authenticate each other.
+// forming_policy.h decides what a node does with them. Nothing here does I/O.
 #pragma once
 
 #include <cstddef>

@@ -1,9 +1,12 @@
-// One question and its answer between nodes that have the same join secret, on the cluster port.
+// The discovery protocol of nodes that were started with `-peers`: one request and response on the
+// cluster port, by which a node learns whether a peer is empty or a member, and can get a join
+// token.
 //
-// Neither has a certificate that the other one trusts. So the question proves the secret for the
-// certificate that the other side has shown, and the answer proves it for this question. Somebody
-// in between cannot pass either on, and who only connects gets nothing to guess the secret from.
-// Bytes: docs/formats/cluster-requests.md. Control loop.
+// Neither side has a certificate that the other trusts, so both authenticate by an HMAC with the
+// join secret. The request's HMAC covers the server's TLS certificate, and the response's covers
+// the request. So a man in the middle can relay neither, and a client without the secret gets
+// nothing to guess it from. The wire format is in docs/formats/cluster-requests.md. Runs on the
+// control loop.
 #pragma once
 
 #include <cstdint>
@@ -19,17 +22,18 @@
 
 namespace hamster::cluster {
 
-// Takes `rounds` rounds of PBKDF2.
+// Derives the HMAC key from the join secret, with `rounds` rounds of PBKDF2.
 crypto::Key256 peer_key(std::string_view join_secret, std::uint32_t rounds);
 
-// `certificate`: the DER that this side has shown. kDenied: the asker has another secret.
+// Verifies a request. `certificate` is this server's, in DER. kDenied: the client has another
+// secret.
 Result<proto::PeerQuestion> open_question(const crypto::Key256& key, const std::string& certificate,
                                           const proto::PeerMessage& question);
-// What to send back. An error travels without proof: it only ever makes the asker wait.
+// Builds the response. An error is not authenticated, because it only makes the client wait.
 proto::JoinReply reply_to(const crypto::Key256& key, const proto::PeerMessage& question,
                           const Result<proto::PeerAnswer>& answer);
 
-// What the node at an address has said, or why nothing that can be believed.
+// The verified response of the node at an address, or why there is none.
 struct Heard {
     std::string address;
     Result<proto::PeerAnswer> answer;

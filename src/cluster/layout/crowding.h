@@ -1,5 +1,7 @@
-// Which hosts and zones have too many shards of one object: more than it can lose. Pure; reads the
-// whole table, so not for a control loop.
+// Finds hosts and zones that hold more shards of one object than the object can lose, which happens
+// when several nodes share a failure domain. It serves `hamster status` and the check before a join
+// (join_cost.h). The functions are pure, but scan the whole placement table, so do not call them on
+// the control loop.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,7 @@
-// What the leader knows of the disks of the members, from their rows and from what they have said
-// about themselves. Pure; any thread.
+// Derives the state of each member's disks from the member's row in the metadata and its last
+// health report. The leader uses the result to plan the layout and to compute what the cluster
+// survives. A node with a single disk need not list it; these functions treat both forms alike.
+// They are pure and may be called on any thread.
 #pragma once
 
 #include <cstdint>
@@ -10,8 +12,8 @@
 
 namespace hamster::cluster {
 
-// Without its gaps. A node that tells of no disks describes its only one with its own fields. A
-// disk that it has not told of counts as OPENING.
+// Returns the health of one disk, without its list of missing shards. If the node reports no disks,
+// its own fields describe its only one. A disk that it has not reported counts as OPENING.
 proto::DiskHealth health_of_disk(const proto::Node& node, const proto::Health& health,
                                  const base::DiskId& disk);
 bool is_in_use(const proto::DiskHealth& disk);
@@ -22,10 +24,10 @@ base::DiskId device_of(const proto::Node& node, const proto::Disk& disk);
 
 // Fills in the facts about disks and mirrors.
 void note_disks(const proto::Node& node, const proto::Health& health, NodeFacts* facts);
-// Also of a node that lists none.
+// Also works for a node that lists no disks.
 DiskFacts facts_of_disk(const NodeFacts& node, const base::DiskId& disk);
 
-// So many devices may die, whichever they are, and every committed change is still on one.
+// How many devices may fail, whichever they are, without losing a committed change of the metadata.
 struct MetadataMargin {
     std::uint32_t now = 0;
     std::uint32_t planned = 0;  // with all mirrors

@@ -1,5 +1,8 @@
-// What the layout is to do with each disk, and the steps that concern single disks. A part of
-// layout_policy.h; why: docs/adr/0079-slots-name-disks.md. Pure; any thread.
+// The part of the layout policy (layout_policy.h) that deals with single disks: it classifies each
+// disk, and plans the steps that replace a disk or rebuild a dead one on the others. A "place" is
+// one slot of one partition in the placement table, and the "holders" are the disks that are to
+// have places. The code is pure and may run on any thread. The reasons are in
+// docs/adr/0079-slots-name-disks.md.
 #pragma once
 
 #include <map>
@@ -13,15 +16,15 @@
 
 namespace hamster::cluster {
 
-// Its flags are those of the disk and of its node together.
+// A disk whose flags combine its own state with that of its node.
 struct DiskRole : LayoutDisk {
     const LayoutNode* node = nullptr;
     bool has_places = false;
     const DiskRole* heir = nullptr;  // the active disk that replaces it
 
-    // Its places go only to disks that can take them without harm.
+    // The disk is dead. Its places go only to disks that can take them without harm.
     [[nodiscard]] bool awaits_rebuild() const { return is_dead && has_places && !leaving; }
-    // A disk keeps its places until its heir can take them.
+    // Whether it yields to its replacement. It keeps its places until that disk can take them.
     [[nodiscard]] bool makes_way() const {
         return heir != nullptr && (!has_places || heir->ready || heir->has_places);
     }
@@ -39,7 +42,7 @@ class DiskRoles {
 
     [[nodiscard]] const Roles& all() const { return all_; }  // by id
     [[nodiscard]] const std::set<DiskId>& placed() const { return placed_; }
-    // Places of disks that are gone for good.
+    // Whether the table still has places on disks that were removed as lost.
     [[nodiscard]] bool has_strangers() const { return !strangers_.empty(); }
     [[nodiscard]] bool has_places(const NodeId& node) const { return placed_nodes_.contains(node); }
     // No shard is to be fetched from it any more. Only of a disk that is on its way out.
@@ -49,9 +52,10 @@ class DiskRoles {
 
     [[nodiscard]] LayoutStep dismiss_replaced() const;
     [[nodiscard]] LayoutStep hand_places_over() const;
-    // While there is a dead(): `holders` take what they can of it, and of all that are no holders.
+    // While there is a dead(): moves as many places as possible to `holders`, from dead disks and
+    // from all others that are not holders.
     [[nodiscard]] LayoutStep rebuild(const Roles& holders) const;
-    // For people. Empty: nothing is in the way.
+    // Tells the operator why a dead disk cannot be rebuilt; empty if it can.
     [[nodiscard]] std::string why_not_rebuilt(const DiskRole& disk, const Roles& holders) const;
 
   private:

@@ -1,6 +1,7 @@
-// Drains and removes single disks of any member, for `hamster disk`. A disk that may hold the last
-// shards of an object goes only if it is out of use and the operator has agreed to the loss.
-// Control loop.
+// Implements the subcommands `hamster disk drain`, `undrain` and `remove`, for a disk of any
+// member. Each checks that the change is safe and then commits it to the metadata; the shards move
+// in the background. A disk that may hold the last shards of an object is removed only if it is out
+// of use and the operator has accepted the loss. Use it only on the control loop.
 #pragma once
 
 #include <functional>
@@ -14,7 +15,8 @@
 
 namespace hamster::cluster {
 
-// All answer kNotFound if no member has the disk. Each kPrecondition says what to do.
+// All methods fail with kNotFound if no member has the disk. Each kPrecondition says what to do.
+// `through`, if not null, proposes the command in place of the replica.
 class DiskVerbs {
   public:
     // The pointers outlive it.
@@ -22,16 +24,17 @@ class DiskVerbs {
               Removal::AskStatus status)
         : control_(control), replica_(replica), layout_(layout), status_(std::move(status)) {}
 
-    // The disk gives its places away, also a dead one. A plan that must_ask() is only answered,
-    // unless `agreed`. kPrecondition: the other disks are too few or too small.
+    // Starts to move the disk's slots to other disks, also if it is dead. If the plan must_ask()
+    // and `agreed` is false, only returns the plan. kPrecondition: the other disks are too few or
+    // too small.
     runtime::Task<Result<DrainPlan>> drain(base::DiskId disk, bool agreed,
                                            meta::Group* through = nullptr);
     // kPrecondition: another disk replaces it, or its node is drained.
     runtime::Task<Result<void>> undrain(base::DiskId disk, meta::Group* through = nullptr);
     // kPrecondition: it is not empty, or others may need the shards that it keeps.
     runtime::Task<Result<void>> remove(base::DiskId disk, meta::Group* through = nullptr);
-    // The same with a disk that never comes back. Only looks, unless `agreed` or nothing needs the
-    // disk. kPrecondition: it works, or nothing has tried to rebuild it.
+    // Removes a disk that will never come back. Only reports the loss, unless `agreed` is set or
+    // nothing needs the disk. kPrecondition: it works, or no rebuild has been tried.
     runtime::Task<Result<NodeLoss>> remove_lost(base::DiskId disk, bool agreed,
                                                 meta::Group* through = nullptr);
     // Removals under way stop waiting.

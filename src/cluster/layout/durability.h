@@ -1,8 +1,10 @@
-// How many more failures of disks, nodes, hosts and zones the stored blobs survive (docs/adr/0036).
+// Computes how many more failures of disks, nodes, hosts and zones the stored blobs survive, from
+// the layout, the blob counts and the shards that nodes report as missing (docs/adr/0036).
 //
-// Invariant: no blob is counted as safer than the facts prove. A shard of a slot that moves may be
-// on the slot's node or on any of its sources, so it counts only while all of these are up, and
-// goes with any of them. The cost depends on the number of partitions, not of blobs. Any thread.
+// The result is conservative: no blob is counted as safer than the facts prove. While a slot moves,
+// a shard may be on the new disk or on any of the old ones (its sources), so it counts only while
+// all of these are up. The cost depends on the number of partitions, not of blobs. Any thread may
+// call it.
 #pragma once
 
 #include <cstdint>
@@ -23,11 +25,12 @@
 
 namespace hamster::cluster {
 
-// Failures beyond these are not told apart. No profile has more parity shards than the second.
+// Higher numbers of tolerated failures are reported as these. No profile has more than three parity
+// shards.
 inline constexpr std::uint32_t kMostFailures = 2;
 inline constexpr std::uint32_t kMostDiskFailures = 3;
 
-// So begins `Durability.unknown` if the rows could not be read. Other nodes know it by these words.
+// The prefix of `Durability.unknown` if the rows could not be read. Other nodes match this text.
 inline constexpr std::string_view kCountHasFailed = "the leader cannot count the objects: ";
 
 // A disk of a member, as the leader sees it.
@@ -56,7 +59,8 @@ struct DurabilityFacts {
     base::NodeId founder{};
     erasure::Profile profile{};  // of new blobs
     std::map<base::BlobId, DamagedBlob> damaged{};
-    // A blob is of no use without its row. Nullopt: each node has one disk, so none are counted.
+    // Limits the result, because a blob is useless without its row. Nullopt: every node has one
+    // disk, and disk failures are not reported separately.
     std::optional<MetadataMargin> metadata{};
 };
 

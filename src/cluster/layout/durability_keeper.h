@@ -1,8 +1,10 @@
-// Keeps the counts of what survives (durability.h) up to date on every node.
+// Keeps the durability report (durability.h: how many failures the blobs survive) current on all
+// nodes.
 //
-// Every node counts its blobs, so that a new leader has the counts at once. The leader hears from
-// each node which shards it has lost, computes the result, and sends it with its next question
-// about health. A result that is not renewed is dropped, never shown as the present. Control loop.
+// Every node counts the blobs in its metadata, so that a new leader has the counts at once. Each
+// node reports its missing shards ("gaps") in its health responses. The leader computes the report
+// and sends it with its next health request. A report that is not refreshed expires, so a stale one
+// is never shown. Use it only on the control loop.
 #pragma once
 
 #include <functional>
@@ -25,15 +27,16 @@ namespace hamster::cluster {
 
 class DurabilityKeeper {
   public:
-    // `seen`: what this node sees of the others while it leads; must not wait. The pointers outlive
-    // the keeper.
+    // `seen` returns the leader's view of the members, and must not block. The pointers must
+    // outlive this object.
     DurabilityKeeper(runtime::World* control, meta::Replica* replica, const Host* host,
                      std::function<Facts()> seen);
     void start(jobs::Group* group);
-    // This node does not lead.
+    // Drops the leader's state. Called while this node is not the leader.
     void forget();
 
-    // The three steps of a question about health. hear() takes the gaps out of the answer.
+    // The three steps of a health check: ask() fills in the request, answer() the response, and
+    // hear() moves the gaps out of the response.
     void ask(proto::HealthRequest* request) const;
     void answer(const NodeId& from, const proto::HealthRequest& request, proto::Health* health);
     void hear(const NodeId& node, proto::Health* health);
@@ -55,7 +58,7 @@ class DurabilityKeeper {
         std::map<base::DiskId, proto::ShardGaps>
             by_disk{};  // in place of `gaps`, if it tells of disks
     };
-    // What a result follows from.
+    // The inputs of a result, to detect whether it must be computed again.
     struct Inputs {
         std::string members;  // their state, as bytes that are only compared
         base::LogIndex applied;

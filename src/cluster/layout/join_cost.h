@@ -1,8 +1,10 @@
-// What a cluster would survive less with one more node, in words for the operator. Why it is as it
-// is: docs/adr/0042-several-nodes-on-one-host.md. Any thread.
+// Predicts whether adding a node would reduce the cluster's fault tolerance, for example by putting
+// too many shards on one host. It returns text for the operator: what would be lost, and how to
+// avoid that. `JoinServer` calls it before it admits a node; any thread may. The reasons are in
+// docs/adr/0042-several-nodes-on-one-host.md.
 //
-// Invariant: every way around that the words name was tried on the outlook, and keeps what they say
-// it keeps.
+// Every remedy that the text suggests was simulated (outlook.h), and keeps what the text says it
+// keeps.
 #pragma once
 
 #include <functional>
@@ -17,7 +19,7 @@
 namespace hamster::cluster {
 
 struct JoinCost {
-    std::string losses;     // lines: now, then and why. Empty: it survives all that it did
+    std::string losses;     // lines with before, after and the cause; empty: nothing is lost
     std::string advice;     // lines: what avoids it. May be empty
     bool must_ask = false;  // there are losses, and the cluster has three nodes or more
 };
@@ -25,8 +27,8 @@ struct JoinCost {
 // Whether there is time for the advice that takes longest. Empty: no advice at all is wanted.
 using HasTime = std::function<bool()>;
 
-// False: the join costs nothing, because the nodes have one disk each and share one host or none,
-// and so for zones. Quick.
+// A quick check. Returns false if the join cannot reduce fault tolerance: every node has one disk,
+// and either all nodes or no two share a host, and likewise for zones.
 bool may_cost(std::span<const proto::Node> members, const proto::Node& newcomer);
 
 // `newcomer`: its id is not zero and no member's. `stored`: the profiles of the objects that are

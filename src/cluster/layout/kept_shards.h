@@ -1,6 +1,7 @@
-// A drained member keeps its shards, and they may be the last ones. So it leaves the cluster only
-// while every slot is settled on a member that is up, has looked for all its shards since its start
-// and lacks none; or if it holds no shard (docs/adr/0061). Pure.
+// Decides whether the shards that remain on a drained node or disk may still be needed. Draining
+// does not delete them, and they may be the last copies. So the node may be removed only if it
+// holds no shard, or if no slot is moving and every slot is on a member that is up, has checked all
+// its shards since it started, and lacks none (docs/adr/0061). The functions are pure.
 #pragma once
 
 #include <string>
@@ -10,7 +11,7 @@
 
 namespace hamster::cluster {
 
-// By what a node has said about itself. Both are true if it has said nothing.
+// Both go by the node's health report, and return true if it has reported nothing.
 bool may_lack_shards(const proto::Health& health);
 bool may_hold_shards(const proto::Health& health);
 // The same of one of its disks.

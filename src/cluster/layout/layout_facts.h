@@ -1,5 +1,8 @@
-// Gathers the layout's rows from one view of the metadata, for the layout policy and for `hamster
-// status`. It takes milliseconds, and reencode_left() longer: any thread, but not a control loop.
+// Reads the layout, the members and the blob counts from one view of the metadata, and derives from
+// them the input of the layout policy (layout_policy.h) and the figures for `hamster status`. A
+// "geometry" is the k+m of a blob. A blob is "live" while it is referenced, and "garbage" from then
+// until it is collected. Reading takes milliseconds, and reencode_left() longer, so call these on
+// any thread but the control loop.
 #pragma once
 
 #include <cstdint>
@@ -20,23 +23,24 @@
 
 namespace hamster::cluster {
 
-// Where slots are. Without a layout: one slot of each partition, on the founder.
+// Which disk has which slots. Before the first layout each partition has one slot, on the founder.
 struct LayoutPlaces {
     std::uint64_t version = 0;  // of the layout
     placement::Table table;
     std::map<DiskId, std::uint32_t> held;  // slots of the table, by disk
-    std::map<DiskId, std::uint32_t> owed;  // moved slots whose shards lie there until fetched
-    std::uint32_t moving = 0;              // slots that have such sources
+    // slots whose shards are still to be fetched from the disk
+    std::map<DiskId, std::uint32_t> owed;
+    std::uint32_t moving = 0;  // slots that have such sources
 };
 
 struct LayoutRows {
     proto::Layout layout;
     std::shared_ptr<const LayoutPlaces> places;
     std::vector<proto::Node> nodes;         // the members
-    std::map<NodeId, std::uint64_t> blobs;  // of members: that lie nowhere else; 0 is left out
+    std::map<NodeId, std::uint64_t> blobs;  // by member: the blobs that only it has; no entry for 0
     std::vector<meta::GeometryEntry> geometries;  // of blobs, live and garbage
-    std::vector<meta::GeometryEntry> live;        // of live ones; where people ask
-    bool is_degraded = false;                     // a live blob lacks a shard
+    std::vector<meta::GeometryEntry> live;  // of live blobs; filled only for operator requests
+    bool is_degraded = false;               // a live blob lacks a shard
     NodeId founder;
     meta::DiskMap disks;
 
@@ -44,19 +48,19 @@ struct LayoutRows {
     [[nodiscard]] const proto::Node* find(const NodeId& node) const;
     // No shard is on the node, as far as the metadata knows.
     [[nodiscard]] bool is_empty(const NodeId& node) const;
-    // That the node has, or that are to be fetched from it.
+    // Counts the slots that the node has, or whose shards are still to be fetched from it.
     [[nodiscard]] std::uint32_t slots_on(const NodeId& node) const;
     // kNotFound.
     [[nodiscard]] Result<meta::DiskMap::Entry> disk(const DiskId& id) const;
     [[nodiscard]] std::uint32_t slots_on_disk(const DiskId& id) const;
     [[nodiscard]] std::uint64_t blobs_on_disk(const DiskId& id) const;
     [[nodiscard]] bool lists_disks() const;
-    // Disks that are not leaving.
+    // Counts the disks that are not being drained.
     [[nodiscard]] std::size_t staying() const;
-    // It is not leaving, nor is another member about to take its place.
+    // Whether the node is neither being drained nor about to be replaced.
     [[nodiscard]] bool is_lasting(const proto::Node& node) const;
     [[nodiscard]] std::size_t lasting() const;
-    // Those of such members that are to have places. A dead one counts until it is rebuilt.
+    // The disks of such nodes that are to have slots. A dead one counts until it is rebuilt.
     [[nodiscard]] std::vector<placement::Node> lasting_disks() const;
     // What the layout would choose for these disks, at least one.
     [[nodiscard]] Profile automatic_profile(std::span<const placement::Node> some) const;
@@ -64,13 +68,13 @@ struct LayoutRows {
     [[nodiscard]] std::uint32_t widest() const;
 };
 
-// `before`: as read earlier from this replica, taken over when nothing has changed; may be null.
-// kCorrupt.
+// `before` is an earlier result from this replica, or null. It is reused if the layout has not
+// changed. Fails with kCorrupt.
 Result<LayoutRows> read_layout(const meta::View& view,
                                const std::shared_ptr<const LayoutPlaces>& before);
 
-// `all` without the garbage. Walks that, if geometries of another profile than `now` are among
-// them.
+// Returns `all` without the garbage blobs. It scans the garbage only if `all` has geometries of
+// another profile than `now`.
 Result<std::vector<meta::GeometryEntry>> live_geometries(const meta::View& view,
                                                          std::vector<meta::GeometryEntry> all,
                                                          Profile now);
@@ -91,8 +95,9 @@ ReencodeLeft reencode_left(const meta::BlobCounts& counts, const proto::Reencode
 
 // Whether blobs with fewer parity shards than these are among them.
 bool lacks_parity(const std::vector<meta::GeometryEntry>& geometries, std::uint32_t least);
-// The parity shards that old blobs get without being asked: one, if new ones get some. On one
-// machine with several disks as many as new ones, if there is room and nobody has chosen a profile.
+// The parity shards to which old blobs are raised automatically: one, if new blobs have any. On one
+// machine with several disks it is as many as new blobs have, if there is room and no profile is
+// pinned.
 std::uint32_t least_parity(const LayoutRows& rows);
 
 struct StoredBytes {
@@ -104,7 +109,7 @@ StoredBytes stored_bytes(const std::vector<meta::GeometryEntry>& geometries);
 // All disks of these members. Those that are leaving or dead may not hold.
 std::vector<placement::Node> placement_disks(std::span<const proto::Node> members);
 
-// Of those that have blobs.
+// Returns the profiles of those geometries that have blobs.
 std::vector<Profile> profiles_of(const std::vector<meta::GeometryEntry>& geometries);
 
 // What its row says of a node.
@@ -113,7 +118,7 @@ LayoutNode layout_node(const proto::Node& node);
 // `seen`: what the leader sees of the nodes. kCorrupt: the rows contradict each other.
 Result<LayoutFacts> layout_facts(const LayoutRows& rows, const Facts& seen, bool is_reencoded);
 
-// What new blobs bear while only the disks of `up` are there.
+// How many failures new blobs tolerate while only the disks in `up` are available.
 placement::Tolerance tolerance_of(const LayoutRows& rows, const std::set<DiskId>& up);
 // The same in devices.
 std::uint32_t tolerated_devices(const LayoutRows& rows, const std::set<DiskId>& up);

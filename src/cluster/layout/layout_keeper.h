@@ -1,7 +1,11 @@
-// Changes the layout when the members change. The leader asks layout_policy.h for the next step and
-// proposes it, one step at a time. It reads its facts from the metadata each time, so the next
-// leader goes on where this one stopped. It also serves drain, undrain, optimize and set-profile.
-// Control loop; tables are computed on the blocking pool.
+// Changes the layout, the table that assigns shards to disks, when members or disks change. The
+// leader gets the next step from layout_policy.h and proposes it, one step at a time. It keeps no
+// plan, but reads the metadata each time, so a new leader continues where the old one stopped.
+//
+// It also implements `hamster drain`, `undrain`, `optimize`, `encrypt` and `set-profile`, and the
+// layout's part of `can-stop`. Where a method has `through` and it is not null, it proposes the
+// command in place of the replica. Use it on the control loop; tables are computed on the blocking
+// pool.
 #pragma once
 
 #include <cstdint>
@@ -22,23 +26,24 @@
 
 namespace hamster::cluster {
 
-// What the cluster becomes when a node gives its places away.
+// The effects of draining a node or a disk, shown to the operator beforehand.
 struct DrainPlan {
     Profile from;  // of new blobs
     Profile to;
     std::size_t nodes = 0;    // that are left
     std::uint64_t bytes = 0;  // of bodies that must be stored anew before the node is empty
-    bool is_leaving = false;  // it has been told already
+    bool is_leaving = false;  // the drain has begun already
     std::size_t disks = 0;    // that are left; 0: no member lists disks
-    std::string warning{};    // for people: what else survives less; empty: nothing
+    std::string warning{};    // for the operator: other losses of fault tolerance, or empty
     // The same where no member lists disks. Scripts rely on such a drain asking no question.
     std::string notice{};
-    // New objects bear less or need more, or old ones must be stored anew.
+    // Whether the operator must confirm: the profile changes, objects must be re-encoded, or there
+    // is a warning.
     [[nodiscard]] bool must_ask() const {
         return !is_leaving && (from != to || bytes > 0 || !warning.empty());
     }
 };
-// Objects of other profiles than that of new ones.
+// The progress of re-encoding stored objects to the current profile, or of encrypting them.
 struct Reencoding {
     bool is_running = false;
     Profile profile;                   // of new ones
@@ -48,16 +53,16 @@ struct Reencoding {
 
 // Where LayoutRows::live comes from.
 enum class LiveFrom : std::uint8_t {
-    kRows,    // may walk all garbage: only where people ask
+    kRows,    // may scan all garbage, so only for operator requests
     kCensus,  // at once; empty while this node is still counting
 };
 
-// kPrecondition: it cannot be; the context says what to do.
+// Both fail with kPrecondition if the drain is impossible; the context says what to do.
 Result<DrainPlan> plan_drain(const LayoutRows& rows, const NodeId& node);
 Result<DrainPlan> plan_disk_drain(const LayoutRows& rows, const DiskId& disk);
 // A disk with slots that takes no shards, on a node that remains. Empty: there is none.
 std::string which_disk_is_out(const LayoutRows& rows, const Facts& seen, const Outage& outage);
-// Why `node` would be missed if it stopped for a while; empty: the rows know of no reason.
+// Why stopping `node` for a while would be unsafe; empty if the metadata shows no reason.
 std::string why_missed(const LayoutRows& rows, const NodeId& node);
 // The same by the shards that other nodes have lost, for an outage of one node. `unreadable`: what
 // could not be read without it. While that is not known, the `gaps` of the members decide.
@@ -77,8 +82,8 @@ class LayoutKeeper {
   public:
     using SeenNow = std::function<Facts()>;
 
-    // `seen`: what this node sees of the others, of use while it leads; must not wait. Pointers
-    // outlive the keeper.
+    // `seen` returns the leader's view of the members, and must not block. The pointers must
+    // outlive this object.
     LayoutKeeper(runtime::World* control, meta::Replica* replica, SeenNow seen);
     void start(jobs::Group* group);
 
@@ -86,32 +91,33 @@ class LayoutKeeper {
     // true it stays true unless the node is told to stay. False where nobody leads.
     [[nodiscard]] bool is_drained(const NodeId& node) const;
 
-    // The rows for people, as of now. kUnavailable without a leader.
+    // Reads the current rows, linearizably. Fails with kUnavailable if there is no leader.
     runtime::Task<Result<LayoutRows>> read(LiveFrom live_from = LiveFrom::kRows);
-    // `status` with the layout and the slots of its members. Of use at the leader.
+    // Adds the layout and each member's slots to `status`. Meant for the leader.
     runtime::Task<Result<proto::ClusterStatus>> complete(proto::ClusterStatus status,
                                                          LiveFrom live_from);
 
-    // The node gives its places away. A plan that people should agree to is only answered, unless
-    // they did: see must_ask(). kPrecondition: the others are too few, or too few for the profile
-    // that was chosen.
+    // Starts to move the node's slots to other nodes. If the plan must_ask() and `agreed` is false,
+    // only returns the plan. kPrecondition: too few nodes would be left, or too few for the pinned
+    // profile.
     runtime::Task<Result<DrainPlan>> drain(NodeId node, bool agreed,
                                            meta::Group* through = nullptr);
-    // It takes places again. kPrecondition: another one is about to take its place.
+    // Cancels a drain. kPrecondition: another node is about to replace this one.
     runtime::Task<Result<void>> undrain(NodeId node, meta::Group* through = nullptr);
-    // Objects of other profiles are stored anew in that of new ones. May be repeated.
+    // Starts to re-encode objects of other profiles to the current one. Idempotent.
     runtime::Task<Result<Reencoding>> optimize(meta::Group* through = nullptr);
-    // How far that is; changes nothing. Walks all blobs.
+    // Returns the progress of that, and changes nothing. May scan all blobs.
     runtime::Task<Result<Reencoding>> look();
-    // No more objects are stored anew. kPrecondition: they must be, for a node that is leaving.
+    // Stops the re-encoding. kPrecondition: it is required, for example by a drain.
     runtime::Task<Result<void>> stop_optimizing(meta::Group* through = nullptr);
-    // The bodies that are there already become encrypted. May be repeated. How far that is; walks
-    // all blobs. And an end to it.
+    // These start (idempotently), report on, and stop the encryption of bodies that are already
+    // stored. The first two may scan all blobs.
     runtime::Task<Result<Reencoding>> encrypt_existing(meta::Group* through = nullptr);
     runtime::Task<Result<Reencoding>> look_at_encryption();
     runtime::Task<Result<void>> stop_encrypting(meta::Group* through = nullptr);
-    // "4+2", or "auto" for the ladder. kInvalid, kPrecondition: too few nodes. Answers what new
-    // objects will have.
+    // Pins a profile such as "4+2"; "auto" chooses it by the number of nodes and disks. Returns the
+    // profile that new objects will have. Fails with kInvalid, or with kPrecondition if nodes are
+    // too few.
     runtime::Task<Result<Profile>> set_profile(std::string profile, meta::Group* through = nullptr);
 
   private:

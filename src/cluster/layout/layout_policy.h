@@ -1,9 +1,12 @@
-// How the layout follows the members: which single step comes next. Pure; any thread. Why it is as
-// it is: docs/adr/0017-the-layout-follows-the-members.md.
+// Decides the next single step that adapts the layout to the members: a new placement table, a
+// drain, a re-encoding, or the removal of a replaced node or disk. A "place" is one slot of one
+// partition in the table. The functions are pure and may be called on any thread. The reasons are
+// in docs/adr/0017-the-layout-follows-the-members.md.
 //
-// The leader asks again after every step, and whenever a fact changes. All that it goes by is in
-// the metadata or seen anew, so any later leader goes on where this one stopped. Under the same
-// facts, once slots have settled and blobs are re-encoded, it comes to an end.
+// The leader (`LayoutKeeper`) calls it after every step and whenever a fact changes. All inputs are
+// in the metadata or in fresh health reports, so a new leader continues where the old one stopped.
+// While the facts stay the same, the steps end once all shards have moved and all blobs are
+// re-encoded.
 #pragma once
 
 #include <cstdint>
@@ -60,15 +63,16 @@ struct LayoutNode {
     [[nodiscard]] placement::Node placement_of(const LayoutDisk& disk) const;
 };
 
-// What changes all the time is left out, so that equal facts are frequent.
+// The input of the policy. It omits what changes constantly, so that unchanged facts can be
+// skipped.
 struct LayoutFacts {
     std::vector<LayoutNode> nodes;  // ids unique; at most meta::kMaxNodes
     std::uint64_t version = 0;      // of the layout
     placement::Table table;         // a disk in every slot; it may be gone for good
     Profile profile;                // of new blobs
     std::optional<Profile> pinned;  // that the operator chose
-    bool is_settled = true;         // no partition has a source
-    std::set<DiskId> sources;       // leaving disks that some partition has as a source
+    bool is_settled = true;         // no shards are being moved
+    std::set<DiskId> sources;       // draining disks from which shards are still to be fetched
     std::uint32_t widest = 1;       // slots of the widest blob, live or garbage
     std::optional<Profile> reencode;
     bool reencodes_all = true;  // else only blobs without parity
@@ -89,7 +93,7 @@ struct PutTable {
     Profile profile;
     std::string why;  // for the log
 };
-// The node gives its places away.
+// Start to drain the node.
 struct BeginLeaving {
     NodeId node;
     std::string why;
@@ -103,12 +107,12 @@ struct StartReencode {
 struct StopReencode {
     std::string why;
 };
-// The node is a member no more.
+// Remove the node from the cluster.
 struct Dismiss {
     NodeId node;
     std::string why;
 };
-// Its node has the disk no more.
+// Remove the disk from its node.
 struct DismissDisk {
     DiskId disk;
     std::string why;

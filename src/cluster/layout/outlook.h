@@ -1,8 +1,8 @@
-// What a cluster will survive once it has settled. Pure; as slow as placement::compute(), so not
-// for a control loop.
-//
-// Invariant: it has no rules of its own. It runs the policies of the layout and of the voters to
-// their end, as if every member were up and every shard moved at once.
+// Predicts the layout and the voters that a cluster will have once all changes are complete, and
+// how many failures it will then tolerate. join_cost.h compares two such predictions. There are no
+// rules of its own here: it runs the layout policy and the voter policy until they converge, as if
+// every member were up and shards moved instantly. It is pure, but as slow as placement::compute(),
+// so do not call it on the control loop.
 #pragma once
 
 #include <vector>
@@ -19,7 +19,7 @@ struct Outlook {
     std::vector<placement::Node> voters = {};
 
     [[nodiscard]] placement::Tolerance of_objects(Profile profile) const;
-    // So many may be lost, and most voters are left.
+    // How many nodes, hosts or zones may fail while a majority of the voters remains.
     [[nodiscard]] placement::Tolerance of_voters() const;
 };
 

@@ -1,7 +1,7 @@
-// Notices when stored objects survive fewer hosts or zones because a member has got another host or
-// zone, or because another profile was chosen. A join or a drain says beforehand what it costs.
-// These changes cannot: a node that has moved must start, and the layout follows later.
-// Each node watches for itself, in memory. Control loop.
+// Detects that stored objects tolerate fewer host or zone failures than before, because a member's
+// host or zone has changed or another profile was chosen. A join or a drain warns of such a loss
+// beforehand. These changes cannot: a node that has moved must be able to start, and the layout
+// adapts later. Each node runs this job for itself, in memory, on the control loop.
 #pragma once
 
 #include <map>
@@ -14,10 +14,11 @@ namespace hamster::cluster {
 
 class RedundancyWatch {
   public:
-    // Before this node announces its own host and zone. The pointers outlive the job.
+    // Call it before this node announces its own host and zone. The pointers must outlive the job.
     runtime::Task<void> start(runtime::World* control, meta::Replica* replica, jobs::Group* group);
 
-    // For people. It is empty again when the objects survive as much as before, or after a day.
+    // Describes the loss for the operator. Empty again once fault tolerance is restored, or after a
+    // day.
     [[nodiscard]] const std::string& loss() const { return loss_; }
 
   private:
@@ -43,7 +44,7 @@ class RedundancyWatch {
     meta::Replica* replica_ = nullptr;
     Inputs inputs_;
     ByProfile now_;
-    ByProfile before_;  // the last changes of `choices`
+    ByProfile before_;  // as it was before the last changes of `choices`
     runtime::Time forget_at_;
     std::string loss_;
 };

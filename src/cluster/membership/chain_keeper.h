@@ -1,5 +1,7 @@
-// Gets from the voters the chains of old entries (raft/chains.h) that this node needs and lacks:
-// after it has taken a snapshot, or has lost a file. Control loop.
+// Fetches missing log hashes from the voters, and serves them to other members. A log hash
+// (raft/chains.h) covers an entry and all before it, so the rollback detector (witness.h) can
+// compare two histories by one value. A node lacks the hashes of old entries after it has installed
+// a snapshot or lost a file. Runs as a background job on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +23,8 @@ class ChainKeeper {
         : links_(links), replica_(replica), self_(self) {}
 
     void start(jobs::Group* jobs);
-    // Of a committed entry. 0: no voter that answers has it. kUnavailable: they are being asked.
+    // Returns the log hash of a committed entry, or 0 if no reachable voter has it. Fails with
+    // kUnavailable while the hash is being fetched.
     runtime::Task<Result<std::uint64_t>> chain_at(raft::LogIndex index);
 
   private:

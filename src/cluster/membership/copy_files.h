@@ -1,5 +1,7 @@
-// The files by which a directory knows that it is a copy: docs/formats/data-directory.md. Each disk
-// answers for itself.
+// Reads and writes the marker files by which a node detects that its data directory is a copy, such
+// as a restored backup. disk.birth records its own inode, so it stops matching when it is copied.
+// The other two files mark the directory as a copy or as isolated. Each disk has its own markers.
+// `CopyGuard` acts on them; docs/formats/data-directory.md has the format.
 #pragma once
 
 #include <cstdint>
@@ -16,20 +18,20 @@ inline constexpr std::string_view kBirthFile = "disk.birth";  // describes its o
 inline constexpr std::string_view kCopyFile = "node.copy";
 inline constexpr std::string_view kIsolatedFile = "node.isolated";
 
-// False where the file systems do not tell. Pure.
+// Whether `found` is another inode than the recorded one. False if the file system cannot tell.
 bool is_other_file(const runtime::Inode& written, const runtime::Inode& found);
 
 struct CopyFacts {
     rpc::Provenance provenance = rpc::Provenance::kOriginal;
-    std::string original_address = {};  // as mark_copy() was told
-    std::uint64_t mark = 1;             // the same at each start, another in each copy; never 0
+    std::string original_address = {};  // as passed to mark_copy()
+    std::uint64_t mark = 1;             // identifies the copy; stable across restarts; never 0
 };
 // Changes nothing.
 runtime::Task<Result<CopyFacts>> read_copy_facts(runtime::Disk* disk);
 
 runtime::Task<Result<void>> mark_copy(runtime::Disk* disk, std::string_view original_address);
 runtime::Task<Result<void>> mark_isolated(runtime::Disk* disk);
-// From here on these files are the original. An interruption makes no original a copy.
+// Marks the directory as the original. A crash during the call never turns an original into a copy.
 runtime::Task<Result<void>> mark_original(runtime::Disk* disk);
 
 }  // namespace hamster::cluster

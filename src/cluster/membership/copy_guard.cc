@@ -15,7 +15,7 @@ namespace {
 
 constexpr runtime::Micros kOriginalAnswersWithin = std::chrono::seconds(3);
 
-// Only TLS is spoken, so whoever is there hears of no second node.
+// Only the TLS handshake is made, so the node at `address` does not learn of a second process.
 Task<bool> original_answers(runtime::World* control, CopyGuard::Start start, std::string address) {
     const base::NodeId self = start.self;
     const auto credentials = co_await load_credentials(&control->disk, std::move(start.unsealer));
@@ -54,7 +54,8 @@ Task<Result<void>> CopyGuard::examine(Start start) {
     if (!isolates && provenance_ == Provenance::kCopied) {
         isolates = co_await must_keep_apart(std::move(start), facts.original_address);
     } else if (!isolates && provenance_ == Provenance::kOriginal && has_new_address(start)) {
-        // No file tells the clone of a volume, and the members would follow it to its address.
+        // The marker files cannot reveal a cloned volume, and the members would switch to the
+        // clone's address. So check whether the original still runs.
         isolates = co_await original_answers(control_, start, start.former_address);
     }
     if (isolates) {
@@ -82,7 +83,7 @@ Task<bool> CopyGuard::must_keep_apart(Start start, std::string original_address)
         original_address = start.former_address;
         (void)co_await mark_copy(&control_->disk, original_address);
     }
-    // Each member that it greets would set its own metadata aside.
+    // Every member that connects to a recovered copy would discard its own metadata in favor of it.
     const bool is_elsewhere = !start.address.empty() && start.address != original_address;
     if (start.is_recovered && is_elsewhere) co_return true;
     co_return co_await original_answers(control_, start, std::move(original_address));

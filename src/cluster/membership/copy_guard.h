@@ -1,11 +1,14 @@
-// Keeps a copy of a data directory from acting as the original: docs/adr/0069. Control loop.
+// Keeps a node that runs on a copy of a data directory, such as a restored backup, from acting as
+// the original (docs/adr/0069). It controls the egress gate, which jobs must pass before they send
+// anything out of the cluster. Use it only on the control loop. The states are:
 //
-//   kOriginal   the outlet is open
-//   kCopied     it is shut, until the node meets an original member or the operator confirms a move
-//   kIsolated   it is shut, and no original talks to the node, until the operator confirms a move
+//   kOriginal   The gate is open.
+//   kCopied     The gate is closed until the node meets a member that is an original, or the
+//               operator runs `hamster confirm-move`.
+//   kIsolated   The gate is closed and originals refuse the node, until `hamster confirm-move`.
 //
-// An original gets a new disk.birth at each start and stop. So a restore over the existing files
-// changes that file too, and leaves one that describes an earlier inode.
+// An original rewrites disk.birth (copy_files.h) at each start and stop. So a restore over the
+// existing files is detected too: it leaves a disk.birth that describes an earlier inode.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +29,7 @@ class CopyGuard {
         base::NodeId self;
         bool is_isolated = false;         // -isolated
         std::string former_address = {};  // where other members know it; empty: there are none
-        std::string address = {};         // where it is told to be now; empty: there
+        std::string address = {};         // its configured address; empty: unchanged
         bool is_recovered = false;        // this start completes a `hamster recover`
         Unsealer unsealer = {};
     };
@@ -35,15 +38,15 @@ class CopyGuard {
                        rpc::Provenance provenance = rpc::Provenance::kCopied)
         : control_(control), provenance_(provenance) {}
 
-    // Before the node opens its port, or talks to a member.
+    // Determines the state. Call it before the node opens its port or connects to a member.
     runtime::Task<Result<void>> examine(Start start);
-    // A member has greeted.
+    // Called with the state that a member has sent in its handshake.
     void meet(rpc::Provenance theirs);
     [[nodiscard]] Result<void> may_confirm() const;
     runtime::Task<Result<void>> confirm_move();
-    // After the last change of this run, so that a snapshot from its time counts as a copy too.
+    // Call after the last write before shutdown, so that a snapshot from this run counts as a copy.
     runtime::Task<void> note_stop();
-    // A chore, until the files say that they are the original.
+    // The job that marks the directory as the original once the node has become one.
     [[nodiscard]] jobs::Spec chore();
 
     [[nodiscard]] rpc::Provenance provenance() const { return provenance_; }
@@ -62,7 +65,7 @@ class CopyGuard {
     std::uint64_t mark_ = 0;
     bool has_flag_ = false;
     bool is_noted_ = false;
-    runtime::Semaphore turn_{1};  // to write
+    runtime::Semaphore turn_{1};  // serializes writes of the marker files
     jobs::Outlet outlet_;
 };
 

@@ -1,6 +1,7 @@
-// Finds members that run twice, because somebody has started a copy of a data directory. Every
-// process has an id of its own. After a restart the old id is never heard again; with two
-// processes, both ids are heard again and again.
+// Detects members that run twice because somebody has started a copy of a data directory. Every
+// process sends a random id of its own in health requests and responses. After a restart the old id
+// never appears again, whereas two live processes keep alternating. `MixupKeeper` feeds it and
+// reports the result. It does no I/O and is not thread-safe.
 #pragma once
 
 #include <map>
@@ -18,8 +19,8 @@ class DuplicateNodes {
   public:
     static constexpr std::size_t kIdBytes = 16;  // of a process
 
-    // The node said something as this process. Ids of another length are ignored: older releases
-    // send none.
+    // Records a message from `node` that carried this process id. Ids of another length are
+    // ignored, because older releases send none.
     void hear(const NodeId& node, const std::string& process, runtime::Time now);
     [[nodiscard]] std::vector<NodeId> found(runtime::Time now) const;
 
@@ -27,7 +28,7 @@ class DuplicateNodes {
     struct Heard {
         std::string latest;
         std::vector<std::string> earlier;  // at most kMostEarlier
-        int returns = 0;                   // how often one of them was heard again
+        int returns = 0;                   // how often an earlier id has reappeared
         runtime::Time returned_at{};
     };
     std::map<NodeId, Heard> heard_;

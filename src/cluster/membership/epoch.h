@@ -1,6 +1,8 @@
-// The epoch of a node: which history of the metadata it belongs to. Each recovery begins a new
-// epoch. Nodes of different epochs cannot connect, so no old log, vote or leader counts again
-// (docs/adr/0029). The file: docs/formats/data-directory.md.
+// The recovery epoch of a node, which says to which history of the metadata it belongs. Each
+// `hamster recover` begins a new epoch, and an epoch is stored as the list of recoveries ("steps")
+// that led to it. Nodes of different epochs cannot connect, so no log, vote or leader from before a
+// recovery counts again (docs/adr/0029). This file stores the epoch and compares two of them;
+// docs/formats/data-directory.md has the format.
 #pragma once
 
 #include <cstdint>
@@ -15,20 +17,20 @@ namespace hamster::cluster {
 
 inline constexpr std::string_view kEpochFile = "cluster.epoch";
 
-// Without a file: the first epoch, and the node takes part. kCorrupt.
+// A missing file means the first epoch, in the state TAKING_PART. Fails with kCorrupt if damaged.
 runtime::Task<Result<proto::Epoch>> load_epoch(runtime::Disk* disk);
 runtime::Task<Result<void>> store_epoch(runtime::Disk* disk, proto::Epoch epoch);
 
-// The rest is pure.
+// Converts the stored form to that of the handshake. This and the functions below do no I/O.
 rpc::Epoch steps_of(const proto::Epoch& epoch);
-// The oldest ones go when there are too many. The last one may be added again.
+// Appends a recovery, and drops the oldest if there are too many. Idempotent for the last one.
 void add_step(proto::Epoch* epoch, rpc::EpochStep step);
 
-// What a node does that meets one of another epoch.
+// What a node does when it meets a node of another epoch.
 enum class Meeting : std::uint8_t {
-    kOursIsLater,  // the other node has to follow
-    kFollow,       // the other one is later
-    // Both sides have something that the other one lacks: only people can choose.
+    kOursIsLater,  // the other node must adopt our epoch
+    kFollow,       // this node must adopt the other node's epoch
+    // Split brain: each side has changes that the other lacks, so the operator must choose.
     kStandOff,
 };
 // `changed_ms`: when an object was last changed here, as cluster time.

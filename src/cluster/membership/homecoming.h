@@ -1,7 +1,8 @@
-// Brings this node back into its cluster after it has missed a recovery, or lost its metadata
-// (docs/adr/0029). When it meets a later epoch it stops taking part. Its next start sets its
-// metadata aside. It then serves its shards, but does not vote until the leader has confirmed that
-// its old vote is in no membership. Control loop.
+// The state of a node that rejoins its cluster after it has missed a `hamster recover` or lost its
+// metadata (docs/adr/0029). When the node meets a later recovery epoch (epoch.h), it stops taking
+// part in Raft, and its next start moves its metadata aside. It then serves its shards, but stays
+// out of Raft until the leader confirms that it was removed from the Raft configuration, so that
+// its forgotten votes no longer count. Use it only on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -21,24 +22,25 @@ class Homecoming {
     Homecoming(runtime::World* control, proto::Epoch epoch)
         : control_(control), epoch_(std::move(epoch)) {}
 
-    // `call`: once, when this node has met a later epoch. `changed_ms`: as of judge_meeting().
+    // `call` runs once, when this node meets a later epoch. For `changed_ms` see judge_meeting().
     void watch(std::function<void()> call, std::function<std::uint64_t()> changed_ms);
 
     [[nodiscard]] const proto::Epoch& epoch() const { return epoch_; }
     [[nodiscard]] bool is_returning() const { return epoch_.state() != proto::Epoch::TAKING_PART; }
-    // Its log and its vote may count.
+    // Whether this node may send and receive Raft messages.
     [[nodiscard]] bool takes_part() const { return !is_returning() && !later_; }
 
-    // A member has greeted. `name`: for people.
+    // Called with the epoch from a member's handshake. `name` is used in messages.
     void meet(const base::NodeId& node, const std::string& name, const rpc::Epoch& theirs);
-    // For people: who is in another epoch, and what to do.
+    // Messages for the operator: which nodes are in another epoch, and what to do.
     [[nodiscard]] std::vector<std::string> notes() const;
 
-    // This node has begun an epoch. Before any other one is heard.
+    // Records a recovery that this node has made. Call it before any other node connects.
     runtime::Task<Result<void>> begin_epoch(rpc::EpochStep step);
-    // The leader says that it may take part.
+    // Durably records the leader's permission to take part in Raft again.
     runtime::Task<Result<void>> arrive(proto::ReturnRequest leave);
-    // When nothing runs any more: writes down what the next start has to do.
+    // Stores the later epoch, if one was met, for the next start. Call it after all else has
+    // stopped.
     runtime::Task<void> stop();
 
   private:
@@ -51,7 +53,7 @@ class Homecoming {
 
     runtime::World* control_;
     proto::Epoch epoch_;
-    std::optional<proto::Epoch> later_;  // that it is to start in
+    std::optional<proto::Epoch> later_;  // the epoch to adopt at the next start
     std::map<base::NodeId, Other> others_;
     std::function<void()> on_superseded_;
     std::function<std::uint64_t()> changed_ms_;

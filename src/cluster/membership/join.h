@@ -1,6 +1,7 @@
-// How a newcomer gets in: one exchange with any member, over TLS. The member proves to hold a
-// certificate of the CA that the token pins; the newcomer has none yet and shows the token. Its
-// private key never travels. Bytes: docs/formats/cluster-requests.md.
+// The client side of joining a cluster: one request and response with any member, over TLS. The
+// member proves that it holds a certificate of the CA that the join token pins. The new node has no
+// certificate yet; it presents the token and a signing request, so its private key never leaves it.
+// join_server.h is the other side, and docs/formats/cluster-requests.md has the wire format.
 #pragma once
 
 #include <memory>
@@ -22,7 +23,7 @@ inline constexpr std::size_t kMaxJoinRequest = 64U << 10U;  // with the paths of
 inline constexpr const char* kMalformedJoin = "a malformed request";
 inline constexpr std::size_t kMaxJoinReply = 2U << 20U;
 
-// One message behind its length. kTooLarge, kCorrupt, kClosed and the stream's errors.
+// Write and read one length-prefixed message. Errors: kTooLarge, kCorrupt, kClosed, the stream's.
 runtime::Task<Result<void>> write_message(runtime::Stream* stream, std::string message);
 runtime::Task<Result<std::string>> read_message(runtime::Stream* stream, std::size_t limit);
 
@@ -32,21 +33,22 @@ struct Welcome {
     crypto::Certificate certificate;
     crypto::Key256 secret;
     proto::Acquaintances acquaintances;
-    // While these are replaced: the other ones.
+    // During a rotation: the second CA, or the second cluster secret.
     std::optional<crypto::ClusterCa> other_ca;
     std::optional<crypto::Key256> other_secret;
-    std::string survives_less = {};  // one line for people; empty: the join has cost nothing
+    // a warning that the join has reduced fault tolerance, or empty
+    std::string survives_less = {};
 };
 
 struct JoinWishes {
     std::string replaces = {};  // the member whose place it takes; empty: nobody's
-    bool minds_less = false;    // not if the cluster would survive less with it
+    bool minds_less = false;    // do not join if that would reduce fault tolerance
 };
 
-// Asks the members that the token names, one after the other, until one answers for the cluster:
-// its refusal is final. `self` has id, name, labels and addresses. kDenied: refused, the context
-// says why. kPrecondition: the cluster would survive less, the context says how in several lines.
-// kUnavailable: nobody was reached. After an error the token is not used up.
+// Tries the members that the token names, in turn, until one admits the node or refuses it for
+// good. `self` has the id, name, labels and addresses. Fails with kDenied if refused, with
+// kPrecondition if the join would reduce fault tolerance (the context says how, in several lines),
+// and with kUnavailable if no member was reached. After an error the token is not used up.
 runtime::Task<Result<Welcome>> join(runtime::World* control, crypto::JoinToken token,
                                     crypto::SigningKey key, proto::Node self, JoinWishes wishes);
 

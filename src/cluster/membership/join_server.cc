@@ -212,7 +212,7 @@ Result<void> JoinServer::add_secrets(const meta::View& view, proto::JoinReply* r
     return {};
 }
 
-// Nothing for a stranger: the words name hosts, and take time to find.
+// Requires a valid token, because the result names hosts and is expensive to compute.
 Task<Result<JoinCost>> JoinServer::weigh(meta::View view, proto::JoinRequest request,
                                          runtime::Time came) {
     CO_TRY_ASSIGN(const bool is_invited, has_good_token(view, request, group_->stamp_now()));
@@ -233,7 +233,7 @@ Task<Result<JoinCost>> JoinServer::weigh(meta::View view, proto::JoinRequest req
 Task<Result<proto::JoinReply>> JoinServer::admit_in_turn(proto::JoinRequest request) {
     const runtime::Time came = control_->clock.now();
     bool waits = request.minds_less();
-    if (waits) {  // a stranger holds up nobody
+    if (waits) {  // a client without a valid token must not block others
         auto viewed = co_await group_->view();
         CO_TRY(viewed);
         CO_TRY_ASSIGN(waits, has_good_token(*viewed, request, group_->stamp_now()));

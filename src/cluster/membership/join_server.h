@@ -1,5 +1,7 @@
-// The member's side of joining: it makes join tokens, and admits a new node that shows one. Control
-// loop.
+// The member's side of joining a cluster (join.h). It creates single-use join tokens. When a new
+// node presents one, it signs the node's certificate, commits the node to the metadata, and sends
+// it the cluster secret and the list of members. Any member can do this, but only while there is a
+// leader. Use it only on the control loop; the pointers must outlive it.
 #pragma once
 
 #include <cstdint>
@@ -35,17 +37,17 @@ class JoinServer {
                const crypto::SecretRing* secrets, const proto::Epoch* epoch)
         : control_(control), keys_(keys), group_(group), secrets_(secrets), epoch_(epoch) {}
 
-    // A token that works once, for `life_ms`. It names up to kMaxTokenAddresses members, `first`
-    // before all.
+    // Creates a token that works once and expires after `life_ms`. It lists up to
+    // kMaxTokenAddresses addresses of members, beginning with `first`.
     runtime::Task<Result<MintedToken>> mint(std::uint64_t life_ms, std::string first,
                                             meta::Group* through = nullptr);
-    // Who answers a question of a peer; before serve().
+    // Sets the handler for discovery requests of peers (peer_talk.h). Call it before serve().
     using AnswerPeer = std::function<runtime::Task<proto::JoinReply>(proto::PeerMessage)>;
     void answer_peers(AnswerPeer answer) { answer_peer_ = std::move(answer); }
-    // Whoever joins a copy is a part of that copy.
+    // A node that joins a copy of a cluster inherits that state; see copy_guard.h.
     void pass_on(const CopyGuard* guard) { copy_guard_ = guard; }
     void pass_on_like_minio() { is_like_minio_ = true; }
-    // Talks to one newcomer: reads its request, answers, closes.
+    // Serves one connection: reads the request, responds, and closes.
     runtime::Task<void> serve(rpc::StreamPtr stream);
 
   private:
@@ -65,10 +67,12 @@ class JoinServer {
     AnswerPeer answer_peer_;
     const CopyGuard* copy_guard_ = nullptr;
     bool is_like_minio_ = false;
-    runtime::Semaphore turn_{1};  // newcomers that mind: each is weighed with those before it
+    // Serializes joins that check fault tolerance, so that each check includes the joins before it.
+    runtime::Semaphore turn_{1};
 };
 
-// kUnavailable: its address is a name, or it lists disks, and not all members know of that yet.
+// Fails with kUnavailable if the node has a host name as its address, or lists disks, and the
+// cluster's format level does not support that yet.
 Result<void> check_level_for_joiner(const meta::View& view, const proto::Node& joiner);
 
 }  // namespace hamster::cluster

@@ -27,8 +27,8 @@ constexpr Micros kTellEvery = std::chrono::seconds(5);
 constexpr Micros kHealthWithin = std::chrono::seconds(2);
 // A follower this close to the end of the log may vote: it has the rest within a moment.
 constexpr std::uint64_t kCloseEntries = 1000;
-// Two heartbeats. Answers about health are older: a learner that died with a voter would become a
-// voter, and with two of four gone the cluster would stand still for good.
+// Two heartbeats. Health responses are too old for this: a learner that died together with a voter
+// would be promoted, and with two of four voters gone the cluster would lose its quorum for good.
 constexpr std::uint64_t kHeardTicks = 4;
 constexpr std::uint64_t kSilentTicks = 20;  // of raft: twice the shortest election
 
@@ -221,9 +221,9 @@ proto::Health Keeper::health() const {
     return health;
 }
 
-// Nobody is waited for: who is asked and does not answer counts as out of reach. A node that hears
-// of no leader asks the voters: one that came back may not know where to find us, and need our vote
-// or our log; over the connection that this makes it can speak to us.
+// Does not wait for the responses; a node that does not respond counts as unreachable. A node
+// without a leader polls the voters: a restarted voter may not know our address but need our vote
+// or log, and it can use the connection that the request opens.
 void Keeper::ask_all() {
     const auto& voters = replica_->driver().core().members().voters;
     for (const auto& [id, node] : roster_->nodes()) {
@@ -247,7 +247,7 @@ Task<void> Keeper::ask_one(NodeId node) {
     if (const auto found = seen_.find(node); found != seen_.end()) found->second.is_asked = false;
 }
 
-// Who is removed while it is down, or cut off before it hears of it, learns it in this way.
+// This is how a node learns of its removal if it was down or disconnected at that time.
 void Keeper::note_refusal(NodeId node) {
     const bool is_refused = links_->trouble_with(node).contains("is not admitted to the cluster");
     if (is_refused) note_removed(roster_->name_of(node) + " does not admit it");
@@ -267,14 +267,14 @@ void Keeper::note_removed(const std::string& why) {
     }
 }
 
-// Who asked this node to remove itself gets his answer first.
+// The delay lets the response to the removal request go out first.
 Task<void> Keeper::call_on_removed() {
     co_await control_->clock.sleep(kAskEvery);
     if (on_removed_) on_removed_();
 }
 
-// Without a leader nobody can write down that a node moved, so the nodes tell each other: one that
-// has another's ear learns from it where the rest is, the leader too if that one has a leader.
+// Without a leader a new address cannot be committed. So the nodes exchange addresses: a node that
+// reaches any other one learns from it where the voters are.
 Task<Result<std::string>> Keeper::answer_health(NodeId from, std::string payload) {
     proto::HealthRequest request;
     if (!request.ParseFromString(payload)) co_return fail(Code::kInvalid, "unreadable request");
@@ -423,7 +423,7 @@ jobs::Step Keeper::keep_voters(jobs::Job* job) {
         co_await let_return(back->node);
         co_return jobs::Next::idle();
     }
-    // A vote more needs more of them to be up, as a vote less does.
+    // Adding a voter can lose the quorum just as removing one can.
     const auto changes_votes = [this](const Step& next) {
         const auto* change = std::get_if<Change>(&next);
         return change != nullptr &&

@@ -1,6 +1,8 @@
-// The jobs that keep a cluster in shape. Every node tells the metadata what has changed about
-// itself; the leader asks every node how it is, each second, and brings the voters to what
-// voter_policy.h wants, one change at a time. Control loop.
+// Runs the jobs that manage the cluster, and serves `status`, `can-stop`, `transfer-leadership` and
+// `remove`. Every node keeps its own row in the metadata up to date. The leader polls the health of
+// every member each second, and changes the Raft configuration, one node at a time, as
+// voter_policy.h decides. The class also owns the controllers for layout, durability and format
+// level, which use the same health reports. Use it only on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -34,22 +36,23 @@ namespace hamster::cluster {
 
 class Keeper {
   public:
-    // `self`: what this node says about itself; its row follows. Pointers outlive the keeper.
+    // `self` describes this node, and is written to its row. The pointers must outlive this object.
     Keeper(runtime::World* control, meta::Replica* replica, Links* links, const Roster* roster,
            Homecoming* homecoming, proto::Node self, Host host);
     // Called once, when this node learns that it was removed.
     void on_removed(std::function<void()> call) { on_removed_ = std::move(call); }
     void note_removed(const std::string& why);
     void start(jobs::Group* group);
-    // After that group has stopped.
+    // Call it after the group that was passed to start() has stopped.
     runtime::Task<void> stop();
 
-    // Asks the leader, whoever that is. kUnavailable when there is none. `live_from` counts only if
-    // this node leads.
+    // Gets the status from the leader; fails with kUnavailable if there is none. `live_from` has an
+    // effect only if this node is the leader.
     runtime::Task<Result<proto::ClusterStatus>> status(LiveFrom live_from = LiveFrom::kRows);
-    // kNotFound: no member is on this host, or in this zone.
+    // Checks whether a node, host or zone can be stopped safely. kNotFound: it has no member.
     runtime::Task<Result<proto::CanStopReply>> can_stop(proto::CanStopRequest request);
-    // Hands leadership to a voter, zero: to one that is fit; answers once another one leads.
+    // Transfers leadership to the voter `to`, or to the fittest if zero. Returns once that one
+    // leads.
     runtime::Task<Result<NodeId>> transfer(NodeId to);
     // See Removal.
     runtime::Task<Result<void>> remove(NodeId node, meta::Group* through = nullptr) {
@@ -59,19 +62,19 @@ class Keeper {
                                                 meta::Group* through = nullptr) {
         return removal_.remove_lost(node, agreed, through);
     }
-    // Mistakes in how members are run, as far as this node has heard of them.
+    // Warnings about nodes that run twice, have other root keys, or are in another recovery epoch.
     [[nodiscard]] std::vector<std::string> mixups() const;
-    // The members as this node sees them; of use where the leader is.
+    // The members as this node sees them. Only the leader has complete information.
     [[nodiscard]] proto::ClusterStatus members_here() const;
-    // What people ask of the layout.
+    // These serve the operator's subcommands on layout, disks and durability.
     [[nodiscard]] LayoutKeeper& layout() { return layout_; }
     [[nodiscard]] DiskVerbs& disks() { return disks_; }
     [[nodiscard]] DurabilityKeeper& durability() { return durability_; }
 
   private:
     struct Seen {
-        std::optional<runtime::Time> answered;  // when it last did
-        bool answers = false;                   // the last time it was asked
+        std::optional<runtime::Time> answered;  // the time of its last response
+        bool answers = false;                   // whether the last health request succeeded
         bool is_asked = false;
         proto::Health health;
     };
@@ -90,7 +93,7 @@ class Keeper {
     jobs::Step keep_level(jobs::Job* job);
     [[nodiscard]] proto::Health health() const;
 
-    // keeper_return.cc
+    // Rejoining nodes; see keeper_return.cc.
     [[nodiscard]] bool is_returning(NodeId node) const;
     runtime::Task<void> let_return(NodeId node);
     runtime::Task<Result<std::string>> answer_return(std::string payload);
@@ -118,7 +121,7 @@ class Keeper {
     const NodeId self_id_;
     const Host host_;
     bool has_told_of_old_address_ = false;
-    bool holds_level_ = true;  // until it has looked
+    bool holds_level_ = true;  // whether this node blocks a higher format level; true until checked
     std::function<void()> on_removed_;
     std::map<NodeId, Seen> seen_;
     LayoutKeeper layout_;

@@ -1,4 +1,4 @@
-// The keeper's part when a node comes back without metadata: homecoming.h.
+// The part of `Keeper` that readmits a node which has lost its metadata; see homecoming.h.
 #include <utility>
 
 #include "base/log.h"
@@ -19,8 +19,8 @@ bool Keeper::is_returning(NodeId node) const {
     return seen != seen_.end() && seen->second.health.is_returning();
 }
 
-// The policy has taken it out of the membership. Once that is committed, nothing that the node has
-// forgotten is counted on any more.
+// The voter policy has removed the node from the Raft configuration. Once that is committed, no
+// quorum depends on the votes and entries that the node has forgotten.
 Task<void> Keeper::let_return(NodeId node) {
     proto::ReturnRequest request;
     request.set_process(seen_[node].health.process());

@@ -1,4 +1,4 @@
-// What people ask of a cluster: how it is, whether nodes may be stopped, and who should lead.
+// The part of `Keeper` that serves `status`, `can-stop` and `transfer-leadership`.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,5 +1,6 @@
-// Checks and parses the names, zones, addresses and capacities that operators give their nodes.
-// Pure; any thread. Errors are kInvalid and say what would be right.
+// Parses and validates the command-line flags that describe a node: its name, zone, host, capacity
+// and addresses. The functions do no I/O and may be called on any thread. They fail with kInvalid
+// and a message that tells the operator what a valid value looks like.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,7 @@
-// Raises the level of the cluster, on the leader. The level rises only after every member has
-// promised never again to run a release that does not know it (docs/adr/0019). Control loop.
+// Raises the cluster's format level after an upgrade. The level says which formats and commands all
+// nodes can read. The leader first has every member durably promise never again to run a release
+// that does not know the new level, and only then commits it (docs/adr/0019). Every node runs this
+// class to serve such requests. Use it only on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +24,7 @@ class LevelKeeper {
                 const Host* host)
         : replica_(replica), links_(links), roster_(roster), self_(self), host_(host) {}
 
-    // Other nodes may ask this one from here on.
+    // Registers the handler for the leader's requests.
     void start();
     // Raises the level if all members agree, as the leader sees them in `status`.
     jobs::Step look(proto::ClusterStatus status);

@@ -1,5 +1,6 @@
-// Computes the highest level that a cluster can have now, and what keeps it from the next one
-// (docs/adr/0019). Pure.
+// Computes the highest format level (the formats that all nodes can read) that the cluster can have
+// now, and which members keep it from a higher one: those that run an older release, are down, or
+// hold the level back (docs/adr/0019). `LevelKeeper` acts on the result. A pure function.
 #pragma once
 
 #include <cstdint>
@@ -11,12 +12,12 @@
 namespace hamster::cluster {
 
 struct NextLevel {
-    std::uint32_t level = 0;             // the highest that some member knows
-    std::uint32_t possible = 0;          // that all agree to now; where the cluster is, or higher
+    std::uint32_t level = 0;     // the highest that some member knows
+    std::uint32_t possible = 0;  // the highest that all accept now; at least the current one
     std::vector<std::string> waits_for;  // "n2 runs release 0.1.0"; empty: nothing
 };
 
-// Of the members as a leader sees them.
+// `now` is the current level, and `status` has the members as the leader sees them.
 NextLevel next_level(std::uint32_t now, const proto::ClusterStatus& status);
 
 }  // namespace hamster::cluster

@@ -1,6 +1,7 @@
-// Finds two mistakes of operators in the health reports of the members: a member that runs twice
-// (duplicate_nodes.h), and nodes with different key pairs of root (root_keys.h). The leader
-// collects what the others have found, and tells all of them. Control loop.
+// Detects two operator mistakes: a member that runs twice (duplicate_nodes.h), and nodes that were
+// given different root key pairs (root_keys.h). The evidence travels in the health requests and
+// responses that `Keeper` exchanges. The leader collects what the other nodes have found, and
+// reports it in `hamster status` and to the nodes concerned. Use it only on the control loop.
 #pragma once
 
 #include <functional>
@@ -17,28 +18,28 @@ namespace hamster::cluster {
 
 class MixupKeeper {
   public:
-    // Of this node's key pairs of root, under each cluster secret that it knows; what it shows is
-    // the first one. While the secret is replaced, not all nodes use the same.
+    // Returns the fingerprint of this node's root key pairs under each cluster secret that it
+    // knows; the first one is sent. During a rotation the nodes do not all use the same secret.
     using RootMarks = std::function<std::vector<std::string>()>;
     // `process`: the id of this one, DuplicateNodes::kIdBytes random bytes. `roster` outlives this.
     MixupKeeper(const Roster* roster, NodeId self, std::string process, RootMarks root_marks);
 
-    // What goes to another node with a question about its health, and what its answer says.
+    // The client side of a health check: ask() fills in the request, hear() reads the response.
     void ask(const NodeId& node, bool leads, runtime::Time now,
              proto::HealthRequest* request) const;
     void hear(const NodeId& node, const proto::Health& health, runtime::Time now);
-    // The same on the other side.
+    // The server side: reads the request and fills in the response.
     void answer(const NodeId& from, const proto::HealthRequest& request, runtime::Time now,
                 proto::Health* health);
 
-    // For people; of the leader.
+    // All warnings, for the operator. They are complete only on the leader.
     [[nodiscard]] std::vector<std::string> notes(runtime::Time now) const;
-    // The one that says that this member runs twice; empty if it does not. Of any node.
+    // The warning that `node` runs twice, or empty if it does not. Works on any node.
     [[nodiscard]] std::string note_of(const NodeId& node, runtime::Time now) const;
     // Logs what it has not logged yet. Only the leader knows all key pairs.
     void log_notes(bool leads, runtime::Time now);
     [[nodiscard]] const std::string& process() const { return process_; }
-    // Others hear two processes of this node. Who is left without a leader may be the second one.
+    // Whether others see two processes of this node. If it has no leader, it may be the duplicate.
     [[nodiscard]] bool runs_twice(runtime::Time now) const;
 
   private:
@@ -49,12 +50,12 @@ class MixupKeeper {
     };
 
     [[nodiscard]] std::vector<proto::Whereabouts> found(runtime::Time now) const;
-    // Also what others have found, by node: where its other process is.
+    // The nodes that run twice, including those found by others, with the second address if known.
     [[nodiscard]] std::map<NodeId, std::string> doubles(runtime::Time now) const;
     [[nodiscard]] std::vector<std::string> notes_of_doubles(runtime::Time now) const;
     void note_own_double(runtime::Time now);
     void compare_root(const std::string& mark);
-    // What this node shows, if the mark is of the same key pairs.
+    // Returns this node's own fingerprint if `mark` stands for the same key pairs, else `mark`.
     [[nodiscard]] std::string as_shown_here(const std::string& mark) const;
     [[nodiscard]] std::string root_mark() const;
 

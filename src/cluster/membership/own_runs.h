@@ -1,6 +1,8 @@
-// With what state this node began each of its last runs. By that it knows, also many restarts
-// later, that a member has seen it in a state which it has forgotten. Pure.
-// docs/formats/raft-messages.md has the rule.
+// Records the Raft state (term, vote, last index) with which this node began each of its recent
+// runs. A run lasts from a start, or from a detected rollback, to the next one. With this record
+// the rollback detector (witness.h) can tell, even many restarts later, that another member has
+// seen this node in a state which it has since forgotten. The functions only work on the message
+// that witness_file.h stores; docs/formats/raft-messages.md has the rule.
 #pragma once
 
 #include <cstdint>
@@ -12,14 +14,14 @@
 
 namespace hamster::cluster {
 
-// Set in the id of a run that was in the file before it sent anything.
+// A bit in the id of a run. It is set if the run was recorded on disk before it sent any message.
 inline constexpr std::uint64_t kRunIsStored = 1;
 
 void note_run(const base::NodeId& self, std::uint64_t run, const raft::Mark& start,
               proto::Witnessed* file);
-// Leaves the own runs, and nothing of other members.
+// Removes the entries of other members, and all but the most recent runs of this node.
 void keep_only_runs(const base::NodeId& self, proto::Witnessed* file);
-// `heard`: by another member, of this node. False where the file does not tell.
+// Whether this node has lost the state that another member has `heard` of it. False if unknown.
 bool has_forgotten(const base::NodeId& self, const proto::Witnessed& file,
                    const proto::Heard& heard);
 

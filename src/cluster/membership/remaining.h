@@ -1,5 +1,7 @@
-// Whether the members that remain in an outage can do the work, by what they say of themselves and
-// of their links (docs/adr/0062). Each answer is a sentence for people, or empty. Pure.
+// Checks for `hamster can-stop` whether the members that stay up during a planned outage are
+// healthy and can reach each other (docs/adr/0062). `gone` is the set of nodes that are to be
+// stopped. The functions are pure and use only the members' own reports. Each returns a sentence
+// for the operator, or an empty string if it finds nothing.
 #pragma once
 
 #include <set>

@@ -1,5 +1,7 @@
-// Takes a node out of the cluster, for `hamster remove`. A node that still holds shards goes only
-// if it answers nobody and the operator has agreed to the loss. Control loop.
+// Removes a node from the cluster, for `hamster remove`. Normally the node must be drained and must
+// give up its vote first. A node that still holds data is removed only if it is unreachable and the
+// operator has accepted the loss. Any member can run this; the change is committed through Raft.
+// Use it only on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -16,16 +18,19 @@
 
 namespace hamster::cluster {
 
-// The leader asks each node every second: what it knows after this time is newer than the request.
+// The leader polls each node every second, so after this delay its information is newer than the
+// request.
 inline constexpr runtime::Micros kHeardAnew = std::chrono::milliseconds(1300);
-inline constexpr int kLooksAtShards = 6;  // more than a round of repair, which ends what is passing
+// How often the check is repeated. That takes longer than a round of repair, which ends transient
+// problems.
+inline constexpr int kLooksAtShards = 6;
 
-// What goes with a node that is lost for good.
+// What is lost if a node is removed without being drained completely.
 struct NodeLoss {
     bool is_removed = false;
     std::uint32_t slots = 0;  // that are not complete elsewhere
     std::uint64_t blobs = 0;  // that lie nowhere else
-    std::string needed{};     // of a drained node: why others may need the shards that it keeps
+    std::string needed{};     // for a drained node: why its leftover shards may still be needed
 };
 
 class Removal {
@@ -46,13 +51,15 @@ class Removal {
           answers_somebody_(std::move(answers_somebody)),
           status_(std::move(status)) {}
 
-    // Takes a node out of the cluster for good. kPrecondition: it is not drained, others may need
-    // the shards that it keeps, or its absence would take the quorum away. Waits until it votes no
-    // more.
+    // Removes a node permanently, after waiting until it is no longer a voter. Fails with
+    // kPrecondition if it is not drained, if its leftover shards may still be needed, or if the
+    // cluster would lose its quorum. `through`, if not null, proposes the commands in place of the
+    // replica.
     runtime::Task<Result<void>> remove(NodeId node, meta::Group* through = nullptr);
-    // The same with a node that never comes back and is drained as far as can be: what others have
-    // too little of is lost with it. Only looks, unless `agreed` or nothing needs the node.
-    // kPrecondition: it answers this node or the leader, or was not told to leave.
+    // Removes a node that will never come back and is drained as far as possible. Data that has too
+    // few shards elsewhere is lost. Only reports the loss, unless `agreed` is set or nothing needs
+    // the node. Fails with kPrecondition if this node or the leader reaches it, or if it is not
+    // being drained.
     runtime::Task<Result<NodeLoss>> remove_lost(NodeId node, bool agreed,
                                                 meta::Group* through = nullptr);
 

@@ -1,4 +1,6 @@
-// How evenly a set of nodes lies over zones, then hosts. Pure. For the policy and what checks it.
+// Measures how evenly a set of nodes is spread over failure domains: zones first, then hosts. The
+// voter policy (voter_policy.h) uses it to choose voters so that the loss of one zone or host takes
+// as few votes as possible. The functions are pure.
 #pragma once
 
 #include <compare>

@@ -1,6 +1,7 @@
-// Compares the metadata of all nodes by the sums of their rows (meta/replica/state_sum.h). Once a
-// second the leader asks every node for its sum after one entry. The majority of the voters counts
-// as right, and a node that differs gets their rows. Control loop.
+// Detects replicas of the metadata that have diverged, by comparing checksums of their rows
+// (meta/replica/state_sum.h). Once a second the leader requests every node's checksum as of one log
+// index, as part of the health check. The majority of the voters counts as right (state_policy.h),
+// and a node that differs is sent a fresh copy of the rows. Use it only on the control loop.
 #pragma once
 
 #include <map>
@@ -20,16 +21,17 @@ class StateKeeper {
     StateKeeper(meta::Replica* replica, const Roster* roster)
         : replica_(replica), roster_(roster) {}
 
-    // The leader is about to ask all nodes: judges what they answered the last time.
+    // Called on the leader before it polls the nodes. Evaluates the responses of the previous
+    // round.
     void begin_round();
     void ask(proto::HealthRequest* request) const;
     void hear(NodeId node, const proto::Health& health);
-    // This node does not lead any more.
+    // Called when this node is no longer the leader.
     void forget();
-    // What nobody but the operator can decide; empty: nothing.
+    // A message for the operator if replicas differ and there is no majority; otherwise empty.
     [[nodiscard]] std::string note() const;
 
-    // Any node, asked by the leader.
+    // Handles the leader's request, on any node.
     void answer(const proto::HealthRequest& request, proto::Health* health);
 
   private:
@@ -38,10 +40,10 @@ class StateKeeper {
 
     meta::Replica* replica_;
     const Roster* roster_;
-    base::LogIndex compared_;  // the entry of this round; 0: there is none
-    base::LogIndex next_;      // of the next one: by then the others have applied it as well
+    base::LogIndex compared_;  // the index that this round compares; 0: none
+    base::LogIndex next_;  // the index for the next round; by then the others have applied it too
     std::map<NodeId, StateSum> told_;
-    base::LogIndex agreed_;  // and what most have after it
+    base::LogIndex agreed_;  // the last index at which a majority agreed, on `agreed_sum_`
     std::uint64_t agreed_sum_ = 0;
     std::vector<NodeId> open_;
 };

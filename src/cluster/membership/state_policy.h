@@ -1,5 +1,6 @@
-// Decides which replicas of the metadata are wrong, when their sums differ after the same entry.
-// Pure.
+// Decides which replicas of the metadata are right when their checksums differ at the same log
+// index. A checksum is right if all voters have it, or if a majority of the voters has computed it
+// independently. `StateKeeper` collects the checksums and acts on the result. A pure function.
 #pragma once
 
 #include <cstddef>
@@ -13,22 +14,23 @@ namespace hamster::cluster {
 
 using base::NodeId;
 
-// What a replica has after the entry that is looked at.
+// The checksum of one replica at the compared index.
 struct StateSum {
     NodeId id;
     std::uint64_t sum = 0;
     bool is_voter = false;
-    // Since most were last alike it has made its rows itself. One that has copied them from another
-    // replica says nothing about who is right.
+    // The replica has produced its rows by applying the log itself since the last agreement. One
+    // that has copied them from another replica is no evidence of who is right.
     bool is_witness = false;
 };
 
 struct StateVerdict {
-    std::optional<std::uint64_t> agreed;  // what is right
+    std::optional<std::uint64_t> agreed;  // the correct checksum
     std::vector<NodeId> open;             // they differ, and nobody can tell who is right
 };
 
-// Of those that answered, the leader among them. `voters`: how many there are.
+// `all` has the replicas that responded, including the leader. `voters` is the number of all
+// voters.
 StateVerdict judge_states(const std::vector<StateSum>& all, std::size_t voters);
 
 }  // namespace hamster::cluster

@@ -1,5 +1,7 @@
-// Asks the other members for their state before a recovery. The node that asks is not running.
-// Control loop.
+// Polls the other members for their health and recovery epoch before `hamster recover` changes
+// anything, so that it can tell whether the cluster still has a leader or was already recovered
+// elsewhere. The calling node is not running, so the function opens and closes its own connections.
+// Call it on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +25,7 @@ struct Surveyed {
     }
 };
 
-// All of `nodes` but this one, at once, within some seconds.
+// Polls all of `nodes` except `self` in parallel, with a timeout of a few seconds.
 runtime::Task<std::vector<Surveyed>> survey(runtime::World* control, base::NodeId self,
                                             Credentials credentials, proto::Epoch epoch,
                                             std::map<base::NodeId, proto::Node> nodes);

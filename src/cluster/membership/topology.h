@@ -1,5 +1,7 @@
-// Judges the shape of a cluster for the operator: whether nodes may be stopped, and what one
-// failure would cost. Pure; any thread.
+// Evaluates the cluster's Raft quorum and failure domains for the operator: whether a node, host or
+// zone can be stopped (`hamster can-stop`), and warnings for `hamster status`, such as that most
+// voters share one host. Whether objects stay readable is checked elsewhere (layout_keeper.h). The
+// functions are pure and may be called on any thread.
 #pragma once
 
 #include <set>
@@ -21,13 +23,12 @@ struct Outage {
 // such one; the context lists the hosts or zones that there are.
 Result<Outage> outage_of(const Facts& facts, const proto::CanStopRequest& request);
 
-// Whether these nodes can be stopped for a while and the others still accept changes, with nothing
-// else in the air. Another node that takes no new data counts like one that is down. kPrecondition:
-// better not, and the context says why in one sentence. A node that is down already is judged like
-// any other.
+// Checks that the cluster still accepts writes while these nodes are stopped, and that no change of
+// membership or leader is pending. Another node that accepts no new data counts as down. Fails with
+// kPrecondition and a one-sentence reason. A node that is already down is checked like any other.
 Result<void> can_stop(const Facts& facts, const Outage& outage);
 
-// One sentence each, the gravest first; none when there is nothing to say.
+// Returns the warnings, one sentence each, the most serious first.
 std::vector<std::string> topology_notes(const Facts& facts);
 
 }  // namespace hamster::cluster

@@ -1,8 +1,9 @@
-// Who should vote: which single change of the Raft membership comes next. Pure; any thread. Why it
-// is as it is: docs/adr/0012-membership-policy.md and 0042-several-nodes-on-one-host.md.
+// Decides which members are Raft voters and which are learners, as the next single-server change of
+// the configuration. The functions are pure and may be called on any thread. The reasons are in
+// docs/adr/0012-membership-policy.md and 0042-several-nodes-on-one-host.md.
 //
-// The leader asks again after every change, and whenever a fact changes. Asked again and again
-// under the same facts it comes to an end, and no step on the way takes the quorum away.
+// The leader (`Keeper`) calls next_step() after every change and whenever a fact changes. While the
+// facts stay the same the steps converge, and none of them loses the quorum.
 #pragma once
 
 #include <cstddef>
@@ -18,7 +19,7 @@ namespace hamster::cluster {
 
 using base::NodeId;
 
-// A disk of a member, as that has described it last.
+// A disk of a member, as the member last reported it.
 struct DiskFacts {
     base::DiskId id;
     base::DiskId device;  // equal for disks that fail together
@@ -41,13 +42,13 @@ struct NodeFacts {
     bool caught_up = false;  // its log is close enough to the leader's to vote at once
     bool leaving = false;
     bool is_drained = false;  // leaving, and nothing lies on it any more
-    bool is_heard = true;     // by the leader, a moment ago: it has not just died
+    bool is_heard = true;     // the leader has just received a Raft message from it
     std::string refusal{};    // why it takes no new data; empty: it does
     bool is_awaited = false;  // it has not come back since a recovery
-    // It has forgotten its log and its votes, and takes no part until it is let return.
+    // It has lost its log and votes, and stays out of Raft until it may rejoin (homecoming.h).
     bool is_returning = false;
     bool is_degraded = false;  // its disk is dying
-    bool has_told = true;      // this leader how it is; else its disk may be in any state
+    bool has_told = true;      // it has reported its health to this leader
     // These two: as in cluster/layout/kept_shards.h.
     bool may_lack_shards = false;
     bool may_hold_shards = true;
@@ -57,31 +58,31 @@ struct NodeFacts {
     std::uint32_t copies_wanted = 1;
 };
 
-// What messages call it.
+// The name of the node in messages.
 inline std::string label(const NodeFacts& node) {
     return node.name.empty() ? node.id.hex() : node.name;
 }
 
-// Who is in `members` but not in `nodes` was removed from the cluster. The leader is taken to be
-// reachable and caught up, whatever its facts say; removed nodes to be cut off.
+// The input of the policy. A node in `members` but not in `nodes` was removed from the cluster, and
+// counts as unreachable. The leader always counts as reachable and caught up.
 struct Facts {
-    raft::Members members;         // in force
+    raft::Members members;         // the current Raft configuration
     std::vector<NodeFacts> nodes;  // ids unique; at most meta::kMaxNodes
     NodeId leader;
     bool change_pending = false;  // a change of the membership is not committed yet
 };
 
-// To be proposed: differs from the members in force by one node.
+// A configuration to propose. It differs from the current one by one node.
 struct Change {
     raft::Members next;
     std::string why;  // for the log
 };
-// First leadership goes to `to`, a voter; then that leader asks again.
+// Transfer leadership to the voter `to`, which then evaluates the policy again.
 struct HandOver {
     NodeId to;
     std::string why;
 };
-// The node is in no membership, so it may begin anew.
+// The node is out of the Raft configuration, so it may rejoin with an empty log.
 struct LetReturn {
     NodeId node;
 };
@@ -90,7 +91,7 @@ using Step = std::variant<std::monostate, Change, HandOver, LetReturn>;
 // How many of `nodes` members should vote, unless three are safer (spread.h).
 std::size_t voters_wanted(std::size_t nodes);
 Step next_step(const Facts& facts);
-// The voter that had best lead instead of the leader. Null: none can.
+// Returns the voter that is best suited to take over leadership, or null if none can.
 const NodeFacts* heir_of(const Facts& facts);
 
 }  // namespace hamster::cluster

@@ -19,9 +19,10 @@ using runtime::Task;
 namespace {
 
 constexpr runtime::Micros kWitnessLooksEvery = std::chrono::milliseconds(100);
-// Members that Raft gives nothing to say to each other know this late how far the other one is.
+// How often members exchange their progress if Raft has no messages between them.
 constexpr runtime::Micros kStandingEvery = std::chrono::seconds(1);
-// And a power cut makes a node forget this much. A cluster at rest writes nothing.
+// A power cut makes a node forget this much of the others' progress. An idle cluster writes
+// nothing.
 constexpr runtime::Micros kStoreWitnessedEvery = std::chrono::seconds(2);
 constexpr runtime::Micros kWeakVoteIsNews = std::chrono::seconds(5);  // several elections
 
@@ -101,7 +102,7 @@ Task<void> Witness::stop() {
     (void)co_await store();
 }
 
-// A node that has returned without its metadata begins with nothing, and rightly so.
+// A node that has rejoined without its metadata starts with an empty log, which is no rollback.
 void Witness::follow_floor() {
     const proto::Epoch& epoch = cluster_->homecoming().epoch();
     if (epoch.floor_index() == file_.floor()) return;

@@ -1,6 +1,12 @@
-// Recognizes a member that was set back in time, as by a snapshot of its machine, and keeps its
-// messages from Raft until it has owned that. If it is this node: gives up its vote, and doubts its
-// shards, until it has caught up. raft/standings.h judges; docs/adr/0060 says why. Control loop.
+// Detects a member whose disk was rolled back, for example by restoring a VM snapshot. Such a
+// member has forgotten votes and entries that it acknowledged, which Raft's safety forbids. So
+// every Raft message carries the progress of its sender and what the sender knows of the receiver,
+// and the messages of a rolled-back member are dropped until it has noticed the rollback itself.
+//
+// If this node is the one, it moves to a higher term, its vote counts only in a unanimous election
+// until it has caught up, and it checks all its shards again. If two nodes have committed different
+// entries ("parted"), they refuse each other until the operator chooses. raft/standings.h has the
+// rules, and docs/adr/0060 the reasons. Use it only on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -21,17 +27,17 @@
 
 namespace hamster::cluster {
 
-// Health.trouble of a node that does not vote for this reason.
+// The value of Health.trouble while a node catches up after a rollback.
 inline constexpr std::string_view kSetBackTrouble = "it was set back in time, and catches up";
 
 class Witness final : public RaftScreen {
   public:
     struct Shards {
-        std::function<void()> doubt;     // any of them may be gone
-        std::function<bool()> are_back;  // all were looked for since, and restored if they can be
+        std::function<void()> doubt;     // reports that any local shard may be missing
+        std::function<bool()> are_back;  // whether all were checked since, and repaired if possible
     };
 
-    // The pointers outlive it. `stored`: of load_witnessed().
+    // The pointers must outlive this object. `stored` is the result of load_witnessed().
     Witness(runtime::World* control, jobs::Runner* runner, Cluster* cluster, meta::Replica* replica,
             NodeId self, proto::Witnessed stored);
 
@@ -41,9 +47,9 @@ class Witness final : public RaftScreen {
     // After Cluster::stop().
     runtime::Task<void> stop();
 
-    // `set_back`, and `trouble` while this node does not vote.
+    // Sets `set_back`, and also `trouble` while this node lacks log entries after a rollback.
     void fill_in(proto::Health* health) const;
-    // For a node without a leader: the voters that cannot help to elect one.
+    // Adds a note for each rolled-back voter, to explain why no leader is elected.
     void add_notes(std::vector<std::string>* notes) const;
 
     // RaftScreen
@@ -62,7 +68,7 @@ class Witness final : public RaftScreen {
     jobs::Step keep_stored();
     runtime::Task<Result<void>> store();
 
-    // witness_return.cc
+    // Comparing histories and recovering from a rollback; see witness_return.cc.
     bool is_checked(const NodeId& peer, const proto::Standing& theirs);
     runtime::Task<void> check_history(NodeId peer, raft::LogIndex common, bool is_first);
     runtime::Task<Result<std::string>> answer_check(std::string payload);
@@ -81,24 +87,24 @@ class Witness final : public RaftScreen {
     proto::Witnessed file_;  // its members and its kept entry are those of the last store()
     raft::Standings standings_;
     Shards shards_;
-    std::map<NodeId, runtime::Time> tell_at_;  // not before
-    std::map<NodeId, runtime::Time> weak_at_;  // when its last weak vote came
+    std::map<NodeId, runtime::Time> tell_at_;  // when each member is next due a progress message
+    std::map<NodeId, runtime::Time> weak_at_;  // when each last sent a vote that needs unanimity
     struct Check {
         std::uint64_t run = 0;
-        bool is_under_way = false;  // the first one of this run; no message passes meanwhile
-        // This node had committed so far when it met the run. 0: they have compared that entry.
+        bool is_under_way = false;  // the first comparison with this run; it blocks all messages
+        // This node's commit index when it first met the run; 0 once that entry has been compared.
         raft::LogIndex unproven{};
         bool is_proving = false;
     };
     std::map<NodeId, Check> checks_;
-    // Witnesses that have other entries than this node, and when to compare again.
+    // Members whose committed entries differ from this node's, and when to compare again.
     std::map<NodeId, runtime::Time> parted_;
     bool is_examining_ = false;
-    bool is_mute_ = false;              // it is from the past, and the core does not know yet
-    bool is_stored_ = true;             // but for what follows
+    bool is_mute_ = false;              // this node may be rolled back, so no Raft message passes
+    bool is_stored_ = true;             // `file_` is on disk, except for changes of `standings_`
     std::uint64_t stored_changes_ = 0;  // of standings_
     runtime::Semaphore one_store_{1};
-    std::uint64_t all_kept_ = 0;  // by what the members have told this node
+    std::uint64_t all_kept_ = 0;  // the lowest committed index that any member has reported
     std::uint64_t leaders_all_kept_ = 0;
     ChainKeeper chains_;
     jobs::Group jobs_;

@@ -1,5 +1,7 @@
-// The file in which a node keeps how far it has seen the others come (witness.h). Whatever it says
-// was true once, so it may be late or missing. Format: docs/formats/data-directory.md.
+// The file in which the rollback detector (witness.h) saves the Raft progress that this node has
+// seen of the other members, and its own recent runs (own_runs.h). The content is a lower bound: a
+// stale or missing file can hide a rollback, but all that it says was once true. The format is in
+// docs/formats/data-directory.md.
 #pragma once
 
 #include <string_view>
@@ -13,9 +15,10 @@ namespace hamster::cluster {
 
 inline constexpr std::string_view kWitnessFile = "cluster.witness";
 
-// Of a node in this epoch that has seen nothing.
+// Returns the empty content for a node in this recovery epoch.
 proto::Witnessed nothing_witnessed(const proto::Epoch& epoch);
-// The same if the file cannot be read, or is from before a recovery or a return of this node.
+// Returns the empty content if the file is unreadable, or predates a recovery or this node's
+// rejoin.
 runtime::Task<proto::Witnessed> load_witnessed(runtime::Disk* disk, proto::Epoch epoch);
 // Durable when it returns.
 runtime::Task<Result<void>> store_witnessed(runtime::Disk* disk, proto::Witnessed witnessed);

@@ -1,4 +1,4 @@
-// The part of Witness that compares histories, and brings this node back from the past.
+// The part of `Witness` that compares histories, and recovers this node from a rollback.
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
@@ -31,9 +31,9 @@ void log_parting(const std::string& other) {
 
 }  // namespace
 
-// Nodes from the past that have gone on, and were restarted, are behind nothing that was heard of
-// them. So before this node follows a process that is ahead of it, the two compare. A process that
-// is behind compares when it has come as far as this node was.
+// A rolled-back node that has committed new entries and was restarted no longer seems to be behind
+// what was known of it. So before this node follows a process that is ahead of it, the two compare
+// log hashes. A process that is behind is compared once it has reached this node's earlier index.
 bool Witness::is_checked(const NodeId& peer, const proto::Standing& theirs) {
     Check& check = checks_[peer];
     if (check.is_under_way) return false;
@@ -51,7 +51,8 @@ bool Witness::is_checked(const NodeId& peer, const proto::Standing& theirs) {
     return !is_first && !has_more;
 }
 
-// Without an answer, its next message begins the check anew: a snapshot of it would replace all.
+// If the peer does not respond, its next message restarts the check. It must not pass unchecked,
+// because a snapshot from it would replace all local metadata.
 Task<void> Witness::check_history(NodeId peer, raft::LogIndex common, bool is_first) {
     const std::uint64_t run = checks_[peer].run;
     const std::uint64_t chain = co_await replica_->chain_at(common);
@@ -92,7 +93,8 @@ Task<Result<std::string>> Witness::answer_check(std::string payload) {
     co_return reply.SerializeAsString();
 }
 
-// A side that is known to have parted goes on: it may be the one that serves the clients.
+// A node that is known to have diverged keeps running, because it may be the one that serves
+// clients.
 void Witness::suspect_self(const NodeId& witness, const proto::Standing& shown) {
     if (is_examining_ || stop_.is_requested() || replica_->driver().failure()) return;
     const auto parted = parted_.find(witness);
@@ -116,7 +118,7 @@ Task<void> Witness::examine_self(NodeId witness, proto::Standing shown) {
     is_examining_ = false;
 }
 
-// Terms do not show it: a node from the past may use them a second time. Chains do.
+// Terms cannot show divergence, because a rolled-back node may reuse them. Log hashes can.
 Task<bool> Witness::has_parted_from(NodeId witness, proto::Standing shown) {
     const raft::LogIndex common{std::min(core().kept().value, shown.kept())};
     proto::CompareRequest request;
@@ -136,8 +138,8 @@ Task<bool> Witness::has_parted_from(NodeId witness, proto::Standing shown) {
     co_return shown.yours().is_parted();
 }
 
-// If a chain is not known any more: who has gone on, while this node has a leader, has had its
-// entries from that leader, unless it needs none.
+// If a log hash is no longer known: a node that has committed further entries while this node has a
+// leader got them from that leader, unless it is the only voter of its configuration.
 Task<Result<std::string>> Witness::answer_compare(NodeId from, std::string payload) {
     proto::CompareRequest request;
     if (!request.ParseFromString(payload)) co_return fail(Code::kInvalid, "unreadable request");
@@ -158,8 +160,8 @@ Task<Result<std::string>> Witness::answer_compare(NodeId from, std::string paylo
     co_return reply.SerializeAsString();
 }
 
-// The file comes first: once the vote has its new term, no witness would tell a second time that
-// shards are missing.
+// The rollback is recorded on disk first. Once the new term is durable, no member would report the
+// rollback again, so a crash would lose the fact that shards may be missing.
 Task<void> Witness::come_back(NodeId witness, proto::Standing shown) {
     const proto::Mark& known = shown.yours().mark();
     const std::uint64_t needed = is_coming_back() ? file_.last_return().needed() : 0;
@@ -171,7 +173,7 @@ Task<void> Witness::come_back(NodeId witness, proto::Standing shown) {
              "this node was set back in time, as by a snapshot: {} knows it with entry {} in term "
              "{}. It fetches the entries and shards that it lacks, and does not count until then",
              back.witness(), known.index(), known.term());
-    file_.clear_members();  // what its earlier runs have forgotten is owned now
+    file_.clear_members();  // this recovery covers what earlier runs have forgotten
     file_.set_life(std::max(standings_.life(), known.life()));
     if (shards_.doubt) shards_.doubt();
     while (!stop_.is_requested() && !replica_->driver().failure()) {

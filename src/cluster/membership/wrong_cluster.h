@@ -1,9 +1,11 @@
-// Notices that this node runs a new cluster at the address of a member of another one. That happens
-// when a member's data directory is not mounted, and somebody runs `init` in the empty folder. With
-// the same key pair of root, the node would take writes that the real cluster never sees.
+// Detects that this node runs a new cluster at the address of a member of another cluster. That
+// happens when a member's data directory is not mounted and somebody runs `init` in the empty
+// folder. With the same root key pair, the node would accept writes that the real cluster never
+// sees.
 //
-// Only a node that is alone stops serving; others raise an alarm. It believes another node only if
-// that shows the mark of the same key pair (root_keys.h). Control loop.
+// The evidence is a handshake from the other cluster that names the member it expects here. It is
+// believed only if it proves the same root key pair (root_keys.h). Only a single-node cluster stops
+// serving; others raise an alarm. Use it only on the control loop.
 #pragma once
 
 #include <functional>
@@ -18,13 +20,14 @@ namespace hamster::cluster {
 class WrongCluster {
   public:
     using Mark = std::function<std::string(const base::ClusterId&, const base::NodeId&)>;
-    // So long after it was sought last it is no longer the wrong one.
+    // The finding expires this long after the last such handshake.
     static constexpr runtime::Micros kHolds = std::chrono::minutes(10);
 
     explicit WrongCluster(Mark mark) : mark_(std::move(mark)) {}
 
     void hear(const rpc::Hello& hello, runtime::Time now);
-    // For people: whom they look for, and what to do. Empty: nobody is sought here.
+    // Tells the operator which member the other cluster expects here, and what to do. Empty if
+    // none.
     [[nodiscard]] std::string notice(runtime::Time now) const;
     // The name of the member that was sought in the last seconds. Empty: none.
     [[nodiscard]] std::string sought(runtime::Time now) const;

@@ -1,7 +1,8 @@
-// Finds out which members do not reach each other (docs/adr/0062). Every node keeps its connections
-// with every other one open, tries each port anew now and then, and tells the leader with its
-// health. The leader puts the reports together. For can-stop the ports are tried at once. Control
-// loop.
+// Finds pairs of members that cannot reach each other, that is, partial network partitions
+// (docs/adr/0062). Every node keeps connections to every other one open, periodically probes each
+// one's port with a new connection, and includes the result in its health report. The leader
+// combines the reports. For `hamster can-stop` the ports are probed on demand. Use it only on the
+// control loop.
 #pragma once
 
 #include <cstdint>
@@ -22,32 +23,32 @@
 
 namespace hamster::cluster {
 
-// By member that answers the leader; nullopt: its release reports no links.
+// The report of each member that responds to the leader; nullopt if its release sends none.
 using LinkReports = std::map<NodeId, std::optional<proto::LinkReport>>;
 
-// The links that are not known to stand. A member that nobody reaches is down, and has none. Pure.
+// Returns the links that are not known to work. A member that nobody reaches is down, and left out.
 std::vector<proto::MissingLink> missing_links(const LinkReports& reports);
 
 class LinkWatch {
   public:
-    // The pointers outlive it. Other nodes may ask from here on.
+    // The pointers must outlive this object. Registers the handler for other nodes' probe requests.
     LinkWatch(runtime::World* control, Links* links, const Roster* roster, NodeId self);
 
     void start(jobs::Group* group);
     runtime::Task<void> stop();
-    // Whom this node reaches, as far as it has noticed. A port counts only if its trial began after
-    // that `question`.
+    // Which members this node reaches. A port counts only if its probe began after the probe
+    // request with the number `question`.
     [[nodiscard]] proto::LinkReport report(std::uint64_t question = 0) const;
-    // Has each of them try the ports of the others now. Takes 5 s at most. A node that does not
-    // answer has reached nobody; nullopt: its release cannot be asked.
+    // Makes each of `nodes` probe the others now, which takes at most 5 s. A node that does not
+    // respond gets an empty report, and one whose release lacks the request gets nullopt.
     runtime::Task<LinkReports> try_between(std::set<NodeId> nodes);
 
     // On the leader. Takes the report out of a member's answer; null: it has not answered.
     void hear(const NodeId& node, proto::Health* health);
-    // Notes since when links are missing. Each second.
+    // Records since when each link has been missing. Called every second.
     void note_missing();
     [[nodiscard]] std::vector<proto::MissingLink> missing() const;
-    // This node does not lead.
+    // Drops the leader's state. Called while this node is not the leader.
     void forget();
 
   private:
@@ -55,8 +56,8 @@ class LinkWatch {
         std::optional<std::string> error;  // empty: it was open; nullopt: not tried
         runtime::Time next_at{};
         runtime::Time begun_at{};
-        std::uint64_t wanted_by = 0;  // the last question about it
-        std::uint64_t answers = 0;    // the last question before the trial that `error` is of
+        std::uint64_t wanted_by = 0;  // the number of the last request to probe it
+        std::uint64_t answers = 0;    // the last request before the probe that set `error`
         bool is_under_way = false;
     };
     jobs::Step look();

@@ -1,6 +1,8 @@
-// The connections of this node to all others. Requests of meta, objects and this room go out here,
-// and incoming ones are handed to the room that answers them. Connections are rpc's, over TLS, and
-// a node's identity is its certificate. Control loop, unless a method says otherwise.
+// The transport between this node and all other members. It sends the requests of the modules meta,
+// objects and cluster, and dispatches incoming requests to their handlers. The connections are
+// those of the rpc module, over mutual TLS, and a node is identified by its certificate. This file
+// also lists the RPC methods, as request -> response; a "post" has no response. Use it on the
+// control loop, unless a method says otherwise, and await stop() before destroying it.
 #pragma once
 
 #include <atomic>
@@ -32,7 +34,7 @@ class ShardServer;
 
 namespace hamster::cluster {
 
-// Numbers are sent and never reused.
+// These numbers are part of the wire format, and are never reused.
 inline constexpr rpc::Method kRaft{1};        // post: RaftMessage
 inline constexpr rpc::Method kPropose{2};     // Command -> Answer
 inline constexpr rpc::Method kSnapshot{3};    // SnapshotPart -> SnapshotReply
@@ -48,30 +50,30 @@ inline constexpr rpc::Method kReturn{12};     // ReturnRequest -> nothing, from 
 inline constexpr rpc::Method kCheckRuns{14};  // Standing -> CompareReply
 inline constexpr rpc::Method kMetrics{15};    // MetricsRequest -> MetricsReply
 inline constexpr rpc::Method kHistory{16};    // HistoryRequest -> HistoryReply
-// As kCompare, but the sender is not from the past, and the receiver notes nothing.
+// Like kCompare, but the sender was not rolled back, and the receiver records nothing.
 inline constexpr rpc::Method kCheckHistory{17};
 inline constexpr rpc::Method kCompare{18};  // CompareRequest -> CompareReply
 inline constexpr rpc::Method kKnock{19};    // post: nothing; it only makes a connection
-// Of objects::RemoteMethod those behind kKeep: this and their own number, up to 39.
+// The objects::RemoteMethod values after kKeep are sent as this plus their own number, up to 39.
 inline constexpr std::uint16_t kRemoteBase = 20;
 inline constexpr rpc::Method kJobs{40};         // the jobs of the node
 inline constexpr rpc::Method kReport{41};       // its part of a bug report
 inline constexpr rpc::Method kTryLinks{42};     // TryLinksRequest -> LinkReport
 inline constexpr rpc::Method kConfirmMove{43};  // nothing -> nothing
-inline constexpr rpc::Method kTrace{44};        // its requests, for who watches them
-inline constexpr rpc::Method kDisks{45};        // admin/ops/disks/own_disks.h
+inline constexpr rpc::Method kTrace{44};  // the node's requests, for a client that traces them
+inline constexpr rpc::Method kDisks{45};  // admin/ops/disks/own_disks.h
 
 class CopyGuard;
 
-// Sees the messages of Raft before they leave or arrive. False: the message is dropped.
+// Filters Raft messages before they are sent or delivered. Returning false drops the message.
 class RaftScreen {
   public:
     virtual ~RaftScreen() = default;
     virtual bool lets_out(const NodeId& to, proto::RaftMessage* message) = 0;
     virtual bool lets_in(const NodeId& from, const proto::RaftMessage& message) = 0;
-    // Neither commands nor snapshots are taken from such a node.
+    // Whether the node's history has diverged. Its proposals and snapshots are then refused.
     [[nodiscard]] virtual bool shuns(const NodeId& node) const = 0;
-    // Whether it is still open if that node has all that this one has committed.
+    // Whether it is still unverified that the node has all that this one has committed.
     [[nodiscard]] virtual bool doubts(const NodeId& node) const = 0;
 };
 
@@ -90,7 +92,7 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     Links(runtime::World* control, const Loops& loops, NodeId self, Credentials credentials,
           const Roster* roster, const Homecoming* homecoming);
 
-    // Who answers; until then requests are refused. They must live until stop() has returned.
+    // Set the handlers; until then requests are refused. They must live until stop() has returned.
     void attach(meta::Replica* replica) { replica_ = replica; }
     void attach(objects::ShardServer* server) { shard_server_ = server; }
     void attach(RaftScreen* screen) { screen_ = screen; }
@@ -105,8 +107,8 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     [[nodiscard]] bool has_others() const override { return has_others_.load(); }
     void set_has_others(bool has_others) { has_others_ = has_others; }
     [[nodiscard]] std::vector<NodeId> others() const override;  // control loop
-    // As the last request of objects to the node found it, or from it, or a connection with it
-    // that was opened or ended.
+    // Whether the node seems up, by the last shard request to or from it, or the last connection
+    // with it that was opened or closed.
     [[nodiscard]] bool is_up(NodeId node) const override;
     runtime::Task<Result<std::string>> call(NodeId holder, objects::RemoteMethod what,
                                             std::string payload) override;
@@ -118,7 +120,7 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
         return bodies_->carrier(loop, holder);
     }
     [[nodiscard]] std::size_t direct_loops() const override { return bodies_->loops(); }
-    // What this room asks of others.
+    // Sends a request on the control connection, with the timeout `within`.
     runtime::Task<Result<std::string>> call(NodeId to, rpc::Method method, std::string payload,
                                             runtime::Micros within);
     // The connections themselves, for who accepts, watches or replaces them.
@@ -129,27 +131,28 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
 
     [[nodiscard]] const std::shared_ptr<const runtime::NodeTls>& tls() const { return tls_; }
     [[nodiscard]] const Credentials& credentials() const { return credentials_; }
-    // From here on this node shows these, and judges others by them. Connections stay; they are
-    // replaced when a CA is not trusted any more, because somebody may have come in by it.
+    // Switches to new certificates and trusted CAs. Connections stay open, unless a CA is no longer
+    // trusted: then all are replaced, because that CA may have authenticated one of them.
     void renew(Credentials next);
     // Called after renew().
     void on_renewed(std::function<void()> call) { on_renewed_ = std::move(call); }
-    // Called with the epoch of each member that greets.
+    // Called with the recovery epoch from each member's handshake.
     using Meeting = std::function<void(NodeId, const rpc::Epoch&)>;
     void on_meeting(Meeting call) { on_meeting_ = std::move(call); }
-    // Where nodes were seen that are not where the metadata has them; dials try that too.
+    // Addresses of nodes that differ from those in the metadata. Dialing tries them too.
     [[nodiscard]] Sightings& sightings() { return sightings_; }
     // Why a node cannot be reached, for messages; empty when it can.
     [[nodiscard]] std::string trouble_with(NodeId node) const;
     // Whether a new connection to its address, as bodies need them, leads to that node.
     runtime::Task<Result<void>> try_port(NodeId node);
-    // Shows strangers that this node is run by the same people: root_keys.h.
+    // Sets how this node proves to another cluster that it has the same root key pair
+    // (root_keys.h).
     void set_mark(WrongCluster::Mark mark);
     // Why clients must not be served here: wrong_cluster.h. Empty: they may.
     [[nodiscard]] std::string mistaken() const;
-    // For people: where another cluster uses the addresses of this one. Empty: nowhere.
+    // Tells the operator where another cluster uses the addresses of this one; empty if nowhere.
     [[nodiscard]] std::string other_cluster() const;
-    // Cluster time as far as it is known: what certificates are judged by.
+    // Sets the source of cluster time, against which certificates are validated.
     void set_time(std::function<std::uint64_t()> now_ms) { now_ms_ = std::move(now_ms); }
 
     // rpc::Handler

@@ -1,5 +1,7 @@
-// Listens on the cluster port, and tells connections of members from those of nodes that show no
-// certificate. Control loop.
+// Listens on the cluster port and performs the TLS handshake. A connection with a client
+// certificate goes to the handler for members, which must still verify the certificate. One without
+// goes to the handler for joining nodes. The numbers of pending handshakes and of joining nodes are
+// limited. Use it only on the control loop, and await stop() before destroying it.
 #pragma once
 
 #include <cstddef>
@@ -26,7 +28,7 @@ class Port {
     Port(runtime::World* control, Takers takers) : control_(control), takers_(std::move(takers)) {}
 
     Result<void> open(const std::string& address, std::shared_ptr<const runtime::NodeTls> tls);
-    // To whoever connects from here on. After open().
+    // Presents this certificate on all later connections. Call it after open().
     void show(std::shared_ptr<const runtime::NodeTls> tls);
     runtime::Task<void> stop();
 
@@ -37,7 +39,7 @@ class Port {
     runtime::World* control_;
     Takers takers_;
     std::unique_ptr<runtime::Listener> listener_;
-    std::deque<runtime::Stream*> greeting_;  // whose other end is not known yet, by age
+    std::deque<runtime::Stream*> greeting_;  // connections in their handshake, oldest first
     std::size_t joining_ = 0;
     bool stopping_ = false;
     runtime::Gate gate_;

@@ -1,4 +1,7 @@
-// The members of the cluster and their addresses, from this node's metadata. Control loop.
+// An in-memory copy of the cluster's members, with their names and addresses, and of the ids of
+// removed nodes. `Cluster` refreshes it from this node's metadata, and the transport uses it to
+// dial and to admit peers. Until the metadata has any members, it holds those that the node was
+// told of when it joined or has saved since. Use it only on the control loop.
 #pragma once
 
 #include <map>
@@ -18,9 +21,10 @@ using base::NodeId;
 
 class Roster {
   public:
-    // Until the metadata says more.
+    // Adds members from the saved list. They are replaced once the metadata has members.
     void know(const proto::Acquaintances& acquaintances);
-    // Takes what the metadata says. Answers the nodes that were removed since the last time.
+    // Refreshes the list from the metadata. Returns the nodes that were removed since the last
+    // call.
     Result<std::vector<NodeId>> read(const meta::View& view);
 
     [[nodiscard]] const proto::Node* find(const NodeId& id) const;

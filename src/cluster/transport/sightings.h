@@ -1,7 +1,7 @@
-// Addresses of nodes that the metadata does not have yet. Without a leader a new address cannot be
-// stored, so a node that has moved tells it to the nodes that it reaches, and asks them for the
-// others. These are only hints: the node at such an address must still show its certificate.
-// Control loop.
+// Hints about addresses of nodes that the metadata does not have yet. Without a leader a new
+// address cannot be committed, so a node that has moved tells its address to the nodes that it
+// reaches, and learns the others' from them. A hint need not be trusted: the node at that address
+// must still present its certificate. Use it only on the control loop.
 #pragma once
 
 #include <map>
@@ -17,14 +17,14 @@ class Sightings {
   public:
     enum class Source { kItself, kOthers };
 
-    // The word of a node about itself stands until it was tried; what others say does not replace
-    // it. An address of more than kMaxAddressBytes is ignored.
+    // Records a hint. One from the node itself is not replaced by one from others until it was
+    // tried. An address of more than kMaxAddressBytes is ignored.
     void hear(const NodeId& node, const std::string& address, Source source);
-    // Where to look for a node that the metadata has at `known` (empty: nowhere): there, and every
-    // other time at what was heard since. What was heard is good for one try, so that something
-    // wrong never keeps this node from what is right.
+    // Returns the address to dial. It alternates between `known`, from the metadata (may be empty),
+    // and the latest hint. A hint is used only once, so that a wrong one never hides the right
+    // address.
     std::string choose(const NodeId& node, const std::string& known);
-    // What the node itself said and nobody tried yet; empty: nothing. For passing on.
+    // The untried address that the node itself has reported, to pass on to others; empty if none.
     [[nodiscard]] std::string word_of(const NodeId& node) const;
 
     static constexpr std::size_t kMaxAddressBytes = 300;  // a host name and a port

@@ -1,6 +1,7 @@
-// Marks of the key pair of root, which nodes compare. The pair is given to each `serve` and not
-// stored. If it differs between nodes, some of them refuse clients that sign as root. Pure; any
-// thread.
+// Fingerprints ("marks") of root's key pair, by which nodes compare it without revealing it. The
+// pair is given to each `hamster serve` and is not stored, so it can differ between nodes by
+// mistake, and then some of them refuse clients that sign as root. The functions are pure and may
+// be called on any thread.
 #pragma once
 
 #include <cstdint>
@@ -17,13 +18,13 @@ struct RootPair {
     std::string access_key_id;
     std::string secret_access_key;
 };
-// Equal for equal key pairs, in whatever order; for others too, but only in one of 65,536 cases. It
-// is keyed with the cluster secret and so short that it does not help to guess the secret: of any
-// list of candidates too many fit.
+// Returns a 16-bit HMAC of the pairs, regardless of their order. It is keyed with the cluster
+// secret, and so short that it does not help to guess root's secret: too many candidates match.
 std::string root_mark(const crypto::Key256& cluster_secret, std::vector<RootPair> pairs);
-// Shows a node of another cluster that who looks for the node `sought` of `cluster` has the same
-// key pair of root: rpc::Sought::kMarkBytes. Whoever stands at the address of a member gets it, so
-// the key is slow to compute: each guess at the secret takes as long.
+// Returns the proof (rpc::Sought::kMarkBytes) that a node sends when it dials the member `sought`
+// of `cluster`. It shows a node of another cluster at that address that both have the same root key
+// pair (wrong_cluster.h). Anybody at the address gets it, so the key is slow to derive, and to
+// guess.
 std::string seeker_mark(const crypto::Key256& seeker_key, const base::ClusterId& cluster,
                         const base::NodeId& sought);
 // Takes `rounds` rounds of PBKDF2.
@@ -37,8 +38,8 @@ struct RootMark {
     std::string name;  // of the node
     std::string mark;
 };
-// The nodes whose key pair is not that of most nodes; if there is no majority, not that of the
-// first one. Who shows no mark is of an older release and left out.
+// Returns the nodes whose fingerprint differs from the most common one; in a tie the first wins. A
+// node without a fingerprint runs an older release, and is left out.
 std::vector<std::string> odd_ones(const std::vector<RootMark>& marks);
 
 }  // namespace hamster::cluster

@@ -1,6 +1,7 @@
-// Drives a rotation of the cluster secret or the CA to its end (docs/adr/0026). Each node does its
-// part of a step, and the leader begins the next step when all have. The progress is in the
-// metadata, so no crash loses it. Control loop.
+// The job that drives a rotation of the cluster secret or the CA to completion (docs/adr/0026). On
+// every node it runs that node's part of the current step (rotation_part.h). On the leader it also
+// begins the next step once all members have done theirs, and re-encrypts the secrets in the
+// metadata. The progress is in the metadata, so it survives crashes. Runs on the control loop.
 #pragma once
 
 #include <functional>
@@ -28,7 +29,7 @@ class RotationKeeper {
     jobs::Step look(jobs::Job* job);
     jobs::Step lead(jobs::Job* job, proto::Rotation rotation);
     jobs::Step advance(proto::Rotation rotation, proto::ClusterStatus status);
-    // The next secrets of the metadata, as many as one command may have.
+    // Re-encrypts the next batch of secrets in the metadata under the new cluster secret.
     jobs::Step reseal(proto::Rotation rotation);
     [[nodiscard]] Result<proto::Command> order_for(const proto::Rotation& rotation,
                                                    bool has_lost) const;

@@ -1,7 +1,8 @@
-// This node's part in a rotation of the cluster secret or the CA (docs/adr/0026): it updates its
-// files, its certificate and the CAs that it trusts from the metadata. It also renews its
-// certificate, long before that ends, and keeps its secret files sealed under the newest version of
-// the cluster's own master key (docs/adr/0119). Control loop.
+// This node's part in a rotation of the cluster secret or the CA (docs/adr/0026). It brings the
+// node's secret files, its certificate and its trusted CAs in line with the metadata, and fetches a
+// new secret from other members. It also renews the node's certificate long before that expires,
+// and keeps the secret files encrypted ("sealed") under the newest version of the cluster's own
+// master key (docs/adr/0119). `RotationKeeper` calls it periodically, on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -37,19 +38,19 @@ class RotationPart {
           self_(self),
           root_(std::move(root)) {}
 
-    // Other nodes may ask this one from here on.
+    // Registers the handler for other members' requests for a secret.
     void start();
     // It is awaited whenever the files of the key and the certificates were written.
     void on_credentials(std::function<runtime::Task<void>()> call) {
         on_credentials_ = std::move(call);
     }
-    // Does what there is to do. To be called again and again; ends in bounded time.
+    // Does whatever is pending. Call it periodically; each call takes bounded time.
     jobs::Step look();
-    // Whoever is being asked for a secret is the last one.
+    // For shutdown: a running fetch of a secret tries no further members.
     void end() { is_ending_ = true; }
-    // Rotation.other of the last step in which this node has done its part, durably.
+    // Identifies (by Rotation.other) the last step for which this node has durably done its part.
     [[nodiscard]] const std::string& ready_for() const { return ready_for_; }
-    // The files have what the metadata here wants.
+    // Whether the files match what the local metadata requires.
     [[nodiscard]] bool is_settled() const;
 
     // Begins a rotation, if the same is not under way. kPrecondition, kConflict: not now.
@@ -60,7 +61,7 @@ class RotationPart {
     runtime::Task<Result<void>> follow_master_key(bool is_lost, meta::Group* through);
     // Whether the CA's key was lost with a cluster secret, and this node can make another CA.
     [[nodiscard]] bool needs_new_ca() const;
-    // The next secret of a rotation that was lost with the only node that had it.
+    // Whether the new secret of the rotation was lost with the only node that had it.
     [[nodiscard]] bool is_lost(const proto::Rotation& rotation) const {
         return !nobody_has_.empty() && nobody_has_ == rotation.other();
     }
@@ -70,7 +71,7 @@ class RotationPart {
     [[nodiscard]] std::uint64_t certificate_ends_ms() const { return ends_ms_; }
 
   private:
-    // What the rows say.
+    // The state that the metadata requires.
     struct Wanted {
         proto::ClusterSecret secret;
         std::optional<proto::Rotation> rotation;
@@ -121,10 +122,10 @@ class RotationPart {
     runtime::Time ask_service_at_{};
     runtime::Time ask_file_key_at_{};
     bool is_provisional_ = false;  // see provisional_credentials()
-    runtime::Semaphore turn_{1};   // whoever changes the files
+    runtime::Semaphore turn_{1};   // serializes changes of the files
     bool is_ending_ = false;
     std::string ready_for_;
-    std::string nobody_has_;  // the mark of a secret: all others were asked
+    std::string nobody_has_;  // the fingerprint of a secret that all other members lack
     std::uint64_t renew_at_ms_ = 0;
     std::uint64_t ends_ms_ = 0;
 };

@@ -1,4 +1,6 @@
-// Computes which nodes a rotation still waits for (docs/adr/0026). Pure.
+// Computes which members a rotation of the cluster secret or the CA still waits for
+// (docs/adr/0026). The leader (`RotationKeeper`) begins the next step only when there are none, and
+// `hamster status` shows them. The functions are pure and use the members' health reports.
 #pragma once
 
 #include <string>
@@ -12,7 +14,7 @@ namespace hamster::cluster {
 // down". Empty: it can go on.
 std::vector<std::string> waits_for(const proto::Rotation& rotation,
                                    const proto::ClusterStatus& status);
-// What people are told of it.
+// Adds the progress of the rotation to `status`, with a note if it waits for a node that is down.
 void add_rotation(const proto::Rotation& rotation, proto::ClusterStatus* status);
 
 }  // namespace hamster::cluster

@@ -1,5 +1,7 @@
-// The form in which cluster.secret and node.key are stored while the cluster has a master key, so
-// that a data directory alone opens neither (docs/formats/secrets.md#sealed-files). Control loop.
+// The encrypted ("sealed") form of the files cluster.secret and node.key. It is used while the
+// cluster has a master key, so that a stolen data directory reveals neither. This is envelope
+// encryption: each file carries its key, wrapped by the master key. The format is in
+// docs/formats/secrets.md#sealed-files. Call the coroutines on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -39,7 +41,7 @@ struct Unsealer {
     [[nodiscard]] runtime::Task<Result<FileKey>> make_key(crypto::KeySource* keys) const;
 };
 
-// `context` says what the file holds.
+// `context` names what the file holds. It is authenticated, so open_file() needs the same.
 proto::SealedFile seal_file(crypto::KeySource* keys, const FileKey& key, std::string_view plaintext,
                             std::string_view context);
 Result<std::string> open_file(const FileKey& key, const proto::SealedFile& file,

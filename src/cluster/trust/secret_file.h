@@ -1,5 +1,7 @@
-// One file with a cluster secret: its 32 bytes, or a sealed file. Losing it loses the secrets in
-// the metadata, so a file that is not right is refused, and never replaced. Control loop.
+// Reads and encodes one file that holds a cluster secret, the key that encrypts the secrets in the
+// metadata. The file has either the raw 32 bytes or their encrypted form (sealed_file.h), which is
+// "locked" until the master key has opened it. Losing the secret loses all that it encrypts, so an
+// invalid file is reported as an error and never replaced. Use it on the control loop.
 #pragma once
 
 #include <optional>
@@ -16,13 +18,13 @@ namespace hamster::cluster {
 
 struct SecretFile {
     std::string content;
-    std::string mark;                        // of the secret; it is known without the master key
+    std::string mark;  // the secret's fingerprint; readable without the master key
     std::optional<crypto::Key256> secret{};  // absent while the file is locked
     std::optional<proto::SealedFile> sealed{};
 
     // Empty: the file is not sealed.
     [[nodiscard]] std::string wrapped_key() const { return sealed ? sealed->wrapped() : ""; }
-    // Sets `secret`. kUnavailable: it is another key.
+    // Decrypts the file and sets `secret`. Fails with kUnavailable if `key` is the wrong one.
     Result<void> open(const FileKey& key);
 };
 

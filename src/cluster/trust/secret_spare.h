@@ -1,6 +1,7 @@
-// A spare of the cluster secret that is worth nothing without the secret's own file. It is sealed
-// under a key in that file's inode, for the time of the file's last write. A bad sector changes
-// neither; who removes, replaces or overwrites the file does (docs/formats/secrets.md).
+// Keeps a spare copy of the cluster secret, to repair cluster.secret after a bad sector. The spare
+// is encrypted under a key that is stored in the inode of the original file, and is bound to that
+// file's modification time. A bad sector changes neither. Removing, replacing or overwriting the
+// original does, so destroying the secret also makes the spare useless (docs/formats/secrets.md).
 #pragma once
 
 #include <memory>
@@ -21,8 +22,8 @@ runtime::Task<Result<void>> restore_secrets(runtime::Disk* disk);
 // A failure is only logged.
 runtime::Task<void> spare_secrets(runtime::Disk* disk, crypto::KeySource* keys, std::string first,
                                   std::string other);
-// For a file that has no name any more: without this its blocks would keep the secret until
-// something else is written there. Best effort: who cannot write has other worries.
+// Overwrites a file that is already unlinked, because its blocks would otherwise keep the secret
+// until they are reused. Best effort: a failure is only logged.
 runtime::Task<void> wipe_secret(std::unique_ptr<runtime::File> file);
 // As runtime::write_file(), and wipes the file that had the name.
 runtime::Task<Result<void>> replace_and_wipe(runtime::Disk* disk, std::string name,

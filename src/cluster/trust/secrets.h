@@ -1,14 +1,15 @@
-// The cluster secret of this node: the ring that everybody uses, and its files in the data
-// directory (docs/formats/secrets.md):
+// Manages this node's cluster secrets, the keys that encrypt ("seal") the secrets in the metadata.
+// It owns the in-memory key ring and these files in the data directory (docs/formats/secrets.md):
 //
-//   cluster.secret         the present one; while it is replaced maybe the one before
-//   cluster.secret.other   while it is replaced: the other one of the two
-//   cluster.secret.past    all that this node had before, sealed under one of these: metadata of an
-//                          earlier time, from a backup or a checkpoint, still opens
+//   cluster.secret         the current secret; during a rotation possibly the previous one
+//   cluster.secret.other   during a rotation: the other one of the two
+//   cluster.secret.past    all earlier secrets, sealed under one of these, so that metadata from
+//                          a backup or a checkpoint can still be decrypted
 //   cluster.secret.lost    earlier files that were locked when they were replaced
 //
-// A sealed file is *locked* while its master key is not available. Each change of a file leaves,
-// wherever a crash interrupts it, every secret readable. Control loop.
+// A sealed file is "locked" while its master key is not available. A secret is identified by its
+// fingerprint ("mark"). A crash during any change leaves every secret readable. Use it only on the
+// control loop.
 #pragma once
 
 #include <memory>
@@ -32,8 +33,8 @@ inline constexpr std::string_view kLostSecretsFile = "cluster.secret.lost";
 
 class Secrets {
   public:
-    // The first one is `present` until the metadata says more. Errors are those of cluster.secret;
-    // that it is locked is none.
+    // Loads the files. The secret in cluster.secret is current until the metadata says otherwise.
+    // Only errors of that file are returned, and a locked file is not an error.
     static runtime::Task<Result<std::unique_ptr<Secrets>>> load(runtime::Disk* disk,
                                                                 crypto::KeySource* keys,
                                                                 Unsealer unsealer = {});
@@ -50,7 +51,8 @@ class Secrets {
     [[nodiscard]] const std::string& first_mark() const { return first_.mark; }
     // Whether the files hold exactly these, by their marks. `other` may be empty: there is none.
     [[nodiscard]] bool are_kept(std::string_view present, std::string_view other) const;
-    // From here on they do; each is in the ring or in a file. What they held goes to the past ones.
+    // Makes the files hold these secrets, each of which must be in the ring or in a file. The
+    // secrets that they held before move to cluster.secret.past.
     runtime::Task<Result<void>> keep(std::string present, std::string other);
 
     // Whether cluster.secret is locked.
@@ -63,7 +65,8 @@ class Secrets {
     [[nodiscard]] bool knows_file_key() const { return file_key_ || !is_locked(); }
     // Whether this wrapped key seals each file whose secret is in the ring. Empty: none is sealed.
     [[nodiscard]] bool is_sealed_under(std::string_view wrapped) const;
-    // From here on it does. An empty `outside` means no key. kUnavailable: it cannot be unwrapped.
+    // Seals the files under this wrapped key, or unseals them if the wrapper's name `outside` is
+    // empty. Fails with kUnavailable if the key cannot be unwrapped.
     runtime::Task<Result<void>> seal_under(std::string outside, std::string wrapped);
 
   private:

@@ -1,9 +1,10 @@
-// What a node proves itself with, and how a cluster comes to its CA. Files of the data directory:
-// node.key, node.crt, ca.crt, ca.other.crt and cluster.acquaintances
+// Loads and stores a node's TLS credentials and its saved list of members, and creates the CA of a
+// new cluster. The files are node.key, node.crt, ca.crt, ca.other.crt and cluster.acquaintances
 // (docs/formats/data-directory.md).
 //
-// The CA's private key lies in the metadata, sealed under the cluster secret, which every member
-// has: any member can admit others (docs/adr/0013-the-ca-key-is-replicated-sealed.md).
+// The CA's private key is stored in the metadata, encrypted ("sealed") under the cluster secret.
+// Every member has that secret, so any member can admit new nodes
+// (docs/adr/0013-the-ca-key-is-replicated-sealed.md).
 #pragma once
 
 #include <memory>
@@ -27,7 +28,7 @@ inline constexpr std::string_view kNodeCertificateFile = "node.crt";
 inline constexpr std::string_view kCaFile = "ca.crt";
 // While the CA is replaced: the other one of the two.
 inline constexpr std::string_view kOtherCaFile = "ca.other.crt";
-// All of these at once, until each is in its place.
+// A journal that holds the new content of all the files above until each has been replaced.
 inline constexpr std::string_view kRenewalFile = "node.renewal";
 inline constexpr std::string_view kAcquaintancesFile = "cluster.acquaintances";
 
@@ -47,7 +48,7 @@ struct KeySealing {
     std::optional<RootPair> root = std::nullopt;
     std::uint32_t root_rounds = 0;
 
-    // It is equal if the same keys open the file. It must stay in memory.
+    // A digest that is equal if the same keys open the file. Never write it to disk.
     [[nodiscard]] std::string print() const;
 };
 
@@ -63,7 +64,7 @@ runtime::Task<Result<Credentials>> load_credentials(runtime::Disk* disk, Unseale
 runtime::Task<Result<Credentials>> provisional_credentials(runtime::Disk* disk,
                                                            crypto::KeySource* keys,
                                                            base::NodeId self);
-// After an interruption there are the old ones, or load_credentials() puts the new ones in place.
+// Atomic: after a crash either the old files remain, or load_credentials() completes the change.
 runtime::Task<Result<void>> store_credentials(runtime::World* control, crypto::KeySource* keys,
                                               Credentials credentials, KeySealing sealing = {});
 // The node's own key: made when there is none.
@@ -72,7 +73,7 @@ runtime::Task<Result<crypto::SigningKey>> load_or_create_key(runtime::World* con
                                                              Unsealer unsealer, KeySealing sealing);
 std::shared_ptr<const runtime::NodeTls> to_tls(const Credentials& credentials);
 
-// An empty one when there is no file.
+// Loads the members that the node can contact without its metadata. Empty if there is no file.
 runtime::Task<Result<proto::Acquaintances>> load_acquaintances(runtime::Disk* disk);
 runtime::Task<Result<void>> store_acquaintances(runtime::Disk* disk, proto::Acquaintances known);
 
@@ -80,9 +81,9 @@ runtime::Task<Result<void>> store_acquaintances(runtime::Disk* disk, proto::Acqu
 // does not open its key.
 Result<crypto::Issuer> open_issuer(const meta::View& view, const crypto::SecretRing& secrets);
 
-// The mark of the cluster secret in use. Before the first rotation no row has it, also in metadata
-// of that time that has been restored: then it is the secret that opens the CA's key. Empty:
-// `secrets` has none that does.
+// Returns the fingerprint of the cluster secret in use. Metadata from before the first rotation
+// does not record it; then it is the secret that decrypts the CA's key. Empty if `secrets` has none
+// that does.
 Result<std::string> mark_in_use(const meta::View& view, const crypto::SecretRing& secrets);
 
 crypto::SecretRing::Sealed seal_ca_key(const crypto::Issuer& issuer, crypto::KeySource* keys,
