@@ -1,4 +1,7 @@
-// The lasting key pairs of users.
+// The IAM operations on a user's long-term access keys, from CreateAccessKey to DeleteAccessKey. As
+// in AWS, this API gives a user at most two keys. A key that users create for themselves inherits
+// the policy and the expiry of the key that signed the request. Each function is a handler in the
+// table of operations.h, which has authorized the request and put the user in `call.subject`.
 #pragma once
 
 #include "iam/call.h"

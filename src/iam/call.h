@@ -1,5 +1,7 @@
-// One request to IAM or STS over one view. An operation is a function of it: it reads parameters,
-// writes its result, and plans at most one command. It may be run again on a later view.
+// One request to the IAM or STS API, evaluated against one view (a snapshot) of the metadata. Every
+// operation is a function that takes a Call: it reads the parameters, writes its XML result, and
+// plans at most one metadata command. If a concurrent change wins, the operation runs again on a
+// later view (change.h), so it must have no other effects.
 #pragma once
 
 #include <cstdint>
@@ -26,10 +28,11 @@ struct Call {
     const KeyMaker* keys;
     proto::Command* command;
     std::uint64_t now_ms;
-    const WebToken* token = nullptr;  // whose signature is good
-    // What an operation of IAM is about, and is allowed for: found, or new. Of a list: the kind.
+    const WebToken* token = nullptr;  // its signature is verified; null if the request has none
+    // The entity on which an IAM operation acts, and for which it was authorized: an existing one
+    // or a new one. For a list operation, only its kind matters.
     Entity subject = {};
-    s3::XmlWriter xml{1024};  // inside the result
+    s3::XmlWriter xml{1024};  // positioned inside the result element
 
     [[nodiscard]] std::optional<std::string> param(std::string_view name) const;
     [[nodiscard]] Outcome<std::string> required(std::string_view name) const;
@@ -38,18 +41,19 @@ struct Call {
     // One of `values`; empty: it was not sent.
     [[nodiscard]] Outcome<std::string> choice(std::string_view name,
                                               std::initializer_list<std::string_view> values) const;
-    // NAME.member.1FIELD, NAME.member.2FIELD and so on.
+    // Returns the values of the parameters NAME.member.1FIELD, NAME.member.2FIELD and so on.
     [[nodiscard]] Outcome<std::vector<std::string>> list(std::string_view name, std::size_t most,
                                                          std::string_view field = "") const;
     [[nodiscard]] Outcome<Pairs> tags() const;
     [[nodiscard]] Outcome<std::vector<proto::Credential>> keys_of_subject() const;
 
-    // AccessDenied. Conditions see the tags of `resource`, too.
+    // Fails with AccessDenied unless `rights` allow the action. Policy conditions also see the tags
+    // of `resource`.
     [[nodiscard]] Outcome<> authorize(const s3::Rights& rights, s3::QueryQuestion question,
                                       const Entity& resource) const;
 
-    // Where in `names` the page is that Marker and MaxItems ask for, in the order of the names.
-    // Writes IsTruncated and Marker.
+    // Returns the indexes in `names` of the page that the parameters Marker and MaxItems select,
+    // ordered by name. Writes the elements IsTruncated and Marker.
     Outcome<std::vector<std::size_t>> page(const std::vector<std::string>& names);
 
     proto::ChangeAccess& change() const { return *command->mutable_change_access(); }
@@ -61,7 +65,7 @@ struct Call {
 
 // Adds one tag, if it is well-formed and its key is new.
 Outcome<> add_tag(Pairs* tags, const std::string& key, const std::string& value);
-// As conditions see them: PREFIX/key.
+// Adds the tags as policy condition keys, named PREFIX/key.
 void add_tag_facts(s3::SentFacts* facts, std::string_view prefix, const Pairs& tags);
 inline constexpr std::size_t kMaxTags = 50;  // AWS
 

@@ -14,8 +14,9 @@ namespace hamster::iam {
 
 namespace {
 
-// The answers of IAM and of `mc admin` have no place for it, so the log says it. Empty: the command
-// ends no key, or that key has made none.
+// Returns a warning if the command deletes or deactivates a key that has created other keys;
+// otherwise an empty string. It is logged, because the responses of IAM and of `mc admin` have no
+// field for it.
 Result<std::string> note_on_made_keys(const meta::View& view, const proto::ChangeAccess& change) {
     const std::string& id = change.key_status().is_inactive() ? change.key_status().access_key_id()
                                                               : change.erase_key().access_key_id();
@@ -38,7 +39,7 @@ runtime::Task<Outcome<>> change(meta::Group* group, runtime::BlockingPool* pool,
         auto view = co_await group->view();
         CO_TRY(view);
         proto::Command command;
-        std::optional<Newcomer> heir;  // it would get the access of an earlier namesake
+        std::optional<Newcomer> heir;  // it would inherit grants to an earlier holder of its name
         std::string note;
         auto work = [&plan, &view, &command, &heir, &note, by]() -> Outcome<> {
             TRY(plan(*view, &command));

@@ -1,5 +1,8 @@
-// Plans a change from a view and commits it; again, if another change came between. So every rule
-// that the plan has checked still holds when it is applied. Any loop.
+// Commits a change to users, keys or policies with optimistic concurrency. It plans the change from
+// a view of the metadata, proposes it, and plans again if another change came in between. So every
+// rule that the plan has checked still holds when the command is applied. It also checks each
+// change for privilege escalation (giving.h), and revokes stale grants to a reused name
+// (namesakes.h). It runs on any event loop.
 #pragma once
 
 #include <functional>
@@ -13,9 +16,9 @@ namespace hamster::iam {
 // Leaves the command empty if there is nothing to change.
 using Plan = std::function<Outcome<>(const meta::View& view, proto::Command* command)>;
 
-// The plan runs on `pool`, so it may read all users and keys. Null: on this loop, for a plan that
-// reads a few rows. `by` asks for the change, and may give no admin action that it lacks
-// (giving.h). Null: the control socket, or the node itself.
+// The plan runs on `pool`, so it may read all users and keys. With a null `pool` it runs on this
+// event loop, and may read only a few rows. `by` is the caller, who may not grant an admin action
+// that they lack (giving.h). It is null for the control socket and for the node itself.
 runtime::Task<Outcome<>> change(meta::Group* group, runtime::BlockingPool* pool, Plan plan,
                                 const s3::Identity* by = nullptr);
 

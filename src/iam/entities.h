@@ -1,4 +1,7 @@
-// Create, Get, List, Update and Delete of users, groups and roles, and what the others share.
+// The IAM operations that create, get, list, update and delete users, groups and roles. Managed
+// policies and identity providers are "entities" too, and reuse some of these functions. Each
+// function is a handler in the table of operations.h, which has authorized the request and put the
+// entity in `call.subject`.
 #pragma once
 
 #include "iam/call.h"

@@ -1,4 +1,6 @@
-// The errors of IAM and STS. Pure.
+// The error type of the IAM and STS APIs. A Fault has one of AWS's error codes, its HTTP status,
+// and a message for the client; Outcome<T> is either a T or a Fault. A Fault converts from the
+// errors of lower modules, and back to an Error for the admin API and the command line.
 #pragma once
 
 #include <expected>
@@ -36,26 +38,28 @@ inline constexpr FaultCode kValidationError{"ValidationError", 400};
 
 struct Fault {
     Fault(FaultCode what, std::string text) : code(what), message(std::move(text)) {}
-    // Implicit, so that TRY passes on what the rooms below fail with.
+    // Implicit, so that TRY propagates the errors of lower modules.
     Fault(const s3::S3Error& error);
     Fault(const Error& error);
     // For the command line.
     [[nodiscard]] Error as_error() const;
-    // For who sends `code` to a client: a 500 does not say its cause, so the log must.
+    // Call it when sending the fault to a client: a 500 response does not give its cause, so the
+    // log must.
     void log_if_internal() const;
 
     FaultCode code;
     std::string message;
-    std::optional<Error> cause;                // never told to a client
-    std::shared_ptr<const s3::Reason> reason;  // for the trace; the same
+    std::optional<Error> cause;  // never told to a client
+    // for the request trace; never sent to the client either
+    std::shared_ptr<const s3::Reason> reason;
 };
 
 template <class T = void>
 using Outcome = std::expected<T, Fault>;
 
 std::unexpected<Fault> refuse(FaultCode code, std::string message);
-// Whether as_error() has made it of AccessDenied: the caller lacks a right. Other errors with
-// kDenied say that this node was refused somewhere.
+// Whether as_error() made this error from AccessDenied, so the caller lacks a permission. Other
+// errors with kDenied mean that this node itself was refused somewhere.
 bool is_access_denied(const Error& error);
 
 }  // namespace hamster::iam

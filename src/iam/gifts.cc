@@ -23,7 +23,8 @@ using access::AdminActions;
 using access::Effect;
 using access::Statement;
 
-// Of a user or role with a role; about a second. Beyond that, everybody counts as trusted.
+// Limits the checks of whether a user or role may assume a role, to about a second of work. Beyond
+// it, everybody counts as trusted.
 constexpr std::uint64_t kMaxTrustChecks = 2'000'000;
 
 bool covers_known(const Statement& statement, std::string_view action) {
@@ -345,7 +346,8 @@ class Gifts {
         return found;
     }
 
-    // A second grant of the same action counts, too: it would outlast the first.
+    // A second grant of an action that the holder already has counts too, because it would outlast
+    // the first.
     Result<AdminActions> by_policies(const Entity& before, const Entity& after) {
         TRY_ASSIGN(const HeldPolicies::Held had, policies_.of(before, When::kBefore));
         TRY_ASSIGN(const Holder holder, holder_of(after));
@@ -385,7 +387,8 @@ class Gifts {
         return gifts;
     }
 
-    // Also what nobody has yet counts: somebody could attach it, or make it the default, unread.
+    // A policy or version that nobody uses yet counts too: somebody could attach it, or make it the
+    // default, without reading it.
     Result<AdminActions> of_policy(const std::optional<Entity>& stored) {
         const Entity before = stored.value_or(Entity());
         const Parsed* const old = stored ? policies_.parse(s3::document_of(before)) : nullptr;

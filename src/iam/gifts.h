@@ -1,6 +1,7 @@
-// Which admin actions one change may give to anybody: directly, or as a way into a role. The answer
-// may be too large, but never too small: every condition counts as met for an Allow, and as not met
-// for a Deny. Pure over a view.
+// The analysis behind the check for privilege escalation (giving.h). It computes which admin
+// actions one IAM change could grant to anybody, either directly or by letting them assume a role.
+// The result may be too large, but never too small: every policy condition counts as met for an
+// Allow, and as not met for a Deny. It only reads a view of the metadata.
 #pragma once
 
 #include "access/admin_actions.h"
@@ -10,12 +11,12 @@
 
 namespace hamster::iam {
 
-// Only those of `wanted`. `view` is from before the change.
+// Returns the actions among `wanted` that the change could grant. `view` is from before the change.
 Result<access::AdminActions> gifts_of(const meta::View& view, const proto::ChangeAccess& change,
                                       const access::AdminActions& wanted);
 
-// It gives no right of any kind: it deletes, disables, takes Allows away or adds Denies. False also
-// where that is not plain to see.
+// Whether the change grants no permission of any kind: it only deletes, disables, removes Allows or
+// adds Denies. It is conservative, and also returns false when that is not evident.
 Result<bool> gives_nothing(const meta::View& view, const proto::ChangeAccess& change);
 
 }  // namespace hamster::iam

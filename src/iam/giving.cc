@@ -32,8 +32,8 @@ Outcome<> check_known_everywhere(const meta::View& view, const Texts& arns) {
     return std::unexpected(std::move(fault));
 }
 
-// Those that it has in every request. An action under a condition is not its to give: the gift
-// would be free of that condition.
+// Returns the admin actions that `who` has in every request. An action that it has only under a
+// condition may not be granted, because the new grant would be free of that condition.
 access::AdminActions owned_by(const s3::Rights& who) {
     if (!who.lacks_admin_actions.empty()) return {};
     access::AdminActions owned = access::admin_actions_at_least(who.of_identity.all());
@@ -57,7 +57,8 @@ Result<bool> is_twin_of(const meta::View& view, const proto::Credential& signer,
     return ends_in_time && (signer.policy().empty() || signer.policy() == key->policy());
 }
 
-// It allows all of S3 and to manage users. Single admin actions are left to gifts_of().
+// Whether this key or session policy allows all of S3 and the management of users. Single admin
+// actions are left to gifts_of().
 bool leaves_everything(const access::Attached& limit) {
     std::set<std::string> allowed;
     for (const access::Statement& statement : limit.policy->statements) {
@@ -77,8 +78,8 @@ bool leaves_everything(const access::Attached& limit) {
            (allowed.contains("s3:*") && (allowed.contains("admin:*") || allowed.contains("iam:*")));
 }
 
-// The end of a session does not count: its holder can get the next one, and after single sign-on
-// has no other.
+// The expiry of a session does not count: its holder can get the next one, and after single sign-on
+// has no other credentials.
 bool has_limit_or_end(const s3::Rights& who, const std::optional<proto::Credential>& lasting) {
     return (lasting && lasting->expires_ms() != 0) ||
            !std::ranges::all_of(who.of_key.all(), leaves_everything) ||
@@ -98,7 +99,8 @@ Result<std::optional<proto::Credential>> lasting_key_behind(const meta::View& vi
     return view.credential(who.is_temporary ? who.parent_key : signer);
 }
 
-// Else a key could leave its limit or its end behind, as another key, user or role.
+// Without this check, a key could escape its policy or its expiry by creating another key, user or
+// role.
 Outcome<> check_limits_stay(const meta::View& view, const s3::Rights& who,
                             const proto::Credential& signer, const proto::ChangeAccess& change) {
     TRY_ASSIGN(const auto lasting, lasting_key_behind(view, who, signer.access_key_id()));
@@ -168,7 +170,7 @@ Outcome<> check_giving(const meta::View& view, const s3::Identity* by,
     }
     if (!command.has_change_access()) return {};
 
-    // Its rights as of this view, of which the revision of the command is, too.
+    // Use the caller's rights as of this view, from which the command's revision comes too.
     TRY_ASSIGN(const auto signer, present_signer(view, *by));
     const s3::Rights& who = s3::rights_of(signer.identity);
 

@@ -1,7 +1,10 @@
-// Nobody gives an admin action that they lack. iam::change() asks here about every planned change
-// of users, keys, groups, roles, policies and providers, so no operation can forget it. What a
-// change may give is estimated from above, what its caller has from below (docs/adr/0038). Pure
-// over a view. It may read all users and roles: not for a loop, unless the command is a session.
+// Prevents privilege escalation: nobody may grant an admin action that they lack themselves.
+// iam::change() calls this for every planned change of users, keys, groups, roles, policies and
+// identity providers, so no operation can forget the check. It compares an upper bound of what the
+// change could grant (gifts.h) with a lower bound of what the caller has (docs/adr/0038).
+//
+// It only reads a view of the metadata, but may read all users and roles. So do not call it on an
+// event loop, unless the command only creates temporary credentials.
 #pragma once
 
 #include "iam/fault.h"
@@ -11,21 +14,24 @@
 
 namespace hamster::iam {
 
-// Whether it is one of root's own key pairs. Null stands for the control socket.
+// Whether `by` is one of root's own access keys, or null, which stands for the control socket.
 inline bool is_root_or_socket(const s3::Identity* by) {
     return by == nullptr || (by->rights == nullptr && by->is_root());
 }
 
-// Without a condition. One of them leads to the secret of the cluster, and so to everything.
+// Whether `by` has every admin action unconditionally. One of these actions leads to the cluster's
+// secret, and so to everything.
 bool has_all_admin_actions(const s3::Identity* by);
 
-// For what leads to all secrets for good, as a join token does. AccessDenied if the key of `by` has
-// a limit or an end. It reads only the rows of `by`.
+// Guards operations that give permanent access to all secrets, such as issuing a join token. Fails
+// with AccessDenied if the key of `by` has a restricting policy or an expiry. It reads only the
+// rows of `by`.
 Outcome<> check_has_no_limits(const meta::View& view, const s3::Identity* by);
 
-// AccessDenied, naming an action that `by` lacks; or because its key has a limit or an end, and so
-// gives nothing but keys like itself (docs/adr/0107). ServiceUnavailable for everybody, if the
-// command names a built-in policy that some node does not know yet.
+// Fails with AccessDenied if the command could grant an admin action that `by` lacks. It does so
+// too if the key of `by` has a restricting policy or an expiry, and the command grants anything
+// other than an equally restricted key (docs/adr/0107). Fails with ServiceUnavailable, for any
+// caller, if the command names a built-in policy that some node does not know yet.
 Outcome<> check_giving(const meta::View& view, const s3::Identity* by,
                        const proto::Command& command);
 

@@ -1,4 +1,7 @@
-// Which users are in which groups.
+// The IAM operations on group membership: GetGroup, AddUserToGroup, RemoveUserFromGroup and
+// ListGroupsForUser. Membership is stored with the user, as a list of group ids. Each function is a
+// handler in the table of operations.h, which has authorized the request and put the group or the
+// user in `call.subject`.
 #pragma once
 
 #include "iam/call.h"

@@ -1,4 +1,7 @@
-// The policies that a user, group or role has: inline ones, and managed ones that are attached.
+// The IAM operations on the identity-based policies of a user, group or role: its inline policies,
+// and the managed policies that are attached to it. One function serves all three kinds, for
+// example PutUserPolicy, PutGroupPolicy and PutRolePolicy. Each is a handler in the table of
+// operations.h, which has authorized the request and put the entity in `call.subject`.
 #pragma once
 
 #include "iam/call.h"

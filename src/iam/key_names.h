@@ -1,5 +1,6 @@
-// The name of a lasting key says what it is for. It need not be unique, and no policy sees it. An
-// empty one is none.
+// Validates and sets the optional name of a long-term access key, and validates its description.
+// The name is a label that tells operators what the key is for. It need not be unique, and no
+// policy can refer to it. An empty name means that the key has none.
 #pragma once
 
 #include <string_view>
@@ -14,9 +15,9 @@ inline constexpr std::size_t kMaxKeyDescriptionBytes = 1024;
 bool is_key_description(std::string_view text);
 
 bool is_key_name(std::string_view name);
-// The same, and the cluster has the level for it.
+// Also checks that the cluster's format level supports key names.
 Outcome<> check_key_name(const meta::View& view, std::string_view name);
-// NoSuchEntity, unless it is a lasting key.
+// Plans the command that renames the key. Fails with NoSuchEntity unless it is a long-term key.
 Outcome<> plan_key_name(const meta::View& view, std::string_view access_key_id,
                         std::string_view name, proto::Command* command);
 

@@ -1,4 +1,6 @@
-// New key pairs, lasting and temporary. Any thread, as far as the source of keys allows.
+// Generates access keys, both long-term and temporary (STS) ones, and encrypts their secrets for
+// storage in the metadata. It also derives the values that belong to a temporary key, such as its
+// session token. It can be used on any thread on which the given crypto::KeySource can.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +18,7 @@ struct KeyPair {
     std::string secret_access_key;  // 40 letters and digits
 };
 
-// Both outlive it.
+// Both pointees must outlive it.
 struct KeyMaker {
     crypto::KeySource* random;
     const crypto::SecretRing* secrets;
@@ -28,13 +30,14 @@ struct KeyMaker {
     [[nodiscard]] proto::Credential sealed(const KeyPair& pair, std::string_view user_id) const;
 };
 
-// What clients send with a temporary key. All about the session is in the metadata.
+// Derives the session token that clients send with a temporary key. The token carries no data:
+// everything about the session is in the metadata.
 std::string session_token(std::string_view secret_access_key);
 
-// For s3::Identity: it tells the secrets of root apart.
+// Returns a fingerprint of root's secret key, by which s3::Identity tells root's secrets apart.
 std::uint64_t root_print(std::string_view secret_of_root);
-// For proto::KeySession: it ties a temporary key to that secret. Without the secret of the
-// temporary key it says nothing about root's.
+// Returns the value in proto::KeySession that ties a temporary key to root's secret with this
+// fingerprint. Without the temporary key's secret, it reveals nothing about root's.
 std::string root_mark(std::string_view secret_access_key, std::uint64_t print);
 
 }  // namespace hamster::iam

@@ -1,5 +1,6 @@
-// What the logs, the feed and the metrics say about a call of IAM or STS. Only parameters that are
-// listed by name are shown: so no token, signature or external id reaches a log. Pure.
+// Describes a request to the IAM or STS API for the logs, the change feed and the metrics: who
+// called which operation, on what, and with which arguments. Only parameters on an allowlist are
+// shown, so no token, signature or external id reaches a log. No I/O.
 #pragma once
 
 #include <optional>
@@ -13,17 +14,20 @@
 
 namespace hamster::iam {
 
-// PROVIDER:SUBJECT, as the records of the role's session will name the person.
+// Returns PROVIDER:SUBJECT, the name under which the records of the role session will show the
+// person.
 std::string person_of(const WebToken& token);
-// For the command of the call. `token`: verified; null if the call has none. Documents are among
-// the details only if it `is_accepted`: one that is refused may be the wrong file.
+// Returns the caller to record in the request's command. `token` is verified, or null if the
+// request has none. Policy documents are included only if the request `is_accepted`, because a
+// refused one may be the wrong file, with a secret in it.
 proto::Caller caller_of_query(const s3::VerifiedQuery& query, const Operation& operation,
                               const WebToken* token, const s3::Context& context, bool is_accepted);
 
 // `operation`: null if there is none of the name that the query asks for.
 s3::QueryName name_of_query(const s3::VerifiedQuery& query, const Operation* operation);
 
-// The line for the log of changes. `error_code` is empty after a success. Nullopt: it gets none.
+// Returns the line for the log of changes, or nullopt if the request gets none. `error_code` is
+// empty after a success.
 std::optional<base::LogRecord> change_record(const s3::VerifiedQuery& query,
                                              const Operation& operation,
                                              std::string_view error_code, s3::Context* context);

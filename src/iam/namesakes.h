@@ -1,5 +1,7 @@
-// A user or role gets nothing that policies gave to an earlier one of its name. Before a name is
-// used again, those grants are turned into grants to an id that nobody has (docs/adr/0107).
+// Keeps a new user or role from inheriting the access of a deleted one of the same name. Bucket
+// policies and trust policies name principals by ARN, which contains only the path and the name. So
+// before a name is reused, such stale grants are rewritten to a principal id that nobody has
+// (docs/adr/0107). iam::change() does this for every change.
 #pragma once
 
 #include <functional>
@@ -15,14 +17,15 @@
 
 namespace hamster::iam {
 
-// Which buckets and roles name which users and roles, so that many newcomers cost one reading of
-// all policies. A policy can name only those who exist, so a later one has no old grants.
+// An index of which bucket policies and trust policies name which users and roles, so that creating
+// many of them reads all policies only once. A policy can only be written to name existing
+// principals, so one that is newer than the index has no stale grants.
 class GrantIndex {
   public:
     // It reads all buckets and roles: not for a loop.
     static Result<GrantIndex> of(const meta::View& view);
 
-    // Both may name too many.
+    // Both may return more names than necessary, but never too few.
     [[nodiscard]] std::set<std::string> buckets_naming(const proto::Entity& entity) const;
     [[nodiscard]] std::set<std::string> roles_naming(const proto::Entity& entity) const;
 
@@ -32,9 +35,11 @@ class GrantIndex {
     std::map<std::string, std::set<std::string>> roles_;
 };
 
+// A user or role that is about to get a new ARN, by being created, renamed or moved.
 struct Newcomer {
     proto::Entity entity;
-    // Whether the policy of this OldGrant::holder is meant for the new one. It may be empty.
+    // Tells whether the policy of an OldGrant::holder is meant for the new principal, and so stays.
+    // It may be empty.
     std::function<bool(const std::string&)> is_spared{};
     // Null: all policies are read.
     const GrantIndex* index = nullptr;
@@ -42,22 +47,22 @@ struct Newcomer {
 // The user or role that the command makes, renames or moves. It reads a few rows.
 Result<std::optional<Newcomer>> newcomer_in(const meta::View& view, const proto::Command& command);
 
-// The policy with its grants to the name of this user or role ended. nullopt: it has none.
+// Returns the policy with its grants to this user's or role's name revoked; nullopt if it has none.
 std::optional<std::string> without_grants_to(const proto::Entity& entity,
                                              const std::string& document, access::PolicyKind kind);
 
-// Does the same for each user and role that it names, and that is gone.
+// Does the same for each user and role that the policy names, and that no longer exists.
 Result<void> end_dead_grants(const meta::View& view, access::PolicyKind kind,
                              std::string* document);
 
 struct OldGrant {
     std::string holder;     // "bucket NAME" or "role NAME"
-    proto::Command ending;  // it is refused if the policy has changed since the view
+    proto::Command ending;  // revokes it; refused if the policy has changed since the view
 };
-// None if somebody has the name now. Not for a loop.
+// Returns none if somebody has the name now. It blocks, so do not call it on an event loop.
 Result<std::vector<OldGrant>> old_grants(const meta::View& view, const Newcomer& newcomer);
 
-// Until a view has none, beginning with this one. `pool` as for change().
+// Revokes stale grants until a view has none, beginning with `view`. `pool` is as for change().
 runtime::Task<Outcome<>> end_old_grants(meta::Group* group, runtime::BlockingPool* pool,
                                         meta::View view, Newcomer newcomer);
 

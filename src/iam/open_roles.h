@@ -1,4 +1,6 @@
-// Roles that everybody with an account at an OpenID provider can take. Pure over a view.
+// Finds "open" roles: those that everybody with an account at an OpenID Connect provider can
+// assume, because the trust policy has no condition that selects particular people. The admin
+// operations use it to point such roles out to the operator. It only reads a view of the metadata.
 #pragma once
 
 #include <string>
@@ -13,11 +15,12 @@ namespace hamster::iam {
 // `provider_arn` stands for any provider.
 bool is_open_to_provider(std::string_view trust_policy, std::string_view provider_arn = {});
 
-// The names of these roles. It reads all roles: not for a loop.
+// Returns the names of the roles that are open to `provider`. It reads all roles, so do not call it
+// on an event loop.
 Result<std::vector<std::string>> roles_open_to(const meta::View& view,
                                                const proto::Entity& provider);
 
-// It ends a sentence that names the role.
+// Advice for the operator, which ends a sentence that names the role.
 inline constexpr std::string_view kCloseOpenRole =
     "give its trust policy a condition on a claim such as sub or groups";
 

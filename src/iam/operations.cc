@@ -159,7 +159,7 @@ Outcome<> open_new(const Operation& operation, Call& call) {
     return check_place(*call.view, entity);
 }
 
-// Who may not do it does not learn whether the entity exists.
+// A caller who is not authorized does not learn whether the entity exists.
 Outcome<> open_by_arn(const Operation& operation, Call& call) {
     TRY_ASSIGN(const std::string arn, call.required(word_of(operation.kind) + "Arn"));
     TRY(check_arn(word_of(operation.kind) + "Arn", arn, kInvalidInput));
@@ -194,7 +194,7 @@ Outcome<> open_by_name(const Operation& operation, Call& call) {
     return {};
 }
 
-// Who may not do it learns neither whether the key exists nor whose it is.
+// A caller who is not authorized learns neither whether the key exists nor whose it is.
 Outcome<> open_by_key(const Operation& operation, Call& call) {
     TRY_ASSIGN(const std::string id, call.required("AccessKeyId"));
     TRY_ASSIGN(const auto key, call.view->credential(id));

@@ -1,5 +1,7 @@
-// The table of all operations of IAM and STS. Those of IAM are authorized here, under their name,
-// before they run: none can forget it.
+// The table of all operations of the IAM and STS APIs, and their dispatch. For an IAM operation,
+// perform() looks up the entity that the request names, and authorizes the action `iam:NAME` on it
+// before the handler runs, so no handler can forget that. STS operations do their own authorization
+// (sts.h).
 #pragma once
 
 #include <span>
@@ -9,15 +11,15 @@
 
 namespace hamster::iam {
 
-// What an operation is about.
+// How an operation finds the entity on which it acts.
 enum class About : std::uint8_t {
-    kNew,      // an entity that it makes
-    kNamed,    // one that exists
-    kCaller,   // the same; the caller if it names none
+    kNew,      // an entity that it creates
+    kNamed,    // an existing entity that the request names
+    kCaller,   // the same, or the caller if the request names none
     kKey,      // the user of an access key
     kAll,      // all of a kind
-    kSession,  // of STS
-    kToken,    // of STS; a token takes the place of the signature
+    kSession,  // none: a signed STS request
+    kToken,    // none: an STS request with a web identity token instead of a signature
 };
 
 struct Operation {
@@ -25,7 +27,9 @@ struct Operation {
     About about;
     Entity::Kind kind;
     Outcome<> (*run)(Call& call);
-    std::string_view empty_list = {};  // in place of `run`: there are no such things here
+    // If `run` is null: the name of the XML list to return empty, because Hamster has no such
+    // things.
+    std::string_view empty_list = {};
     [[nodiscard]] bool is_of_sts() const {
         return about == About::kSession || about == About::kToken;
     }

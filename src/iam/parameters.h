@@ -1,5 +1,6 @@
-// Refuses the parameters that would be dropped although they may limit what is done: to go on would
-// allow more than was asked for. Pure.
+// Rejects IAM and STS requests with parameters that Hamster does not implement or know. Such a
+// parameter, for example PermissionsBoundary, may be meant to restrict the result, so ignoring it
+// would grant more than the caller asked for. perform() checks every request with it. No I/O.
 #pragma once
 
 #include <span>
@@ -9,11 +10,11 @@
 
 namespace hamster::iam {
 
-// An operation that makes a key takes only its own parameters, another change those of any
-// operation of IAM, and a read all.
+// An operation that creates a key accepts only its own parameters. Any other change accepts those
+// of any IAM operation, and a read accepts all.
 bool takes_parameter(const Operation& operation, std::string_view name);
 
-// NotImplemented or ValidationError.
+// Fails with NotImplemented or ValidationError.
 Outcome<> check_parameters(const Operation& operation, std::span<const s3::QueryParam> parameters);
 
 }  // namespace hamster::iam

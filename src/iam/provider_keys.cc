@@ -15,8 +15,8 @@ namespace {
 // A key that the provider has withdrawn is accepted so long; longer only while it does not answer.
 constexpr runtime::Micros kKeysFresh = std::chrono::minutes(5);
 constexpr runtime::Micros kKeysUsable = std::chrono::hours(1);
-// Anybody can send a token with an unknown key: that must neither flood the provider, nor take the
-// places of S3's requests while it hangs.
+// Anybody can send a token with an unknown key. That must neither flood the provider, nor use up
+// the slots of S3 requests while the provider hangs.
 constexpr runtime::Micros kAskAgainAfter = std::chrono::seconds(2);
 constexpr std::size_t kMaxWaiting = 32;
 

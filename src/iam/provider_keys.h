@@ -1,5 +1,7 @@
-// The keys of OpenID providers, as the operator gave them or as the providers publish them. Only
-// providers that the operator has approved are ever asked. One per I/O loop.
+// Verifies the signatures of web identity tokens with the public keys of their OpenID Connect
+// provider. The keys are either configured by the operator, or fetched from the provider and cached
+// for a few minutes. Requests go only to providers that the operator has approved. Each I/O loop
+// has its own ProviderKeys.
 #pragma once
 
 #include <functional>
@@ -24,7 +26,7 @@ struct ProviderAnswer {
     int status = 0;
     std::string body;
 };
-// Ends in bounded time. It may be empty: nobody can be asked.
+// Sends one HTTP request, with a timeout. If the function is empty, no provider can be reached.
 using Fetch =
     std::function<runtime::Task<Result<ProviderAnswer>>(runtime::World*, ProviderQuestion)>;
 
@@ -34,13 +36,14 @@ runtime::Task<Result<std::string>> fetch_document(const Fetch* fetch, runtime::W
 // OpenID Connect Discovery 1.0, section 4.
 std::string configuration_url(const std::string& issuer);
 
-// That has issued the token, if it says the truth. InvalidIdentityToken.
+// Returns the provider that the token claims as its issuer. Fails with InvalidIdentityToken if that
+// is unknown or not approved.
 Outcome<Entity> provider_of(const meta::View& view, const WebToken& token);
 
 class ProviderKeys {
   public:
     ProviderKeys(runtime::World* world, Fetch fetch) : world_(world), fetch_(std::move(fetch)) {}
-    // InvalidIdentityToken, IDPCommunicationError.
+    // Fails with InvalidIdentityToken, or with IDPCommunicationError if the keys cannot be fetched.
     runtime::Task<Outcome<>> verify(const WebToken* token, Entity provider);
 
   private:

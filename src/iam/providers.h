@@ -1,4 +1,7 @@
-// OpenID providers, whose tokens may assume roles.
+// The IAM operations on OpenID Connect providers, whose tokens can be exchanged for temporary keys
+// with AssumeRoleWithWebIdentity. Nodes send requests to a provider's URL, so one that anybody but
+// root creates is unusable until the operator approves it. Each function is a handler in the table
+// of operations.h, which has authorized the request and put the provider in `call.subject`.
 #pragma once
 
 #include "iam/call.h"

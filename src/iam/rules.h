@@ -1,6 +1,8 @@
-// What holds for users, groups, roles, policies and providers, whether the IAM API or the command
-// line changes them. Pure over a view.
-// https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html
+// Validation, quotas and editing helpers for IAM entities: users, groups, roles, managed policies
+// and identity providers. Both the IAM API and the command line use them, so the same rules hold
+// for both. The functions read a view of the metadata and edit entities in memory; they commit
+// nothing. The quotas follow AWS's:
+//   https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html
 #pragma once
 
 #include <algorithm>
@@ -20,13 +22,13 @@ using Pairs = google::protobuf::RepeatedPtrField<proto::Pair>;
 
 inline constexpr int kMaxPolicyVersions = 5;
 
-// "User", as the names of operations and elements have it.
+// Returns a word such as "User", as it appears in the names of operations and XML elements.
 std::string word_of(Entity::Kind kind);
 
 bool has(const Texts& texts, std::string_view text);
 // False: it was not there.
 bool take_out(Texts* texts, std::string_view text);
-// Of tags and inline policies, the case of whose names does not count. -1: none has the name.
+// Returns the index of the tag or inline policy with this name, ignoring case; -1 if there is none.
 int place_of(const Pairs& pairs, std::string_view name);
 void set_pair(Pairs* pairs, std::string_view name, std::string_view value);
 
@@ -38,16 +40,17 @@ Outcome<> check_policy_name(std::string_view name);
 // It has the form of an ARN; it need not name anything. A wrong length is a ValidationError, a
 // wrong form is `malformed`: IAM and STS differ in that.
 Outcome<> check_arn(std::string_view field, std::string_view arn, FaultCode malformed);
-// Its name and path are well-formed.
+// Checks that the entity's name and path are well-formed.
 Outcome<> check_names(const Entity& entity);
-// And no other one has the name, and there is room for it.
+// Also checks that no other entity has the name, and that the quota for its kind allows one more.
 Outcome<> check_place(const meta::View& view, const Entity& entity);
-// Its two parts, for who makes many and counts them itself. `present`: entities of this kind.
+// The two parts of that check, for a caller that creates many entities and counts them itself.
+// `present` is the number of entities of this kind.
 Outcome<> check_name_is_free(const meta::View& view, const Entity& entity);
 Outcome<> check_room_for(Entity::Kind kind, std::size_t present);
 // In bytes without blanks, for all inline policies of a user, group or role together.
 std::size_t room_for_inline(Entity::Kind kind);
-// LimitExceeded.
+// Fails with LimitExceeded if the inline policies are too large together.
 Outcome<> check_inline_policies(const Entity& holder);
 Outcome<access::Policy> check_document(std::string_view document, access::PolicyKind kind,
                                        std::size_t most_bytes);
@@ -63,7 +66,7 @@ Outcome<> detach(Entity* holder, std::string_view arn);
 Outcome<> join(Entity* user, const Entity& group);
 Outcome<> leave(Entity* user, const Entity& group);
 Outcome<> add_version(Entity* policy, std::string_view document, std::uint64_t now_ms);
-// Sets its name, too.
+// Also sets the provider's name, which is the URL without its scheme.
 Outcome<> set_issuer(Entity* provider, std::string_view url);
 Outcome<> add_audience(Entity* provider, std::string_view audience);
 // DeleteConflict while another entity refers to it.

@@ -1,5 +1,6 @@
-// Makes temporary keys: what they end with, and how many there may be.
-// See docs/reference/iam-api.md#sts.
+// Issues the temporary keys (sessions) of STS. Each is stored in the metadata, with a record of the
+// key or token from which it was obtained, and expires no later than that key. Their number is
+// limited for each caller and for the cluster. See docs/reference/iam-api.md#sts.
 #pragma once
 
 #include <cstdint>
@@ -10,24 +11,26 @@
 
 namespace hamster::iam {
 
-// Temporary keys that have not ended. With keys of an hour, one caller can get 55 each second for
-// ever. Requests that run at the same moment can pass a limit by their number.
+// The limit on one caller's unexpired temporary keys. With keys of an hour, it allows 55 new ones
+// each second indefinitely. Concurrent requests can exceed a limit by their number.
 inline constexpr std::uint64_t kMaxSessionsOfCaller = 200'000;
 // About 1 GB of metadata. One caller can take only a tenth of it.
 inline constexpr std::uint64_t kMaxSessions = 10 * kMaxSessionsOfCaller;
 
-// Throttling: there is no room for one more temporary key of this caller.
+// Fails with Throttling if this caller, or the cluster, is at the limit.
 Outcome<> check_room(const meta::View& view, std::string_view caller, std::uint64_t now_ms);
 
-// Plans the key and writes its Credentials. `who` asks for it, and the key ends with theirs. After
-// a web token, `session` names the provider and the caller. Throttling: there are too many.
+// Plans the command that stores the key, and writes the XML element Credentials. `who` requests the
+// key, which expires no later than their own. For a web identity token, `session` must name the
+// provider and the caller. Fails with Throttling if there are too many keys.
 Outcome<> issue(Call& call, const s3::Rights& who, proto::KeySession session,
                 std::uint64_t seconds);
 
 // The pair that issue() has planned.
 Outcome<KeyPair> issued_pair(const Call& call);
 
-// For proto::KeySession: each subject of a provider has a limit of its own.
+// Returns the caller id for proto::KeySession, so that each subject of a provider has its own
+// limit.
 std::string caller_of_token(const Entity& provider, std::string_view subject);
 
 }  // namespace hamster::iam

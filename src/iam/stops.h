@@ -1,5 +1,6 @@
-// Switching a user or a lasting key off or on is a *stop*: it ends all sessions and links from
-// before it for good (docs/adr/0073).
+// Makes disabling a user or a long-term access key permanent for what was issued before. Each
+// switch off or on is a *stop*, whose time is stored. All temporary keys and presigned URLs from
+// before that time stay invalid, even after the user or key is enabled again (docs/adr/0073).
 #pragma once
 
 #include <cstdint>
@@ -9,9 +10,10 @@
 
 namespace hamster::iam {
 
-// For what people are told. False if the level is too low, or cannot be read.
+// Whether stops are recorded, for messages to the operator. False if the format level is too low,
+// or cannot be read.
 bool are_stops_final(const meta::View& view);
-// For `stopped_ms` in a command. 0 while the level of the cluster is too low.
+// Returns the value for `stopped_ms` in a command; 0 while the cluster's format level is too low.
 Result<std::uint64_t> time_of_stop(const meta::View& view, std::uint64_t now_ms);
 
 Outcome<> plan_key_status(const meta::View& view, const proto::Credential& key, bool is_inactive,
@@ -19,8 +21,8 @@ Outcome<> plan_key_status(const meta::View& view, const proto::Credential& key, 
 
 // The time of the stop, if the command switches something on. Else 0.
 std::uint64_t resumes_at(const proto::Command& command);
-// Links are dated in seconds, and those of the second of a stop have ended. This waits for the next
-// one, so that a link works if it is signed after the answer.
+// Presigned URLs are dated in seconds, and those from the second of a stop are invalid. This waits
+// for the next second, so that a URL that is signed after the response works.
 runtime::Task<void> outwait_stop(runtime::Clock* clock, std::uint64_t stopped_ms);
 
 }  // namespace hamster::iam

@@ -1,5 +1,8 @@
-// Temporary keys. Each is a row of the metadata, so it can be revoked like any other.
-// https://docs.aws.amazon.com/STS/latest/APIReference/
+// The operations of AWS's Security Token Service (STS), which issue temporary keys. Each such key
+// is a row of the metadata (sessions.h), so it can be revoked like any other key. The functions are
+// handlers in the table of operations.h; unlike those of IAM, they authorize the request
+// themselves.
+//   https://docs.aws.amazon.com/STS/latest/APIReference/
 #pragma once
 
 #include "iam/call.h"

@@ -1,5 +1,7 @@
-// What a web token may do without a role: its provider has a rule for its audience, which names
-// policies, or a claim that names them. Pure over a view. See docs/adr/0084.
+// Decides which policies a web identity token gets when AssumeRoleWithWebIdentity names no role, as
+// MinIO's clients do. The token's OpenID Connect provider can have one rule for each audience. A
+// rule either lists policies, or names a claim of the token that lists them. The functions only
+// read a view of the metadata. See docs/adr/0084.
 #pragma once
 
 #include <optional>
@@ -12,12 +14,14 @@
 
 namespace hamster::iam {
 
-// InvalidInput: one of its rules is malformed, or for an audience that the provider lacks.
+// Fails with InvalidInput if a rule of the provider is malformed, or is for an audience that it
+// lacks.
 Outcome<> check_token_rules(const Entity& provider);
 
 // Null: there is none.
 const proto::TokenRule* token_rule_for(const Entity& provider, std::string_view audience);
-// Of a token for several audiences, `role_arn` can choose one, by MinIO's ARN for that client.
+// For a token with several audiences, `role_arn` can select one: it is then MinIO's ARN for that
+// client.
 const proto::TokenRule* token_rule_for(const Entity& provider, const WebToken& token,
                                        std::string_view role_arn);
 
@@ -28,7 +32,8 @@ void drop_stale_token_rules(Entity* provider);
 Result<std::optional<Entity>> policy_for_tokens(const meta::View& view,
                                                 const proto::TokenRule& rule,
                                                 std::string_view name);
-// AccessDenied: the token gets none.
+// Fails with AccessDenied if the token gets no policy, or a policy that the rule lists does not
+// exist.
 Outcome<std::vector<Entity>> policies_of_token(const meta::View& view, const proto::TokenRule& rule,
                                                const WebToken& token);
 // All that some token can get, by any rule of any provider. It reads all providers and policies.

@@ -1,5 +1,7 @@
-// Tokens of OpenID providers (RFC 7519) and the keys that sign them (RFC 7517). Pure. Nothing in a
-// token says where its keys are to be found: `jku`, `jwk` and `x5u` are not read.
+// Parses and checks web identity tokens, which are the JWTs of OpenID Connect providers (RFC 7519),
+// and the JWK sets with the keys that sign them (RFC 7517). Parsing verifies nothing: call
+// is_signed_by() and check_claims() before trusting a token. A token never decides where its keys
+// come from, so `jku`, `jwk` and `x5u` are ignored. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +17,7 @@
 
 namespace hamster::iam {
 
-// As it claims to be.
+// The contents of a token, as it claims them.
 struct WebToken {
     std::string algorithm;
     std::string key_id;
@@ -30,24 +32,26 @@ struct WebToken {
     std::set<std::string> text_claims;  // the names of those that are one value, and not in a list
     s3::SentFacts tags;                 // for the session
 };
-// InvalidIdentityToken.
+// Fails with InvalidIdentityToken.
 Outcome<WebToken> parse_web_token(std::string_view text);
-// Of a JSON object, or of a JWT, whose signature is not checked. All but `aud`. One inside
-// another is named OUTER.INNER. InvalidIdentityToken: there are too many.
+// Returns all claims but `aud` of a JSON object, or of a JWT, whose signature is not checked. A
+// nested claim is named OUTER.INNER. Fails with InvalidIdentityToken if there are too many.
 Outcome<s3::SentFacts> claims_in(std::string_view text);
-// With names in lower case, since condition keys have none. A name with capitals stands in neither
-// for another spelling in the token, nor for a usual claim such as `sub`.
+// Returns the claims with names in lower case, since policy condition keys are case-insensitive. A
+// name with capitals is dropped if it would stand in for another spelling in the token, or for a
+// standard claim such as `sub`.
 s3::SentFacts claims_for_conditions(const WebToken& token);
 
-// Those of a JWK set that are for signatures. kInvalid: there is none.
+// Returns the signing keys of a JWK set. Fails with kInvalid if there is none.
 Result<std::vector<crypto::WebKey>> parse_key_set(std::string_view text);
-// Out of /.well-known/openid-configuration. kInvalid: it is not the issuer's, or not safe.
+// Reads `jwks_uri` from /.well-known/openid-configuration. Fails with kInvalid if the document
+// names another issuer, or the URL is neither HTTPS nor at the issuer's origin.
 Result<std::string> key_set_url(std::string_view configuration, std::string_view issuer);
 
 bool is_signed_by(const WebToken& token, const std::vector<crypto::WebKey>& keys);
-// It is one of its audiences, or the client of the console.
+// Whether `audience` is one of the provider's audiences, or the client id of the web console.
 bool accepts_audience(const proto::Entity& provider, std::string_view audience);
-// It is valid now, and meant for us: answers the audience.
+// Checks that the token is valid now and has an accepted audience, and returns that audience.
 Outcome<std::string> check_claims(const WebToken& token, const proto::Entity& provider,
                                   std::uint64_t now_ms);
 
