@@ -1,4 +1,6 @@
-// How long to wait after a failure. All that tries again with growing pauses uses this.
+// Exponential backoff: computes how long to wait before a retry, optionally with jitter. All code
+// that retries with growing delays uses this. It holds only the parameters; the caller counts the
+// failures and does the waiting.
 #pragma once
 
 #include <chrono>
@@ -12,9 +14,10 @@ struct Backoff {
     runtime::Micros first = std::chrono::seconds(1);  // it doubles with each failure
     runtime::Micros longest = std::chrono::minutes(1);
 
-    // After so many failures in a row, from 1 on.
+    // Returns the delay after this many consecutive failures, counted from 1.
     [[nodiscard]] runtime::Micros after(std::uint32_t failures) const;
-    // The same, less up to a half by chance: those who failed together do not come back together.
+    // The same with jitter: up to half of the delay is taken off at random, so that callers that
+    // failed together do not retry together.
     [[nodiscard]] runtime::Micros after(std::uint32_t failures, runtime::Random* random) const;
 };
 

@@ -1,6 +1,9 @@
-// Where a long job goes on after a restart: one number in a file of this node
-// (docs/formats/bookmark.md). It may be lost, old or too large. So it only says where to begin,
-// never that what lies before it is done. One loop.
+// Saves the position of a long background job, so that the job can resume there after a restart.
+// The position is one number in a file of this node (docs/formats/bookmark.md).
+//
+// The file may be lost, stale or too far ahead. So the position is only a hint where to begin, and
+// never proves that the work before it is done. A failure to save is not reported to the caller.
+// Use it from one event loop.
 #pragma once
 
 #include <chrono>
@@ -19,20 +22,22 @@ class Bookmark {
     Bookmark(runtime::World* world, std::string_view job)
         : world_(world), path_(std::string("bookmark.").append(job)) {}
 
-    // The place, if it is one on the way to this goal; else 0. `goal`: any bytes that differ from
-    // one task of the job to the next.
+    // Returns the saved position if it was saved for the same `goal`, and 0 otherwise. `goal` is
+    // any byte string that identifies the job's current task.
     runtime::Task<std::uint64_t> open(std::string goal);
-    // In memory only.
+    // Changes the position in memory only.
     void move_to(std::uint64_t place) { place_ = place; }
-    // After some work. It writes a new place, and only once in kSaveEvery.
+    // Call this after some work. It writes the position if that has changed, at most once per
+    // kSaveEvery.
     runtime::Task<void> save();
-    // There is no goal any more. Only the first of several calls touches the disk.
+    // Deletes the file when the job has no task any more. Only the first of several calls touches
+    // the disk.
     runtime::Task<void> remove();
 
   private:
     runtime::World* world_;
     std::string path_;
-    std::string head_;  // of the file: version and goal. Empty: not open
+    std::string head_;  // the start of the file: version and hash of the goal; empty before open()
     std::uint64_t place_ = 0;
     std::uint64_t saved_place_ = 0;
     runtime::Time saved_at_;

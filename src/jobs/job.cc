@@ -88,7 +88,8 @@ Task<void> Job::catch_up() {
 
 void Job::end() { stop_.request(); }
 
-// Called again and again while the node does not lead: a pause on another loop may miss one call.
+// Called repeatedly while the node is not the leader, because a pause() on another loop may miss
+// one call.
 void Job::lose_turn() {
     has_turn_ = false;
     if (has_stepped_) wake();
@@ -145,7 +146,7 @@ Task<Micros> Job::take_step() {
     co_return settle(std::move(next), control_->clock.now() - begun);
 }
 
-// Returns the rest before the next step.
+// Returns the delay before the next step.
 Micros Job::settle(Result<Next> next, Micros took) {
     if (!next) {
         note_error(std::move(next).error().context);

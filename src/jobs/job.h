@@ -1,5 +1,11 @@
-// One job: what a room says about it (Spec), what a step answers (Next), and what a step works with
-// (Job). docs/internals/jobs.md.
+// A recurring background job of a node, such as a scrub or the audit export
+// (docs/internals/jobs.md). A module describes its job in a `Spec`, whose main part is the step: a
+// coroutine that the runner (runner.h) calls again and again. The step returns a `Next`, which
+// decides when it is called next, or an error. It receives the `Job`, through which it reports
+// progress and learns that it must stop.
+//
+// A job is stalled, which raises an alarm, if it has work but has made no progress for 15 minutes,
+// and has not declared what it waits for.
 #pragma once
 
 #include <atomic>
@@ -23,10 +29,11 @@ namespace hamster::jobs {
 
 class Job;
 
-// For a moment two nodes may think that they lead: a step must bear that.
+// Which nodes run a job. Two nodes may briefly both believe that they are the leader, and a step
+// must tolerate that.
 enum class Who : std::uint8_t { kEachNode, kLeader };
 
-// How a step has ended, if not with an error.
+// The outcome of a step that did not fail.
 struct Next {
     enum class Kind : std::uint8_t { kIdle, kMore, kBusy, kWaits, kDone };
     Kind kind = Kind::kIdle;
@@ -35,38 +42,44 @@ struct Next {
 
     // Nothing is left to do. The next step comes after Spec::every.
     static Next idle() { return {}; }
-    // It has advanced, and there is more. The job rests as long as the step took: clients get half
-    // of the time.
+    // The step made progress, and there is more work. The job pauses for as long as the step took,
+    // so that client requests get half of the time.
     static Next more() { return {.kind = Kind::kMore}; }
-    // Work is under way in other tasks, which tell the job when they advance or fail.
+    // Other tasks are doing the work, and report their progress and failures to the job.
     static Next busy() { return {.kind = Kind::kBusy}; }
     // See Job::wait_for().
     static Next waits_for(std::string what) { return {Kind::kWaits, std::move(what)}; }
-    // The job ends, and leaves the list.
+    // The job ends, and is removed from the runner's list.
     static Next done() { return {.kind = Kind::kDone}; }
-    // The same, with another rest.
+    // Returns the same outcome with a different delay before the next step.
     [[nodiscard]] Next after(runtime::Micros time) const { return {kind, what, time}; }
 };
 
 using Step = runtime::Task<Result<Next>>;
 
 struct Spec {
-    std::string name;          // as "audit-export". Scripts and metrics use it: it never changes
-    std::string subject = {};  // which of several with this name: a webhook, a link. Never a key
+    // Such as "audit-export". It never changes, because scripts and metrics use it.
+    std::string name;
+    // Distinguishes jobs with the same name, such as one per webhook or replication link. Never an
+    // object key.
+    std::string subject = {};
     Who who = Who::kEachNode;
-    // Keeps the node itself going, and has no progress to show. Listed only on request or in
-    // trouble.
+    // A routine job that keeps the node itself running and has no progress to show. It is listed
+    // only on request, or when it is in trouble.
     bool is_chore = false;
-    bool has_own_alarm = false;  // for its failures: then only a step that hangs is a stall
-    runtime::Micros every = std::chrono::seconds(1);  // the rest between two looks for work
+    // Its failures raise an alarm of their own, so only a step that hangs counts as a stall.
+    bool has_own_alarm = false;
+    runtime::Micros every = std::chrono::seconds(1);  // the polling interval while idle
     runtime::Micros first_after{0};
-    std::optional<Backoff> retry = {};  // after a step that fails; none: after `every`
-    runtime::World* loop = nullptr;     // of the steps; null: the control loop
+    std::optional<Backoff> retry = {};  // after a failed step; if unset, wait for `every`
+    runtime::World* loop = nullptr;     // where steps run; null: the control loop
     // A plain lambda that calls a coroutine. Steps of one job never overlap.
     std::function<Step(Job*)> step;
-    // After the last step of a turn: the node leads no more, or the job ends. On the same loop.
+    // Called after the last step, when the node loses leadership or the job ends. It runs on the
+    // same loop as the steps.
     std::function<runtime::Task<void>()> resign = {};
-    // Each disk has such a job, and is its subject. The list has one row for all that work.
+    // There is one such job per disk, with the disk as its subject. Runner::list() merges them into
+    // one row, except those that fail or stall.
     bool is_of_disk = false;
 };
 
@@ -80,37 +93,40 @@ struct Status : Standing {
     bool is_of_disk = false;
 };
 
-// Any loop, except where said.
+// Its methods may be called from any event loop, except where noted.
 class Job {
   public:
-    // Group::add() makes and runs one. A job that nobody runs serves to call a step directly.
+    // Group::add() creates and runs a job. A Job that is constructed directly is not run; it serves
+    // to call a step by hand.
     Job(runtime::World* control, Spec spec);
 
-    // False: the step must return soon, because the job ends or the node leads no more. It stays
-    // false until the step has returned, and `resign` too.
+    // Returns false if the step must return soon, because the job is ending or the node has lost
+    // leadership. It stays false until the step and Spec::resign have returned.
     [[nodiscard]] bool goes_on() const { return has_turn_ && !stop_.is_requested(); }
-    // Sleeps inside a step, but only while goes_on(), which it returns.
+    // Sleeps inside a step, and wakes early if goes_on() becomes false. Returns goes_on().
     runtime::Task<bool> pause(runtime::Micros time) const;
 
-    // Some work is done. A long step says so often, or reports progress.
+    // Records that some work was done. A long step must call this or report() often.
     void advance();
-    // It counts as an advance if `done` has grown.
+    // Updates the progress. This counts as advance() if `done` has grown.
     void report(Progress progress);
-    // There is work, and it rightly waits. The text completes "waits for ...". That is never an
-    // alarm: so what can last for ever needs an alarm of its own, or is an error. An advance, an
-    // error or an empty text ends it.
+    // Declares that the job has work but is legitimately blocked. `what` completes the phrase
+    // "waits for ...". A waiting job never counts as stalled, so a wait that can last for ever
+    // needs an alarm of its own, or must be reported as an error. Progress, an error or an empty
+    // `what` ends the wait.
     void wait_for(std::string what);
-    // A failure that does not end the step. The log gets it once.
+    // Records a failure that does not end the step. A repeated failure is logged only once.
     void note_error(std::string text);
 
-    // The next step comes without a rest. Control loop.
+    // Runs the next step without the usual delay. Control loop only.
     void wake();
-    // The same, and waits until a step that begins after this call has not said Next::more(). A job
-    // of the leader takes no step elsewhere. Control loop.
+    // Like wake(), and then waits until a step that began after this call has returned something
+    // other than Next::more(). On a node that is not the leader, a leader-only job takes no step.
+    // Control loop only.
     runtime::Task<void> catch_up();
-    // No further step comes.
+    // Ends the job: no further step begins.
     void end();
-    // Its last step has returned, and `resign` too.
+    // Whether its last step and Spec::resign have returned.
     [[nodiscard]] bool has_ended() const { return has_ended_; }
     [[nodiscard]] bool is_stalled(runtime::Time now) const;
     [[nodiscard]] Status status() const;
@@ -132,9 +148,9 @@ class Job {
     runtime::Stop stop_;
     std::atomic<bool> has_turn_ = true;
     std::atomic<bool> has_ended_ = false;
-    bool has_stepped_ = false;  // in this turn
+    bool has_stepped_ = false;  // since the job began or last resigned
     bool is_woken_ = false;
-    bool has_more_ = false;       // by the last step
+    bool has_more_ = false;       // the last step returned Next::more()
     std::uint64_t asked_ = 0;     // calls of catch_up()
     std::uint64_t answered_ = 0;  // those that may return
     runtime::Signal caught_up_;

@@ -1,6 +1,11 @@
-// The one gate for all that a store sends to other places: replicas, messages to a second site,
-// events, audit files and the requests of imports. It is shut in a copy of a data directory
-// (docs/adr/0069). Once open, it stays so until the node stops. Any loop.
+// The egress gate: one switch for everything that a store sends to other systems, namely replicas,
+// messages to a second site (its read-only replica), events, audit files and the requests of
+// imports.
+//
+// The gate is closed while a node runs from a copy of a data directory, so that a clone or a
+// restored backup cannot act as the original (docs/adr/0069). The operator opens it with `hamster
+// confirm-move`. Once open, it stays open until the node stops. Senders must check it themselves.
+// May be used from any event loop.
 #pragma once
 
 #include <atomic>
@@ -19,13 +24,14 @@ class Outlet {
     std::atomic<bool> is_open_ = false;
 };
 
-// Parts that run without a node have none.
+// A null gate counts as open. Components that run without a node have none.
 inline bool is_shut(const Outlet* outlet) { return outlet != nullptr && !outlet->is_open(); }
 
-// What a step answers that has something to send.
+// What a job's step returns if it has something to send while the gate is closed.
 inline Next waits_for_outlet() { return Next::waits_for("`hamster confirm-move`"); }
 
-// For whoever makes a client.
+// Fails with kPrecondition if the gate is closed. Check this before creating a client for another
+// system.
 inline Result<void> pass_outlet(const Outlet* outlet) {
     if (!is_shut(outlet)) return {};
     return fail(Code::kPrecondition,

@@ -1,5 +1,6 @@
-// Keeps work within a rate in bytes per second. A caller goes on when all that was taken before it
-// has had its time. One loop.
+// Throttles background work to a rate in bytes per second, like a token bucket. A caller of take()
+// waits until all bytes that were taken before it have been paid for at that rate; its own bytes
+// delay the next caller. Use it from one event loop.
 #pragma once
 
 #include <cstdint>
@@ -11,16 +12,16 @@ namespace hamster::jobs {
 
 class Pace {
   public:
-    // Sleeps, as Job::pause() does. False: the caller must give up.
+    // Sleeps, like Job::pause(). Returns false if the caller must give up.
     using Pause = std::function<runtime::Task<bool>(runtime::Micros)>;
 
-    // Time in which nothing was taken counts for `burst` at most.
+    // Idle time earns credit, up to `burst`.
     explicit Pace(runtime::Clock* clock, runtime::Micros burst = {})
         : clock_(clock), burst_(burst) {}
 
-    // 0: no limit. It counts for those who wait already, too.
+    // 0 means no limit. The new rate also applies to callers that are already waiting.
     void set_rate(std::uint64_t bytes_per_s);
-    // False if `pause` has said so.
+    // Returns false if `pause` did.
     runtime::Task<bool> take(std::uint64_t bytes, Pause pause);
 
   private:
@@ -30,7 +31,7 @@ class Pace {
     runtime::Micros burst_;
     std::uint64_t bytes_per_s_ = 0;
     std::uint64_t taken_ = 0;  // only grows
-    double owed_ = 0;          // bytes of it that have not had their time; below 0: saved up
+    double owed_ = 0;          // the bytes of taken_ that are not paid for yet; negative: credit
     runtime::Time paid_at_;
 };
 

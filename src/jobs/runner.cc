@@ -11,10 +11,11 @@ using runtime::Task;
 
 namespace {
 
-// So soon a step that runs learns that its node leads no more.
+// A running step learns within this time that its node has lost leadership.
 constexpr runtime::Micros kLookWhoLeadsEvery = std::chrono::milliseconds(250);
 
-// The sum runs while one of them does, and ends with the last one.
+// Merges the status of one disk's job into a row that is running while any of them is, and ends
+// with the last of them.
 void fold_into(Status* sum, const Status& one) {
     if (!one.last_error.empty() &&
         (sum->last_error.empty() || one.last_error_age < sum->last_error_age)) {

@@ -1,5 +1,8 @@
-// Runs the background work of a node, and lists it. A node has one Runner. Each part of the node
-// adds its jobs to a Group of its own, because parts stop one after the other. Control loop.
+// Runs the background jobs of a node (job.h) and reports their status. A node has one `Runner`,
+// which lists all jobs. Each component adds its jobs through a `Group` of its own, because
+// components are stopped one after the other, each with its jobs.
+//
+// Use both only on the control loop, the thread that runs Raft and the background work.
 #pragma once
 
 #include <functional>
@@ -16,14 +19,17 @@ namespace hamster::jobs {
 
 class Runner {
   public:
-    // Without `leads` the node is alone, and always leads.
+    // `leads` tells whether this node is the Raft leader. Without it the node is taken for a
+    // single-node cluster, and always is.
     explicit Runner(runtime::World* control, std::function<bool()> leads = {})
         : control_(control), leads_(std::move(leads)) {}
 
     [[nodiscard]] bool leads() const { return !leads_ || leads_(); }
-    // The jobs that this node has to run now, by name and subject. See Spec::is_of_disk.
+    // Returns the jobs that this node currently has to run, sorted by name and subject. Per-disk
+    // jobs are merged; see Spec::is_of_disk.
     [[nodiscard]] std::vector<Status> list() const;
-    // Cheap enough to ask each second, also with thousands of jobs.
+    // Returns at most `most` stalled jobs. Cheap enough to call every second, even with thousands
+    // of jobs.
     [[nodiscard]] std::vector<Status> stalled(std::size_t most) const;
 
   private:
@@ -36,15 +42,16 @@ class Runner {
 
 class Group {
   public:
-    // The runner outlives it. `room`: a literal, under which the errors are logged.
+    // `runner` must outlive the group. `room` is the module name under which errors are logged, and
+    // must be a string literal.
     explicit Group(Runner* runner, std::string_view room = "jobs") : runner_(runner), room_(room) {}
 
-    // Starts the job. After end() it takes no step.
+    // Starts the job. A job that is added after end() never takes a step.
     std::shared_ptr<Job> add(Spec spec);
     // Ends all jobs, and does not wait.
     void end();
     [[nodiscard]] bool is_ending() const { return stop_.is_requested(); }  // any loop
-    // The same, and waits for the steps that run.
+    // Ends all jobs, and waits for the steps that are running.
     runtime::Task<void> stop();
 
   private:

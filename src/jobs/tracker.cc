@@ -11,7 +11,7 @@ using runtime::Time;
 
 namespace {
 
-// Most steps only look whether there is work. One that takes longer is shown as running.
+// Most steps only poll for work. One that takes longer than this is shown as running.
 constexpr Micros kLongestLook = std::chrono::seconds(2);
 // The time that is left follows from the last one to two spans of this length.
 constexpr Micros kEstimateSpan = std::chrono::minutes(1);
@@ -88,7 +88,8 @@ bool Tracker::note_error(Time now, std::string text) {
     return is_news;
 }
 
-// By how fast the rest shrinks: a job that gets new work as fast as it works has no end.
+// The estimate uses the rate at which the remaining work shrinks, so there is none for a job that
+// gets new work as fast as it completes it.
 std::optional<Micros> Tracker::time_left(Time now) const {
     const std::uint64_t left = left_of(standing_.progress);
     if (left == 0 || left >= older_.left || now - older_.at < kFirstEstimateAfter) return {};

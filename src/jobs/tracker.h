@@ -1,7 +1,9 @@
-// What a job does, how far it is, and whether it has stalled. No I/O: times come in as values.
+// Tracks the state of one background job (job.h) for status reports and alarms: what it is doing,
+// how far it has come, how much time is left, and for how long it has made no progress.
 //
-// A job should advance while it has work and names nothing that it waits for. So a step that hangs
-// stalls, and so do steps that only fail.
+// A job is expected to make progress while it has work and has not declared what it waits for. So a
+// step that hangs counts as stalled, and so do steps that only fail. The tracker does no I/O and
+// reads no clock: the caller passes the time in. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -16,19 +18,19 @@ enum class State : std::uint8_t { kIdle, kRunning, kWaiting, kFailing };
 
 struct Progress {
     std::uint64_t done = 0;
-    std::uint64_t total = 0;  // with what is done; 0: not known
+    std::uint64_t total = 0;  // includes `done`; 0 if unknown
     std::string unit;         // in the plural; "bytes" is shown as a size
 };
 
 struct Standing {
     State state = State::kIdle;
     Progress progress;
-    std::optional<runtime::Micros> left;  // if it goes on as of late
+    std::optional<runtime::Micros> left;  // estimated from the recent rate of progress
     std::string waits_for;
-    std::string last_error;  // stays when the job works again
+    std::string last_error;  // is kept after the job has recovered
     runtime::Micros last_error_age{0};
     std::uint32_t failures = 0;    // in a row
-    runtime::Micros still_for{0};  // for so long it should have advanced, and has not
+    runtime::Micros still_for{0};  // for how long progress has been due but has not come
 };
 
 class Tracker {
@@ -40,7 +42,8 @@ class Tracker {
     void note_advance(runtime::Time now);
     void note_progress(runtime::Time now, Progress progress);
     void note_wait(runtime::Time now, std::string what);
-    // True if that is news: the job has worked till now, or has failed with another text.
+    // Returns true if the error is new: the job has worked until now, or last failed with a
+    // different message.
     bool note_error(runtime::Time now, std::string text);
 
     [[nodiscard]] bool has_failed() const { return standing_.failures > 0; }
@@ -58,7 +61,7 @@ class Tracker {
 
     Standing standing_;
     std::optional<runtime::Time> step_began_;
-    std::optional<runtime::Time> due_since_;  // from then on it should have advanced
+    std::optional<runtime::Time> due_since_;  // since when progress has been expected
     std::optional<runtime::Time> failing_since_;
     runtime::Time error_at_;
     Mark older_;
