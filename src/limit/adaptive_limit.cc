@@ -43,7 +43,8 @@ bool AdaptiveLimit::add(Turn turn, Us now) {
     return now - window_.began >= std::max(kWindow, window_.own / window_.samples);
 }
 
-// It rises only while so little runs that nothing can be waiting: then the node itself is slower.
+// The baseline rises only while so little is running that nothing can be queueing, because then the
+// node itself must have become slower.
 void AdaptiveLimit::learn_baseline(Us own, bool is_quiet) {
     if (own < baseline_) {
         baseline_ = (baseline_ + own) / 2;
@@ -63,8 +64,8 @@ void AdaptiveLimit::adjust(bool others_are_quiet, Us now) {
     is_saturated_ = seen.was_full && own >= allowed() / 4 * 3;
     full_windows_ = seen.was_full ? full_windows_ + 1 : 0;
 
-    // Little's law: at the same rate, the places in use grow with the time that each is held. The
-    // root damps the step, because a window also has turns from before the last change.
+    // Little's law: at the same throughput, the slots in use grow with the time that each is held.
+    // The square root damps the step, because a window also has turns from before the last change.
     const double ratio =
         static_cast<double>(allowed() + client) / static_cast<double>(own + client + 1);
     const double factor = std::clamp(std::sqrt(ratio), kLeastFactor, kMostFactor);

@@ -1,8 +1,11 @@
-// Finds how many requests of one class the node can work on at once (docs/adr/0032). Pure.
+// An adaptive concurrency limit for one class of requests: it finds out how many of them the node
+// can work on at once (docs/adr/0032). `Limiter` has one for each class.
 //
-// A sample is the time that one turn spent with the node's own resources: commit, disk, memory and
-// loop. The baseline is that time on a quiet node, and what a turn takes beyond it is waiting. The
-// limit is moved so that the waiting stays near a target. It always lies between floor and ceiling.
+// Each sample is the time that one turn (a small request, or one MiB of a large one) spent on the
+// node's own resources: commit, disk, memory and event loop. The baseline is that time on an idle
+// node; anything beyond it is queueing delay. After each window of samples the limit is adjusted to
+// keep that delay near a target, but it always stays between a floor and a ceiling. No I/O, and not
+// thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -16,15 +19,15 @@ struct Range {
     std::uint32_t ceiling = 1;
 };
 
-// How long a turn may wait: this, or the baseline if that is longer. With half of it, a disk
-// stood idle for a quarter of the time.
+// The target queueing delay of a turn: this value, or the baseline if that is longer. With half of
+// this value, a disk was idle for a quarter of the time.
 inline constexpr Us kTargetWait = 100 * kMillisecond;
 
 class AdaptiveLimit {
   public:
     struct Turn {
         Us own = 0;     // spent with the node's resources
-        Us client = 0;  // for which it held its place while it waited for its client
+        Us client = 0;  // spent waiting for its client while it held a slot
     };
 
     AdaptiveLimit(Range range, std::uint32_t first);
@@ -32,15 +35,16 @@ class AdaptiveLimit {
     [[nodiscard]] std::uint32_t value() const { return static_cast<std::uint32_t>(limit_); }
     [[nodiscard]] const Range& range() const { return range_; }
     [[nodiscard]] Us baseline() const { return baseline_; }
-    // Whether, in the last window, the limit held requests back and the others had to wait.
+    // Whether, in the last window, the limit held requests back and those that ran were delayed
+    // too.
     [[nodiscard]] bool is_saturated() const { return is_saturated_; }
 
     void note_working(std::uint32_t working);
-    // A request found no place.
+    // Records that a request found no free slot.
     void note_full() { window_.was_full = true; }
-    // True when the window has enough samples: call adjust() then.
+    // Adds a sample. Returns true when the window is complete; call adjust() then.
     bool add(Turn turn, Us now);
-    // `others_are_quiet`: no other class works above its floor.
+    // `others_are_quiet`: no other class has more running turns than its floor.
     void adjust(bool others_are_quiet, Us now);
 
   private:

@@ -13,13 +13,14 @@ namespace {
 // A batch has so many turns at least, and lasts so long at least.
 constexpr std::uint32_t kBatchTurns = 100;
 constexpr Us kBatchLasts = kSecond;
-// What is normal comes from so many batches. The newest ones do not count yet: the failure that
-// leads to a repair is not normal.
+// The normal latency comes from this many batches. The newest batches are left out, because they
+// may contain the failure that is about to cause a repair.
 constexpr std::size_t kNormalBatches = 6;
 constexpr std::size_t kNewBatches = 3;
-// Nor does a batch that is so much slower than the calmest: a new layout can take longer to spread.
+// A batch that is this much slower than the fastest one is left out too, because a new layout can
+// take longer to reach all nodes.
 constexpr Us kStallFactor = 4;
-// No client misses this time, and it is not worth a slower repair.
+// No client notices a latency this low, so it is not worth slowing repair down.
 constexpr Us kNeverLate = 2 * kMillisecond;
 constexpr Us kClientsStay = 2 * kSecond;
 

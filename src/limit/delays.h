@@ -1,5 +1,7 @@
-// How many turns of clients a node has compared with their normal time, and how many of these were
-// late (delay_watch.h). Both count from the start of the node.
+// Two counters by which background repair decides whether it is slowing clients down: how many
+// turns of client requests were compared with their normal latency, and how many of those were late
+// (delay_watch.h). A turn is a small request, or one MiB of a large one. Both count from the start
+// of the node.
 #pragma once
 
 #include <cstdint>

@@ -4,8 +4,8 @@ namespace hamster::limit {
 
 namespace {
 
-// What has begun goes first, because it holds memory. But transfers can last for hours, so a new
-// request may pass them after so many of their turns.
+// Requests that have begun go first, because they hold memory. But transfers can last for hours, so
+// a new request may overtake them after this many of their turns.
 constexpr std::uint32_t kTurnsUntilNewOne = 8;
 
 Ticket* take_first(std::deque<Ticket*>* tickets) {

@@ -1,6 +1,10 @@
-// The requests of one class that wait for a place. Each user has a line, and the lines are served
-// in turns, so a user who sends more does not get more. A request that was admitted before, and
-// waits for its next turn, is never refused. Pure.
+// The queue in which requests of one class wait for a concurrency slot of the `Limiter`. Each user
+// has a queue of their own, and these are served round-robin, so a user who sends more requests
+// does not get a larger share.
+//
+// A new request is rejected if its user's queue is full, or if it waits too long. An admitted
+// request, that is, one that has begun and waits to transfer its next MiB, is never rejected. The
+// queue does not own the tickets. No I/O, and not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -13,43 +17,46 @@
 
 namespace hamster::limit {
 
-// A new request is refused when it has waited so long, and more than kShortLine new ones wait in
-// its line. Three tries of an SDK then last through a burst of more than ten seconds.
+// A new request is rejected after this wait if its user has more than kShortLine new requests
+// queued. An SDK's three attempts then outlast a burst of more than ten seconds.
 inline constexpr Us kQueueWait = 3 * kSecond;
-// Clients at their defaults have fewer requests under way. They rather wait, also for an election.
+// Clients with default settings have fewer requests in flight than this. For them it is better to
+// wait, even through a leader election.
 inline constexpr std::size_t kShortLine = 64;
-// In a short line. SDKs give up after 30 s or more.
+// The longest wait in a short queue. SDKs time out after 30 s or more.
 inline constexpr Us kLongestQueueWait = 20 * kSecond;
-// In a long line, for a request that is sending. Its refusal costs a body and a connection, and
-// brings the next body; while it waits, TCP holds its client back.
+// The longest wait in a long queue for a request whose body is already being sent. Rejecting it
+// wastes the body and the connection, and only makes the client send again; while it waits, TCP
+// flow control holds the client back.
 inline constexpr Us kSendingQueueWait = 10 * kSecond;
-// New requests in one line; more are refused at once. Not those that are sending: the places for
-// connections bound them.
+// The most new requests in one user's queue; further ones are rejected at once. Requests whose body
+// is being sent do not count, because the connection limiter bounds them.
 inline constexpr std::size_t kLongestLine = 2048;
 
 class FairQueue {
   public:
-    // What the limiter allows a user now.
+    // Which of a user's requests the limiter would let run now: none, only those already admitted,
+    // or all.
     enum class Allowed : std::uint8_t { kNothing, kAdmitted, kAll };
 
     [[nodiscard]] bool empty() const { return size_ == 0; }
     [[nodiscard]] std::size_t size() const { return size_; }
 
-    // False when the line is too long. `ticket->since` is the time now.
+    // Returns false if the user's queue is full. `ticket->since` must be the current time.
     [[nodiscard]] bool push(Ticket* ticket);
-    // From the next line that may go on; null when none may.
+    // Returns a request of the next user who is allowed to run one, or null if there is none.
     Ticket* pop(const std::function<Allowed(std::uint64_t user)>& allowed);
     // Takes out the requests that have waited too long.
     std::vector<Ticket*> take_overdue(Us now);
 
   private:
-    // In the order in which they are served.
+    // One user's requests. The three queues are listed in order of priority.
     struct Line {
         std::deque<Ticket*> admitted;
         std::deque<Ticket*> retries;
         std::deque<Ticket*> fresh;
         std::uint64_t turns_since_new_one = 0;
-        std::size_t sending = 0;  // of the new ones
+        std::size_t sending = 0;  // new requests whose body is being sent
 
         [[nodiscard]] std::size_t new_ones() const { return retries.size() + fresh.size(); }
         [[nodiscard]] bool empty() const { return admitted.empty() && new_ones() == 0; }

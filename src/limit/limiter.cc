@@ -36,7 +36,8 @@ Limiter::Limiter(Options options) : options_(options) {
     for (const Class work : kClasses) lanes_.push_back({first_limit(work, options_)});
 }
 
-// A user without a place gets one beyond the limit: it does not wait for another user's slow turns.
+// A user who holds no slot may exceed the limit by one, so as not to wait for another user's slow
+// turns.
 bool Limiter::has_place(const Lane& lane, std::uint64_t user) const {
     if (!options_.is_on || lane.working.size() < lane.limit.value()) return true;
     const std::uint32_t most = std::min(2 * lane.limit.value(), lane.limit.range().ceiling);
@@ -134,7 +135,8 @@ void Limiter::serve_queue(Class work, Moment moment) {
     while (lane.working.size() < 2 * std::size_t{lane.limit.value()}) {
         Ticket* const next = lane.queue.pop(allowed);
         if (next == nullptr) break;
-        // Only its body on the way has spared it a refusal, so it is the same sign of overload.
+        // This request escaped rejection only because its body is being sent, so it signals
+        // overload all the same.
         if (next->is_sending && !next->is_admitted && lane.queue.size() >= kShortLine &&
             moment.now - next->since >= kQueueWait) {
             if (shedding_for(moment.now) == 0) first_refusal_at_ = moment.now;
@@ -151,7 +153,7 @@ void Limiter::measure(const Ticket& ticket, Us now) {
     AdaptiveLimit& limit = lane_of(ticket.work).limit;
     const AdaptiveLimit::Turn turn{now - ticket.since - ticket.client_wait,
                                    std::min(ticket.client_wait, kClientGrace)};
-    // The time of the others says more about what was asked than about the node.
+    // The latency of listing and control requests depends more on the request than on the node.
     if (ticket.work != Class::kListing && ticket.work != Class::kControl) {
         DelayWatch& watch = is_large(ticket.work) ? large_turns_ : small_turns_;
         watch.add(turn.own, now, now < disturbed_until_);

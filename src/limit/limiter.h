@@ -1,11 +1,14 @@
-// Decides which requests of a node work, wait or are refused (docs/adr/0032). Pure: the caller
-// brings the time, and a lock if it has several threads.
+// Admission control for a node: decides which requests run, which wait in a queue, and which are
+// rejected (docs/adr/0032). It does no I/O and is not thread-safe: the caller passes the time in,
+// and must hold a lock if it has several threads.
 //
-// A request works in turns: one if it is small, one for each MiB if it is large. A turn needs a
-// place in its class. Invariants:
-// - A request that has had a turn is admitted. It may wait for the next one, but is never refused.
-// - A slow client does not keep a place, and its time is not part of any sample.
-// - Every queued ticket comes out of take_decided() once, if tick() is called while any is queued.
+// A request runs in turns: one if it is small, one per MiB if it is large. A turn needs one of the
+// concurrency slots of its request class, whose number adapts to the load. Invariants:
+// - A request that has had a turn is admitted. It may wait for its next turn, but is never
+//   rejected.
+// - A slow client does not keep a slot, and its time is not part of any latency sample.
+// - take_decided() returns every queued ticket exactly once, provided that tick() is called while
+//   any is queued.
 #pragma once
 
 #include <cstdint>
@@ -20,30 +23,32 @@
 
 namespace hamster::limit {
 
-// A turn keeps its place for so long in all while it waits for its client. Without that, a burst of
-// requests whose bodies are still on their way would all be admitted.
+// The total time for which a turn keeps its slot while it waits for its client. Without this grace
+// period, a burst of requests whose bodies have not arrived yet would all be admitted.
 inline constexpr Us kClientGrace = 20 * kMillisecond;
-// How often tick() is wanted.
+// How often tick() should be called.
 inline constexpr Us kTick = 10 * kMillisecond;
-// On a crowded node, a user who has so many admitted requests gets no further ones.
+// While the node is crowded (see Options::crowd), a user with this many admitted requests gets no
+// more.
 inline constexpr std::uint32_t kCrowdedShare = 32;
 
-// With so much of the memory for bodies in use, the node is crowded for large requests.
+// With this share of the body buffer memory in use, the node counts as crowded for large requests.
 inline constexpr double kCrowdedMemory = 7.0 / 8;
-// Then no large request is admitted. It would wait for memory while it keeps a place from the
-// requests that are about to free some.
+// With this share in use, no large request is admitted. It would wait for memory while holding a
+// slot that is needed by the requests that are about to free some.
 inline constexpr double kFullMemory = 31.0 / 32;
 
 struct Options {
-    // Off: no limits and no queues. A request is refused at once when `crowd` are admitted.
+    // If false, there are no adaptive limits and no queues: a request is rejected at once when
+    // `crowd` requests are admitted.
     bool is_on = true;
     std::optional<Range> range = {};  // for every class; else each has its own
-    // The node is crowded with so many admitted requests, slow ones included. It takes a quarter
-    // more, for the users who have few.
+    // With this many admitted requests, slow ones included, the node is crowded. It then admits up
+    // to a quarter more, but only for users who have few.
     std::uint32_t crowd = 1024;
 };
 
-// What the limiter is told with each call.
+// The current conditions, which the caller passes with each call.
 struct Moment {
     Us now = 0;
     double memory_used = 0;  // of the memory for bodies, from 0 to 1
@@ -59,30 +64,33 @@ class Limiter {
 
     explicit Limiter(Options options);
 
-    // Asks for a turn. The ticket is then working, queued or refused.
+    // Requests a turn. Afterwards the ticket's state is kWorking, kQueued or kRefused.
     void enter(Ticket* ticket, Moment moment);
-    // The same without waiting: false, and nothing has changed, unless it is working.
+    // Begins a turn only if that is possible at once. Otherwise returns false and changes nothing.
     bool try_enter(Ticket* ticket, Moment moment);
-    // Gives the place back. The ticket stays admitted, and may enter again, also in another class.
+    // Releases the slot. The ticket stays admitted, and may enter again, also in another class.
     void end_turn(Ticket* ticket, Moment moment);
-    // The request is over, or starts anew in another class. Not while it is queued.
+    // Call this when the request is over, or starts anew in another class. It must not be queued.
     void leave(Ticket* ticket, Moment moment);
-    // A working ticket waits for a client that has used up its grace; and that wait is over.
+    // go_away() releases the slot of a turn whose client has used up its grace period. come_back()
+    // takes a slot again, without waiting, when the client continues.
     void go_away(Ticket* ticket, Moment moment);
     void come_back(Ticket* ticket);
-    // Takes the places of slow clients, and refuses what has waited too long.
+    // Takes the slots away from slow clients, and rejects the requests that have waited too long.
     void tick(Moment moment);
-    // The tickets that were queued, and are now working or refused.
+    // Returns the tickets that were queued, and have since been given a slot or been rejected.
     std::vector<Ticket*> take_decided() { return std::exchange(decided_, {}); }
 
     [[nodiscard]] Figures figures(Class work) const;
     [[nodiscard]] std::uint32_t admitted() const { return admitted_; }
     // Until when the node counts as overloaded, unless something else happens.
     [[nodiscard]] Us overloaded_until() const { return overloaded_until_; }
-    // For how long requests have been refused, with no long pause; 0: they are not.
+    // For how long requests have been rejected without a long pause; 0 if they are not being
+    // rejected.
     [[nodiscard]] Us shedding_for(Us now) const;
-    // For a node that repairs. If its repair `disturbs`, the next turns are not taken for normal.
-    // All zero: there are no clients, or too few to know what is normal.
+    // Returns the counts by which repair throttles itself. `disturbs` says that repair is running,
+    // so the next turns must not be learned as normal. Both counts are zero if there are no
+    // clients, or too few to know the normal latency.
     Delays delays(bool disturbs, Us now);
 
   private:

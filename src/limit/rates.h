@@ -1,6 +1,9 @@
-// The rates that the operator has set for users: requests and bytes per second. A user may save up
-// one second's worth. What goes beyond that waits, and a request that would wait long is refused.
-// Pure. Only users who are using their rate take memory.
+// Enforces the per-user rate limits that the operator has set, in requests and in bytes per second.
+// It works like a token bucket with a burst of one second. A request beyond the rate is delayed,
+// and is rejected if the delay would exceed kLongestRateWait.
+//
+// It only computes times: the caller passes the current time in, and does the waiting. Only
+// recently active users take memory. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -22,14 +25,16 @@ inline constexpr Us kLongestRateWait = 10 * kSecond;
 
 class Rates {
   public:
-    // When a new request may begin; nullopt: it is refused, and has cost the user nothing.
+    // Returns the time at which a new request may begin, or nullopt if it is rejected. A rejected
+    // request is not charged to the user.
     std::optional<Us> begin_request(std::uint64_t user, Rate rate, Us now);
-    // Pays for bytes that have moved; answers when the next ones may.
+    // Charges the user for bytes that were transferred, and returns the time at which the next ones
+    // may be.
     Us pay_bytes(std::uint64_t user, Rate rate, std::uint64_t bytes, Us now);
     [[nodiscard]] std::size_t users() const { return accounts_.size(); }
 
   private:
-    // When all that the user has had is paid for.
+    // The times at which the user's past requests and bytes are paid off at the rate.
     struct Account {
         Rate rate;
         double requests_paid_at = 0;

@@ -1,5 +1,9 @@
-// A ticket is what the limiter knows of one request. All times in this room are microseconds of a
-// clock that never goes back; they come in as values.
+// A `Ticket` is the state of one request in admission control (limiter.h): its user, its class, and
+// whether it is queued, running or rejected. The request owns it, and the limiter keeps a pointer
+// to it. A request runs in turns, one if it is small and one per MiB if it is large, and each turn
+// needs a concurrency slot.
+//
+// All times in this module are microseconds of a monotonic clock, and are passed in by the caller.
 #pragma once
 
 #include <array>
@@ -42,26 +46,28 @@ struct Ticket {
     enum class State : std::uint8_t {
         kOutside,  // before enter(), after leave(), and between two turns
         kQueued,
-        kWorking,  // it has a place
-        kAway,     // its client is slow, so its place went to another request
+        kWorking,  // it holds a slot
+        kAway,     // its client is slow, so its slot went to another request
         kRefused,
     };
 
     // Set by the caller before enter().
-    std::uint64_t user = 0;  // a hash of who asks
+    std::uint64_t user = 0;  // a hash of the requester's identity
     Class work = Class::kControl;
-    bool is_retry = false;    // its client says that it has tried before
-    bool is_sending = false;  // a long body is on its way unasked: a refusal wastes it
+    bool is_retry = false;  // its client says that it has tried before
+    // The client is sending a long body without waiting for a go-ahead. A rejection would waste it.
+    bool is_sending = false;
 
     // The rest belongs to the limiter.
     State state = State::kOutside;
-    bool is_admitted = false;  // from its first turn until leave(): it is never refused
+    bool is_admitted = false;  // from its first turn until leave(); it cannot be rejected
     Us since = 0;              // when it was queued, or when its turn began
     std::size_t place = 0;     // its index among the working tickets
 
     // The request's own thread changes these without the limiter's lock.
-    Us client_wait = 0;                 // in this turn
-    std::atomic<Us> away_from{kNever};  // if it still waits for its client then, it is away
+    Us client_wait = 0;  // in this turn
+    // If the turn is still waiting for its client at this time, it loses its slot.
+    std::atomic<Us> away_from{kNever};
 };
 
 }  // namespace hamster::limit
