@@ -1,13 +1,15 @@
-// The connections of the lane for bodies. Each belongs to one I/O loop, so that a slice is read,
-// encrypted and sent by one thread, and the control loop never sees it.
+// Dedicated connections for shard data between nodes (Lane::kBodies). Each belongs to one I/O loop,
+// so that a slice (a 256 KiB piece of a shard) is read, encrypted and sent by one thread, and never
+// passes through the control loop, which runs Raft.
 //
-// - Peers dials, accepts and greets them like all others, on the control loop. So who is trusted is
-//   decided in one place. They come here afterwards.
-// - They only make things faster. Where a loop has none, the caller takes the bulk lane: to an
-//   older release, until the dial is done, and when there are too many.
-// - Where there is no room for one from each loop to each node, every node gets an equal share, and
-//   the loops that have them carry the slices of the others.
-// - Requests go from the side that dialled. It closes the connection when it has long had none.
+// - `Peers` dials and accepts them and performs their handshake on the control loop, as for all
+//   other connections, so that trust is decided in one place. They are handed over to this class
+//   afterwards.
+// - They are only an optimization. A loop that has none uses the bulk lane (Lane::kBulk): to a node
+//   of an older release, until the dial has finished, and when the connection limit is reached.
+// - If the limit does not allow one from each loop to each node, every node gets an equal share,
+//   and the loops that have a connection carry the slices of the others.
+// - Only the side that dialled sends requests. It closes the connection after a long idle time.
 #pragma once
 
 #include <atomic>
@@ -26,30 +28,33 @@ namespace hamster::rpc {
 
 class BodyLinks {
   public:
-    // As Handler::on_parcel(), on any of the loops.
+    // Like Handler::on_parcel(), but called on any of the I/O loops.
     using Answerer =
         std::function<runtime::Task<Result<base::Parcel>>(base::NodeId, Method, base::Parcel)>;
-    // A loop that has no connection to a node asks for one no more often.
+    // The shortest interval at which a loop without a connection to a node requests one.
     static constexpr runtime::Micros kDialEvery = std::chrono::seconds(2);
 
-    // On the loop of `peers`, which is `control`, as all that does not say otherwise. `most`:
-    // connections in each direction, on all loops together.
+    // Call this, and all methods that do not say otherwise, on the loop of `peers`, which is
+    // `control`. `most` limits the connections in each direction, over all loops.
     BodyLinks(runtime::World* control, Peers* peers, const std::vector<runtime::World*>& io,
               std::size_t most, Answerer answerer);
     BodyLinks(const BodyLinks&) = delete;
     BodyLinks& operator=(const BodyLinks&) = delete;
     ~BodyLinks();
 
-    // The loop on which `loop` shall ask this node. Null: on itself. Any loop.
+    // Returns the loop through which `loop` must send its requests to `node`, or null if it sends
+    // them itself. Any loop.
     [[nodiscard]] const runtime::Executor* carrier(const runtime::Executor& loop,
                                                    base::NodeId node) const;
-    // The connection of the calling loop to a node. Null: there is none yet. Any loop.
+    // Returns the calling loop's connection to a node. If there is none yet, returns null and
+    // requests one in the background. Any loop.
     std::shared_ptr<Connection> find(const runtime::Executor& loop, base::NodeId node);
     [[nodiscard]] std::size_t loops() const { return loops_.size(); }
     // In both directions. Any loop.
     [[nodiscard]] std::size_t connections() const { return dialled_.load() + accepted_.load(); }
 
-    // As those of Peers, and after them: then no connection is on its way here.
+    // Like the methods of `Peers` with the same names. Call them after those, so that no connection
+    // is still being handed over.
     void forget(base::NodeId node);
     void replace_all();
     runtime::Task<void> stop();
@@ -67,11 +72,12 @@ class BodyLinks {
     const std::size_t most_;
     const Answerer answerer_;
     std::vector<std::unique_ptr<Loop>> loops_;
-    std::map<base::NodeId, std::size_t> turns_;  // the loop for the next one that a node dials
+    // by node: the loop that gets its next incoming connection
+    std::map<base::NodeId, std::size_t> turns_;
     std::map<base::NodeId, std::deque<Loop*>> dials_;  // the first one is under way
     std::size_t first_turn_ = 0;
     bool is_stopping_ = false;
-    std::atomic<std::size_t> carriers_;  // for each node: from 1 to all loops
+    std::atomic<std::size_t> carriers_;  // how many loops connect to each node: from 1 to all
     std::atomic<std::size_t> dialled_{0};
     std::atomic<std::size_t> accepted_{0};
 };

@@ -1,4 +1,7 @@
-// The calls of one connection that have no answer yet. Each is answered exactly once. One loop.
+// The table of outstanding requests of one RPC connection (connection.h). It assigns the call ids,
+// matches responses to the callers that wait for them, and enforces the deadlines. Every call
+// completes exactly once: with its response, with a timeout, or with the error that ended the
+// connection. Use it from one event loop.
 #pragma once
 
 #include <cstddef>
@@ -26,15 +29,15 @@ class Calls {
     };
     using PendingPtr = std::shared_ptr<Pending>;
 
-    // One that was never sent.
+    // Returns a call that has already failed with `error`, for a request that was never sent.
     static PendingPtr refused(Error error);
     static runtime::Task<Result<base::Parcel>> wait_for(PendingPtr pending);
-    // Where answers have no body.
+    // For lanes whose responses have no body: returns only the head.
     static runtime::Task<Result<std::string>> wait_for_head(PendingPtr pending);
 
-    // It gets next_id().
+    // Registers a call under the id next_id().
     PendingPtr add(runtime::Time deadline);
-    // A call that is not known any more was answered by its deadline.
+    // Completes a call. An unknown id is ignored, because that call has already timed out.
     void settle(std::uint64_t id, Result<base::Parcel> answer);
     void expire(runtime::Time now, const base::NodeId& peer);
     void fail_all(const Error& error);

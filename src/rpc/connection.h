@@ -1,19 +1,19 @@
-// One connection between two nodes, over any Stream: a greeting, then requests, answers and one-way
-// messages in both directions.
+// One RPC connection between two nodes, over any Stream: a handshake, and then requests, responses
+// and one-way messages ("posts") in both directions. `Peers` creates and owns the connections.
 //
-// - A connection begins with a Hello each way. A side that does not accept the other says why in a
-//   Refuse frame, which the other reads, and closes.
-// - Many calls are in flight at a time and are answered in any order. Each is answered exactly
-// once:
+// - The handshake is one Hello each way. A side that rejects the other sends the reason in a Refuse
+//   frame, lets the other read it, and closes.
+// - Many calls are in flight at a time, and complete in any order. Each completes exactly once:
 //   with the result, with the peer's error, with kTimeout at its deadline, or with kUnavailable
 //   when the connection ends. After kTimeout, and after a kUnavailable that is not immediate, the
-//   request may or may not have run.
-// - Nothing is queued without bound: what finds no room is refused at once.
-// - Damaged bytes, an unknown frame, or a peer that is silent for too long end the connection. An
-//   ended connection stays so.
-// - On the lane for bodies, requests and answers are parcels. Such a connection is greeted by one
-//   Connection, which hands it over, and served by another.
-// All of it runs on one loop. Created as a shared_ptr; whoever runs it keeps it until run() ends.
+//   request may or may not have been executed.
+// - All queues are bounded. What does not fit is rejected at once.
+// - Corrupt bytes, an unknown frame, or a peer that is silent for too long end the connection. An
+//   ended connection is never reopened.
+// - On the lane for shard data (Lane::kBodies), requests and responses are `Parcel` values. One
+//   Connection performs the handshake and hands the stream over to another, which serves it.
+//
+// A Connection runs on one event loop. Create it as a shared_ptr, and keep it until run() ends.
 #pragma once
 
 #include <algorithm>
@@ -38,50 +38,53 @@ namespace hamster::rpc {
 using StreamPtr = std::unique_ptr<runtime::Stream>;
 
 struct ConnectionLimits {
-    // Our calls that have no answer yet.
+    // The most calls of this side that may be outstanding.
     std::size_t max_calls = 4096;
-    // Frames that the stream has not taken yet, in bytes. Errors and pings may use 2 MiB more; a
-    // peer that reads so little that this does not suffice is cut off.
+    // The most bytes of frames that may wait to be written. Errors and pings may use 2 MiB more; if
+    // even that does not suffice, because the peer reads too little, the connection ends.
     std::size_t max_queued_bytes = 16UL * 1024 * 1024;
-    // Requests of the peer that have no answer yet. Beyond them: kUnavailable.
+    // The most requests of the peer that may be in progress. Further ones fail with kUnavailable.
     std::size_t max_served = 1024;
     std::size_t max_served_bytes = 64UL * 1024 * 1024;
-    // From the stream to the end of the greeting.
+    // The timeout of the handshake, counted from when the stream is connected.
     runtime::Micros greet_within = std::chrono::seconds(5);
-    // After so much silence of the peer a ping is sent, and again; after so much the peer is gone.
+    // A silent peer is pinged every `ping_after`, and counts as dead after `dead_after`.
     runtime::Micros ping_after = std::chrono::seconds(1);
     runtime::Micros dead_after = std::chrono::seconds(5);
-    // Who has dialled a connection for bodies ends it after so long without a call.
+    // The side that dialled a connection for shard data closes it after this long without a call.
     runtime::Micros unused_after = std::chrono::seconds(60);
 };
 
-// A connection for bodies, after the greeting.
+// A connection for shard data whose handshake is done, on its way to an I/O loop.
 struct Greeted {
     StreamPtr stream;
     FrameReader reader;
     base::NodeId peer;
     bool is_accepted = false;
 };
-// Who gets it. Without room it is refused in the greeting, before a request can be lost on it.
+// Receives such connections. If it has no capacity, the connection is refused during the handshake,
+// before a request can be lost on it.
 struct BodyTaker {
     std::function<bool()> has_room{};
     std::function<void(Greeted)> take{};
 };
 
-// Whose end this is; shared by all connections of a node and outlives them.
+// The identity and the settings of the local node. Shared by all of its connections, and must
+// outlive them.
 struct Endpoint {
     runtime::World* world = nullptr;
     Handler* handler = nullptr;
     base::ClusterId cluster;
     base::NodeId node;
     VersionRange versions{};
-    // The node that the transport says is at the other end: what Hello claims must equal it. From
-    // the TLS certificate in production, from the claim in simulation.
+    // Returns the authenticated id of the peer, which must equal the id in its Hello. In production
+    // it comes from the TLS certificate; in simulation the Hello is believed.
     std::function<Result<base::NodeId>(runtime::Stream&, const Hello&)> verify{};
     ConnectionLimits limits{};
-    // What a hello says about the node that is dialled; empty: nothing.
+    // Returns what a Hello says about the node that is being dialled. May be unset.
     std::function<std::optional<Sought>(const base::NodeId&)> describe{};
-    std::function<Epoch()> epoch{};  // of this node; empty: the first
+    // This node's recovery epoch. If unset, the node has never been through a recovery.
+    std::function<Epoch()> epoch{};
     std::function<Provenance()> provenance{};
 };
 
@@ -92,49 +95,50 @@ inline bool has_body(Lane lane, const Frame& frame) {
 
 class Connection : public std::enable_shared_from_this<Connection> {
   public:
-    // `expected`: the node we dialled; nothing for a connection that was accepted, whose lane is
-    // what the peer says. `on_end` is called once, when the connection ends.
+    // `expected` is the node that we dialled, or nullopt for an accepted connection, whose lane the
+    // peer chooses. `on_end` is called once, when the connection ends.
     Connection(const Endpoint* endpoint, Lane lane, std::optional<base::NodeId> expected,
                std::function<void(Connection*)> on_end, BodyTaker taker = {});
-    // Open from the start; go_on() is its life.
+    // Takes over a connection whose handshake is done. Call go_on() for it, and not run().
     Connection(const Endpoint* endpoint, Greeted greeted);
     Connection(const Connection&) = delete;
     Connection& operator=(const Connection&) = delete;
     ~Connection();
 
-    // The life of the connection: waits for the stream, greets, serves until the connection ends
-    // and everything it started has finished. Call once.
+    // Runs the connection: waits for the stream, performs the handshake, and serves until the
+    // connection has ended and all its tasks have finished. Call it once.
     runtime::Task<void> run(runtime::Task<Result<StreamPtr>> stream);
     runtime::Task<void> go_on();
     // Ends the connection at once, with `why`; run() then ends as soon as the handlers have.
     void end(Error why);
-    // Of one for bodies that gets no more calls: it ends then, or, if we have dialled it, when
-    // all calls are answered.
+    // For a connection for shard data that will get no more calls: closes it at `latest`, or, if
+    // this side dialled it, as soon as all its calls have completed.
     void retire(runtime::Time latest) { retire_at_ = std::min(retire_at_, latest); }
 
-    // The request is queued when call() returns, also before the greeting; the task waits for the
-    // answer and does not refer to the connection.
+    // The request is queued by the time call() returns, even before the handshake. The returned
+    // task waits for the response, and may outlive the connection.
     runtime::Task<Result<std::string>> call(Method method, std::string payload,
                                             runtime::Time deadline);
     // The same on the lane for bodies.
     runtime::Task<Result<base::Parcel>> call_with_body(Method method, base::Parcel parcel,
                                                        runtime::Time deadline);
-    // One-way. False when there is no room, or the connection has ended: dropped.
+    // Sends a one-way message. Returns false, and drops it, if the queue is full or the connection
+    // has ended.
     bool post(Method method, std::string payload);
 
-    // The greeting is done.
+    // Whether the handshake is done and the connection has not ended.
     [[nodiscard]] bool is_open() const { return state_ == State::kOpen; }
-    // When it became so; of one that is or was open.
+    // When the handshake finished. Only for a connection that is or was open.
     [[nodiscard]] runtime::Time opened_at() const { return opened_at_; }
-    // By the other side, not dialled by us.
+    // Whether the peer dialled this connection.
     [[nodiscard]] bool is_accepted() const { return !expected_; }
     [[nodiscard]] bool has_ended() const { return state_ == State::kEnded; }
-    // Why it ended; only then.
+    // Why the connection ended. Only valid if has_ended().
     [[nodiscard]] const Error& reason() const { return reason_; }
-    // The verified peer; before the greeting the expected one, or zero.
+    // The authenticated peer. Before the handshake it is the expected peer, or zero.
     [[nodiscard]] base::NodeId peer() const { return peer_; }
     [[nodiscard]] Lane lane() const { return lane_; }
-    // Of the protocol, as agreed in the greeting; 0 before.
+    // The protocol version that the handshake negotiated; 0 before that.
     [[nodiscard]] std::uint16_t version() const { return version_; }
     [[nodiscard]] std::size_t calls_in_flight() const { return calls_.size(); }
     [[nodiscard]] std::size_t queued_bytes() const { return queued_bytes_; }
@@ -149,7 +153,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
         [[nodiscard]] std::size_t bytes() const { return frame.bytes() + body.size(); }
     };
 
-    // connection.cc: the life, the clock and our calls.
+    // connection.cc: lifecycle, timers and outgoing calls.
     [[nodiscard]] runtime::Clock& clock() const { return endpoint_->world->clock; }
     void start(const char* name, runtime::Task<void> task);
     runtime::Task<void> serve_open();
@@ -161,7 +165,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     runtime::Task<void> wake_at(runtime::Time time);
     bool enqueue(Frame frame, Urgency urgency, base::Buffer body = {});
 
-    // connection_serve.cc: what goes over the stream.
+    // connection_serve.cc: reading and writing the stream.
     runtime::Task<Result<void>> greet();
     Result<void> check(const Frame& frame);
     runtime::Task<void> refuse(Error why);
@@ -191,7 +195,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     FrameReader reader_;
 
     Calls calls_;
-    runtime::Time watch_at_{};  // when the watch looks next; it starts with run()
+    runtime::Time watch_at_{};  // when watch() runs next; it starts with run()
     runtime::Time alarm_{};     // when calls expire next, not after watch_at_
 
     std::deque<Outgoing> outgoing_;

@@ -65,7 +65,7 @@ runtime::Task<Result<void>> Connection::greet() {
         }
         checked = check(*frame);
     }
-    // Of two epochs, each side has to learn the other one's.
+    // If the recovery epochs differ, each side must still learn the other's.
     if (!dialled && (checked || is_other_epoch_)) {
         Frame hello{.kind = FrameKind::kHello,
                     .payload = encode_hello(hello_of(*endpoint_, lane_, expected_))};
@@ -95,7 +95,8 @@ Result<void> Connection::check(const Frame& frame) {
     if (expected_ && hello.lane != lane_) {
         return fail(Code::kCorrupt, "the peer greets on another lane");
     }
-    // The epoch first: who was removed in another one need not be in this one.
+    // Check the recovery epoch first: a node that was removed in another epoch may still be a
+    // member in this one.
     const bool is_admitted = endpoint_->handler->admits(verified);
     if (is_admitted) endpoint_->handler->on_greeting(hello);
     is_other_epoch_ =
@@ -117,8 +118,8 @@ Result<void> Connection::check(const Frame& frame) {
     return {};
 }
 
-// Says why, and waits until the peer has had time to read it: to close a stream with unread bytes
-// can take away from the peer what it was sent.
+// Sends the reason, and gives the peer time to read it. Closing a socket with unread bytes resets
+// the connection, which can discard what was sent to the peer.
 runtime::Task<void> Connection::refuse(Error why) {
     LOG_WARN("rpc", "refusing a connection with {}: {}", stream_->peer(), why.context);
     stream_->set_deadline(clock().now() + kLinger);

@@ -1,5 +1,6 @@
-// One frame of the protocol between nodes: a fixed header and a payload. Pure; any thread.
-// The bytes are described in docs/formats/rpc.md.
+// The wire format of the RPC protocol between nodes. Every message is a frame: a fixed header and a
+// payload. This file encodes frames, and splits a received byte stream into them (`FrameReader`).
+// The bytes are described in docs/formats/rpc.md. No I/O; usable on any thread.
 #pragma once
 
 #include <array>
@@ -16,18 +17,20 @@
 namespace hamster::rpc {
 
 inline constexpr std::size_t kFrameHeaderBytes = 32;
-// The largest frame, header included. Whatever is longer is sent in pieces by its room. An entry of
-// the log is not: the longest one fits (wal/wal.h), though none is made any more that needs it.
+// The largest frame, header included. A module that has more to send must split it. A Raft log
+// entry is never split: the largest allowed one fits (wal/wal.h), although no entry that large is
+// created any more.
 inline constexpr std::size_t kMaxControlFrame = 10 * 1024 * 1024;
 inline constexpr std::size_t kMaxPayload = kMaxControlFrame - kFrameHeaderBytes;
-// On the lane for bodies, the payload of a request or answer ends with the length of a body, which
-// follows the frame. No checksum of the frame covers a body: the head must have its own.
+// On the lane for shard data (Lane::kBodies), the payload of a request or response ends with the
+// length of a body, which follows the frame. The frame's checksums do not cover the body, so the
+// payload must carry a checksum for it.
 inline constexpr std::size_t kBodyLengthBytes = 4;
 inline constexpr std::size_t kMaxBody = 1024 * 1024;
 
 enum class FrameKind : std::uint8_t {
-    kHello = 1,    // who I am: the first frame each way
-    kRefuse = 2,   // instead of a Hello, or after it: why I close this connection
+    kHello = 1,    // the sender's identity; the first frame each way
+    kRefuse = 2,   // instead of a Hello, or after it: why the sender closes
     kRequest = 3,  // wants exactly one kAnswer or kError with the same call id
     kAnswer = 4,
     kError = 5,
@@ -38,7 +41,7 @@ enum class FrameKind : std::uint8_t {
 
 struct Frame {
     FrameKind kind = FrameKind::kPing;
-    std::uint8_t flags = 0;  // none is defined: sent as 0, ignored by who reads them
+    std::uint8_t flags = 0;  // none is defined: sent as 0, ignored on receipt
     Method method{};         // of a request or post, else 0
     std::uint64_t call = 0;  // of a request and its answer, else 0
     std::string payload{};
@@ -53,21 +56,23 @@ FrameHeaderBytes encode_header(const Frame& frame);
 // Header and payload in one piece.
 std::string encode_frame(const Frame& frame);
 void add_body_length(std::string* payload, std::size_t length);
-// Takes it off the payload. kCorrupt, kTooLarge.
+// Removes the body length from the end of the payload, and returns it. Fails with kCorrupt or
+// kTooLarge.
 Result<std::size_t> take_body_length(std::string* payload);
 
-// Cuts received bytes into frames. Usage: read into spare(), tell received(), take next() until it
-// has none. Holds at most twice the largest frame.
+// Splits received bytes into frames. Read into spare(), report the count to received(), and call
+// next() until it has no frame. Buffers at most twice the largest frame.
 class FrameReader {
   public:
-    // Room for the next read, never empty. Invalidated by every other call.
+    // Returns the buffer for the next read, which is never empty. Every other call invalidates it.
     base::MutableBytes spare();
     void received(std::size_t n);
-    // A whole frame, or none yet. kCorrupt: not our bytes, or damaged; kTooLarge: announced longer
-    // than a frame may be; kUnsupported: a frame version or kind that is not known here. After an
-    // error nothing more can be read.
+    // Returns the next complete frame, or nullopt if there is none yet. Fails with kCorrupt for
+    // foreign or damaged bytes, kTooLarge if the announced length exceeds the maximum, and
+    // kUnsupported for an unknown frame version or kind. After an error nothing more can be read.
     Result<std::optional<Frame>> next();
-    // Moves what was received behind the last frame into `out`, as far as it goes. How much.
+    // Moves bytes that were received after the last frame into `out`, as many as fit. Returns their
+    // number.
     std::size_t take(base::MutableBytes out);
 
   private:

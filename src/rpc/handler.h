@@ -1,4 +1,7 @@
-// What nodes say to each other through rpc, and what a node does with what it hears.
+// The server side of the RPC layer between nodes. The rpc module only moves opaque payloads; a node
+// implements `Handler` to serve requests and one-way messages, to decide which peers may connect,
+// and to learn when connections open and close. This file also defines method numbers and lanes,
+// which callers need too.
 #pragma once
 
 #include <cstdint>
@@ -11,23 +14,24 @@
 
 namespace hamster::rpc {
 
-// What a request asks for. The rooms above give the numbers their names; a number is never reused.
+// Identifies the kind of a request. Higher modules define the values. A number is never reused.
 enum class Method : std::uint16_t {};
 
-// Two connections to each peer, so that a bulky answer never delays a heartbeat. Slices go by
-// further ones, where both sides speak kBodiesVersion: body_links.h.
+// The traffic class of a connection. A node has a control and a bulk connection to each peer, so
+// that a large response never delays a heartbeat. Shard data uses additional connections (kBodies)
+// if both sides support kBodiesVersion; see body_links.h.
 enum class Lane : std::uint8_t { kControl = 1, kBulk = 2, kBodies = 3 };
 inline constexpr std::uint16_t kBodiesVersion = 2;
 
 struct Hello;
 
-// Called on the loop of the connections. Outlives them.
+// Called on the event loop of the connections, and must outlive them.
 class Handler {
   public:
     virtual ~Handler() = default;
-    // Answers a request of a verified peer: the payload of the answer, at most kMaxPayload, or an
-    // error, whose code and (shortened) context the peer gets. Must end by itself in bounded time:
-    // stop() waits for it.
+    // Serves a request of an authenticated peer. Returns the payload of the response, at most
+    // kMaxPayload, or an error, whose code and (truncated) context are sent to the peer. It must
+    // finish in bounded time, because stop() waits for it.
     virtual runtime::Task<Result<std::string>> on_call(base::NodeId from, Method method,
                                                        std::string payload) = 0;
     // The same on the lane for bodies. A body is at most kMaxBody.
@@ -35,18 +39,20 @@ class Handler {
                                                           base::Parcel /*parcel*/) {
         co_return fail(Code::kUnsupported, "no bodies are taken here");
     }
-    // A one-way message; may have been lost or, between two connections, overtaken. Must not wait.
+    // Receives a one-way message. Such messages may be lost, and may be reordered between two
+    // connections. Must not block.
     virtual void on_post(base::NodeId from, Method method, std::string payload) = 0;
-    // May this node talk to us now? Asked at the beginning of each connection, for every request
-    // and post it sends and for every one that we send to it.
+    // Whether this node may currently talk to us. Checked at the start of each connection, and for
+    // every request and one-way message in either direction.
     virtual bool admits(base::NodeId node) = 0;
-    // A connection with the node is open, dialled by it or by us. Must not wait.
+    // A connection with the node has opened, in either direction. Must not block.
     virtual void on_met(base::NodeId /*node*/) {}
-    // A connection with the node has ended, or could not be opened. Must not wait.
+    // A connection with the node has ended, or could not be opened. Must not block.
     virtual void on_cut(base::NodeId /*node*/) {}
-    // An admitted node has greeted, in whichever epoch. Must not wait.
+    // An admitted node has sent its Hello, even if its recovery epoch differs from ours. Must not
+    // block.
     virtual void on_greeting(const Hello& /*hello*/) {}
-    // A node of another cluster has dialled us. What it says is not verified. Must not wait.
+    // A node of another cluster has dialled us. Its Hello is not authenticated. Must not block.
     virtual void on_stranger(const Hello& /*hello*/) {}
 };
 

@@ -1,5 +1,8 @@
-// How a connection begins, and how errors travel: the payloads of Hello, Refuse and Error frames.
-// Pure; any thread. The bytes are described in docs/formats/rpc.md.
+// The handshake of the RPC protocol between nodes, and the encoding of errors. Each side of a new
+// connection sends a `Hello` with its cluster, node id, protocol versions and recovery epoch, by
+// which the other side accepts or refuses it. This file encodes and decodes the payloads of the
+// Hello, Refuse and Error frames; the bytes are described in docs/formats/rpc.md. No I/O; usable on
+// any thread.
 #pragma once
 
 #include <cstdint>
@@ -14,15 +17,17 @@
 
 namespace hamster::rpc {
 
-// The versions of the protocol (what kinds of frames mean) that a node speaks, both ends included.
+// The protocol versions that a node supports, both bounds included. A version defines what the
+// kinds of frames mean.
 struct VersionRange {
     std::uint16_t min = 1;
     std::uint16_t max = 1;
     bool operator==(const VersionRange&) const = default;
 };
 
-// Whom the side that dials looks for. Another node may stand there, of another cluster: the mark
-// shows it whether both are run by the same people.
+// The node that the dialling side expects to reach. A node of another cluster may be at that
+// address. By `mark`, an HMAC that is keyed with the root credentials, that node can tell whether
+// both clusters have the same operator.
 struct Sought {
     static constexpr std::size_t kMarkBytes = 16;
     static constexpr std::size_t kMaxName = 63;
@@ -32,8 +37,9 @@ struct Sought {
     bool operator==(const Sought&) const = default;
 };
 
-// The last recoveries that a node's metadata has been through, oldest first. Nodes whose last ones
-// differ get no connection.
+// A node's recovery epoch is the list of the latest disaster recoveries (`hamster recover`) that
+// its metadata has been through, oldest first. Two nodes whose last entries differ refuse to
+// connect.
 struct EpochStep {
     std::uint64_t id = 0;
     std::uint64_t at_ms = 0;
@@ -43,11 +49,12 @@ using Epoch = std::vector<EpochStep>;
 inline constexpr std::size_t kMaxEpochSteps = 48;
 bool is_same_epoch(const Epoch& a, const Epoch& b);
 
-// In which files a node runs: docs/adr/0069. The numbers are sent.
+// Whether a node runs on its original data directory or on a copy (docs/adr/0069). The numbers are
+// part of the protocol.
 enum class Provenance : std::uint8_t {
     kOriginal = 0,
     kCopied = 1,
-    kIsolated = 2,  // it gets a connection only with its like
+    kIsolated = 2,  // a copy that connects only to other isolated copies
 };
 
 struct Hello {
@@ -55,8 +62,8 @@ struct Hello {
     base::ClusterId cluster;
     base::NodeId node;
     Lane lane = Lane::kControl;
-    std::optional<Sought> sought = std::nullopt;  // older releases do not say it
-    Epoch epoch{};                                // nor this
+    std::optional<Sought> sought = std::nullopt;  // older releases do not send it
+    Epoch epoch{};                                // older releases do not send it
     Provenance provenance = Provenance::kOriginal;
     bool operator==(const Hello&) const = default;
 };
@@ -67,16 +74,17 @@ inline constexpr std::size_t kMaxHelloBytes = 1024;
 std::string encode_hello(const Hello& hello);
 Result<Hello> decode_hello(std::string_view payload);
 
-// The highest version both speak. The error says what the other side should know: another cluster
-// (kDenied) or no common version (kUnsupported).
+// Returns the highest protocol version that both sides support. Fails with kUnsupported if there is
+// none, and with kDenied if the clusters differ or only one node is an isolated copy. The error is
+// meant to be sent to the other side.
 Result<std::uint16_t> agree(const Hello& ours, const Hello& theirs);
 
-// A longer context is cut.
+// An error's context is truncated to this length.
 inline constexpr std::size_t kMaxContextBytes = 1024;
 
 std::string encode_error(const Error& error);
-// kCorrupt when the payload is no error at all. A code not known here becomes kUnknownOutcome,
-// which claims nothing.
+// Fails with kCorrupt if the payload is not an encoded error. An unknown code becomes
+// kUnknownOutcome, which promises nothing about the request.
 Result<Error> decode_error(std::string_view payload);
 
 }  // namespace hamster::rpc

@@ -179,8 +179,8 @@ void Peers::replace_all() {
     for (auto& [address, link] : links_) link.connection.reset();
 }
 
-// What the peer has dialled it replaces itself. What we have dialled ends only when the new one is
-// open: the node would seem to be gone.
+// The peer replaces the connections that it has dialled. One that we have dialled is closed only
+// once its replacement is open; otherwise the node would appear to be down.
 void Peers::end_replaced() {
     std::vector<ConnectionPtr> doomed;
     std::erase_if(replaced_, [&](const Replaced& old) {

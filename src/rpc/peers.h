@@ -1,17 +1,19 @@
-// A node's conversations with all others: for each peer and lane one outgoing connection, dialled
-// when it is needed, and the connections that were accepted.
+// The RPC client and server of a node: all its connections to other nodes. There is one outgoing
+// connection per peer and lane (traffic class; see handler.h), dialled on demand, plus the accepted
+// connections. A "post" is a one-way message.
 //
-// - A call or post to a peer without a connection dials and is queued meanwhile, under the same
-//   limits as on an open connection. If the dial fails, the calls are answered with kUnavailable
-//   and the posts are lost.
-// - After a failure the next call or post dials again at once; after a second one nothing is
-//   dialled for a while, which doubles, and calls and posts are refused at once. A connection that
-//   ended soon after its dial counts as a failure. A peer that shows itself meanwhile, on the other
-//   lane or by dialling us, is dialled at once.
-// - Once a dial has failed, what the peer itself dialled is used instead, while that is open: a
-//   node may be heard by one whose address it does not know, or not any more.
-// - A node that the handler does not admit is neither called nor served.
-// All of it belongs to one loop.
+// - A call or post to a peer without a connection dials it, and is queued meanwhile, under the same
+//   limits as on an open connection. If the dial fails, the calls fail with kUnavailable and the
+//   posts are lost.
+// - After one failure, the next call or post dials again at once. After a second one there is an
+//   exponential backoff, during which calls and posts fail immediately. A connection that ends soon
+//   after it was dialled counts as a failure. The backoff is skipped if the peer proves to be
+//   alive, on the other lane or by dialling us.
+// - After a failed dial, a connection that the peer has dialled is used while it is open. So a node
+//   can reach a peer whose current address it does not know.
+// - A node that Handler::admits() rejects is neither called nor served.
+//
+// Use it from one event loop.
 #pragma once
 
 #include <cstdint>
@@ -41,39 +43,43 @@ class Peers {
     Peers& operator=(const Peers&) = delete;
     ~Peers();
 
-    // Answered exactly once, see connection.h. The request is queued when this returns, so calls on
-    // one connection arrive in the order in which they were made. kDenied: not admitted.
+    // Completes exactly once; see connection.h. The request is queued by the time this returns, so
+    // calls on one connection arrive in the order in which they were made. Fails with kDenied if
+    // the peer is not admitted.
     runtime::Task<Result<std::string>> call(base::NodeId to, Lane lane, Method method,
                                             std::string payload, runtime::Time deadline);
-    // One-way, never waits. False when it was dropped here: no room, or the peer is out of reach.
+    // Sends a one-way message, and never waits. Returns false if it was dropped locally, because
+    // the queue is full or the peer is unreachable.
     bool post(base::NodeId to, Lane lane, Method method, std::string payload);
-    // Ends every connection with a node at once, in both directions. Only admits() keeps it from
-    // coming back.
+    // Closes every connection with a node at once, in both directions. Only Handler::admits() keeps
+    // the node from reconnecting.
     void forget(base::NodeId node);
-    // For every connection a new one is dialled when it is needed. The old ones end when nothing is
-    // under way on them, or after kReplaceWithin.
+    // Makes all later calls dial new connections. The old ones are closed once they are idle, or
+    // after kReplaceWithin.
     void replace_all();
-    // Ends those that may; to be called now and then after replace_all().
+    // Closes the old connections that are due. Call it periodically after replace_all().
     void end_replaced();
     static constexpr runtime::Micros kReplaceWithin = std::chrono::seconds(90);
     // Takes over a connection that was accepted.
     void serve(StreamPtr stream);
-    // Who gets the accepted connections for bodies. Until then they are refused.
+    // Sets the receiver of accepted connections for shard data. Until it is set, they are refused.
     void accept_bodies(BodyTaker taker) { body_taker_ = std::move(taker); }
-    // Tries once to open a connection for bodies, and calls `on_end` after the taker or instead.
-    // False, and nothing is called: no bulk connection shows that the node knows that lane.
+    // Makes one attempt to open a connection for shard data. Calls `taker` if that succeeds, and
+    // then `on_end` in either case. Returns false, and calls neither, unless an open bulk
+    // connection shows that the node supports that lane.
     bool dial_bodies(base::NodeId to, BodyTaker taker, std::function<void(Connection*)> on_end);
-    // Ends all connections and waits for everything under way: dials and handlers too. Once;
-    // nothing is called or served after it.
+    // Closes all connections, and waits for all work in progress, including dials and handlers.
+    // Call it once. Nothing is sent or served afterwards.
     runtime::Task<void> stop();
 
-    // Why the last connection that this node made to the peer ended, until the next one is open.
+    // Returns the error that ended the last outgoing connection to the peer, until the next one is
+    // open.
     [[nodiscard]] std::optional<Error> trouble(base::NodeId node, Lane lane) const;
-    // Whoever made the connection: requests go both ways.
+    // Counts a connection that either side has dialled, because requests go both ways.
     [[nodiscard]] bool is_connected(base::NodeId node, Lane lane) const;
-    // Incoming and outgoing, also those that end.
+    // Counts incoming and outgoing connections, including those that are closing.
     [[nodiscard]] std::size_t connections() const { return live_.size(); }
-    // That were called on this lane, and not forgotten since.
+    // Counts the nodes that were called on this lane, and not forgotten since.
     [[nodiscard]] std::size_t nodes(Lane lane) const;
     [[nodiscard]] const ConnectionLimits& limits() const { return endpoint_.limits; }
 
@@ -91,12 +97,13 @@ class Peers {
     };
 
     [[nodiscard]] runtime::Time now() const { return endpoint_.world->clock.now(); }
-    // A connection to queue on, or why there is none.
+    // Returns a connection to queue a message on, and dials one if necessary.
     Result<ConnectionPtr> reach(base::NodeId to, Lane lane);
     [[nodiscard]] bool is_dialled(base::NodeId node, Lane lane) const;  // by us, and open
     // One that is open and was accepted; null: there is none.
     [[nodiscard]] ConnectionPtr accepted_from(base::NodeId node, Lane lane) const;
-    // A connection with the node, on any lane and dialled by anyone, was opened after that.
+    // Whether a connection with the node, on any lane and in either direction, has opened after
+    // `since` and is still open.
     [[nodiscard]] bool has_appeared(base::NodeId node, runtime::Time since) const;
     void run(ConnectionPtr connection, runtime::Task<Result<StreamPtr>> stream);
     static runtime::Task<void> drive(Peers* peers, std::uint64_t serial, ConnectionPtr connection,
