@@ -154,8 +154,8 @@ Task<Result<Response>> Client::exchange(const Request* request) {
     CO_TRY_ASSIGN(const std::optional<Proxy> proxy, options_.proxies.choose(origin));
     CO_TRY_ASSIGN(const std::string head,
                   head_of(*request, proxy && !origin.tls ? &*proxy : nullptr));
-    // A server may close a kept connection just as the request leaves, and nobody can tell whether
-    // it has acted. So only a request that may be sent again takes one.
+    // A server may close an idle connection just as a request is sent, and then nobody can tell
+    // whether it was executed. So only an idempotent request reuses a connection.
     std::unique_ptr<Connection> connection;
     if (request->is_repeatable || request->only_reads()) connection = take_kept(origin);
     for (bool is_kept = connection != nullptr;; is_kept = false) {

@@ -1,10 +1,15 @@
-// The HTTP client for all that Hamster asks of other services; docs/adr/0028 says why it is as it
-// is. One loop, which outlives it. Requests may overlap: each has a connection of its own, and the
-// caller bounds their number.
+// The HTTP/1.1 client for all requests that Hamster makes to other services (docs/adr/0028). It
+// handles TLS, proxies, redirects and the reuse of connections. It belongs to one event loop, which
+// must outlive it. Requests may overlap: each has a connection of its own, and the caller limits
+// their number.
 //
-// Any status is an answer. The errors: kUnavailable, no connection came about, so that server has
-// got nothing. kClosed and kTimeout, it may have acted. kCorrupt and kTooLarge, of its answer.
-// kInvalid, of the request. kDenied, a redirect was not followed. And those of a BodySource.
+// A response with any status code counts as success. The errors are:
+// - kUnavailable: no connection could be made, so the server has received nothing.
+// - kClosed, kTimeout: the server may have executed the request.
+// - kCorrupt, kTooLarge: the response is malformed or too large.
+// - kInvalid: the request is malformed.
+// - kDenied: a redirect was not followed.
+// - Whatever the request's BodySource returns.
 #pragma once
 
 #include <algorithm>
@@ -22,12 +27,13 @@ namespace hamster::http {
 struct ClientOptions {
     std::string ca_path;  // a PEM file; empty: the CAs of the system
     Proxies proxies;
-    std::string address;      // as unix:/path: connections go there, whatever a URL says
+    std::string address;  // if set, as unix:/path, all connections go there, whatever the URL says
     std::string ca_pem = {};  // instead of `ca_path`: the text of such a file
-    AddressGuard guard = {};  // for the addresses of a server, not for those of a proxy
+    AddressGuard guard = {};  // checks the addresses of servers, but not of proxies
     bool can_abort = false;
 };
 
+// A complete response, with its body in memory.
 struct Answer {
     Head head;
     std::string body;
@@ -35,14 +41,15 @@ struct Answer {
 
 class Client;
 
-// An answer whose body is still to come. The client outlives it. To drop it early closes its
-// connection.
+// A response whose body has yet to be read. The client must outlive it. Destroying it before the
+// end of the body closes its connection.
 class Response {
   public:
     [[nodiscard]] const Head& head() const { return head_; }
-    // The next piece, valid until the next call; empty at the end. Not again after an error.
+    // Returns the next piece of the body, valid until the next call, or an empty one at the end. Do
+    // not call it again after an error.
     runtime::Task<Result<base::Bytes>> read();
-    // For the rest of the body, if that is earlier than the deadline of the request.
+    // Sets a deadline for the rest of the body, if it is earlier than that of the request.
     void finish_by(runtime::Time deadline) { deadline_ = std::min(deadline_, deadline); }
 
   private:
@@ -56,7 +63,7 @@ class Response {
     runtime::Micros patience_;
     Head head_;
     std::unique_ptr<Connection> connection_;  // null at the end
-    bool is_sent_;                            // all of the request
+    bool is_sent_;                            // the whole request was sent
 };
 
 class Client {
@@ -66,11 +73,12 @@ class Client {
     Client(const Client&) = delete;
     Client& operator=(const Client&) = delete;
 
-    // Returns with the head of the answer.
+    // open() sends the request, and returns as soon as the head of the response has arrived. ask()
+    // also reads the body.
     runtime::Task<Result<Response>> open(Request request);
     runtime::Task<Result<Answer>> ask(Request request, std::size_t max_body_bytes);
-    // Needs ClientOptions::can_abort. All its requests fail, also later ones: at once, or within
-    // two seconds while they connect, or within five while no name server answers.
+    // Makes all current and future requests fail: at once, or within two seconds if they are
+    // connecting, or within five if no name server responds. Requires ClientOptions::can_abort.
     void abort();
 
   private:
@@ -93,7 +101,7 @@ class Client {
     runtime::World* world_;
     ClientOptions options_;
     Breaker breaker_;
-    std::deque<Kept> kept_;  // the oldest first
+    std::deque<Kept> kept_;  // idle keep-alive connections, oldest first
 };
 
 }  // namespace hamster::http

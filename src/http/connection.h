@@ -1,5 +1,6 @@
-// Reads the answers on one connection, one after the other. Whoever uses it writes the requests and
-// sets the deadlines. After an error it is of no use. One loop.
+// The receiving side of one HTTP/1.1 client connection: it owns the stream, buffers its input, and
+// reads the responses one after the other. The caller writes the requests to stream() and sets the
+// deadlines. After an error the connection must not be used again. Belongs to one event loop.
 #pragma once
 
 #include <cstddef>
@@ -12,31 +13,34 @@ namespace hamster::http {
 
 class Connection {
   public:
-    // `input_bytes`: how much it reads at once. A large head gets more.
+    // `input_bytes` is the size of the read buffer, which grows for a large response head.
     explicit Connection(std::unique_ptr<runtime::Stream> stream,
                         std::size_t input_bytes = 64U << 10U)
         : stream_(std::move(stream)), input_(input_bytes) {}
 
     [[nodiscard]] runtime::Stream& stream() const { return *stream_; }
-    // A Breaker::Watch of its stream. It is dropped before the stream.
+    // Takes ownership of the stream's Breaker::Watch, and destroys it before the stream.
     void keep_watch(std::shared_ptr<void> watch) { watch_ = std::move(watch); }
 
-    // Of the next answer, once the last one was read to its end. kClosed, kTimeout, and as
-    // AnswerParser.
+    // Reads the head of the next response. The previous one must have been read to its end. Fails
+    // with kClosed, kTimeout or an error of `AnswerParser`.
     runtime::Task<Result<void>> read_head(bool may_have_body);
-    // After a head with `Expect: 100-continue`, waits for the answer to begin. False: it is the
-    // final one, and the body is not wanted. read_head() follows either way.
+    // After sending `Expect: 100-continue`, waits for the response to begin. Returns false if it is
+    // the final response, so that the body must not be sent. Call read_head() afterwards in either
+    // case.
     runtime::Task<Result<bool>> is_told_to_continue();
     [[nodiscard]] const Head& head() const { return parser_.head(); }
-    // The next piece, valid until the next call; empty at the end. A body that is cut is kClosed.
+    // Returns the next piece of the body, valid until the next call, or an empty one at the end. A
+    // truncated body fails with kClosed.
     runtime::Task<Result<base::Bytes>> read_body();
 
-    // A byte has come since read_head() was called.
+    // Whether any byte has arrived since read_head() was called.
     [[nodiscard]] bool was_answered() const { return was_answered_; }
     [[nodiscard]] bool is_answer_done() const { return parser_.is_done() || has_ended_; }
-    // The answer was read to its end, nothing follows it, and the server waits for more.
+    // Whether the response was read to its end, no bytes follow it, and the server keeps the
+    // connection alive.
     [[nodiscard]] bool is_reusable() const;
-    // After the answer to CONNECT.
+    // Releases the stream for use as a tunnel, after the response to CONNECT.
     Result<std::unique_ptr<runtime::Stream>> into_tunnel() &&;
 
   private:

@@ -1,4 +1,6 @@
-// Opens connections to a server: over each address of its name, or through a proxy.
+// Opens the TCP connections of the HTTP client: directly, by trying each address of the server's
+// name in turn, or through a proxy with CONNECT. It also provides the means to abort a client's
+// connections (`Breaker`) and to forbid addresses (`AddressGuard`). TLS is left to the caller.
 #pragma once
 
 #include <functional>
@@ -14,10 +16,12 @@ namespace hamster::http {
 
 using Dialed = Result<std::unique_ptr<runtime::Stream>>;
 
-// Ends the connections of one client, also those that are still being opened. One loop.
+// Aborts all connections of one client, including those that are still being opened. Belongs to one
+// event loop.
 class Breaker {
   public:
-    // Until it is dropped, which must be no later than its stream, trip() closes that stream.
+    // A registration of a stream. While it exists, trip() closes the stream. It must not outlive
+    // the stream.
     using Watch = std::shared_ptr<std::function<void()>>;
     [[nodiscard]] Watch watch(runtime::Stream* stream);
     void trip();
@@ -28,20 +32,21 @@ class Breaker {
     bool is_tripped_ = false;
 };
 
-// Judges an address, as Network::connect() takes it. Its error says why it must not be dialed.
+// Checks an address, in the form that Network::connect() takes. An error says why the address must
+// not be dialed.
 using AddressGuard = std::function<Result<void>(std::string_view address)>;
 
-// To the first of these addresses that accepts. One that is silent leaves time for the others.
-// With a `breaker`, which outlives the call, a silent one is dialed anew every two seconds: the
-// World cannot cancel that.
+// Connects to the first of these addresses that accepts. An unresponsive address is given up in
+// time to try the others. `breaker` must outlive the call; with one, a pending connect is restarted
+// every two seconds, because `Network` cannot cancel it.
 runtime::Task<Dialed> connect_any(runtime::World* world, std::vector<std::string> addresses,
                                   runtime::Time deadline, Breaker* breaker = nullptr);
 
-// Without TLS yet.
+// Resolves the origin's host name and connects to it, without TLS.
 runtime::Task<Dialed> dial(runtime::World* world, Origin origin, runtime::Time deadline,
                            Breaker* breaker, AddressGuard guard = {});
 
-// The same with CONNECT. The proxy resolves the name.
+// Opens a tunnel to the origin with a CONNECT request to the proxy, which resolves the name.
 runtime::Task<Dialed> dial_through(runtime::World* world, Proxy proxy, Origin origin,
                                    runtime::Time deadline, Breaker* breaker);
 

@@ -1,5 +1,6 @@
-// Which requests go through a proxy, as the environment says. Pure.
-// See docs/reference/command-line.md#requests-to-other-services.
+// Decides whether an outgoing HTTP request goes through a proxy, and through which, from the
+// environment variables HTTPS_PROXY, HTTP_PROXY and NO_PROXY. Requests to a loopback address never
+// do. See docs/reference/command-line.md#requests-to-other-services. No I/O.
 #pragma once
 
 #include <functional>
@@ -16,16 +17,17 @@ struct Proxy {
     std::string authorization;  // the value of Proxy-Authorization; empty: none
 };
 
-// The values of the three variables. They are judged only when a request needs them: a node that
-// asks nobody must not fail over what was set for other programs.
+// The raw values of the three variables. They are validated only when a request needs them, so that
+// a node that makes no requests does not fail because of values that were set for other programs.
 struct Proxies {
     std::string https;
     std::string http;
     std::string exceptions;
 
-    // `variable` answers null for one that is not set.
+    // `variable` works like getenv(): it returns null for a variable that is not set.
     static Proxies from(const std::function<const char*(const char*)>& variable);
-    // nullopt: directly. kInvalid: the variable names no proxy that we can use.
+    // Returns nullopt for a direct connection. Fails with kInvalid if the variable does not name a
+    // usable proxy.
     [[nodiscard]] Result<std::optional<Proxy>> choose(const Origin& origin) const;
 };
 

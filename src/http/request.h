@@ -1,4 +1,6 @@
-// What a client asks: its bytes, and where a redirect may take it. Pure.
+// Describes an outgoing request for the HTTP client (client.h): its method, URL, headers and body,
+// its timeouts, and whether it may be retried or redirected. The functions here serialize the
+// request's head, and decide whether a redirect is safe to follow. They do no I/O.
 #pragma once
 
 #include <chrono>
@@ -15,22 +17,23 @@
 
 namespace hamster::http {
 
-// A body that is not in memory as a whole.
+// A request body that is streamed, and not held in memory as a whole.
 class BodySource {
   public:
     virtual ~BodySource() = default;
-    // nullopt: not known. It is then sent in chunks.
+    // Returns nullopt if the size is unknown. The body is then sent with chunked encoding.
     [[nodiscard]] virtual std::optional<std::uint64_t> size() const = 0;
-    // Bytes from `offset` on, valid until the next call; empty at the end. Offsets follow each
-    // other. They begin at 0 again only if the request may be repeated or redirected.
+    // Returns bytes from `offset` on, valid until the next call, or none at the end. Reads are
+    // sequential. They restart at 0 only if the request may be retried or redirected.
     virtual runtime::Task<Result<base::Bytes>> read(std::uint64_t offset) = 0;
 };
 
-// None leads from https to http, and none over http between this machine and another.
+// Which redirects to follow. A redirect from https to http is never followed, nor one over http
+// between this machine and another.
 enum class Redirects : std::uint8_t {
-    kNone,        // an answer like any other
+    kNone,        // a redirect is returned like any other response
     kPublic,      // the request holds no secret
-    kWithSecret,  // where a CA was named, only to servers that it vouches for
+    kWithSecret,  // if a CA is configured, only to servers that it has certified
 };
 
 struct Request {
@@ -40,22 +43,23 @@ struct Request {
     std::vector<std::pair<std::string, std::string>> headers;
     std::string body;
     BodySource* source = nullptr;  // instead of `body`; outlives the call
-    // It does no harm if the server gets it twice. GET and HEAD need not say so.
+    // The request is idempotent, so it may be sent twice. GET and HEAD need not set this.
     bool is_repeatable = false;
     Redirects redirects = Redirects::kNone;
-    // For all of it, from the name lookup to the last byte of the last answer.
+    // For the whole request, from the name lookup to the last byte of the last response.
     runtime::Time deadline = runtime::Time::never();
-    // For each step: to connect, to send a piece, to get the head or a piece.
+    // The timeout of each step: connecting, sending a piece, and receiving the head or a piece.
     runtime::Micros patience = std::chrono::seconds(30);
 
     [[nodiscard]] bool only_reads() const { return method == "GET" || method == "HEAD"; }
 };
 
-// `proxy`: that gets this head; null: none. kInvalid: a line would break.
+// Serializes the request line and the header fields. `proxy` is the proxy that will receive them,
+// or null. Fails with kInvalid if a value would break a line.
 Result<std::string> head_of(const Request& request, const Proxy* proxy);
 
-// Where the request goes next; nullopt: `answer` is the answer. kDenied, kInvalid: it must not
-// follow.
+// Returns the URL to which the request is redirected, or nullopt if `answer` is the final response.
+// Fails with kDenied or kInvalid if the redirect must not be followed.
 Result<std::optional<Url>> redirect_of(const Request& request, const Head& answer,
                                        bool is_ca_named);
 

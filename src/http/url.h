@@ -1,5 +1,6 @@
-// The URLs of http and https (RFC 3986). What was parsed can go into the head of a request as it
-// is. Errors quote nothing, because a URL may hold a password. Pure.
+// Parses http and https URLs (RFC 3986) for the HTTP client. A parsed URL is safe to put into the
+// head of a request as it is. Error messages never quote the input, because a URL may contain a
+// password. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -30,9 +31,9 @@ struct Url {
     bool operator==(const Url&) const = default;
 };
 
-// kInvalid, also for one with a user's name. A fragment is dropped.
+// Fails with kInvalid, also for a URL with a user name. A fragment is dropped.
 Result<Url> parse_url(std::string_view text);
-// What `reference`, as in a header Location, means when it comes from `base`.
+// Resolves a possibly relative URL, such as that of a Location header, against `base`.
 Result<Url> resolve_reference(const Url& base, std::string_view reference);
 
 }  // namespace hamster::http
