@@ -1,4 +1,6 @@
-// Compares ages in cluster time. A time in the future is never old. Pure.
+// Tests whether a timestamp is at least a given age, as the grace periods of garbage and orphans
+// require. All times are cluster time, in milliseconds. A timestamp in the future is never old, so
+// the unsigned subtraction cannot wrap around.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,7 @@
-// Chooses how many background jobs run side by side. The number grows while a larger batch takes no
-// longer. It shrinks when batches get slower, because then clients wait in the same queues. Pure.
+// Adapts how many background operations, such as re-encodings of small blobs, run in parallel. The
+// size grows by one while a batch takes little longer than the fastest one seen. It shrinks by a
+// quarter when batches get slower, because client requests then wait in the same queues. It does no
+// I/O and is not thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -15,7 +17,7 @@ class BatchSize {
 
     [[nodiscard]] std::size_t value() const { return value_; }
 
-    // Of a batch of `count`. One that was not full says nothing about a full one.
+    // Records how long a batch of `count` took. A batch that was not full is ignored.
     void note(std::size_t count, std::chrono::microseconds took) {
         if (count < value_) return;
         // When even the smallest batches are slower, the fastest one had luck or nothing to do.

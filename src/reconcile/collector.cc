@@ -1,15 +1,17 @@
-// Garbage: a blob whose last reference went. One node looks after it, the first of its slots' that
-// is up, and stays if there is such a one: others may think that it is they, which does no harm. It
-// asks every node that may have a shard to remove what it has, once the blob is older than the
-// grace; the row goes when all have. A node removes only what its own metadata says is garbage, and
-// nothing that is read: by a reader of its own, or of another node that said so in the last minute.
-// Who reads a blob tells it to all of the blob's nodes. Garbage never comes back to life, so
-// removing it twice is harmless, and a node that has no shard of it any more says so. A node
-// answers for all of its disks, and pins count for all of them (disks/local_removal.h).
+// Garbage is a blob whose last reference is gone. One node is responsible for it: the first node of
+// its slots that is up, preferring those that are not being drained. It does no harm if several
+// nodes think that they are responsible. Once the grace period has passed, that node requests every
+// node that may have a shard to delete it, and deletes the row when all have done so.
 //
-// On a full disk the grace is shorter: deleting is how a full store is helped, and pins protect the
-// readers there are. What is left of it is for the moment between a reader's view and its pins,
-// which on other nodes come with its first read or its next keep.
+// A node deletes only what its own metadata calls garbage, and nothing that is pinned: by a local
+// reader, or by a reader on another node that has said so in the last minute. A reader tells all of
+// the blob's nodes. Garbage never becomes live again, so deletion is idempotent, and a node without
+// a shard reports success. A node responds for all of its disks, and pins count for all of them
+// (disks/local_removal.h).
+//
+// On a full disk the grace period is shorter, because deleting is the remedy and pins protect the
+// existing readers. The rest of it covers the moment between a reader's view of the metadata and
+// its pins, which reach other nodes with its first read or its next keep message.
 #include "reconcile/collector.h"
 
 #include <algorithm>
@@ -158,10 +160,10 @@ jobs::Step Collector::step(jobs::Job* job) {
     co_return pass_.end(jobs::Next::idle());
 }
 
-// While all clocks are behind cluster time nothing moves it but commands
-// (meta/replica/stamp_clock.h), and nothing would become old in a cluster at rest. This one changes
-// nothing else. Now and then it goes out anyway: what comes before a restart counts for locks only
-// as far as the log tells of it.
+// While all clocks are behind cluster time, only commands advance it (meta/replica/stamp_clock.h),
+// so no grace period would end in an idle cluster. This proposes a command that changes nothing
+// else. It is also proposed periodically, because time before a restart counts for object locks
+// only as far as the log records it.
 Task<void> Collector::keep_time_going() {
     const std::uint64_t now_ms = context_->metadata->stamp_now();
     const bool stands_still = std::exchange(round_ms_, now_ms) == now_ms;

@@ -1,6 +1,7 @@
-// Removes garbage: the shards, and then the row, of each blob that nothing refers to any more. It
-// never removes a blob that is being read, or before its grace has passed. The top of collector.cc
-// says why that is safe. Control loop.
+// The garbage collector. Garbage is a blob that no version or upload refers to any more. The
+// collector deletes its shards on all nodes, and then its row in the metadata. It never deletes a
+// blob that is being read, or before a grace period has passed. Every node runs it as a job on the
+// control loop. The top of collector.cc explains why this is safe.
 #pragma once
 
 #include <cstdint>
@@ -23,9 +24,9 @@ class Collector {
     Collector(const ReconcileContext* context, base::Metrics* metrics);
 
     [[nodiscard]] jobs::Spec job();
-    // RemoteMethod::kRemove: another node asks for the shards of garbage to go. Answers the blobs
-    // that stay: they are read here, or are no garbage for all that this node knows. kInvalid,
-    // kTooLarge; kUnavailable.
+    // Serves RemoteMethod::kRemove, another node's request to delete the shards of garbage. Returns
+    // the blobs that stay, because they are being read or are not garbage by this node's metadata.
+    // Errors: kInvalid, kTooLarge, kUnavailable.
     runtime::Task<Result<std::string>> serve_remove(std::string payload);
 
   private:
@@ -39,23 +40,23 @@ class Collector {
     runtime::Task<void> keep_time_going();
     [[nodiscard]] bool hurries() const;
     [[nodiscard]] std::uint64_t rest_after(const TimeSlice& page, bool has_found) const;
-    // All garbage of the cluster.
+    // Scans all garbage of the cluster.
     runtime::Task<Result<void>> walk();
-    // Up to a page of it after `after`, which moves. True at the end.
+    // Adds what is due from one page after `after`, and advances that. Returns true at the end.
     runtime::Task<Result<bool>> add_next(meta::View view, const TimeSlice* time_slice,
                                          std::optional<base::BlobId>* after, std::vector<Due>* due);
-    // What is old enough of the garbage in partitions that this node is in, oldest first.
+    // Collects the garbage past its grace period in this node's partitions, oldest first.
     runtime::Task<Result<void>> collect_old();
     struct Place {
         std::uint16_t partition = 0;
         std::optional<meta::View::GarbageEntry> after;
     };
-    // Up to a page of it from `place` on, which moves.
+    // Adds what is due from one page at `place`, and advances that.
     runtime::Task<Result<void>> add_old(meta::View view, const TimeSlice* time_slice, Place* place,
                                         std::vector<Due>* due);
     [[nodiscard]] Result<bool> is_in(const meta::View& view, std::uint16_t partition) const;
     runtime::Task<Result<void>> drop_some(std::vector<Due>* due, bool is_last);
-    // Adds what of the garbage this node is to have removed now.
+    // Adds the entries that are due and for which this node is responsible.
     Result<void> add_due(const meta::View& view,
                          const std::vector<meta::View::GarbageEntry>& entries,
                          std::vector<Due>* due);
@@ -63,7 +64,7 @@ class Collector {
     [[nodiscard]] bool is_free(const base::BlobId& blob) const;
     [[nodiscard]] std::uint64_t garbage_grace_ms() const;
     runtime::Task<Result<void>> drop(std::vector<Due> due);
-    // What is left on some node.
+    // Blobs whose shards remain on some node.
     struct Left {
         Blobs in_use;
         Blobs away;  // the node does not answer
@@ -81,7 +82,7 @@ class Collector {
     std::uint64_t round_ms_ = 0;  // cluster time in the last round
     runtime::Time told_time_at_{0};
     runtime::Time walk_at_{INT64_MIN / 2};
-    bool is_behind_ = false;  // by the last garbage that was looked at
+    bool is_behind_ = false;  // garbage is piling up, judging by the last page
     // Garbage that stays, as far as this walk has seen.
     std::uint64_t seen_blobs_ = 0;
     std::uint64_t seen_bytes_ = 0;

@@ -1,5 +1,7 @@
-// What all jobs of the reconciler work with: the metadata, the disks, the data path and the
-// options. All of these outlive the jobs. Control loop, except where said.
+// The dependencies that all background jobs of the reconciler share: the metadata, the disks, the
+// data path and the options, with helpers for pausing and for checking which nodes and disks are
+// up. `DiskContext` extends it for a job that works on one disk. All pointers outlive the jobs. Use
+// it on the control loop, except where a comment allows any loop.
 #pragma once
 
 #include <algorithm>
@@ -18,7 +20,7 @@
 
 namespace hamster::reconcile {
 
-constexpr std::uint64_t kPageGapMs = 5;  // between pages of rows: foreground traffic wins
+constexpr std::uint64_t kPageGapMs = 5;  // a pause between pages of rows, in favor of clients
 constexpr std::chrono::milliseconds kPageGap{kPageGapMs};
 
 struct ReconcileContext {
@@ -31,7 +33,7 @@ struct ReconcileContext {
     const objects::LocalDisk* disk = nullptr;
     const runtime::Stop* disk_stop = nullptr;
 
-    // Between two looks for work.
+    // The time between two checks for work.
     [[nodiscard]] runtime::Micros interval() const {
         return std::chrono::milliseconds(options->reconcile_interval_ms);
     }
@@ -39,10 +41,10 @@ struct ReconcileContext {
     [[nodiscard]] jobs::Backoff backoff() const { return {interval(), 12 * interval()}; }
     // Proposes the command. A refusal is an error too.
     runtime::Task<Result<proto::Answer>> commit(proto::Command command) const;
-    // How a step ends that has met this error. A disk that is full or down has its own
-    // alarm, so the job only waits for it.
+    // Turns an error into the result of a job's step. A full disk, or a disk or node that is down,
+    // has its own alarm, so the job then waits instead of failing.
     [[nodiscard]] Result<jobs::Next> wait_or_fail(Error error) const;
-    // Waits, or until the work is to end: false then.
+    // Sleeps. Returns false, possibly early, if the work is to stop.
     runtime::Task<bool> pause(std::uint64_t ms) const;
     [[nodiscard]] bool is_stopping() const;
     [[nodiscard]] bool has_several_disks() const { return node->disks.has_several(); }
@@ -52,7 +54,7 @@ struct ReconcileContext {
     [[nodiscard]] const objects::Overload& overload() const { return data_path->overload(); }
     // Whether this node is overloaded, or one that has a shard of the blob.
     [[nodiscard]] bool is_overload_at(const objects::BlobPlace& blob) const;
-    // Of all members.
+    // Counts the disks of all members.
     struct DiskCount {
         std::size_t up = 0;
         std::size_t down = 0;
@@ -80,12 +82,13 @@ struct ReconcileContext {
     }
 };
 
-// Keeps the work on many disks from taking many times as much of the node.
+// State that the disks of a node share, so that their background load does not grow with their
+// number.
 struct Sharing {
     std::atomic<std::size_t> disks{0};  // in use
     runtime::Semaphore walk_rest{1};
     runtime::Semaphore scan_rest{1};
-    runtime::Semaphore twin_reading{1};  // surplus.h: many disks may have their twins on one
+    runtime::Semaphore twin_reading{1};  // one disk at a time verifies shards elsewhere (surplus.h)
 };
 
 class PartitionCheck;
@@ -95,7 +98,7 @@ struct DiskContext : ReconcileContext {
     shards::Store* shards;
     Sharing* sharing;
     PartitionCheck* sums = nullptr;
-    base::Counter* compared_rows = nullptr;  // read because no sums could stand for them
+    base::Counter* compared_rows = nullptr;  // rows read because checksums could not decide
 
     // Any loop.
     [[nodiscard]] bool is_here(const base::DiskId& id) const {
@@ -103,11 +106,12 @@ struct DiskContext : ReconcileContext {
     }
     // While this is true, work for all disks of the node skips this one.
     [[nodiscard]] bool holds_up_others() const { return has_several_disks() && disk->hangs(); }
-    // Whether the metadata counts on a shard that lies here. Else it is left over: from a write
-    // that never ended, of a deleted blob, or it has moved. Nobody reads or repairs it, and the
-    // collector removes it in time. Any loop.
+    // Whether the metadata relies on this local shard. Otherwise it is left over from an unfinished
+    // write, a deleted blob or a move: nobody reads or repairs it, and it is deleted later. Any
+    // loop.
     [[nodiscard]] Result<bool> needs(const meta::View& view, const shards::ShardId& shard) const;
-    // Of a limit for one disk, so that all disks together get four times as much at most. Any loop.
+    // Scales down a per-disk limit, so that all disks together get at most four times that. Any
+    // loop.
     [[nodiscard]] std::uint64_t share_of(std::uint64_t limit) const {
         constexpr std::size_t kWholeShares = 4;
         return limit * kWholeShares / std::max(kWholeShares, sharing->disks.load());

@@ -1,5 +1,8 @@
-// Which shard of a blob the metadata expects on a disk, and on which disks shards of a blob may lie
-// (docs/adr/0015). Pure; any thread.
+// Derives from a blob's row and the layout which of its shards a disk must have, and on which disks
+// its shards may be (docs/adr/0015). Repair, garbage collection and the orphan scan all rely on
+// these rules. A blob is "placed" if it is stored according to the layout; one from before the
+// first layout is only on the disk that received it, its "holder". The functions are pure; any
+// thread may call them.
 #pragma once
 
 #include <optional>
@@ -15,9 +18,9 @@ namespace hamster::reconcile {
 // The shard of a blob that a disk must have.
 struct ExpectedShard {
     base::Slot slot;
-    // The metadata does not say yet that it is there: FillSlots is to follow.
+    // The metadata does not record the shard as present yet, so the command FillSlots must follow.
     bool is_to_fill = false;
-    // Other disks have it for this one: it moves. Else it is lost, or was never written.
+    // The shard is moving here from another disk. Otherwise it is lost or was never written.
     bool is_moving = false;
     bool operator==(const ExpectedShard&) const = default;
 };
@@ -34,11 +37,11 @@ std::optional<ExpectedShard> expected_shard_before_layout(const proto::Blob& blo
                                                           const base::DiskId& self,
                                                           const base::NodeId& founder);
 
-// Who has a blob that is not placed. Zeros: this disk, where there are no others; or the row does
-// not say it.
+// Returns the disk that has a blob which is not placed. Zero means this disk, if there are no
+// others, or that the row does not say.
 base::DiskId holder_of(const proto::Blob& blob, const base::NodeId& founder);
 
-// Whether a disk must keep a shard that it has: it is, or may be, the one that others ask for it.
+// Whether a disk must keep a shard that it has, because readers may request it there.
 bool is_needed_at(const base::DiskId& disk, base::Slot slot, const proto::Blob& blob,
                   const meta::PartitionPlaces& places, const base::NodeId& founder);
 
@@ -47,7 +50,7 @@ bool is_needed_at(const base::DiskId& disk, base::Slot slot, const proto::Blob& 
 std::vector<base::DiskId> homes_of(const proto::Blob& blob, const meta::PartitionPlaces& places,
                                    const base::NodeId& founder);
 
-// All that is there of a blob, for who restores a shard of it. kCorrupt: a shape that cannot be.
+// Returns the blob's shape and shard locations, for repair. kCorrupt: the row's shape is invalid.
 Result<objects::BlobPlace> place_of(const base::BlobId& id, const proto::Blob& blob,
                                     const meta::PartitionPlaces& places,
                                     const base::NodeId& founder);

@@ -1,5 +1,7 @@
-// Carries out lifecycle rules: proposes the command Expire while something is due. The metadata
-// decides what is due and what goes. Control loop.
+// The job that applies S3 lifecycle rules. While a version or an unfinished upload is due to
+// expire, the first member that is up proposes the command Expire. The job only triggers it:
+// applying the command decides what is deleted. It pauses while a recovery is unfinished, or while
+// the store is a copy of another one. Runs on the control loop.
 #pragma once
 
 #include "base/metrics.h"
@@ -7,7 +9,8 @@
 
 namespace hamster::reconcile {
 
-// Something is due, but the store is a copy. It may lack locks that the original got later.
+// Whether something is due but paused because the store is a copy, which may lack later object
+// locks.
 bool is_expiry_held_back(const ReconcileContext& context);
 jobs::Spec expiry_job(const ReconcileContext* context, base::Metrics* metrics);
 

@@ -1,7 +1,8 @@
-// Decides how many stripes repair fetches at once: so many that they begin to wait for each other,
-// and no more. Where they wait, at a disk, a link or a loop of any node, requests of clients wait
-// as well. So a fetch may take half as long again as one that runs alone. The window grows with
-// each faster fetch and shrinks with each slower one, but one fetch always runs. Control loop.
+// Congestion control for repair: limits how many bytes repair fetches at once, so that it does not
+// queue at disks, links or event loops where client requests would wait behind it. It periodically
+// measures a fetch that runs alone. The window grows with each fetch that takes at most 1.5 times
+// as long, and shrinks with each slower one, but one fetch may always run. Use it only on the
+// control loop.
 #pragma once
 
 #include <array>
@@ -17,12 +18,12 @@ namespace hamster::reconcile {
 
 class FetchWindow {
   public:
-    // A fetch counts for the bytes of the slice that it makes, which is what it asks of one node.
-    // But for so many at least: small ones cost nearly as much.
+    // A fetch counts as the size of the slice that it restores, which is what it requests from one
+    // node. It counts as at least this, because small fetches cost nearly as much.
     static constexpr std::size_t kLeastBytes = 16UL << 10;
     // Half of what ShardClient asks of one node at once: the rest is left to clients.
     static constexpr std::size_t kMostBytes = 4UL << 20;
-    // A fetch may take so much longer besides.
+    // Extra latency that is tolerated on top of the factor.
     static constexpr runtime::Micros kHarmless{500};
 
     // No fetch of the second rank begins while one of the first waits. One of the first rank may
@@ -40,7 +41,7 @@ class FetchWindow {
 
     // Waits for room; within a rank first come, first served. leave() must follow.
     runtime::Task<Fetch> enter(std::size_t slice_bytes, Rank rank);
-    // The time of a fetch that has failed says nothing.
+    // Ends a fetch. The latency of a failed one is ignored.
     void leave(const Fetch& fetch, bool has_succeeded);
 
   private:

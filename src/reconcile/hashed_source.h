@@ -1,4 +1,6 @@
-// A BodySource that passes another one on and computes the hash of its bytes (objects/body_hash.h).
+// A `BodySource` that passes through the bytes of another one and computes their hash
+// (objects/body_hash.h). Re-encoding, and restoring a lost version from a file, use it to verify
+// that the bytes which they read are those that the blob's row describes.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +18,7 @@ class HashedSource final : public objects::BodySource {
         : source_(source), block_(shards::kSliceBytes) {}
 
     runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override;
-    // Of all that was read, once.
+    // Returns the hash of all bytes read. Call it only once.
     [[nodiscard]] std::uint64_t take_hash();
 
   private:

@@ -1,4 +1,6 @@
-// How often and how fast the reconciler works, and how long it keeps what nothing needs any more.
+// The settings of the reconciler (reconciler.h), the background work that repairs, moves, scrubs
+// and deletes shards: its intervals, rate limits and grace periods, and the callbacks by which the
+// node restricts it. An "orphan" is a shard that no row of the metadata names.
 #pragma once
 
 #include <cstdint>
@@ -24,19 +26,22 @@ struct Options {
     // The metadata was put back to an older state: shards that it does not know, or expects
     // elsewhere, may be needed.
     bool keeps_unknown_shards = false;
-    // True while a second history may name orphans, so that none goes. Control loop; may be empty.
+    // True while diverged metadata has been found that may name the orphans, so that none is
+    // deleted. Called on the control loop; may be empty.
     std::function<bool()> has_second_history{};
-    // While it is shut, the store is a copy: no orphan goes, and no lifecycle rule acts.
+    // The egress gate. While it is closed the store is a copy: no orphan is deleted and nothing
+    // expires.
     const jobs::Outlet* outlet = nullptr;
     std::uint64_t reconcile_interval_ms = 5'000;
     runtime::Micros time_slice{2000};  // see time_slice.h; 0: pages are as short as they can be
     std::uint64_t orphan_scan_interval_ms = 600'000;
-    // Every partition is held against the index of shards this often, and when there is a reason.
+    // How often every partition is compared with the shard index. Missing shards make it happen
+    // sooner.
     std::uint64_t full_walk_interval_ms = 600'000;
     // Large partitions are compared by their sums (disks/partition_check.h). Null: all are read.
     const meta::BlobCensus* census = nullptr;
     std::uint64_t large_partition_blobs = 0;  // 0: BlobCensus::kLargeFrom
-    // The most of this node's repair, bytes of shards.
+    // The rate limit of this node's repair, in bytes of shards.
     std::uint64_t repair_bytes_per_s = 400'000'000;
     // All shards are read in this time, at the least rate or faster.
     std::uint64_t scrub_period_ms = 7ULL * 24 * 3600 * 1000;

@@ -1,10 +1,11 @@
-// Removes the shards of one disk that nothing needs: orphans, which no row names, and extra
-// shards, whose slot has moved to another disk. A shard that a command under way could still name
-// is never removed, nor one whose blob is not known to be whole without it. The top of orphans.cc
-// has the proof.
+// Deletes the shards of one disk that nothing needs: orphans, which no row of the metadata names,
+// and extra shards, whose slot has moved to another disk. It never deletes a shard that a command
+// in flight could still name, nor an extra shard before its blob is verified to be complete without
+// it. The top of orphans.cc has the proof.
 //
-// It works partition by partition. It reads a large one only if its sums show shards that it does
-// not know of (disks/partition_check.h), when a grace ends there, and once a week. Control loop.
+// It scans partition by partition. It reads a large partition only if the checksums show unknown
+// shards (disks/partition_check.h), when a grace period ends there, and once a week. It runs as a
+// job on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -27,20 +28,20 @@ namespace hamster::reconcile {
 
 class OrphanScan {
   public:
-    // `turns`: as of the Walker.
+    // `turns` is the lock that it shares with the `Walker` of this disk; see there.
     OrphanScan(const DiskContext* context, runtime::Semaphore* turns, base::Metrics* metrics);
 
     [[nodiscard]] jobs::Spec job();
-    // The next step scans all partitions, whenever the last one did.
+    // Makes the next step scan all partitions, regardless of the interval.
     void make_due() { is_asked_ = true; }
     // Extra shards that it has met, and that are about to go.
     [[nodiscard]] Backlog extra() const;
-    // It has met orphans that stay because the store is a copy: newer metadata may name them.
+    // Whether it keeps orphans because the store is a copy, so that newer metadata may name them.
     [[nodiscard]] bool is_held_back() const;
 
   private:
     enum class Fate : std::uint8_t { kStays, kGarbage, kOrphan, kExtra };
-    // A shard that has not been needed for long enough.
+    // A shard whose grace period has ended: a candidate for deletion.
     struct Suspect {
         shards::ShardInfo shard;
         Fate fate = Fate::kOrphan;
@@ -88,7 +89,7 @@ class OrphanScan {
     };
 
     jobs::Step step(jobs::Job* job);
-    // Soon where space is needed, otherwise seldom.
+    // Whether a full scan is due: soon if space is needed, otherwise seldom.
     [[nodiscard]] bool is_due() const;
     runtime::Task<Result<void>> run(Scan* scan);
     runtime::Task<Result<void>> rest(Scan* scan);

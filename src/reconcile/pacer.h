@@ -1,5 +1,7 @@
-// Limits background work to a rate in bytes per second: to much less while a node is overloaded,
-// but never to nothing. Callers get their turns in the order in which they came. Control loop.
+// Throttles one kind of background work (repair, scrub or re-encoding) to a rate in bytes per
+// second. Work that would burden an overloaded node is "held back": it runs at a small fraction of
+// the rate, but never stops. Callers are served first come, first served. Use it only on the
+// control loop.
 #pragma once
 
 #include <cstdint>
@@ -15,21 +17,21 @@ namespace hamster::reconcile {
 
 class Pacer {
   public:
-    // While clients are served, re-encoding has this share of the rate: one part in so many. The
-    // scrub is slow enough as it is, and repair has its window (fetch_window.h).
+    // While clients are being served, the rate of re-encoding is divided by this. The scrub is slow
+    // enough already, and repair has its own congestion control (fetch_window.h).
     static constexpr std::uint64_t kBusyShare = 4;
-    // The same for work that is held back.
+    // The divisor for work that is held back.
     static constexpr std::uint64_t kOverloadShare = 32;
     // A step that is held back counts for so many bytes at least: small ones cost nearly as much.
     static constexpr std::uint64_t kLeastStep = 64 * 1024;
-    // Time that was not used counts for so much at most.
+    // Unused time is saved up for a burst, up to this much.
     static constexpr runtime::Micros kBurst = std::chrono::milliseconds(50);
 
     enum class Work : std::uint8_t { kRepair, kScrub, kReencode };
     // Whether a step would burden an overloaded node, and can wait. Asked again while it waits.
     using IsHeldBack = std::function<bool()>;
 
-    // `pass` hears that the work goes on, or is held back. It may be null.
+    // `pass` is told of progress and of throttling. It may be null.
     Pacer(const ReconcileContext* context, Work work, Pass* pass, base::Metrics* metrics);
 
     // Waits until so many bytes may be moved at `bytes_per_s`, at least 1; or until the node stops.

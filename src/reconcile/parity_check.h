@@ -1,8 +1,8 @@
-// Checks that the shards of a blob agree with each other. Checksums cannot show this: a node with
-// faulty memory can compute wrong bytes and give them a valid checksum. So now and then the node of
-// the first slot fetches one stripe from all nodes and computes its parity again.
-// A small blob has only copies: each disk holds its own against the hash of the body, which costs
-// no other disk a seek. Control loop.
+// Checks that the shards of a blob are consistent with each other, as part of the scrub. Checksums
+// cannot show this: a node with faulty memory can compute wrong bytes and give them a valid
+// checksum. So from time to time the node of the first slot fetches one stripe from all nodes and
+// recomputes its parity. A small blob has only full copies, so each disk compares its own with the
+// hash of the body, which costs no other disk a seek. Use it only on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -18,13 +18,14 @@ class ParityCheck {
   public:
     ParityCheck(const ReconcileContext* context, base::Metrics* metrics);
 
-    // Each blob has its turn once in `count` turns. `before`: when this node was here last.
+    // Time is divided into turns, and each blob is checked once in `count` turns. `before` is the
+    // turn in which this node's previous scrub pass began.
     struct Turns {
         std::uint64_t before = 0;
         std::uint64_t now = 0;
         std::uint64_t count = 0;
     };
-    // Whether its turn has come since then.
+    // Whether the blob's turn lies after `before`, up to `now`.
     [[nodiscard]] bool is_due(const shards::ShardId& shard, const Turns& turns) const;
     // False: the slices contradict each other. What cannot be fetched now is no contradiction.
     runtime::Task<bool> fits(const DiskContext* disk, shards::ShardId shard, Pacer* pacer,

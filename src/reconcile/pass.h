@@ -1,8 +1,10 @@
-// One pass of a job through the partitions, as `hamster jobs` sees it.
+// Tracks the progress and the first error of one pass of a background job over the partitions, and
+// reports them to the job runner, which `hamster jobs` shows.
 //
-// Most passes only look, and are over at once. To look is no advance then: a job that gets to the
-// same failure again and again must stall. It is one in a pass that has done some work, or that
-// takes long, unless two long ones have just failed without any work. Control loop.
+// Most passes only scan, and end quickly. Scanning must not count as progress then, or a job that
+// runs into the same failure again and again would never be reported as stalled. It counts in a
+// pass that has done some work, or that takes long, unless two long passes in a row have just
+// failed without doing any work. Use it only on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -18,18 +20,18 @@ class Pass {
   public:
     explicit Pass(const ReconcileContext* context) : context_(context) {}
 
-    // At the start of a step, before all others.
+    // Call it at the start of each step of the job, before the other methods.
     void begin(jobs::Job* job);
     void note_work();
-    // It has read some more.
+    // Reports that the pass has scanned more.
     void note_look(std::optional<jobs::Progress> progress = {});
     void note_partition(std::uint16_t partition);
     void note_wait(const char* what) { job_->wait_for(what); }
     // Whether overload holds some of its tasks back.
     void note_held_back(bool is_held_back);
-    // The pass may go on. The first one counts.
+    // Records an error without ending the pass. Only the first one is kept.
     void note_error(const Error& error);
-    // What the step answers: `otherwise`, if there was no error.
+    // Returns the result of the step: `otherwise`, if there was no error.
     [[nodiscard]] Result<jobs::Next> end(jobs::Next otherwise) const;
     [[nodiscard]] bool has_worked() const { return has_worked_; }
     [[nodiscard]] bool has_failed() const { return error_.has_value(); }

@@ -51,11 +51,11 @@ class Reconciler : public objects::Repair {
     void add_disk(objects::LocalDiskPtr disk);
     // After LocalDisks::take_out(). Waits for its jobs, so a drive that hangs must be cut off.
     runtime::Task<void> remove_disk(base::DiskId disk);
-    // Lets the jobs that restore, remove or rewrite catch up: for tests and the simulator. Any
-    // loop.
+    // Waits until the jobs that restore, delete or rewrite have caught up. For tests and the
+    // simulator; any loop.
     runtime::Task<void> run_once();
-    // Begins to read every shard of this node anew, at the rate of repair. Answers what
-    // ReconcileReport::scrub_passes will be when that is done.
+    // Starts a scrub of every shard of this node, at the rate of repair. Returns the value that
+    // ReconcileReport::scrub_passes will have when it is done.
     std::uint64_t scrub_now();
     // From now on scrub_now() also calls `begin`, and its pass ends only after the next
     // note_metadata_scrubbed().
@@ -67,10 +67,10 @@ class Reconciler : public objects::Repair {
     [[nodiscard]] ReconcileReport report_of(const base::DiskId& disk);
     [[nodiscard]] proto::ShardGaps gaps_of(const base::DiskId& disk) const;
     [[nodiscard]] proto::ShardGaps gaps() const { return gaps_of(context_.node->disks.first()); }
-    // As Walker's, also for disks that come later.
+    // See Walker::doubt_all(). It also applies to disks that are added later.
     void doubt_all();
     [[nodiscard]] bool doubts_all() const;
-    // What it would destroy if the store were no copy, for people.
+    // Describes the deletions that are paused because the store is a copy.
     [[nodiscard]] std::vector<std::string> held_back() const;
     // For the operator: which versions are at risk or lost, and what can be done about lost ones.
     RiskSurvey& risk_survey() { return risk_survey_; }

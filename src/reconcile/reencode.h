@@ -1,18 +1,17 @@
-// Re-encodes blobs: reads a blob, stores it anew in the wanted profile, and replaces the old blob
-// in the metadata. It does so for all blobs when the operator asks, and by itself for blobs without
-// parity. It also encrypts plain blobs when the operator asks. Of the nodes of a blob's partition,
-// the first that is up does the work; if two do, the second command is refused. A blob in
-// another profile is still to be done; the bookmark only says where to look first.
+// Re-encodes blobs: reads a blob, stores it again in the wanted erasure profile, and replaces the
+// old blob in the metadata. It does so for all blobs on `hamster optimize`, and automatically for
+// blobs without parity and for those written with fewer shards while disks were down ("narrowed").
+// It also encrypts unencrypted blobs on request, leaving free space for clients
+// (share/space_share.h).
 //
-// By itself it also widens the blobs that were written narrower, once their disks are back. The
-// metadata lists them.
+// The first node of a blob's partition that is up does the work; if two do, the second command is
+// refused. The blobs' rows show what is still to do, and the saved position only says where to
+// begin. A compressed blob is copied as stored. It is decompressed only to be encrypted, unless its
+// row allows both.
 //
-// A compressed blob is copied as it is stored. Only to be encrypted it is unpacked, unless its row
-// allows both. Encrypting leaves room for clients (share/space_share.h).
-//
-// A new blob replaces an old one only if both bodies have the same hash. A shard may hold wrong
-// bytes with a valid checksum, after a fault of memory. Then the body is read again without one
-// shard after the other, until the hash is right. Control loop.
+// A new blob replaces an old one only if both bodies have the same hash. After a memory fault a
+// shard may hold wrong bytes with a valid checksum. The body is then read again, leaving out one
+// shard at a time, until the hash is right. Runs as a job on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -40,9 +39,9 @@ class Reencoder {
     Reencoder(const ReconcileContext* context, base::Metrics* metrics);
 
     [[nodiscard]] jobs::Spec job();
-    // The next step looks for narrowed blobs, whenever the last one did.
+    // Makes the next step check for narrowed blobs, regardless of the interval.
     void make_due() { widen_at_ = context_->now(); }
-    // The shards of this blob contradict each other: it is stored anew.
+    // Reports that the blob's parity does not match its data, so that it is stored again.
     void note_contradiction(const base::BlobId& blob) {
         if (!hopeless_.contains(blob)) contradicting_.insert(blob);
     }
@@ -118,7 +117,8 @@ class Reencoder {
     BatchSize at_once_;
     SpaceShare space_;
     runtime::Time looked_at_space_{INT64_MIN / 2};
-    // The last pass has lacked nothing but room. While this holds, another would end the same way.
+    // Set if the last pass failed only for lack of space. While these are unchanged, so would the
+    // next.
     struct Pause {
         std::string layout;
         std::size_t disks_up = 0;

@@ -1,7 +1,9 @@
-// The jobs of the walkers. Three do the work, side by side, so that what is urgent overtakes:
-// `walk`, `urgent-repair` and `pressing-repair`. One batch can have both lost shards and shards
-// that move. So two others, `repair` and `moves`, add up for the operator how each kind gets on,
-// and why it waits. Each disk has its own `walk`; the others are for the whole node. Control loop.
+// Defines the background jobs that restore missing shards. Three do the work, concurrently, so that
+// urgent repair overtakes the rest: `walk` scans one disk (walker.h), while `urgent-repair` and
+// `pressing-repair` handle known damage (disks/urgent_repair.h). One batch can contain both lost
+// shards and moving ones. So two more jobs, `repair` and `moves`, only report the progress of each
+// kind, and why it waits. Each disk has its own `walk`; the others exist once per node. All run on
+// the control loop.
 #pragma once
 
 #include <cstdint>

@@ -1,19 +1,17 @@
-// Restores a shard on a disk of this node. All disks share its pace and memory. Each slice is
-// copied from another place of the same slot, or computed from any k other slices of its stripe.
-// Each stripe chooses its sources anew, so shards that are damaged in different stripes can repair
-// each other. Good slices of the old shard are used too.
+// Restores one shard on a disk of this node. Each slice (the shard's piece of one stripe) is copied
+// from another disk that has the same shard, or computed from any k other slices of its stripe.
+// Sources are chosen per stripe, so shards that are damaged in different stripes can repair each
+// other. Good slices of the old shard are used too. The new shard is written beside the old one and
+// replaces it only when complete; repair never deletes anything.
 //
-// The new shard is written beside the old one, and replaces it only when it is whole. Repair never
-// removes anything.
+// All disks share its rate limit and memory. What to fetch, and when, is decided on the control
+// loop (fetch_window.h, pacer.h). The I/O loops take turns to fetch, verify and rebuild the bytes.
 //
-// What to fetch, and when, is decided on the control loop (fetch_window.h, pacer.h). The bytes of a
-// shard are fetched, verified and rebuilt on one of the I/O loops, which take turns.
-//
-// Overload never holds back what is pressing: a shard that a client waits for, one that was found
-// damaged, or one of a blob that can lose no other. While such a one is under way, no repair here
-// is held back, because it might have what the pressing one waits for. Nor does what is pressing
-// give way to clients (share/repair_share.h), or any repair that it waits for. Control loop, except
-// where said.
+// A repair is "pressing" if a client waits for it, the shard was found damaged, or the blob cannot
+// lose another shard. It is never throttled for overload, and while it runs no other repair here
+// is, because that one might hold resources that it needs. Neither it nor a repair that it waits
+// for yields to clients (share/repair_share.h). Use the class on the control loop, except where a
+// comment says otherwise.
 #pragma once
 
 #include <cstdint>
@@ -35,9 +33,9 @@ namespace hamster::reconcile {
 
 class Repairer {
   public:
-    // Slices in memory of all shards that are restored at once, bytes; as much again for those that
-    // clients wait for. A share of its own: who restores never holds memory that bodies of clients
-    // wait for.
+    // The memory, in bytes, for the slices of all shards that are restored at once. Repairs that
+    // clients wait for get as much again. It is separate from the memory for clients' bodies, so
+    // repair never takes that.
     static constexpr std::size_t kMemory = 64UL << 20;
     // Stripes of one shard that are fetched at once.
     static constexpr std::uint32_t kStripesAtOnce = 4;
@@ -53,8 +51,8 @@ class Repairer {
     Repairer(const ReconcileContext* context, std::vector<runtime::Executor> loops,
              RepairShare::BacklogBytes backlog, base::Metrics* metrics);
 
-    // kUnavailable: too few slices are within reach now; kCorrupt: fewer than k are left, the shard
-    // cannot be restored; kNoSpace, kIo: of the disk.
+    // Fails with kUnavailable if too few slices are reachable now, with kCorrupt if fewer than k
+    // are left so that the shard cannot be restored, and with kNoSpace or kIo from the disk.
     runtime::Task<Result<void>> restore(const DiskContext* disk, objects::BlobPlace blob,
                                         base::Slot slot, Pace pace);
     // Whether the shard is here and every byte of it verifies. Reads all of it; an error of
@@ -73,7 +71,7 @@ class Repairer {
     };
     [[nodiscard]] Totals restored() const { return {blobs_.value(), bytes_.value()}; }
     [[nodiscard]] Totals restored_on(const base::DiskId& disk) const;
-    // Fetched or verified. It grows within a large shard, too.
+    // Counts the slices fetched or verified, which shows progress even within one large shard.
     [[nodiscard]] std::uint64_t slices() const { return slices_; }
     [[nodiscard]] bool is_held_back() const { return pacer_.holds_back(); }
     // Whether it runs more slowly than it could, for the sake of clients.
@@ -93,7 +91,7 @@ class Repairer {
     std::set<std::pair<base::DiskId, shards::ShardId>> under_way_;
     std::map<base::DiskId, Totals> restored_on_;
     runtime::Signal ended_;
-    std::size_t pressing_ = 0;  // calls of restore() that are
+    std::size_t pressing_ = 0;  // pressing calls of restore() that are running
     std::size_t hindered_ = 0;  // those that are pressing, and wait for another one
     std::uint64_t slices_ = 0;
     base::Counter& blobs_;

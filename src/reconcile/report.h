@@ -1,4 +1,6 @@
-// The backlog and the progress of one node's reconciler, as `hamster status` shows them.
+// The backlog and the progress of one node's background work on shards: repair, moves, re-encoding
+// and scrub. `Reconciler` fills it in, for one disk or for the whole node, and `hamster status` and
+// the metrics show it. These are plain values.
 #pragma once
 
 #include <cstdint>
@@ -19,14 +21,14 @@ struct Backlog {
 
 struct ReconcileReport {
     Backlog missing;  // lost, or never written here
-    Backlog moving;   // other nodes have them for this one
-    Backlog damaged;  // found so, and not looked at yet
+    Backlog moving;   // still to be copied here from other nodes
+    Backlog damaged;  // found damaged, and not yet examined by repair
     Backlog extra;    // not to be restored: other nodes have them by now, and they go soon
     // Blobs of the whole cluster that say they lack a shard, by this node's last full look.
     std::uint64_t degraded_blobs = 0;
     // Shards of this node that cannot be restored: an alarm.
     std::uint64_t beyond_repair = 0;
-    // Of the shards that belong here, those that were not looked for since the start.
+    // The percentage of this node's shards whose presence has not been checked since the start.
     std::uint32_t unchecked_percent = 0;
     // Since start.
     std::uint64_t restored_blobs = 0;
@@ -40,7 +42,7 @@ struct ReconcileReport {
     std::uint32_t scrub_percent = 0;      // of this pass
     std::uint64_t scrub_damaged = 0;      // shards that the scrub found damaged
     std::uint64_t lost_slices = 0;        // found missing; only in the report of one disk
-    // Of the last seconds, and how long the backlog takes at that; 0: not known.
+    // The recent rate of repair, and how long the backlog takes at that rate; 0: not known.
     std::uint64_t bytes_per_s = 0;
     std::uint64_t left_s = 0;
 

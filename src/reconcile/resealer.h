@@ -1,6 +1,7 @@
-// Finishes the rotation of a master key: seals the key of every body under the newest version, then
-// drops the older versions that nothing needs. It changes only metadata, and the metadata counts
-// what is left, so any node can go on. Control loop.
+// The job that completes the rotation of a master key. Every encrypted body has its own data key,
+// which is stored wrapped ("sealed") by a version of a master key. The job rewraps all data keys
+// with the newest version, and then drops the versions that nothing needs. No body is rewritten.
+// The metadata counts what is left, so any node can continue the work. Runs on the control loop.
 #pragma once
 
 #include <cstddef>
@@ -26,8 +27,8 @@ class Resealer {
     using Keys = std::vector<proto::MasterKey>;
 
     jobs::Step step(jobs::Job* job);
-    // Drops the older versions that nothing needs. Answers the keys that still have some; none
-    // if another node sees to them.
+    // Drops the older versions that nothing needs. Returns the keys that still have older versions,
+    // or none if another node is responsible.
     runtime::Task<Result<Keys>> drop_old();
     // False: the newest version does not open here, or none of the older ones.
     runtime::Task<bool> can_advance(proto::MasterKey key);

@@ -31,14 +31,15 @@ inline constexpr std::string_view kScrubFile = "scrub";
 
 class Scrubber {
   public:
-    // A row of the index counts for so many bytes, and a slice of a large shard at least for those.
+    // For the rate limit, an index row counts as the first, and a slice as at least the second
+    // size.
     static constexpr std::uint64_t kRowBytes = 1024;
     static constexpr std::uint64_t kLeastRead = 64 * 1024;
-    // Unless it was asked for, a row counts for more, and a small shard for as much at least. So an
-    // idle node with many tiny objects spends less than a hundredth of a core.
+    // In a scrub that the operator did not request, a row counts as this, and a small shard as at
+    // least this. So an idle node with many tiny objects spends less than a hundredth of a core.
     static constexpr std::uint64_t kCalmRowBytes = 8 * 1024;
 
-    // Who is told what it finds.
+    // Callbacks for what the scrub finds.
     struct Findings {
         std::function<void(const shards::ShardId&)> on_damage;
         std::function<void(const base::BlobId&)> on_contradiction;

@@ -1,4 +1,6 @@
-// Keeps what fails in every round from filling the log.
+// Limits how often something happens, typically a log message about a failure that recurs in every
+// round of a background job. It allows the first occurrence and then one per interval. The caller
+// supplies the time. It is not thread-safe.
 #pragma once
 
 #include <chrono>

@@ -1,9 +1,10 @@
-// Tells repair of damage that no reader has met since the start:
-// - what the shard store has found by itself,
-// - what was known before the start, from the file `damaged`,
-// - on a node without a layout, the shards that are gone from its index. With a layout the walk
-//   finds these.
-// Control loop.
+// A job for each disk that passes to repair the damage which no read has run into since the start:
+// - shards that the shard store has found damaged by itself,
+// - damage known before the start, which this job saves in the file `damaged`,
+// - before the first layout, shards that are missing from the index. With a layout the `Walker`
+//   finds those.
+//
+// It runs on the control loop. The pointers must outlive the job.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,7 @@ class Stocktaking {
     Stocktaking(const DiskContext* context, Walker* walker) : context_(context), walker_(walker) {}
 
     [[nodiscard]] jobs::Spec job();
-    // Of the blobs whose shards it is looking for.
+    // The percentage of partitions that are still to be checked for missing shards.
     [[nodiscard]] std::uint32_t unchecked_percent() const;
 
   private:

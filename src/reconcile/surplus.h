@@ -1,10 +1,11 @@
-// Finds out whether blobs are whole without the extra shards that this disk has of them
-// (docs/adr/0061). It removes nothing. Control loop.
+// Verifies that the extra shards of a disk, those whose slot has moved to another disk, are safe to
+// delete (docs/adr/0061). It deletes nothing itself; the orphan scan (orphans.h) does. Call it on
+// the control loop. A shard passes if both of these hold:
 //
-// 1. The disks of all slots of the blob say that they have their shard, and know of no damage. Each
-//    disk gets one request for all blobs.
-// 2. The twin of the extra shard, which has its slot now, is read to its end. So the extra one has
-//    no byte that is not elsewhere.
+// - The disks of all slots of the blob report that they have their shard and know of no damage.
+//   Each disk gets one request for all blobs.
+// - The shard's copy on the disk that now has its slot (its "twin") is read and verified to its
+//   end.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +26,7 @@ enum class Wholeness : std::uint8_t {
     kReadable,  // k slots, for a full disk: the shards that are missing may wait for its space
 };
 
-// Those of `extra` that can go. What is not known is not among them.
+// Returns those of `extra` that can be deleted. A shard is left out in case of doubt.
 runtime::Task<Result<std::set<shards::ShardId>>> dispensable_of(const DiskContext* context,
                                                                 Pacer* pacer, meta::View view,
                                                                 std::vector<shards::ShardId> extra,

@@ -1,5 +1,6 @@
-// The shards of one disk that a read found damaged or missing, and that repair has not looked at
-// yet. The set is bounded. Any loop; the mutex is held for a moment.
+// The queue of shards of one disk that a read or the scrub found damaged or missing, and that
+// repair has not examined yet. The `Walker` of the disk owns and drains it. Its size is bounded. It
+// is thread-safe, and holds its mutex only briefly.
 #pragma once
 
 #include <cstddef>

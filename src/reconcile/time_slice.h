@@ -16,11 +16,11 @@ class TimeSlice {
     explicit TimeSlice(const ReconcileContext* context)
         : context_(context), begun_(context->now()) {}
 
-    // To be asked after a step, so that each time slice gets somewhere.
+    // Check it after each step rather than before, so that every time slice makes progress.
     [[nodiscard]] bool is_over() const {
         return context_->now() - begun_ >= context_->options->time_slice;
     }
-    // For a read of an index that began then. With several disks, the loop was free meanwhile.
+    // Excludes an index read that began at `since`. With several disks it did not occupy the loop.
     void leave_out(runtime::Time since) {
         if (context_->has_several_disks()) begun_ = begun_ + (context_->now() - since);
     }

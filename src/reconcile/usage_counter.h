@@ -1,5 +1,7 @@
-// Proposes the command CountUsage while it has something to do: after an upgrade, until the older
-// data is counted, and after each hour in which a retention has ended. Control loop.
+// The job that keeps the usage counters of buckets and users (objects and bytes) complete. On the
+// leader it proposes the command CountUsage while that has work to do: after an upgrade, until the
+// older data is counted, and after each hour in which an object lock's retention has ended. Runs on
+// the control loop.
 #pragma once
 
 #include "reconcile/context.h"

@@ -1,25 +1,23 @@
-// Finds the shards that one disk should have but lacks, and has the Repairer restore them.
+// Finds the shards that one disk should have but lacks, and has the `Repairer` restore them. Blobs
+// with the fewest shards to spare come first. The jobs in repair_jobs.h call it, on the control
+// loop.
 //
-// - look_into_suspects() takes the shards that are known to be damaged, and fill_in() those that
+// - look_into_suspects() handles shards that are known to be damaged, and fill_in() those that
 //   their blob's row marks as never written.
-// - round() walks the partitions and finds all others. Lost shards come before shards that only
-//   move here.
+// - round() scans ("walks") the partitions and finds all others. Lost shards come before shards
+//   that are only moving here.
 //
-// The blobs with the fewest shards to spare come first. repair_jobs.h calls them.
-//
-// Nothing is stored about the progress: all partitions are walked when a disk comes into use, at
-// an interval, and sooner when a shard was found missing. When the layout changes, it walks the
-// partitions that changed. Of a large partition it reads the rows only if its sums differ
+// Progress is not stored. All partitions are scanned when a disk comes into use, periodically, and
+// sooner after a shard was found missing. When the layout changes, the changed partitions are
+// scanned. The rows of a large partition are read only if its checksums differ
 // (disks/partition_check.h), before a slot settles, and once a week.
 //
-// A slot that has moved here is settled (the command SettleSlots) only after a walk has found all
-// of its shards here. Only then may the old disk remove its copies. Blobs that are committed later
-// have their shard here, or say that they lack it (docs/adr/0015). A shard that is beyond repair
-// keeps its slot from settling. So does a blob that waits where it is to get parity (reencode.h). A
-// blob whose loss is accepted (losses/losses.h) does not, and raises no alarm; each walk still
-// tries to restore it from all members that are up.
-//
-// Control loop.
+// A slot that has moved here is "settled" (the command SettleSlots) only after a scan has found all
+// of its shards here. Only then may the old disk delete its copies. Blobs that are committed later
+// have their shard here, or record that they lack it (docs/adr/0015). A shard that is beyond repair
+// keeps its slot from settling, and so does a blob that stays on its old disk to get parity first
+// (reencode.h). A blob whose loss was accepted (losses/losses.h) does not, and raises no alarm;
+// each scan still tries to restore it from all members that are up.
 #pragma once
 
 #include <array>
@@ -47,7 +45,8 @@
 
 namespace hamster::reconcile {
 
-// The jobs of these names show how shards get on, and stall if they do not.
+// What a job waits for while it restores shards. The jobs of these names report progress and
+// stalls.
 inline constexpr const char* kRestoring = "repair and moves";
 
 class Walker {
@@ -56,7 +55,7 @@ class Walker {
     struct Activity {
         std::size_t in_work = 0;  // shards
         std::uint64_t done_bytes = 0;
-        // Why shards were left since the last one that was restored. kPrecondition: for parity.
+        // Why shards were skipped since the last success. kPrecondition: they wait for parity.
         std::optional<Error> hindrance;
         runtime::Time hindered_at;
         bool has_more = false;  // that no backlog counts; only in a copy that is shown
@@ -71,9 +70,9 @@ class Walker {
         std::size_t gathered = 0;  // shards in the laps of all disks
     };
 
-    // `turns`: held by who decides from a view and the index that a shard is here, and by who
-    // removes shards that nobody needs here any more. Else a slot that comes back might count as
-    // settled with a shard that is just being removed.
+    // `turns` is a lock, held while deciding from a view and the index that a shard is here, and
+    // while deleting unneeded shards. Without it a slot that moves back could settle with a shard
+    // that is just being deleted.
     Walker(const DiskContext* context, Shared* shared, runtime::Semaphore* turns,
            base::Metrics* metrics);
 
@@ -119,13 +118,14 @@ class Walker {
     [[nodiscard]] Report report() const;
     // The shards that the metadata counts on, and that this disk has found lost or damaged.
     [[nodiscard]] proto::ShardGaps gaps() const;
-    // Looks for the shards of a few blobs. The first walk can take an hour, and an empty disk must
-    // not pass for a full one for so long.
+    // Checks the shards of a few blobs. The first scan can take an hour, and an empty disk must not
+    // count as complete for that long.
     runtime::Task<void> take_sample(meta::View view);
-    // Any shard may be gone: all are gaps until a walk has ended that begins after this.
+    // Reports every shard as possibly missing, until a full scan that begins after this call has
+    // ended.
     void doubt_all() { ++doubts_; }
     [[nodiscard]] bool doubts_all() const { return doubts_walked_ != doubts_; }
-    // The same from a view that is up to date, if that is due.
+    // Repeats take_sample() with an up-to-date view, if that is due.
     runtime::Task<void> renew_sample();
     // As in ReconcileReport.
     [[nodiscard]] std::uint32_t unchecked_percent() const;
@@ -145,7 +145,7 @@ class Walker {
         std::optional<bool> adds_parity;
         Result<void> forget_strangers(const ReconcileContext& context, objects::BlobPlace* blob);
     };
-    // A shard to restore, and what the metadata is to hear then.
+    // A shard to restore, and what to record in the metadata afterwards.
     struct Job {
         objects::BlobPlace blob;
         base::Slot slot;
@@ -270,7 +270,7 @@ class Walker {
     // here, but readers and the new disk still depend on them.
     std::set<shards::ShardId> damaged_sources_;
     std::optional<shards::ShardId> rechecked_source_;  // the last one that was looked at again
-    // By partition. The row's version when all was here, and 1; 0: never.
+    // By partition: one more than its row's version when it was last complete here; 0: never.
     std::array<std::uint64_t, base::kPartitions> walked_{};
     std::map<std::uint16_t, Tally> lacks_;  // none is empty
     // Of those, the ones that lack only what writes have left out, with the version of their row.

@@ -1,6 +1,6 @@
-// Polls the other members for their health and recovery epoch before `hamster recover` changes
-// anything, so that it can tell whether the cluster still has a leader or was already recovered
-// elsewhere. The calling node is not running, so the function opens and closes its own connections.
+// Polls the other members for their health and recovery epoch on behalf of a node that is not
+// running yet. For example, `hamster recover` uses it to find out whether the cluster still has a
+// leader or was already recovered elsewhere. The function opens and closes its own connections.
 // Call it on the control loop.
 #pragma once
 

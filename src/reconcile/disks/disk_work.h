@@ -1,6 +1,7 @@
-// The parts of the reconciler that each disk has for itself. They live from when the disk comes
-// into use until it goes out of use, so nothing is believed about a disk that returns. Control
-// loop, except where said.
+// The parts of the reconciler that exist once for each disk: the search for missing shards, the
+// orphan scan, the scrub and compaction. They are created when the disk comes into use and dropped
+// when it goes out of use, so no stale knowledge applies to a disk that returns. `DisksAtWork` is
+// the node's registry of them. Use them on the control loop, except where a comment says otherwise.
 #pragma once
 
 #include <cstdint>
@@ -48,7 +49,7 @@ struct DiskWork {
 
     // Starts a job of this disk. It takes no step once the disk is cut off.
     std::shared_ptr<jobs::Job> start(jobs::Spec spec);
-    // Ends its work, and does not wait.
+    // Tells its jobs to stop, without waiting for them.
     void end();
     [[nodiscard]] ReconcileReport report();
 
@@ -71,7 +72,7 @@ struct DiskWork {
     std::shared_ptr<jobs::Job> scrub_job;
     bool has_sampled = false;
     bool walks_all = false;          // the next walk looks at every partition
-    std::uint64_t begun_layout = 0;  // its version when the last walk began
+    std::uint64_t begun_layout = 0;  // the layout's version when the last walk began
     bool is_scrubbed = false;        // in the present pass over all disks
 };
 // It keeps the shard store open: let it go soon after the disk is out of use.

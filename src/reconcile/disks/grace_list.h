@@ -1,7 +1,8 @@
-// Remembers since when the shards of one partition have not been needed, in a fixed space however
-// many they are. A few are known by name. If there are more, all are known by their sum, as a
-// crowd. The crowd lasts while the shards up to its newest one have that sum, so they are the very
-// same. Later ones wait for the next crowd. Pure.
+// Tracks since when the unneeded shards of one partition have been unneeded, so that the orphan
+// scan (orphans.h) can wait out their grace period. It uses constant memory. A few shards are
+// tracked by id. If there are more, all are tracked together as one batch (`Crowd`), by a checksum.
+// The batch stays valid while the shards up to its newest one still have that checksum, which shows
+// that they are the same. Newer shards wait for the next batch. It does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -16,10 +17,11 @@ namespace hamster::reconcile {
 
 class GraceList {
   public:
-    // `unneeded`: all of them, in the order of their ids. Others are forgotten.
+    // Records all currently unneeded shards, sorted by id, and forgets any others.
     void note(std::span<const shards::ShardInfo> unneeded, std::uint64_t now_ms,
               std::size_t most_names);
-    // Of one of these: a time from which on it was in every call. Nullopt: it is not remembered.
+    // Returns a time since which the shard was in every call of note(), or nullopt if it is not
+    // tracked.
     [[nodiscard]] std::optional<std::uint64_t> since(const shards::ShardInfo& shard) const;
 
   private:

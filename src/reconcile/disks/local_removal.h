@@ -1,5 +1,6 @@
-// Removes the shards of garbage from the disks of this node, all disks at once. A disk that is out
-// of use is not waited for: if it returns, what it has are orphans. Control loop.
+// Deletes the shards of garbage blobs from all disks of this node in parallel, for the garbage
+// collector (collector.h). A disk that is out of use is skipped: if it returns, the orphan scan
+// deletes what it still has. Call it on the control loop.
 #pragma once
 
 #include <functional>
@@ -16,10 +17,11 @@ struct LocalRemoval {
     std::optional<Error> error;   // the first such failure
 };
 
-// Asked for each shard that is found. No pause comes between its answer and the removal.
+// Decides for each shard found whether to delete it. Nothing suspends between this and the
+// deletion.
 using MayGo = std::function<Result<bool>(const base::BlobId&)>;
 
-// The failure of an only disk is an error.
+// Returns a disk's failure as an error only if it is the node's only disk.
 runtime::Task<Result<LocalRemoval>> remove_locally(const ReconcileContext* context,
                                                    std::vector<base::BlobId> blobs, MayGo may_go);
 

@@ -1,4 +1,7 @@
-// What one view says about the disks that slots name. It reads each row once.
+// Looks up the disks that the layout names: to which node each belongs, whether it is still part of
+// the cluster, and whether it is being drained. Repair, re-encoding and garbage collection use it
+// to decide which disks to contact or wait for. `MemberDisks` caches the results for one view of
+// the metadata, and is not thread-safe.
 #pragma once
 
 #include <map>
@@ -31,7 +34,7 @@ class MemberDisks {
     std::map<base::DiskId, MemberDisk> known_;
 };
 
-// Up or down. None before there are members.
+// Returns the disks of all members, whether up or down. Empty before there are members.
 Result<std::vector<base::DiskId>> disks_of_members(const meta::View& view);
 // The disks that are dead, or that are being replaced, alone or with their node.
 Result<std::set<base::DiskId>> written_off_disks(const meta::View& view);

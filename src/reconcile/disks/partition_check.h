@@ -1,10 +1,11 @@
-// Finds out whether a disk has the shards of a partition, without reading their rows
-// (docs/adr/0098). The census has the sum of the shards that belong here, and the index that of the
-// shards that are here. Each follows from its own rows, so nothing is remembered of an earlier
-// comparison: it does not matter what has happened to either since.
+// Checks whether a disk has all shards of a partition by comparing two checksums instead of reading
+// every row (docs/adr/0098). The blob counts (meta::BlobCensus) give the sum over the shards that
+// belong here, and the shard index gives the sum over those that are here. Each sum follows from
+// its own rows, so the result does not depend on any earlier comparison.
 //
-// Only sums of real shards are set aside. So when the rest is equal, all expected shards are here,
-// whatever changed meanwhile. Sums that differ prove nothing: then the rows are read. Control loop.
+// Only shards that are really present but not needed are subtracted. So if the rest is equal, all
+// expected shards are here, whatever has changed meanwhile. Different sums prove nothing, and the
+// caller then reads the rows. Use it only on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,8 @@ class PartitionCheck {
   public:
     explicit PartitionCheck(const DiskContext* context) : context_(context) {}
 
-    // Whether the others may be asked. Else the partition is small, or its sums are not known.
+    // Whether the methods below may be used. False if the partition is small or its sums are
+    // unknown.
     [[nodiscard]] bool is_summed(std::uint16_t partition) const;
 
     struct Expected {
@@ -32,10 +34,11 @@ class PartitionCheck {
     };
     [[nodiscard]] Expected expected(std::uint16_t partition,
                                     const meta::PartitionPlaces& places) const;
-    // True: the disk has the expected shards, and besides only garbage and those noted below. Never
-    // of a partition with a blob whose loss is accepted, which is in no sum.
+    // Whether the disk has the expected shards, and otherwise only garbage and those of
+    // note_unneeded(). Always false if the partition has a blob whose loss was accepted, because no
+    // sum includes it.
     runtime::Task<bool> matches(std::uint16_t partition, meta::PartitionPlaces places) const;
-    // All that the orphan scan knows of there.
+    // Sets the sum of all unneeded shards that the orphan scan knows of in the partition.
     void note_unneeded(std::uint16_t partition, shards::ShardSum sum);
 
   private:
@@ -62,7 +65,7 @@ class OwedReads {
     std::vector<bool> is_owed_ = std::vector<bool>(base::partitions());
 };
 
-// Whether a slot of this disk still has sources; and whether the disk is a source.
+// Whether shards of the partition are still moving to this disk, or away from it.
 bool takes_over(const meta::PartitionPlaces& places, const base::DiskId& disk);
 bool hands_over(const meta::PartitionPlaces& places, const base::DiskId& disk);
 

@@ -1,6 +1,7 @@
-// Repair that does not wait for a walk, on all disks of the node: of shards that were found
-// damaged, and of those that writes had to leave out. It reads the rows of degraded blobs once, and
-// gives each disk its part. Control loop.
+// Repairs the shards that are already known to need it, without waiting for the periodic scan
+// (walker.h): those found damaged, and those that a write had to skip. The metadata lists the blobs
+// with skipped shards ("degraded"). This class reads that list once for the whole node, and hands
+// each disk its part. `RepairJobs` runs it, on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -18,13 +19,13 @@ class UrgentRepair {
 
     // One call at a time.
     runtime::Task<void> run(Walker::Round* round);
-    // The first part of that: damaged shards, and blobs that can lose no other. It may run beside
-    // the rest, which can take long.
+    // The most urgent part of run(): damaged shards, and blobs that cannot lose another shard. It
+    // may run concurrently with the rest, which can take long.
     runtime::Task<void> pressing(Walker::Round* round);
 
     // Blobs of the cluster that say they lack a shard.
     [[nodiscard]] std::uint64_t degraded() const { return degraded_; }
-    // Whether it has lately left a shard that no backlog counts.
+    // Whether it has recently failed to restore a shard that no backlog counts.
     [[nodiscard]] bool has_more() const {
         return at_risk_.has_failed || at_risk_.had_failed || others_.has_failed ||
                others_.had_failed;

@@ -1,6 +1,7 @@
-// Brings a file from the operator's machine to the node, piece by piece. The node names the piece
-// that it wants next, and the operator's command sends it. So the node needs no access to the file,
-// and holds only one piece at a time. Control loop.
+// Transfers a file from the operator's machine to the node, piece by piece, for `hamster put-back`
+// (put_back.h). The node names the range that it needs next, and the operator's command polls for
+// that and sends it. So the node needs no access to the file, and holds only one piece at a time.
+// Use it only on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -15,20 +16,20 @@ namespace hamster::reconcile {
 class FileFeed {
   public:
     static constexpr std::uint64_t kPieceBytes = 4ULL << 20;  // at most
-    static constexpr std::uint64_t kPatienceMs = 60'000;      // with the sender, for each piece
-    static constexpr std::uint64_t kLookEveryMs = 2;          // of each side at the other one
+    static constexpr std::uint64_t kPatienceMs = 60'000;      // the timeout for each piece
+    static constexpr std::uint64_t kLookEveryMs = 2;          // how often each side polls
 
     explicit FileFeed(const ReconcileContext* context) : context_(context) {}
 
-    // Instead of a sender. `copy` outlives the last fetch().
+    // Reads from `copy` instead of the operator's command. It must outlive the last fetch().
     void take_from(const OtherCopy* copy) { copy_ = copy; }
 
     // Waits for the sender. kUnavailable: it has gone, or the node stops.
     runtime::Task<Result<std::string>> fetch(objects::ByteRange piece);
 
-    // Nullopt: none, just now.
+    // The range that fetch() is waiting for, if any.
     [[nodiscard]] std::optional<objects::ByteRange> wanted() const { return wanted_; }
-    // kInvalid: it is not what is wanted.
+    // Delivers a piece. Fails with kInvalid if it is not the wanted range.
     Result<void> give(std::uint64_t offset, std::string bytes);
 
   private:

@@ -1,7 +1,8 @@
-// What the operator can do about a lost version (lost_version.h): put it back from a file
-// (put_back.h), or accept the loss. Once a loss is accepted, nothing waits for its blobs, but all
-// their shards are kept. If enough shards turn up again, the blob is marked as found and is
-// repaired like any other. Control loop.
+// The operator's two remedies for an object version that has too few shards left (lost_version.h):
+// `hamster put-back` restores it from a file (put_back.h), and `hamster accept-loss` gives it up.
+// Once a loss is accepted, no drain or move waits for its blobs, but their remaining shards are
+// kept. If enough shards turn up again, a job marks the blob as found, and it is repaired like any
+// other. Use it only on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -22,10 +23,10 @@ namespace hamster::reconcile {
 
 struct Remains;
 
-// How far a file is that is being put back.
+// The progress of one `hamster put-back`.
 struct PutBackStep {
     std::uint64_t session = 0;
-    objects::ByteRange wanted;  // of the file, next; empty: nothing yet, ask again
+    objects::ByteRange wanted;  // the next range to send; empty: poll again
     bool is_checked = false;    // all of the file matches
     bool is_done = false;
     Backlog put;  // so far
@@ -35,19 +36,19 @@ class Losses {
   public:
     explicit Losses(const ReconcileContext* context) : context_(context) {}
 
-    // When that was done; it may have been before. Errors as of find_lost().
+    // Accepts the loss, idempotently, and returns when it was accepted. Errors as for find_lost().
     runtime::Task<Result<std::uint64_t>> accept(VersionPlace place, meta::Group* through = nullptr);
 
     // Errors as of find_lost() and PartCheck::run(); each of them ends the session.
     runtime::Task<Result<PutBackStep>> begin_put_back(VersionPlace place, std::uint64_t file_bytes,
                                                       std::optional<crypto::Key256> clients,
                                                       proto::Caller caller = {});
-    // With the piece that was wanted, if one was.
+    // Continues a session, delivering the piece that the last step wanted, if any.
     runtime::Task<Result<PutBackStep>> go_on(std::uint64_t session, std::uint64_t offset,
                                              std::string bytes);
 
-    // Looks again and again at the blobs whose loss is accepted, if this node is the first that is
-    // up.
+    // The job that checks whether blobs with an accepted loss can be read again. Only the first
+    // member that is up does the work.
     [[nodiscard]] jobs::Spec job();
 
   private:
@@ -63,7 +64,7 @@ class Losses {
     std::map<std::uint64_t, std::shared_ptr<Session>> sessions_;
     std::uint64_t begun_ = 0;
     std::optional<base::BlobId> looked_at_;  // last
-    // Enough shards are there, and do not read. Forgotten now and then; bounded.
+    // Blobs that have enough shards but fail to read. Bounded, and cleared periodically.
     std::set<base::BlobId> damaged_;
     runtime::Time damaged_since_{};
 };

@@ -1,4 +1,6 @@
-// What import and replication need to know and do about versions that cannot be read. Any loop.
+// The interface through which import and replication handle object versions that this store cannot
+// read. They can query which versions and parts are lost, and restore them from the copy in another
+// store. It may be called from any event loop; the work runs on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -27,12 +29,12 @@ struct OtherCopy {
     std::optional<std::uint64_t> only_part_at = {};  // an offset: other parts are left alone
 };
 
-// The `version` of a place is its name (meta/schema/origin.h).
+// In a `VersionPlace` given here, `version` is the version's name as in meta/schema/origin.h.
 class LostBytes {
   public:
     virtual ~LostBytes() = default;
-    // One for each place, as `hamster objects` says it. It reads no body. What has been deleted is
-    // safe.
+    // Returns the risk of each version, as `hamster objects` reports it, without reading any body.
+    // A deleted version counts as safe.
     virtual runtime::Task<Result<std::vector<Risk>>> risks_of(std::vector<VersionPlace> places) = 0;
     // Errors as of find_lost().
     virtual runtime::Task<Result<std::vector<objects::ByteRange>>> lost_parts(

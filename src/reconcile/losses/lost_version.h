@@ -1,6 +1,7 @@
-// Finds out whether a version is lost, by asking every member for every shard of its blobs. A blob
-// counts as lost only if too few shards are left and every member that may have one has answered. A
-// node that is merely down does not make a blob lost. Control loop.
+// Determines whether an object version is lost, by querying every member for every shard of its
+// blobs. A blob counts as lost only if too few shards are left and every member that may have one
+// has responded; a node that is merely down does not make a blob lost. This check comes before
+// `hamster accept-loss` and `hamster put-back` (losses.h). Call it on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +23,7 @@ struct Remains {
     std::vector<objects::BlobPlace::Shard>
         shards;                          // those that a member has, whole or not, anywhere
     std::optional<base::DiskId> silent;  // a disk that may have one, and has not answered
-    bool is_beyond_repair = false;       // as a node has found
+    bool is_beyond_repair = false;       // a node has found that it cannot be repaired
     erasure::Slots intact = {};          // the slots of `shards` that have no known damage
 
     // Counts only the disks that have answered.
@@ -56,13 +57,13 @@ struct LostVersion {
     }
 };
 
-// kNotFound. kPrecondition: it is not lost, or nobody can know that now, or the level of the
-// cluster is too low to do anything about it. With `only_part_at`, an offset, it has only that
-// part.
+// Fails with kNotFound if there is no such version. Fails with kPrecondition if it is not lost, if
+// that cannot be known now, or if the cluster's format level is too low to record losses. With
+// `only_part_at`, the result has only the part at that offset.
 runtime::Task<Result<LostVersion>> find_lost(const ReconcileContext* context, VersionPlace place,
                                              std::optional<std::uint64_t> only_part_at = {});
 
-// Of a command that names such a version. Refusals are kConflict.
+// Converts the result of a command on a lost version. A refusal becomes kConflict.
 Result<void> outcome_of(const proto::Answer& answer);
 
 // 0: never.

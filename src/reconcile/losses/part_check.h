@@ -1,7 +1,8 @@
-// Checks that a range of a file has the same bytes as one part of a version. It compares all that
-// is known of the part: its MD5, its S3 checksums, the hash in its blob's row and, if the part is
-// lost, every slice that a member still has. Another zstd gives other bytes, so of a compressed
-// part only the plain bytes are compared. It writes nothing. Control loop.
+// Verifies, before `hamster put-back` stores anything, that a range of the operator's file is
+// identical to one part of an object version. It compares all that is known of the part: its MD5,
+// its S3 checksums, the hash in its blob's row and, if the part is lost, every slice that a member
+// still has. For a compressed part only the uncompressed bytes are compared, because another zstd
+// version compresses differently. It writes nothing. Use it only on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -21,9 +22,10 @@ using PieceMarks = std::vector<std::string>;
 // One part, as it comes from the file.
 class PartSource final : public objects::BodySource {
   public:
-    // The pointers outlive it. Marks that `marks` lacks are added. A piece that differs from its
-    // mark is kConflict, before any byte of it is given out: the key of the body must never encrypt
-    // other bytes that reach a disk. `digests` get all bytes.
+    // The pointers must outlive this object. The hash of each new piece is appended to `marks`. A
+    // piece that differs from its recorded hash fails with kConflict before any of it is returned,
+    // because the body's key must never encrypt different bytes that reach a disk. `digests`
+    // receive all bytes.
     PartSource(const ReconcileContext* context, FileFeed* feed, objects::ByteRange range,
                PieceMarks* marks, std::vector<crypto::Digest>* digests)
         : context_(context), feed_(feed), left_(range), marks_(marks), digests_(digests) {}

@@ -1,8 +1,11 @@
-// Restores the lost parts of one version from a file. It first checks the whole file (part_check.h)
-// and writes nothing. Then it reads each lost part again, stores it like any body, and replaces the
-// lost blob in one command. Only that command makes the remaining old shards garbage. An encrypted
-// body keeps its key, so the same bytes are stored as before. A compressed one may become other
-// bytes, which the old key must never encrypt: it gets a new key. Control loop.
+// Restores the lost parts of one object version from a file, for `hamster put-back`. It first
+// verifies the whole file (part_check.h) without writing anything. Then it reads each lost part
+// again, stores it like any body, and replaces the lost blob in one command. Only that command
+// makes the remaining old shards garbage.
+//
+// An encrypted body keeps its key, so the same bytes are stored as before. A compressed body may
+// compress differently, and the old key must never encrypt different bytes, so it gets a new key.
+// Use it only on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +20,7 @@ namespace hamster::reconcile {
 
 class PutBack {
   public:
-    // `context` outlives it. `clients`: the key of a version with SSE-C.
+    // `context` must outlive this object. `clients` is the client's key, for a version with SSE-C.
     PutBack(const ReconcileContext* context, LostVersion lost,
             std::optional<crypto::Key256> clients, proto::Caller caller)
         : context_(context),

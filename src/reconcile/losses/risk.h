@@ -1,5 +1,6 @@
-// How close a stored version is to being lost, given the shards that the nodes report. Damage that
-// no read and no scrub has found yet is not counted. Pure.
+// Classifies how close a stored object version is to being lost, given the shards that the nodes
+// report. `hamster objects` lists versions by these classes (risk_survey.h). Damage that no read or
+// scrub has found yet is not counted. Nothing here does I/O.
 #pragma once
 
 #include <cstdint>
@@ -22,10 +23,12 @@ enum class Risk : std::uint8_t {
     kLost,         // too few shards are left, whoever comes back
 };
 
-// Of a blob of which any `k` shards are enough; `slots`: the best that any node has of each.
+// Classifies a blob that needs any `k` shards. `slots` has the best state that any node reports of
+// each.
 Risk risk_of(std::uint32_t k, std::span<const objects::Holding> slots);
 
-// A version of an object; zeros: its null version. Without a key: the end of the bucket.
+// Names an object version; a zero id is the null version. As a cursor, no key means the bucket's
+// end.
 struct VersionPlace {
     std::string bucket;
     std::string key;
@@ -38,7 +41,7 @@ struct VersionRisk {
     bool is_latest = false;
     std::uint64_t size = 0;
     Risk risk = Risk::kSafe;
-    std::uint64_t accepted_ms = 0;    // when the operator accepted all that it has lost; 0: not so
+    std::uint64_t accepted_ms = 0;    // when the operator accepted all its losses; 0: has not
     std::string origin_version = {};  // as in proto::Origin
 };
 

@@ -1,7 +1,8 @@
-// Gives repair what clients leave (docs/adr/0094). While repair runs, this asks all nodes how many
-// turns of their clients are late, and moves a rate so that few are. Slices are spaced evenly at
-// that rate. Without clients nothing waits. However late they are, the rate is at least kLeastRate,
-// and enough to end the repair in kLongestRepair. Control loop.
+// Throttles repair so that it does not slow down clients (docs/adr/0094). While repair runs, it
+// polls all nodes for how many steps of their client requests were delayed (limit::Delays), and
+// adjusts a rate so that few are. Slices are spaced evenly at that rate. Without clients nothing
+// waits. However slow the clients are, the rate is at least kLeastRate, and enough to finish the
+// repair within kLongestRepair. Use it only on the control loop.
 #pragma once
 
 #include <cstdint>

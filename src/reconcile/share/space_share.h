@@ -1,5 +1,7 @@
-// How much `encrypt -existing` may write from this node, so that clients keep room on every disk
-// (docs/adr/0109). A new blob may come to lie anywhere, so the fullest disk counts. Pure.
+// Limits how much `hamster encrypt -existing` may write from this node, so that every disk keeps
+// free space for clients (docs/adr/0109). A new blob may be placed on any disk, so the fullest disk
+// of the cluster sets the budget, which is divided among the members. `Reencoder` refreshes it from
+// the cluster's status. It does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -10,11 +12,12 @@ namespace hamster::reconcile {
 
 class SpaceShare {
   public:
-    // Not more often than the members tell their health: what was taken since the last call counts
-    // once more, because the figures may be older than these writes.
+    // Recomputes the budget. Call it no more often than the members report their health. What was
+    // taken since the last call counts once more, because the figures may be older than those
+    // writes.
     void renew(const proto::ClusterStatus& status);
-    // False: there is no room for a shard of this size. `grows`: the old blob is smaller, so the
-    // space does not come back.
+    // Reserves space for a shard, or returns false. `grows` means that the old blob is smaller, so
+    // deleting it will not give the space back.
     [[nodiscard]] bool take(std::uint64_t shard_bytes, bool grows);
     // New figures are needed soon.
     [[nodiscard]] bool runs_low() const { return runs_low_; }
