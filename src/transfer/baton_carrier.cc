@@ -13,7 +13,8 @@ namespace {
 using runtime::Task;
 using s3client::Outcome;
 
-// A sender that takes over leaps past all that the other one may still have on its way.
+// A sender that takes over raises the count by this much, to get past every token that the other
+// sender may still have in flight.
 constexpr std::uint64_t kLeap = 1000;
 constexpr int kMostOffers = 6;  // two are needed, unless another node leads too
 
@@ -23,10 +24,10 @@ std::unexpected<s3client::Failure> failure(std::string why) {
 
 struct Held {
     proto::Baton baton;
-    std::uint64_t warrant = 0;  // of the cluster now
+    std::uint64_t warrant = 0;  // identifies this cluster's latest recovery and move
 };
 
-// Linearizable: so the receiver can have no later one from this cluster.
+// The read is linearizable, so the receiver cannot hold a later token from this cluster.
 Task<Result<Held>> read_held(const Context* context, std::string name) {
     const auto view = co_await context->metadata->view();
     CO_TRY(view);
@@ -60,7 +61,7 @@ proto::Baton successor(const Context& context, const Held& held, std::uint64_t c
     return next;
 }
 
-// For the alarm. If that fails, the next refusal does it.
+// Records the refusal for the alarm. If the proposal fails, the next refusal tries again.
 Task<void> note_refusal(const Context* context, std::string name, proto::Baton baton) {
     const std::uint64_t now_ms = context->metadata->stamp_now();
     if (now_ms < baton.refused_ms() + meta::kBatonRefusalEveryMs) co_return;
@@ -69,8 +70,9 @@ Task<void> note_refusal(const Context* context, std::string name, proto::Baton b
     (void)co_await context->metadata->propose(meta::put_baton(name, baton, baton));
 }
 
-// True: the receiver has taken one that was made just now, which no clone can have. Each is
-// committed before it is offered, and has a successor only after it was taken.
+// Returns true once the receiver has accepted a token that was generated in this call, which no
+// clone can have. Each token is committed before it is offered, and gets a successor only after it
+// was accepted.
 Task<Outcome<bool>> advance(const Context* context, const BatonReceiver* receiver) {
     std::uint64_t made = 0;
     std::uint64_t refused = 0;

@@ -1,5 +1,8 @@
-// The sender's side of batons: it shows a receiving Hamster that this cluster is the one that has
-// sent before, and no clone of it. docs/formats/replicas.md. The loop of the context.
+// The sender's side of the fencing token (`Baton` in the schema) that protects a replication target
+// from clones of its sender, such as a restored backup that runs beside the original. Sender and
+// receiver advance a random token together, and every request carries the current one. A clone soon
+// holds an outdated token and is refused. The protocol is in docs/formats/replicas.md. Use it only
+// on the event loop of the Context.
 #pragma once
 
 #include <functional>
@@ -15,21 +18,24 @@
 namespace hamster::transfer {
 
 struct BatonReceiver {
-    std::string name;  // of the kind meta::kBatonSent
+    std::string name;  // the token's name in the metadata, of the kind meta::kBatonSent
     std::function<runtime::Task<s3client::Outcome<proto::BatonAnswer>>(proto::BatonOffer)> offer;
 };
 
-// For each request, also of an admin operation. Empty: there is none.
+// Returns the token to attach to a request, also to one of an admin operation. It is empty if there
+// is none yet.
 proto::Baton shown_baton(const Context& context, const std::string& name);
 
 class BatonCarrier {
   public:
     explicit BatonCarrier(const Context* context) : context_(context) {}
 
-    // Before anything is sent. All links to one receiver share its baton, which goes on once in
-    // Options::check_remote_every_ms. Below the level of batons it does nothing.
+    // Advances the token with the receiver, and fails if the receiver refuses it. Call it before
+    // sending anything. All replication links to one receiver share a token, which advances at most
+    // once in Options::check_remote_every_ms. Does nothing at a format level without tokens.
     runtime::Task<s3client::Outcome<>> pass(BatonReceiver receiver);
-    // The receiver has refused a request: the next pass() asks it.
+    // Drops the cached result after the receiver has refused a request, so that the next pass()
+    // contacts the receiver.
     void doubt(const std::string& name);
 
   private:

@@ -1,7 +1,10 @@
-// What imports and replication work with. The parts outlive them.
+// The options of the transfer module, and the parts of the node that it uses. Imports, bucket
+// replication and site replication all get one Context. It owns none of those parts, which must
+// outlive the jobs.
 //
-// They run on an I/O loop, so that bodies keep nothing on the control loop waiting. An admin
-// operation uses a copy whose `world` is that of the control loop (Jobs::context_for_admin()).
+// The jobs run on an I/O loop, so that copying object bodies never delays the control loop, which
+// runs Raft. An admin operation uses a copy whose `world` is that of the control loop
+// (Jobs::context_for_admin()).
 #pragma once
 
 #include <chrono>
@@ -28,17 +31,17 @@ namespace hamster::transfer {
 
 // Tests and the simulator shorten the times, and make the batches small.
 struct Options {
-    std::uint64_t look_every_ms = 250;        // for an import, for links, and for what they owe
-    std::uint64_t answer_within_ms = 60'000;  // another store, for each step of a request
+    std::uint64_t look_every_ms = 250;        // how often the jobs poll for new work
+    std::uint64_t answer_within_ms = 60'000;  // timeout for each step of a remote request
     jobs::Backoff retry{std::chrono::milliseconds(100), std::chrono::seconds(15)};
-    std::uint64_t step_every_ms = 1000;  // how far an import or a link has come is noted so often
+    std::uint64_t step_every_ms = 1000;  // how often an import or a link saves its progress
     std::uint64_t retry_failed_every_ms = 300'000;  // versions that a remote has refused
-    std::uint64_t check_remote_every_ms = 60'000;   // a link asks if its remote is the same
-    std::uint64_t site_every_ms = 1000;             // a first site speaks to the second
-    std::uint64_t note_site_every_ms = 15'000;      // both note that, if nothing else is new
-    std::size_t page_size = 1000;                   // of listings and sweeps
-    std::size_t parallel = 16;                      // versions under way, of an import or a link
-    http::Proxies proxies;                          // on the way to other stores
+    std::uint64_t check_remote_every_ms = 60'000;   // how often a link checks its remote's identity
+    std::uint64_t site_every_ms = 1000;             // how often a first site contacts the second
+    std::uint64_t note_site_every_ms = 15'000;  // how often both sites store an unchanged report
+    std::size_t page_size = 1000;               // of listings and sweeps
+    std::size_t parallel = 16;                  // versions in flight, per import or link
+    http::Proxies proxies;                      // for requests to other stores
 };
 
 class BatonCarrier;
@@ -55,7 +58,7 @@ struct Context {
     reconcile::LostBytes* lost_bytes = nullptr;  // null only in tests
     base::ClusterId cluster = {};
     Options options = {};
-    std::function<bool()> is_overloaded = {};  // clients of this node wait; any loop
+    std::function<bool()> is_overloaded = {};  // whether client requests are queuing; any loop
     std::function<bool()> is_stopping = {};    // set by Jobs; any loop
     // RiskSurvey::next_page(); any loop. Empty only in tests.
     std::function<runtime::Task<Result<reconcile::RiskPage>>(reconcile::VersionPlace)>

@@ -13,8 +13,9 @@ namespace hamster::transfer {
 
 namespace {
 
-// A copy that takes replicas may be an old backup, and no alarm asks for `confirm-move` there. Its
-// senders must check at once what it has.
+// A copied data directory that receives replicas may be an old backup, and no alarm asks for
+// `confirm-move` there. So this records the move, which makes its senders check at once which
+// versions it has.
 jobs::Step note_copied_receiver(const Context* context) {
     const auto view = co_await context->metadata->view();
     CO_TRY(view);

@@ -1,5 +1,7 @@
-// The jobs of this room: `import`, and `replication` for each link. The leader runs them. How far
-// they have come is in the metadata, so a crash or another leader loses nothing. Control loop.
+// Registers the background jobs of the transfer module with the job runner: the import from another
+// store, one `replication` job for each replicated bucket and remote, and the jobs that keep a
+// second site in sync. Only the Raft leader runs them. Their progress is stored in the metadata, so
+// a crash or a change of leader loses nothing. Use it on the control loop.
 #pragma once
 
 #include <memory>
@@ -14,9 +16,10 @@ class Jobs {
     Jobs(runtime::World* control, jobs::Runner* runner, Context context);
 
     void start();
-    // It returns at once. Before the metadata stops answering.
+    // Asks the jobs to end, and returns at once. Call it before the metadata is shut down.
     void end() { group_.end(); }
-    // Once, also without start(). It does not wait for another store.
+    // Waits for the jobs to end, but not for responses of another store. Call it exactly once, even
+    // without start().
     runtime::Task<void> stop() { return group_.stop(); }
     [[nodiscard]] const Context& context_for_admin() const { return on_control_; }
 

@@ -1,5 +1,7 @@
-// A version as a client sees it, and the one comparison of two. Import and replication gather the
-// facts; what counts as equal, and the words for a difference, stand here. Pure.
+// The properties of an object version that an S3 client can observe, and the comparison of an
+// original with its copy. Import and replication each collect the properties in their own way, but
+// both use this comparison, so they agree on what counts as equal and on how a difference is
+// worded. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -39,7 +41,7 @@ struct SeenVersion {
     std::optional<Pairs> tags = {};
     std::optional<Retention> retention = {};
     std::optional<bool> is_held = {};
-    // These three by see_protection().
+    // see_protection() sets these three.
     std::optional<bool> is_encrypted = {};
     std::optional<std::string> key_name = {};  // empty: the store's own key, or none
     std::optional<Pairs> grants = {};          // to whom, and what
@@ -47,12 +49,12 @@ struct SeenVersion {
 
 // Date, ETag and size.
 SeenVersion seen_in_listing(const s3client::ListedVersion& listed);
-// All of it, as HEAD shows it: so the date has whole seconds.
+// All properties as a HEAD request shows them, so the date has whole seconds.
 SeenVersion seen_in_full(const proto::Version& version);
-// Adds its encryption and its ACL, which must be those that count for clients.
+// Adds the encryption and the ACL of `version`, which must be the effective ones that clients see.
 void see_protection(const proto::Version& version, SeenVersion* seen);
 
-// The lists name properties, for people.
+// Each list holds the names of properties, as text for the operator.
 struct VersionComparison {
     enum class Verdict : std::uint8_t { kEqual, kLockedMore, kUnchecked, kDifferent };
 
@@ -60,19 +62,20 @@ struct VersionComparison {
     std::vector<std::string> unchecked = {};
     std::vector<std::string> locked_more = {};
 
-    // The copy has another place among the versions of its key. Only the caller sees those.
+    // Records that the copy has another position among the versions of its key, which only the
+    // caller can know.
     void add_wrong_order() { different.emplace_back("order"); }
     // The worst that applies.
     [[nodiscard]] Verdict verdict() const;
     [[nodiscard]] bool is_equal() const { return verdict() == Verdict::kEqual; }
-    // Says the verdict; empty if they are equal. Who reads it may have no right to read the object,
-    // so it quotes no ETag, header or tag.
+    // Describes the verdict; empty if the versions are equal. The reader may have no right to read
+    // the object, so the text quotes no ETag, header or tag.
     [[nodiscard]] std::string text() const;
 };
 
-// The copy must have all that is known of the original. If that is not known of the copy, it is
-// unchecked, and they are not equal. A lock of the copy may be longer. The copy may be encrypted
-// where the original is not, and may grant less.
+// The copy must have every known property of the original. A property that is unknown for the copy
+// is reported as unchecked, and the two are then not equal. The copy may be locked for longer, may
+// be encrypted where the original is not, and may grant less.
 VersionComparison compare_versions(const SeenVersion& original, const SeenVersion& copy);
 
 }  // namespace hamster::transfer

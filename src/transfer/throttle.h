@@ -1,5 +1,6 @@
-// Holds the bodies of an import or a link back: for its rate limit, and while clients of this node
-// wait. One loop.
+// Slows down the object data that an import or a replication link transfers. It enforces the
+// configured rate limit, and adds a delay while this node is overloaded, so that client requests go
+// first. Use it on one event loop.
 #pragma once
 
 #include <chrono>
@@ -18,14 +19,14 @@ class Throttle {
     // While the node is overloaded, each step waits so long: work goes on, but slowly.
     static constexpr runtime::Micros kYield = std::chrono::milliseconds(200);
 
-    // `context` and `pace` outlive it. The links of one remote share a pace.
+    // `context` and `pace` must outlive it. All links to one remote share one rate limiter, `pace`.
     Throttle(const Context* context, jobs::Pace* pace, jobs::Pace::Pause pause)
         : context_(context), pace_(pace), pause_(std::move(pause)) {}
 
-    // For each piece of a body, and with 0 before a request that has none. False: the work must
-    // end.
+    // Waits until `bytes` may be transferred. Call it for each piece of a body, and with 0 before a
+    // request without a body. Returns false if the job must end.
     runtime::Task<bool> take(std::uint64_t bytes);
-    // As for Job::wait_for(). Empty: it holds nobody back now.
+    // Returns what callers are waiting for, as text for Job::wait_for(); empty if none is waiting.
     [[nodiscard]] std::string_view waits_for() const;
     [[nodiscard]] std::uint64_t bytes_passed() const { return bytes_passed_; }
 

@@ -1,5 +1,7 @@
-// The differences that an operator can accept of a remote. They are the bits of Remote.accepted, so
-// their order stays. Pure.
+// The kinds of difference between a bucket and its replica that an operator can declare acceptable,
+// with `hamster remote set NAME -accept KIND`. Replication then does not count such a difference as
+// a failure. The enumerators are bit positions in the stored field Remote.accepted, so their order
+// must not change.
 #pragma once
 
 #include <array>

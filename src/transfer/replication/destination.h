@@ -1,6 +1,10 @@
-// The bucket of a remote, as a link sees it. There are two kinds: another Hamster keeps all of a
-// version, and any other store makes its own ids and dates. The loop of the context; calls for
-// different keys may overlap.
+// The interface through which bucket replication sends object versions to a bucket of another store
+// (a "remote") and compares the two buckets. A "link" is one such pair of a local and a remote
+// bucket.
+//
+// There are two implementations. Another Hamster preserves all of a version, including its id and
+// date. Any other S3 store assigns its own ids and dates. Use it on the event loop of the Context;
+// calls for different keys may overlap.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +22,7 @@
 
 namespace hamster::transfer {
 
-// All of them outlive the destination.
+// What a destination needs to know about its link. All pointees must outlive the destination.
 struct LinkParts {
     const Context* context = nullptr;
     s3client::Client* client = nullptr;
@@ -27,23 +31,26 @@ struct LinkParts {
     base::BucketId bucket = {};
     std::string remote_bucket = {};
     const jobs::Job* job = nullptr;  // null like `throttle`
-    std::string baton = {};          // its name; set by open_hamster(), if the remote takes one
+    std::string baton = {};  // name of the fencing token; open_hamster() sets it, if one is used
 };
 
-// Is in the answer of a Hamster whose bucket does not take our replicas.
+// Part of the error message of a Hamster whose bucket does not accept our replicas.
 inline constexpr std::string_view kConsentHint = "hamster replication accept";
-// The same of a second site.
+// The same for a second site.
 inline constexpr std::string_view kSiteConsentHint = "hamster site consent";
-// How refusals begin that hold up newer versions, at a store that orders them by their arrival.
+// Prefixes of the refusals that also block newer versions of the key, at a store that orders
+// versions by their arrival.
 inline constexpr std::string_view kKeyIsDisabled = "its key is disabled";
 inline constexpr std::string_view kNotEncrypted = "the remote does not take it with encryption";
 inline constexpr std::string_view kWaitsForOlder = "it waits for an older version of its key";
 
-// One version to be sent, as it was read together with its Owed row.
+// One version to be sent, read from the same view as the row that marks it as pending
+// (proto::Owed).
 struct Shipment {
     std::string key = {};
     proto::Version version = {};
-    // The names of its nearest neighbours here that the link wants; empty: none.
+    // The names of the nearest older and newer versions of the key that the link replicates; empty
+    // if there is none.
     std::string older = {};
     std::string newer = {};
     std::string as_of = {};          // as in proto::Foreign
@@ -55,17 +62,19 @@ struct Shipment {
 };
 struct Arrival {
     std::string remote_version = {};  // as in proto::Copy
-    std::string refusal = {};    // why this one version cannot arrive, for people; empty: it has
+    std::string refusal = {};    // why this version was refused, for the operator; empty on success
     std::uint64_t receipts = 0;  // as in proto::Link
 };
 
+// One finding of a comparison. "Here" is the local bucket, and "there" the remote one. A "fault" is
+// a finding that counts against the replica.
 struct Difference {
     enum class Kind : std::uint8_t {
-        kMissing,    // the remote lacks a version that is wanted and not owed
+        kMissing,    // the remote lacks a version that it should have, and that is not pending
         kDifferent,  // in ETag, size, date, order, metadata, tags or locks
-        kOwed,       // it is on its way, or has failed
+        kOwed,       // it is still pending, or has failed
         kOnlyThere,  // it was deleted here, or written there: no fault
-        kCovers,     // only there, and on top of what is current here: a fault
+        kCovers,     // only there, where it hides the version that is current here: a fault
         kKept,       // the remote has a longer lock, or cannot hold something: no fault
         kLeftOut,    // it is missing or differs, and is not to be sent: no fault
         kUnchecked,  // it could not be compared
@@ -81,7 +90,7 @@ struct Difference {
     std::string key = {};
     std::string version = {};  // as clients see it
     std::string text = {};     // empty: there is no difference
-    bool is_mendable = false;  // if it is sent again, it is equal or counts as failed
+    bool is_mendable = false;  // whether sending the version again can repair it
 
     // These without key and version.
     static Difference of(const VersionComparison& found);
@@ -95,7 +104,7 @@ struct ComparedPage {
     std::uint64_t equal = 0;  // versions
     std::uint64_t equal_bytes = 0;
     std::vector<Difference> differences = {};
-    std::string next = {};  // where it goes on, as text; empty: this is the end
+    std::string next = {};  // the cursor for the next page, as text; empty at the end
 
     // `id`: as clients see it; empty: null.
     void add(Difference difference, const std::string& key, const std::string& id);
@@ -105,22 +114,25 @@ class Destination {
   public:
     virtual ~Destination() = default;
     [[nodiscard]] virtual bool is_hamster() const = 0;
-    // It changes when the bucket is another one, or may have lost something.
+    // A fingerprint of the remote bucket. It changes when the bucket was replaced or may have lost
+    // data.
     [[nodiscard]] virtual const std::string& epoch() const = 0;
-    // When it was opened, it had lost something without knowing.
+    // Whether the remote turned out, when it was opened, to have lost versions without knowing it,
+    // as after a rollback.
     [[nodiscard]] virtual bool went_back() const = 0;
-    // The remote has the version afterwards, once, with its tags and locks. The versions of a key
-    // are sent one after the other, the oldest first. A Failure is of the whole link, which waits
-    // and connects again.
+    // Idempotent: on success the remote has the version exactly once, with its tags and locks. Send
+    // the versions of a key one at a time, oldest first. A Failure concerns the whole link, which
+    // then waits and reconnects.
     virtual runtime::Task<s3client::Outcome<Arrival>> send(Shipment shipment) = 0;
-    // Both sides, for some seconds at most. `after`: the `next` of the page before.
+    // Compares the next page of both buckets, for a few seconds at most. `after` is the `next` of
+    // the previous page.
     virtual runtime::Task<s3client::Outcome<ComparedPage>> compare(std::string after) = 0;
 };
 
-// Asks the remote what it is, and whether its bucket can take versions. The Failure says what to
-// do. destination.cc
+// Finds out which kind of store the remote is, and checks that its bucket can take versions. A
+// Failure tells the operator what to do. Defined in destination.cc.
 runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_destination(LinkParts parts);
-// Its two halves. The first answers null if the remote is no Hamster.
+// The two cases of open_destination(). open_hamster() returns null if the remote is not a Hamster.
 runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_hamster(LinkParts parts);
 runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_other_store(LinkParts parts);
 

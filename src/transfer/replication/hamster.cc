@@ -52,8 +52,8 @@ bool is_signed_by_hamster(const http::Head& head) {
            (id && id == head.find("x-amz-id-2"));
 }
 
-// After a greeting has failed. Only a good answer to an ordinary request proves another store: what
-// is taken for one gets versions without their ids.
+// Called after the handshake has failed. Only a valid response to an ordinary S3 request proves
+// that the remote is no Hamster. A wrong guess would send it versions without their ids.
 Task<Outcome<>> prove_other_store(const LinkParts* parts, Failure greeted) {
     const bool is_own_refusal = greeted.message.contains(kConsentHint) || is_link_of_site(*parts);
     if (greeted.status == 0 || greeted.is_passing() || is_own_refusal) {
@@ -113,7 +113,8 @@ Task<Outcome<proto::BatonAnswer>> offer_baton(const LinkParts* parts, proto::Bat
     co_return page.baton();
 }
 
-// A baton can show the receiver that it has gone back: then the greeting is another one.
+// The fencing token can reveal to the receiver that it was rolled back. That changes its greeting,
+// so the greeting is fetched again.
 Task<Outcome<>> pass_baton(LinkParts* parts, proto::ReplicaGreeting* greeting) {
     BatonCarrier* const carrier = parts->context->batons;
     if (carrier == nullptr || greeting->baton_user().empty()) co_return Outcome<>();
@@ -375,7 +376,7 @@ class HamsterDestination final : public Destination {
     }
 
   private:
-    // The version is to blame only if the link is well.
+    // Attributes a failure to the version only if a new handshake shows that the link itself works.
     Task<Outcome<Arrival>> blame(Failure failure) {
         if (failure.code == "PreconditionFailed" && !parts_.baton.empty()) {
             parts_.context->batons->doubt(parts_.baton);

@@ -1,5 +1,7 @@
-// Asks another Hamster under ?replica (docs/formats/replicas.md), and compares a bucket with it.
-// The loop of the context.
+// The client side of the replication protocol between two Hamster clusters: protobuf messages in S3
+// requests with the subresource `?replica` (docs/formats/replicas.md). It also declares the
+// comparison and the verification that the Destination for a Hamster (hamster.cc) builds on those
+// requests. Use it on the event loop of the Context.
 #pragma once
 
 #include <string>
@@ -10,9 +12,9 @@
 
 namespace hamster::transfer {
 
-// Its body is the message, framed. Empty `key`: of the bucket.
+// Builds a request whose body is the framed `message`. With an empty `key` it addresses the bucket.
 s3client::Call replica_call(const LinkParts& parts, std::string key, const std::string& message);
-// An answer of any other kind than this wire's is a Failure.
+// Sends the request and parses the response. A response that is not of this protocol is a Failure.
 runtime::Task<s3client::Outcome<>> ask_hamster(const LinkParts* parts, s3client::Call call,
                                                google::protobuf::MessageLite* answer);
 
@@ -21,7 +23,7 @@ runtime::Task<s3client::Outcome<ComparedPage>> compare_with_hamster(const LinkPa
                                                                     std::string epoch,
                                                                     std::string after);
 
-// `here`: after LinkTerms::show_protection(). hamster_compare.cc
+// `here` must have gone through LinkTerms::show_protection(). Defined in hamster_compare.cc.
 VersionComparison compare_with_replica(const LinkTerms& terms, const proto::Version& here,
                                        const proto::ReplicaPage::Entry& there);
 
@@ -29,8 +31,8 @@ struct ReadBack {
     std::string refusal = {};           // as in Arrival
     std::uint64_t harden_until_ms = 0;  // see LinkTerms::hardens(); 0: no
 };
-// Of a version that the remote says it has. Puts back the bytes that are lost there. Both pointers
-// outlive the call. hamster_read_back.cc
+// Verifies a version that the remote says it has, and sends again any bytes that are lost there.
+// Both pointers must outlive the call. Defined in hamster_read_back.cc.
 runtime::Task<s3client::Outcome<ReadBack>> read_replica_back(const LinkParts* parts,
                                                              const Shipment* shipment,
                                                              proto::ReplicaRequest whole);

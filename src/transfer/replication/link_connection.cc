@@ -79,7 +79,8 @@ Task<LinkConnection::Opened> LinkConnection::open() {
     co_return opened;
 }
 
-// Before anything is sent: else a version could count as copied to a bucket that nobody knows.
+// Stores the fingerprint of the remote bucket. That must precede any send, or a version could count
+// as copied to a bucket of which there is no record.
 Task<Result<void>> LinkConnection::note_epoch(std::string of_destination, bool went_back) {
     const auto view = co_await context_->metadata->view();
     if (!view) co_return std::unexpected(view.error());

@@ -1,5 +1,8 @@
-// Whether a link can send to its remote, and when it asks the remote again. The loop of the
-// context.
+// The connection state of one replication link (a local bucket and the remote bucket to which it is
+// copied). It opens the Destination, reconnects with backoff after a failure, and periodically
+// checks that the remote bucket is still the same one. Before anything is sent, it stores the
+// remote's fingerprint in the metadata. LinkSender owns it, and uses it on the event loop of the
+// Context.
 #pragma once
 
 #include <algorithm>
@@ -19,7 +22,7 @@ class LinkConnection {
         kDown,        // at first, and after a failure. At due_at(): kConnecting
         kConnecting,  // then kUp or kDown
         kUp,          // at due_at(): kChecking. If a send fails: kDown
-        kChecking,  // it sends on, and asks if the remote is the same. If a send fails: kConnecting
+        kChecking,  // still sending, while it checks the remote again. If a send fails: kConnecting
     };
     using Opened = s3client::Outcome<std::unique_ptr<Destination>>;
     using Open = std::function<runtime::Task<Opened>(LinkParts)>;
@@ -33,19 +36,20 @@ class LinkConnection {
     [[nodiscard]] bool is_in_outage() const { return failed_connects_ > 0; }
     // Null unless kUp or kChecking.
     [[nodiscard]] const Destination* destination() const { return destination_.get(); }
-    // Null: the job does not go on.
+    // Returns null if the job is ending.
     runtime::Task<std::shared_ptr<Destination>> wait_until_up();
 
-    // True: connect() must follow.
+    // Returns true if a connection attempt or a check is due. The caller must then call connect().
     bool begin_if_due();
     runtime::Task<s3client::Outcome<>> connect();
     // These two are about a send to the present destination().
     void note_sent() { failed_sends_ = 0; }
     void note_failed_send();
-    // Breaks off all requests, once the job does not go on.
+    // Aborts all requests. Call it once the job is ending.
     void abort();
 
-    // Rows up to this ticket may have reached the remote, though they are still owed.
+    // Pending versions up to this ticket (their sequence number in the link's queue) may have
+    // reached the remote already.
     [[nodiscard]] std::uint64_t tried_to() const { return tried_to_; }
     void note_tried(std::uint64_t ticket) { tried_to_ = std::max(tried_to_, ticket); }
 

@@ -1,8 +1,11 @@
-// Decides which keys of a link are sent now. It only reads views; times come in as values.
+// Decides which object keys a replication link sends next. The versions that are pending are rows
+// in the metadata, in two queues ("lanes"): waiting and failed. Each row has a rising sequence
+// number, its "ticket". This class only reads views of the metadata, and gets the time as an
+// argument.
 //
-// A *pass* goes along one lane in the order of the tickets, and takes the key of each row. A key is
-// taken only once at a time, so one that is large or stuck fills one place. A key that cannot be
-// sent now is skipped. Then the pass through the waiting lane is repeated, with growing pauses.
+// A *pass* walks one lane in ticket order, and hands out the key of each row. A key is handed out
+// only once at a time, so a large or stuck one occupies a single slot. A key that cannot be sent
+// now is skipped, and the pass through the waiting lane is then repeated with backoff.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +20,8 @@ namespace hamster::transfer {
 // How a remote orders the versions of a key.
 enum class RemoteOrder : std::uint8_t { kAsHere, kByArrival };
 
-// A sweep finds the newest version of a key first.
+// Whether `key` must wait until the sweep (a scan of the bucket for versions to send) has passed
+// it. A sweep finds the newest version of a key first, but some remotes need the oldest first.
 bool waits_for_sweep(const proto::Link& link, RemoteOrder order, const std::string& key);
 
 class LinkQueue {
@@ -28,14 +32,16 @@ class LinkQueue {
     LinkQueue(const Options* options, runtime::Random* random)
         : options_(options), random_(random) {}
 
-    // The next keys, as far as there is room. Each is the caller's until finish() or skip().
+    // Returns the next keys, as many as there are free slots. Each is the caller's until finish()
+    // or skip().
     Keys take(const meta::View& view, const proto::Link& link, RemoteOrder order);
     // The same, and it begins the passes that are due.
     Keys take_due(const meta::View& view, const proto::Link& link, RemoteOrder order,
                   runtime::Time now);
     void finish(const std::string& key) { keys_.erase(key); }
     void skip(const std::string& key);
-    // A pass has come to another row of a taken key. That may be of an older version.
+    // Whether a pass has met another row of this key since note_read(). That row may be of an older
+    // version.
     [[nodiscard]] bool has_new_turn(const std::string& key) const;
     void note_read(const std::string& key) { keys_.at(key) = KeyState::kRead; }
 

@@ -1,8 +1,10 @@
-// Sends what one link owes (docs/adr/0053). It has no task while there is nothing to do. The loop
-// of the context.
+// Sends the pending versions of one replication link, that is, from one local bucket to one remote
+// bucket (docs/adr/0053). The link's job on the leader calls step() regularly. No task runs while
+// there is nothing to do. Use it on the event loop of the Context.
 //
-// While the connection is up, each key that the queue gives gets a task. That task sends the
-// versions of its key, oldest first, each after the one before is settled.
+// While the connection is up, each key that LinkQueue hands out gets a task. That task sends the
+// versions of its key oldest first, each after the result of the previous one was committed to the
+// metadata ("settled").
 #pragma once
 
 #include <cstdint>
@@ -22,9 +24,11 @@ class LinkSender {
     LinkSender(const Context* context, jobs::Job* job, const proto::Link& link,
                proto::Remote remote, jobs::Pace* pace, LinkConnection::Open open);
 
-    // Starts what is due, and tells the job how the link stands. Call it also when `link` changes.
+    // Starts the work that is due, and reports the link's status to the job. Call it also when
+    // `link` changes.
     jobs::Next step(const meta::View& view, const proto::Link& link);
-    // Once the job does not go on. Breaks off the requests; what has arrived is still settled.
+    // Call it once the job is ending. Aborts the requests, but still commits the results of
+    // completed ones.
     runtime::Task<void> stop();
 
   private:
@@ -33,7 +37,7 @@ class LinkSender {
     struct KeyTask {
         enum class State : std::uint8_t { kSending, kFinished, kSkipped };
         std::string key = {};
-        std::string from = {};  // a place
+        std::string from = {};  // the position among the key's versions at which to continue
         Item last = {};         // that it has settled
         State state = State::kSending;
     };
@@ -49,7 +53,7 @@ class LinkSender {
     void start_keys(LinkQueue::Keys keys);
     void start_next_keys();
     runtime::Task<void> send_key(std::string key);
-    // These two answer what is to be settled, if anything.
+    // These two return the result to commit, if there is one.
     runtime::Task<std::optional<Item>> send_next(KeyTask* task);
     runtime::Task<std::optional<Item>> deliver(std::shared_ptr<Destination> destination,
                                                Shipment shipment, Item item);

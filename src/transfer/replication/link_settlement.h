@@ -1,5 +1,7 @@
-// Notes in the metadata what a link has sent, and why it fails. It proposes one command at a time,
-// with all that has come meanwhile. The loop of the context.
+// Commits the results of a replication link to the metadata: which versions were sent, refused or
+// dropped, and the link's current error. It proposes one SettleCopies command at a time, which
+// batches all results that have accumulated meanwhile, and retries it on failure. LinkSender owns
+// it, and uses it on the event loop of the Context.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +21,7 @@ class LinkSettlement {
     LinkSettlement(const Context* context, jobs::Job* job, std::uint64_t link)
         : context_(context), job_(job), link_(link) {}
 
-    // Returns when it is applied. If the job does not go on, it is still tried once.
+    // Returns when the result is applied. If the job is ending, the proposal is still tried once.
     runtime::Task<void> settle(Item item);
     // As in proto::Link.
     void set_error(std::string error);

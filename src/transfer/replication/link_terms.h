@@ -1,6 +1,8 @@
-// What "equal" means for one link, whatever its remote is: by its rules, by the lifecycle rules of
-// both sides, and by what the operator has accepted. docs/reference/replication.md. The loop of the
-// context.
+// Decides, for one replication link, whether a version and its copy in the remote bucket count as
+// equal, and explains a difference to the operator. That depends on the bucket's replication rules,
+// on the lifecycle rules of both sides, and on the differences that the operator has accepted
+// (accepted.h). The destinations for Hamster and for other stores share it. The rules are in
+// docs/reference/replication.md. Use it on the event loop of the Context.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +21,7 @@ s3client::Outcome<T> outcome_here(Result<T> result) {
     return std::move(*result);
 }
 
-// What is above a version among those of its key here.
+// How many newer versions of the same key the local bucket has, and the date of the oldest of them.
 struct NewerVersions {
     std::uint64_t count = 0;
     std::uint64_t oldest_ms = 0;
@@ -39,27 +41,28 @@ class LinkTerms {
     [[nodiscard]] const proto::Link& link() const { return link_; }
     [[nodiscard]] const proto::Replication& rules() const { return rules_; }
     [[nodiscard]] bool accepts(Acceptable what) const { return (accepted_ & bit_of(what)) != 0; }
-    // A sentence that follows another one; empty for the link of a site.
+    // Returns a hint to append to a message, which says how to accept the difference. For a link to
+    // a second site it is empty, except for key names.
     [[nodiscard]] std::string how_to_accept(Acceptable what) const;
     [[nodiscard]] bool wants(const std::string& key, const proto::Version& version) const;
-    // People may expect it at the remote.
+    // Whether an operator may expect the version at the remote, even if it is not sent.
     [[nodiscard]] bool expects(const std::string& key, const proto::Version& version) const;
-    // A recovery may have forgotten newer tags of it.
+    // Whether a recovery from older metadata may have lost newer tags of this version.
     [[nodiscard]] bool has_old_tags(const proto::Version& version) const;
-    // The copy has a longer GOVERNANCE, which is to become COMPLIANCE. Nobody can undo that, so it
-    // needs `-mend`.
+    // Whether the copy's longer GOVERNANCE retention is to become COMPLIANCE. Nobody can undo that,
+    // so the operator must have asked for it with `-mend`.
     [[nodiscard]] bool hardens(const proto::Version& here, const proto::Version& there) const;
 
-    // Gives a version here the encryption and the grants that count for clients.
+    // Sets the effective encryption and grants, as clients see them, in a local version.
     s3client::Outcome<> show_protection(const meta::View& view, proto::Version* version) const;
-    // Without what is accepted, and retentions that have ended.
+    // Compares two versions, ignoring accepted differences and expired retentions.
     [[nodiscard]] VersionComparison compare(SeenVersion original, SeenVersion copy) const;
-    // With what to do.
+    // Turns the result of compare() into a Difference, with advice for the operator.
     [[nodiscard]] Difference explain(const VersionComparison& found) const;
-    // Of a version that the remote lacks.
+    // Classifies a version that the remote lacks: missing, or expired by a lifecycle rule there.
     [[nodiscard]] Difference missing(const std::string& key, const proto::Version& version,
                                      const RemoteExpiry& expiry) const;
-    // What a difference means, by whether the version is still to be sent, or never.
+    // Reclassifies a difference if the version is still pending, or will never be sent.
     [[nodiscard]] Difference weigh(Difference found, const std::string& key,
                                    const proto::Version& version, bool is_owed) const;
     // Whether it is a fault that the remote serves this object of a key that has no version here.
@@ -82,12 +85,13 @@ class LinkTerms {
     proto::OpenAccess open_;
 };
 
-// One for each; its text is empty if the bytes can be read here. `parts` outlives the call.
+// Checks that the bytes of local versions are readable. Returns one entry for each, with an empty
+// text if they are. `parts` must outlive the call.
 runtime::Task<s3client::Outcome<std::vector<Difference>>> check_bytes_here(
     const LinkParts* parts, std::vector<reconcile::VersionPlace> places);
 
-// Awaits a page. The two sides are not read at one moment, so what clients have changed meanwhile
-// counts as owed.
+// Awaits the comparison of a page. The two sides are not read at the same moment, so a version that
+// clients have changed meanwhile is reported as pending, not as different.
 runtime::Task<s3client::Outcome<ComparedPage>> without_races(
     const LinkParts* parts, runtime::Task<s3client::Outcome<ComparedPage>> comparing);
 

@@ -1,5 +1,7 @@
-// The chore `replication-links`: it keeps one job `replication` for each link, and wakes that job
-// when its rows change. So thousands of idle links cost one scan for each look, and no steps.
+// The leader's job `replication-links`, which supervises bucket replication. It keeps one job
+// `replication` running for each link (a pair of a local and a remote bucket), and wakes that job
+// when the link's row in the metadata changes. So thousands of idle links cost one scan per poll,
+// and their own jobs do not run.
 #pragma once
 
 #include "jobs/runner.h"

@@ -1,7 +1,9 @@
-// The bytes of a version of this store, or of one of its parts, as the body of a request. They are
-// verified while they are read, and pass the throttle. The loop of the context.
+// Streams the bytes of a local object version, or of one of its parts, as the body of a replication
+// request. The bytes are verified while they are read, and are subject to the link's Throttle. Use
+// it on the event loop of the Context.
 //
-// Of a version under a client's key, it gives one whole part as it is stored: encrypted.
+// A version that is encrypted with a client's key (SSE-C) cannot be decrypted here. For it, the
+// body is one whole part in its stored, encrypted form.
 #pragma once
 
 #include <cstdint>
@@ -22,10 +24,10 @@ class LocalBody final : public http::BodySource {
 
     [[nodiscard]] std::optional<std::uint64_t> size() const override;
     runtime::Task<Result<base::Bytes>> read(std::uint64_t offset) override;
-    // After a request has failed: why this version cannot be read, for Arrival::refusal. Empty if
-    // it could be, or if that may pass.
+    // After a failed request, says why this version cannot be read, for Arrival::refusal. It is
+    // empty if reading did not fail, or failed only transiently.
     [[nodiscard]] const std::string& refusal() const { return refusal_; }
-    // Of such a part, once some of it was read.
+    // The encryption parameters of an SSE-C part. Valid once some of the part was read.
     [[nodiscard]] const proto::Seal& seal() const { return seal_; }
 
   private:

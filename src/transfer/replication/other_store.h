@@ -1,9 +1,10 @@
-// A destination that makes its own ids and dates: MinIO, AWS and others. Private to
-// other_store*.cc.
+// Replication to an S3 store that assigns its own version ids and dates, such as MinIO or AWS. This
+// header is private to other_store*.cc. "Here" is the local bucket, and "there" the remote one.
 //
-// Each copy carries a mark in its metadata, by which it is found again after a lost answer. A
-// delete marker has no metadata. It is known by its id there, or by its position among the copies.
-// A version that was imported from this store needs no copy: it is known by its id.
+// Each copy carries a mark in its user metadata, by which it is found again after a lost response,
+// so that a retry creates no duplicate. A delete marker has no metadata; it is recognized by its id
+// there, or by its position among the copies. A version that was imported from this very store
+// needs no copy, and is recognized by its id.
 #pragma once
 
 #include <cstddef>
@@ -22,11 +23,13 @@
 namespace hamster::transfer::other_store {
 
 inline constexpr std::string_view kMarkName = "hamster-version";  // behind x-amz-meta-
-inline constexpr std::size_t kMostVersionsOfKey = 20'000;         // that are looked at, at once
+// limit on the versions of a key that are examined
+inline constexpr std::size_t kMostVersionsOfKey = 20'000;
 
-// The id that clients see. Null is the name of many versions: its mark is "null-" and its place.
+// Returns the version id that clients see. Many versions can have the id null, so the mark of those
+// is "null-" and their position in the key's history.
 std::string mark_of(const proto::Version& version);
-// Of a version there; empty: it is no copy.
+// Returns the mark of a remote version; empty if it is not one of our copies.
 std::string mark_in(const proto::Version& there);
 // Whether `here` was imported from that entry.
 bool is_original_of(const proto::Version& here, const s3client::ListedVersion& there);
@@ -34,7 +37,7 @@ bool is_original_of(const proto::Version& here, const s3client::ListedVersion& t
 inline std::string id_there(const s3client::ListedVersion& listed) {
     return listed.id.empty() ? "null" : listed.id;
 }
-// Those of the request that makes the copy.
+// Returns the headers of the request that creates the copy.
 std::vector<s3::Header> headers_of_copy(const proto::Version& version, std::uint64_t now_ms);
 // No part of it between slashes is empty, `.` or `..`.
 bool is_tidy_path(std::string_view key);
@@ -58,7 +61,8 @@ inline std::unexpected<s3client::Failure> failure_here(const Error& error) {
 struct Spot {
     std::string found = {};     // its id there; empty: it is not there
     bool is_overtaken = false;  // a newer one is there
-    // Below it is a marker, or no copy at all. MinIO makes no marker in such a spot.
+    // Directly below it is a delete marker, or no copy at all. MinIO creates no delete marker in
+    // such a position.
     bool hides_nothing = false;
 };
 // other_store_spot.cc. Both outlive the call.

@@ -1,5 +1,7 @@
-// Stores differ in what they take with a new object. So a version is offered with all that it has,
-// and again without what the store refuses. Pure.
+// Finds out by trial which optional features another S3 store accepts with a new object: checksum,
+// storage class, tags, KMS key name and encryption. Replication first uploads a version with all
+// that it has, and retries without each feature that the store refuses. One instance tracks the
+// attempts for one version. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,22 +16,24 @@ namespace hamster::transfer::other_store {
 
 class Offer {
   public:
-    // What the store has refused lately, and its words. So bytes do not travel in vain each time.
+    // The features that the store has refused lately, with its error messages. Later uploads omit
+    // them at once, so that their bytes are not sent in vain.
     using Refusals = std::map<std::string, std::string>;
 
-    // Both outlive it. `is_sealed_there`: the bucket encrypts by itself, maybe with a better key
-    // than a request would get.
+    // Both pointees must outlive it. `is_sealed_there` says that the remote bucket has default
+    // encryption, maybe with a better key than a request would get.
     Offer(const proto::Version* whole, Refusals* refusals, bool is_sealed_there);
 
     [[nodiscard]] proto::Version version() const;
     // Why it would be stored without its encryption; empty: it would not.
     [[nodiscard]] std::string why_plain() const;
-    // False: the failure is not about what can be left out.
+    // Drops a feature in response to `failure`. Returns false if the failure is not about any of
+    // them.
     bool lessen(const s3client::Failure& failure);
     void note_taken();
 
   private:
-    // In the order in which they are given up if the store does not say what it minds.
+    // In the order in which they are dropped if the store's error does not name one.
     enum class Extra : std::uint8_t { kChecksum, kStorageClass, kTags, kKeyName, kEncryption };
 
     [[nodiscard]] std::set<Extra> offered() const;

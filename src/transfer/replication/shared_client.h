@@ -1,5 +1,6 @@
-// The client of all links to a second site. There is one link for each bucket: with a client each,
-// they would take all connections of that site. The loop of the context.
+// One S3 client that all replication links to a second site share. There is one link for each
+// bucket, and with a client each they would use up all connections of that site. It limits how many
+// handshakes and how many sends run at once. Use it on the event loop of the Context.
 #pragma once
 
 #include <cstddef>
@@ -14,18 +15,21 @@ class SharedClient {
   public:
     SharedClient(const Options& options, proto::Remote remote);
 
-    // For LinkConnection. This outlives the destination, which sends when it has its turn.
+    // Opens a destination for LinkConnection, whose sends wait for a free slot. This object must
+    // outlive the destination.
     runtime::Task<LinkConnection::Opened> open(LinkParts parts);
 
     void join() { ++senders_; }
-    // Before a sender stops. The last one breaks off all requests, and nobody may join then.
+    // Call it before a sender stops. The last call aborts all requests, and no sender may join
+    // after it.
     void leave();
     [[nodiscard]] bool serves(const proto::Remote& remote) const;
 
   private:
     proto::Remote remote_;
     std::unique_ptr<s3client::Client> client_;
-    runtime::Semaphore greetings_;  // they do not wait for long bodies
+    // limits handshakes separately, so they do not wait for long uploads
+    runtime::Semaphore greetings_;
     runtime::Semaphore sends_;
     std::size_t senders_ = 0;
 };

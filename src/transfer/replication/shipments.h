@@ -1,4 +1,7 @@
-// Reads from one view what a link is to send next for a key. Any thread.
+// Reads from one view of the metadata what a replication link sends next for an object key: first
+// the row of the next pending version, and then that version with all that the remote needs to
+// place it among the others (a Shipment). LinkSender calls it. The terms "lane" and "ticket" are
+// explained in link_queue.h. It can be called on any thread.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +12,7 @@
 
 namespace hamster::transfer {
 
-// In each lane, the last ticket whose turn has come.
+// For each lane, the last ticket that LinkQueue has handed out.
 struct TurnsTaken {
     std::uint64_t waiting = 0;
     std::uint64_t failed = 0;
@@ -17,16 +20,17 @@ struct TurnsTaken {
 
 struct NextOwed {
     std::optional<meta::OwedEntry> entry = {};
-    std::string goes_on = {};  // without `entry`: the place where the search has paused, if it has
+    // without `entry`: the position at which to resume the search, if any
+    std::string goes_on = {};
 };
-// The oldest version from the place `from` on, if its turn has come. One that has failed holds up
-// no newer one.
+// Finds the key's oldest pending version from the position `from` on, if its ticket has been handed
+// out. A version that has failed does not block newer ones.
 Result<NextOwed> next_owed(const meta::View& view, std::uint64_t link, const std::string& key,
                            const std::string& from, TurnsTaken taken);
 
-// nullopt: the version has gone, or no rule wants it. `tried_to`: earlier attempts may have sent
-// the rows up to this ticket. Neighbours are looked for among a few versions only: deep in a long
-// history, `newer` is a newer one, but not the nearest.
+// Returns nullopt if the version was deleted, or no replication rule selects it. Earlier attempts
+// may have sent the rows up to the ticket `tried_to`. Only a few versions are searched for
+// neighbours, so deep in a long history `newer` is a newer version, but not the nearest.
 Result<std::optional<Shipment>> shipment_for(const meta::View& view, const proto::Link& link,
                                              const meta::OwedEntry& entry, std::uint64_t tried_to,
                                              const base::ClusterId& cluster);

@@ -1,5 +1,7 @@
-// What the link to a second site sends beyond an ordinary replica: docs/formats/site-versions.md.
-// The loop of the context.
+// The extra information that replication sends when the remote is a second site, the read-only
+// replica of this whole cluster. Such a site must be able to take over, so it also gets the owner
+// and ACL of each version, and versions that are encrypted with a client's key (SSE-C). The format
+// is in docs/formats/site-versions.md. Use it on the event loop of the Context.
 #pragma once
 
 #include <string>
@@ -11,12 +13,13 @@ namespace hamster::transfer {
 
 // Whether this is the link to a second site. False if it has gone.
 bool is_link_of_site(const LinkParts& parts);
-// Adds owner, ACL, what has made a marker, and how a client's key is checked.
+// Adds the owner, the ACL, a hash of the lifecycle rules if they created the delete marker, and
+// what is needed to check an SSE-C key.
 Result<void> describe_for_site(const LinkParts& parts, const proto::Version& version,
                                proto::ReplicaRequest* request);
 
-// Of the part that `range` is, which is under a client's key. It reads the stored bytes, because
-// only their MD5 ties them to the signature. `unreadable`: as LocalBody::refusal().
+// Describes the SSE-C part at `range`. It reads the stored bytes, because only their MD5 ties them
+// to the request's signature. `unreadable` is set to LocalBody::refusal().
 runtime::Task<Result<proto::SealedPart>> describe_sealed(LinkParts parts, const Shipment* shipment,
                                                          objects::ByteRange range,
                                                          std::string* unreadable);

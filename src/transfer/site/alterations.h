@@ -1,5 +1,8 @@
-// A first site doubts each bucket in which the second one has itself removed or changed a version,
-// until it is compared: docs/formats/sites.md. The loop of the context.
+// Handles alterations: versions that the second site (the read-only replica) has itself removed or
+// changed. The second site reports the affected buckets, and the first site (which takes the
+// writes) marks their replication links as "in doubt". A link stays in doubt until a comparison of
+// both sides has checked the bucket. See docs/formats/sites.md. Runs at the first site, on the
+// event loop of the Context.
 #pragma once
 
 #include <string_view>
@@ -9,15 +12,17 @@
 
 namespace hamster::transfer {
 
-// The links have not got their doubts for all of them yet. These two are pure.
+// Whether the report has alterations, in any bucket or in the given one, whose links are not marked
+// yet. Neither function does I/O.
 bool has_new_alterations(const proto::SiteReport& report);
 bool may_be_newly_altered(const proto::SiteReport& report, std::string_view bucket_origin);
 
-// For the speaker, which notes the report afterwards. Below the level for it, they stay new.
+// Marks the links, and records that in `report`, which the caller (SiteSpeaker) then stores. Does
+// nothing at a format level that lacks these marks, so the alterations stay new.
 runtime::Task<Result<void>> doubt_altered_links(const Context* context, proto::SiteReport* report);
 
-// Gives the speaker some seconds for what the second site has done so far. A comparison that begins
-// earlier does not clear these doubts.
+// Waits a few seconds at most until the links are marked for all alterations so far. Call it before
+// a comparison, which clears only the marks that were set before it began.
 runtime::Task<Result<void>> wait_for_doubts(const Context* context);
 
 }  // namespace hamster::transfer

@@ -101,7 +101,9 @@ Result<void> BucketQueue::note_changes(const meta::View& view, const Situation& 
     return {};
 }
 
-// Their old grants must end before the newcomer is here, so they cannot wait for their turn.
+// Returns the buckets whose policies name a user or role that is about to be created here. The
+// grants to an earlier holder of that name must be removed first, so these buckets cannot be
+// deferred.
 Result<std::set<std::string>> BucketQueue::naming_newcomers(const meta::View& view,
                                                             const Situation& at) const {
     std::vector<const proto::Entity*> newcomers;
@@ -160,7 +162,8 @@ Result<void> BucketQueue::add_buckets(const meta::View& view, std::uint32_t leve
     for (const std::string& name : urgent) {
         TRY(add_whole(view, level, name, at));
     }
-    // Each goes to the end until it has settled, so one that keeps changing holds up no other.
+    // A bucket moves to the end of the queue until settle() removes it, so one that keeps changing
+    // does not block the others.
     std::size_t bytes = 0;
     std::size_t left = queue_.size();
     for (; left > 0 && bytes < bucket_queue::kBytesOfPass; --left) {

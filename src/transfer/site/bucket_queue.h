@@ -1,6 +1,8 @@
-// Which buckets a pass of the second site's job compares. Their settings can be far larger than
-// memory, so a pass takes only a few of those that may differ, and the rules leave the others as
-// they are. It is kept between the passes, and starts with all buckets. One thread at a time.
+// Chooses the buckets whose settings the second site (the read-only replica) compares with those of
+// the first site in one pass of its job (follower.h). The settings of all buckets together can be
+// far larger than memory. So a pass loads only a few of the buckets that may differ, and the others
+// are deferred: the rules in goal.h leave them unchanged. The queue is kept between passes, and
+// starts with all buckets. Use it from one thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -18,16 +20,18 @@ namespace hamster::transfer {
 
 class BucketQueue {
   public:
-    // Adds the buckets of both sites to `at`, which has all else: those whose turn it is with their
-    // settings, and the others in `at->resting`. Not for a loop.
+    // Adds the buckets of both sites to `at`, which must be complete otherwise. Buckets whose turn
+    // it is are added with their settings; the others are listed in `at->resting`. It blocks, so do
+    // not call it on an event loop.
     Result<void> add_buckets(const meta::View& view, std::uint32_t level, Situation* at);
-    // The last pass has found nothing to do for its buckets, and has noted their differences.
+    // Dequeues the buckets of the last pass. Call it when that pass had nothing to change and has
+    // stored its differences.
     void settle();
     // Whether the last pass had all buckets that may differ.
     [[nodiscard]] bool is_drained() const { return is_drained_; }
 
   private:
-    // What the rules need of a bucket that rests.
+    // What the rules need to know about a deferred bucket.
     struct Known {
         std::optional<proto::DescribedBucket> wanted;  // without its settings
         std::vector<proto::Difference> differences;    // without their long texts
@@ -38,7 +42,7 @@ class BucketQueue {
     Result<void> read_known(const meta::View& view, const std::string& name);
     Result<void> read_all_known(const meta::View& view, const Situation& at);
     void queue(const std::string& name);
-    // Answers the bytes that it has added to `at`.
+    // Adds a bucket with its settings to `at`, and returns the number of bytes added.
     Result<std::size_t> add_whole(const meta::View& view, std::uint32_t level,
                                   const std::string& name, Situation* at);
     Result<std::set<std::string>> naming_newcomers(const meta::View& view,

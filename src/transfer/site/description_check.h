@@ -1,4 +1,7 @@
-// Whether an item from elsewhere is something that this cluster could have made itself. Pure.
+// Validates an item of a cluster's configuration (description.h) that comes from elsewhere, such as
+// from the first site of a replicated pair. An item is valid only if this cluster could have
+// created it itself: its names, ids and policies are well-formed, and it has no field that this
+// release does not know. No I/O.
 #pragma once
 
 #include <string>
@@ -7,7 +10,7 @@
 
 namespace hamster::transfer {
 
-// A sentence. Empty: it is.
+// Returns a sentence for the operator that says what is wrong; empty if the item is valid.
 std::string flaw_of(const proto::Described& item);
 std::string flaw_of(const proto::DescribedBucket& bucket);
 

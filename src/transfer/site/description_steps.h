@@ -1,5 +1,7 @@
-// Compares two descriptions: the commands that make a cluster with the one have the other. It has
-// no rules about what may change. It never deletes a bucket or a master key. Pure but for nonces.
+// Computes the metadata commands that take a cluster from its current configuration to a target one
+// (both are Descriptions, see description.h). It does not decide what is allowed to change; the
+// caller has done so. It never deletes a bucket or a master key. No I/O, but it draws random nonces
+// to encrypt secrets.
 #pragma once
 
 #include <string>
@@ -17,8 +19,8 @@ struct DescriptionStep {
     proto::Command command;
 };
 
-// What takes access away comes first, and what gives it comes last. `goal` has an id for each of
-// its buckets.
+// Commands that revoke access come first, and those that grant access come last. `goal` must have
+// an id for each of its buckets.
 std::vector<DescriptionStep> steps_between(const Description& now, const Description& goal,
                                            const iam::KeyMaker& maker);
 

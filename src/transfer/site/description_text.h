@@ -1,4 +1,6 @@
-// Parts of a description for people who decide about them. No text has a secret. Pure.
+// Renders parts of a cluster's configuration (description.h) as text. An operator reads it to
+// compare the current value with a proposed one, for example before consenting to a change at a
+// second site. No text contains a secret. No I/O.
 #pragma once
 
 #include <string>
@@ -13,7 +15,8 @@ std::string kind_word(const proto::Entity& entity);
 // Empty for none.
 std::string setting_text(const proto::BucketSetting& setting);
 std::string quota_text(const proto::Quota& quota);
-// Of an entity or a key; empty for null. `all` has the names of its groups or its user.
+// Renders an IAM entity or an access key; empty for null. `all` supplies the names of its groups or
+// of its user.
 std::string identity_text(const proto::Described* item, const Description& all);
 // Of a user or group.
 std::string name_by_id(const std::string& id, const Description& all);

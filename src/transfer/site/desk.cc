@@ -17,7 +17,8 @@ namespace {
 using proto::SiteAnswer;
 using runtime::Task;
 
-// It never comes back: a recovery that sets the turn back has a new id.
+// A message must echo the challenge, which prevents replays. A challenge never repeats: a recovery
+// that sets the counter `turn` back has a new id.
 std::string challenge_of(const SiteStanding& here) {
     std::string challenge;
     base::put_be64(challenge, here.report.second().recovery());
@@ -25,7 +26,7 @@ std::string challenge_of(const SiteStanding& here) {
     return challenge;
 }
 
-// For a message that was not taken.
+// Returns the response to a message that was not accepted.
 SiteAnswer state_for(const SiteStanding& here, const std::string& pairing) {
     SiteAnswer answer;
     answer.set_generation(here.site.generation());
@@ -42,8 +43,9 @@ SiteAnswer state_for(const SiteStanding& here, const std::string& pairing) {
     return answer;
 }
 
-// Noting a report uses the challenge up. A message that leaves it has no effect. The answer is the
-// reply to its offer. kConflict: another message was faster.
+// Applies a message, and returns the serialized reply to its offer. Storing the report uses up the
+// challenge; a message that does not use it up has no effect. Fails with kConflict if another
+// message used it first.
 Task<Result<std::string>> take(const Context* context, const SiteStanding* here,
                                const proto::SiteMessage* message) {
     proto::DescriptionOffer offer;
@@ -52,9 +54,11 @@ Task<Result<std::string>> take(const Context* context, const SiteStanding* here,
         report.size() > meta::kMaxSiteReportBytes) {
         co_return fail(Code::kInvalid, "The message is malformed.");
     }
-    // A message that hands over may still be on its way: it must not count after this one.
+    // A delayed message that announces a hand-over must not be accepted after this one, which
+    // cancels it.
     const bool takes_back = message->report().first().role() == proto::Site::TAKING_BACK;
-    // So a snapshot that lacks a version has an earlier turn.
+    // Advance `turn` after objects have changed, so that a snapshot that lacks a version has a
+    // lower one.
     CO_TRY_ASSIGN(const auto times, context->metadata->here().times());
     const bool has_received = times.changed_ms >= here->news.heard_ms();
     if (offer.has_changes() || takes_back || has_received ||
@@ -72,7 +76,8 @@ Task<Result<std::string>> take(const Context* context, const SiteStanding* here,
     co_return reply->SerializeAsString();
 }
 
-// Nullopt: the message offers none, and the one that it shows will do.
+// Checks the fencing token. Returns nullopt if the message offers no new one and its own is
+// current.
 Task<Result<std::optional<proto::BatonAnswer>>> judge_baton(const Context* context,
                                                             std::string pairing,
                                                             const proto::SiteMessage* message) {

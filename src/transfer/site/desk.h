@@ -1,5 +1,9 @@
-// Where a second site, or one that was it, answers the first. It keeps nothing in memory, so each
-// message can reach any node. One loop.
+// The server side of the protocol between two paired sites. It runs at the second site (the
+// read-only replica), decrypts each message of the first site (which takes the writes), stores the
+// status report and configuration changes in it, and returns the encrypted response. After a
+// promotion or unpairing it still responds, so that the former first site learns of that. It keeps
+// no state in memory, so any node can serve any message. Each instance belongs to one event loop.
+// The protocol is in docs/formats/sites.md.
 #pragma once
 
 #include <string>

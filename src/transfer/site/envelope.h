@@ -1,6 +1,7 @@
-// Seals what two sites say to each other, so that nobody on the way can read or change it. An
-// answer opens only with the message that it answers. Pure but for the nonce. Format:
-// docs/formats/sites.md.
+// Encrypts and authenticates the messages between two paired sites with AES-256-GCM, so that no
+// proxy between them can read or change one. The key is derived from the secret of the pairing. A
+// response is bound to its request, and decrypts only together with it. No I/O, but sealing draws a
+// random nonce. The format is in docs/formats/sites.md.
 #pragma once
 
 #include <string>
@@ -12,7 +13,7 @@
 
 namespace hamster::transfer {
 
-// `secret_key`: SiteToken::secret_key().
+// Derives a key for one purpose from `secret_key`, which is SiteToken::secret_key().
 crypto::Key256 key_of_pairing(std::string_view secret_key, std::string_view purpose);
 
 class Envelopes {
@@ -20,10 +21,10 @@ class Envelopes {
     explicit Envelopes(std::string_view secret_key)
         : key_(key_of_pairing(secret_key, "site envelope")) {}
 
-    // `answers`: the envelope of the message; empty: this is one.
+    // For a response, `answers` is the envelope of the request. For a request it is empty.
     [[nodiscard]] std::string seal(crypto::KeySource* nonces, std::string_view content,
                                    std::string_view answers = {}) const;
-    // kCorrupt
+    // Fails with kCorrupt if the envelope is malformed or not authentic.
     [[nodiscard]] Result<std::string> open(std::string_view envelope,
                                            std::string_view answers = {}) const;
 

@@ -33,7 +33,8 @@ Task<Result<SiteStanding>> hear_second_afresh(const Context* context, SiteStandi
     co_return here;
 }
 
-// The second site cannot call the first. So it leaves a question in its next answer.
+// The second site cannot connect to the first. So it raises a counter that goes out with its next
+// response, and waits for a report that echoes the counter.
 Task<Result<SiteStanding>> hear_first_afresh(const Context* context, SiteStanding here) {
     proto::Command command = site_note(here.site, here.news);
     command.mutable_note_site()->set_asks(true);

@@ -1,5 +1,7 @@
-// What an admin operation asks or tells the other site, beside the job. Each waits some seconds at
-// most. Any node, on the loop of the context.
+// One-off calls to the other site of a pairing, which admin operations make independently of the
+// background job that replicates. They fetch a fresh status, or announce that the pairing has
+// ended. Each call times out after a few seconds. They can run on any node, on the event loop of
+// the Context.
 #pragma once
 
 #include "transfer/site/standing.h"
@@ -8,15 +10,16 @@ namespace hamster::transfer {
 
 inline constexpr auto kSiteAnswersWithin = std::chrono::seconds(5);
 
-// `here`, with what the other site says after this call has begun. If it says nothing, `news` has
-// an error, which is not stored.
+// Returns `here`, updated with a report that the other site has made after this call began. If none
+// arrives, the result's `news` has an error, which is not stored.
 runtime::Task<Result<SiteStanding>> hear_afresh(const Context* context, SiteStanding here);
 
-// At a first site. As SiteLine::exchange().
+// Sends one message from a first site, like SiteLine::exchange().
 runtime::Task<Result<proto::SiteAnswer>> ask_second_site(const Context* context,
                                                          proto::Remote remote, std::string peer,
                                                          proto::SiteMessage message = {});
-// `before` and `remote`: of the pairing that a first site has just ended.
+// Tells the second site that the first has just ended the pairing. `before` and `remote` are the
+// status and the remote that the pairing had.
 runtime::Task<Result<void>> say_farewell(const Context* context, SiteStanding before,
                                          proto::Remote remote);
 

@@ -1,5 +1,8 @@
-// The commands of one pass of a second site's job. A pass either changes something, or notes what
-// is left: so the operator sees a difference only as it stays. Pure but for nonces and new ids.
+// Plans one pass of the job with which a second site (the read-only replica) applies the settings
+// and identities of the first site. It turns the target state (goal.h) into metadata commands,
+// which follower.h commits. A pass either changes something or stores the remaining differences,
+// never both, so the operator sees only differences that persist. No I/O, but it draws random
+// nonces and ids.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +17,10 @@ namespace hamster::transfer {
 
 struct FollowPlan {
     std::string pairing;
-    std::uint64_t revision = 0;           // for Command.follows_at; each command adds 1
-    std::vector<proto::Command> opening;  // the marks: nothing is ever here without its mark
+    std::uint64_t revision = 0;  // for Command.follows_at; each command adds 1
+    // Committed before `steps`, so that no replicated item ever exists without its
+    // proto::FollowedMark.
+    std::vector<proto::Command> opening;
     std::vector<DescriptionStep> steps;
     std::vector<proto::Command> differences;
     proto::FollowedState state;
@@ -24,7 +29,8 @@ struct FollowPlan {
 };
 FollowPlan plan_following(const Situation& at, const iam::KeyMaker& maker);
 
-// After a pass in which no step was done. `revision`: the present one. `failures`: texts by item.
+// Returns the commands that store the differences and the state, after a pass in which no step
+// succeeded. `revision` is the current one; `failures` maps items to error messages.
 std::vector<proto::Command> closing_of(const FollowPlan& plan, std::uint64_t revision,
                                        const std::map<std::string, std::string>& failures);
 

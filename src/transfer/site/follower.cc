@@ -21,7 +21,8 @@ namespace {
 
 using runtime::Task;
 
-// Then it plans anew: a revocation must not wait behind thousands of new users.
+// After this many steps the job plans again: a revocation must not wait behind thousands of new
+// users.
 constexpr std::uint64_t kStepsOfPass = 1000;
 constexpr std::chrono::milliseconds kRestAfterPass{10};
 
@@ -118,7 +119,8 @@ class Pass {
         co_return committed;
     }
 
-    // They would work again if a new key got this id.
+    // Deletes the temporary keys that were obtained with `key`. They would work again if a new key
+    // got the same id.
     Task<Result<void>> end_sessions(std::string key) {
         const meta::View view = context_->metadata->here();
         auto work = [&view, &key] { return meta::temporary_keys_from(view, key, 0); };
@@ -173,7 +175,7 @@ class Pass {
     bool has_settled_ = false;
 };
 
-// A site that is no second one any more has no use for what it has heard.
+// Deletes a page of the received configuration, which is of no use once this is no second site.
 jobs::Step forget_some(const Context* context, meta::View view) {
     CO_TRY_ASSIGN(const proto::Following head, meta::following(view));
     if (head.bytes() == 0) co_return jobs::Next::idle();

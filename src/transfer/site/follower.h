@@ -1,5 +1,8 @@
-// The job of a second site that makes its settings and identities follow what it has heard. It
-// needs no first site for that: what the operator accepts is done even when that one is lost.
+// The leader's job `site-settings` at a second site (the read-only replica). It applies the
+// settings and identities that the first site has sent (telling.h), as far as the rules in goal.h
+// allow. It works only from the stored copy of them, so a change that the operator accepts is
+// applied even when the first site is lost. Once the site is no longer a second site, the job
+// deletes that copy.
 #pragma once
 
 #include "jobs/job.h"

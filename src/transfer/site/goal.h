@@ -1,6 +1,12 @@
-// What a second site wants to have, given what it has and what the first one says. Each difference
-// is taken, waits for consent, or is named. It trusts nothing of `wanted`. Pure but for the ids of
-// new buckets. The rules: docs/reference/consent.md. The reasons: docs/adr/0068.
+// Computes the configuration that a second site (the read-only replica) should have, from its
+// current one and the one that the first site (which takes the writes) has sent. Each difference is
+// applied, or waits for the operator's consent, or is only reported as a conflict or a note. The
+// first site may be compromised, so nothing in `wanted` is trusted. No I/O, but new buckets get
+// random ids.
+//
+// An item "follows" if it is replicated from the first site. It is "kept" if it stays under this
+// site's control, for example because local administrators need it. The rules are in
+// docs/reference/consent.md, and their reasons in docs/adr/0068.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +21,7 @@
 
 namespace hamster::transfer {
 
-// What the node adds to the rows.
+// The inputs that come from the node rather than from the metadata.
 struct Surroundings {
     std::uint64_t now_ms = 0;
     std::string region;
@@ -24,6 +30,8 @@ struct Surroundings {
     std::function<std::string()> new_bucket_id;
 };
 
+// All inputs of the rules. `here` is this site's configuration, and `wanted` that of the first
+// site.
 struct Situation {
     Surroundings around;
     proto::Site site;
@@ -34,15 +42,15 @@ struct Situation {
     std::map<std::string, std::string> unread;         // items that are not in `wanted`, and why
     std::map<std::string, proto::FollowedMark> marks;  // by id
     std::map<std::string, proto::Difference> differences;  // by subject
-    // The names of the buckets that are not compared now. Both descriptions lack their settings, so
-    // they and their differences stay as they are.
+    // The buckets that this pass does not compare. Both descriptions lack their settings, so these
+    // buckets and their differences stay unchanged.
     std::set<std::string> resting;
 };
 
 inline constexpr std::string_view kLengthsBetray =
     "Encrypted objects would be compressed, so their lengths would tell of their content.";
 
-// What a difference is about.
+// What a difference is about: an item, or the part `what` of it.
 struct Matter {
     std::string item;
     std::string kind;
@@ -59,14 +67,14 @@ inline Matter matter_of_bucket(const std::string& name) {
     return {bucket_item_name(name), "bucket", name};
 }
 
-// A decision holds only while all three stay the same.
+// A change as the operator sees it. A decision is valid only while all three fields stay the same.
 struct Proposal {
     std::string now = {};
     std::string proposed = {};
     std::string exact = {};  // what the texts may leave out
 };
 
-// The results, and what the rules share.
+// The target configuration and the remaining differences, with the helpers that the rules share.
 class Goal {
   public:
     // Applies all rules. `situation` outlives it.
@@ -78,12 +86,13 @@ class Goal {
     std::map<std::string, proto::Difference> differences;
     proto::FollowedState state;  // without `revision`, `sum` and the counts of differences
 
-    // Whether the operator has accepted just this.
+    // Records a difference that needs consent. Returns whether the operator has accepted exactly
+    // this proposal.
     bool has_consent(const Matter& matter, std::string_view why, const Proposal& proposal);
     void conflict(const Matter& matter, std::string_view why, const Proposal& proposal = {});
     void note(const Matter& matter, std::string_view why);
 
-    // This is the first description of the pairing.
+    // Whether this is the pairing's first pass, which decides what both sites have in common.
     [[nodiscard]] bool adopts() const { return at.head.state().pairing() != at.site.pairing(); }
     proto::FollowedMark& mark(const std::string& id, bool is_kept);
     [[nodiscard]] bool follows(const std::string& id) const;
@@ -92,18 +101,22 @@ class Goal {
     // The users, roles and providers of this site that the first site does not have.
     [[nodiscard]] OwnPrincipals own_principals() const;
 
-    // The first site has gone back to older metadata since this was the same at both.
+    // Whether the first site was recovered from older metadata since this item was last equal at
+    // both sites. Its version of the item may then undo a revocation.
     [[nodiscard]] bool doubts(const std::string& id) const;
-    // Something that is not here, and was made then, may have been revoked since.
+    // Whether an item that this site lacks is so old that it may have been revoked, and brought
+    // back by a recovery of the first site.
     [[nodiscard]] bool may_be_revoked(std::uint64_t created_ms) const;
     void end_doubt(const std::string& id);
-    // A user or key that is off here, and on at the first site.
+    // Whether to enable a user or key that is disabled here and enabled at the first site.
     bool may_switch_on(const proto::Described& here);
 
-    // This site changed the item while it was the first, and that may not have arrived.
+    // Whether this site changed the item while it was the first site, and the other site may not
+    // have received that change.
     [[nodiscard]] bool has_own_change(const Matter& matter) const;
     void end_own_change(const Matter& matter);
-    // The entity or key must stay as it is `here`, because of such a change. Null: it is not here.
+    // Whether such a change requires that the entity or key stays as it is. `here` is null if this
+    // site does not have it.
     bool keeps_own_change(const proto::Described* here, const proto::Described& wanted);
 
   private:

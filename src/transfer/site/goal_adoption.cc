@@ -1,5 +1,6 @@
-// The first description of a pairing: what both sites have under one id follows from now on. Later
-// the first site can claim nothing by its id.
+// The rule for the first configuration that a second site receives in a pairing: whatever both
+// sites have under the same id is replicated from now on. Later, the first site cannot take over a
+// local item by using its id.
 #include <algorithm>
 #include <set>
 
@@ -32,7 +33,8 @@ std::map<std::string, Ids> sources_of_rights(const Description& here) {
     return sources;
 }
 
-// Who has admin actions, whom their roles name, and all that gives any of them rights.
+// Returns the ids of the entities that may perform admin actions, of those that their roles trust,
+// and of the groups and policies that give any of them rights.
 Ids needed_by_admins(const Description& here) {
     constexpr int kLevels = 2;  // from a user to its group, and on to a policy
     const std::map<std::string, Ids> sources = sources_of_rights(here);
@@ -71,7 +73,8 @@ bool is_shared(const Situation& at, const proto::DescribedBucket& bucket) {
     return there != nullptr && there->origin() == bucket.origin();
 }
 
-// This site has described all that it had, and the present first site goes on from that.
+// Whether this site was the first site, and the present first site continues from its
+// configuration.
 bool was_succeeded(const Situation& at) {
     const auto has_entity = [&](const auto& one) { return at.wanted.entities.contains(one.first); };
     const auto has_bucket = [&](const auto& one) { return is_shared(at, one.second); };
@@ -80,7 +83,8 @@ bool was_succeeded(const Situation& at) {
                                    std::ranges::any_of(at.here.buckets, has_bucket));
 }
 
-// A first site that has gone back may have forgotten the pairing too, and pair anew.
+// A first site that was recovered from older metadata may have forgotten the pairing too, and pair
+// again.
 std::uint64_t last_known_recovery(const Situation& at) {
     std::uint64_t recovered_ms = at.wanted.cluster.recovered_ms();
     if (at.head.was_first()) return recovered_ms;
@@ -103,7 +107,8 @@ void adopt_shared(Goal* goal) {
         if (at.wanted.entities.contains(id)) {
             goal->mark(id, of_admins.contains(id));
         } else if (was_succeeded || at.marks.contains(id)) {
-            // It was removed there, or has never arrived: nobody can tell.
+            // It was either removed at the first site or never replicated to it, and nobody can
+            // tell which.
             goal->mark(id, true);
             if (of_admins.contains(id)) continue;
             item.mutable_entity()->set_disabled(entity_in(item).kind() == proto::Entity::USER);

@@ -1,5 +1,5 @@
-// The rules for buckets. One takes replicas only while nobody has wider access to it than at the
-// first site.
+// The rules for buckets (see goal.h). A bucket accepts replicas only while nobody has wider access
+// to it than at the first site.
 #include <fmt/format.h>
 
 #include <utility>
@@ -22,7 +22,8 @@ namespace {
 using proto::BucketSetting;
 using proto::DescribedBucket;
 
-// A longer default retention waits: after a promotion it would lock all new versions for good.
+// A longer default retention needs consent: after a promotion it would lock all new versions for
+// good.
 constexpr std::uint64_t kUsualRetentionDays = 3660;
 
 std::uint64_t days_of(const proto::ObjectLock& lock) {

@@ -37,7 +37,8 @@ bool gains_trust(const Entity& old, const Entity& provider) {
                                       (provider.has_sign_in() && !old.has_sign_in()));
 }
 
-// The rest follows meanwhile: it may take away an audience or a signing key.
+// Removes the changes that add trust. The others are applied without waiting for consent, because
+// they may remove an audience or a signing key.
 void hold_back_trust(const Entity& old, Described* provider) {
     Entity& entity = entity_of(*provider);
     if (!old.has_sign_in()) {
@@ -104,7 +105,8 @@ class Rules {
     static constexpr std::string_view kIdTaken =
         "Something of this site's own has its id. Make it anew at the first site.";
 
-    // The later one counts, and at once: it only ends sessions and links.
+    // Takes the later of the two times at which the user was disabled. That needs no consent,
+    // because it only ends sessions and presigned URLs.
     void take_stop(Described* wanted) {
         const auto found = goal_->description.entities.find(entity_in(*wanted).id());
         if (found == goal_->description.entities.end()) return;
@@ -121,7 +123,7 @@ class Rules {
         entity_of(*wanted) = std::move(stripped);
     }
 
-    // Followed users, groups and roles can have it.
+    // Lets replicated users, groups and roles refer to this policy or group.
     void offer(const Entity& entity) {
         if (entity.kind() == Entity::POLICY) policies_.insert(s3::arn_of(entity));
         if (entity.kind() == Entity::GROUP) groups_.insert(entity.id());
@@ -137,7 +139,8 @@ class Rules {
         offer(entity_in(*here));
     }
 
-    // It may have lost rights at the first site, so what is here of it must not be used.
+    // Reports a conflict, and disables the local copy: the entity may have lost rights at the first
+    // site.
     void stop(const Described& wanted, std::string_view why) {
         goal_->conflict(matter_of(wanted), why);
         const auto here = goal_->description.entities.find(entity_in(wanted).id());
@@ -148,7 +151,8 @@ class Rules {
             goal_->description.entities.erase(here);
     }
 
-    // Without a group or a policy it would lack their Deny.
+    // Names a group or policy of the entity that is not replicated. Without it, the entity could
+    // lack a Deny.
     [[nodiscard]] std::string lack_of(const Entity& entity) const {
         for (const std::string& arn : entity.attached()) {
             if (!policies_.contains(arn)) return "policy " + arn.substr(arn.rfind('/') + 1);
@@ -178,7 +182,8 @@ class Rules {
              at_.digests.at(item_name(wanted))});
     }
 
-    // Takes out of `wanted` what waits. False: nothing of it is left.
+    // Removes from `wanted` what still needs consent. Returns false if nothing of it can be
+    // applied.
     bool settle_consent(const Described* here, Described* wanted) {
         const Entity& next = entity_in(*wanted);
         const Entity& old = here != nullptr ? entity_in(*here) : Entity::default_instance();

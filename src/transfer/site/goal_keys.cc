@@ -1,4 +1,4 @@
-// The rules for key pairs. A key is followed if its user is.
+// The rules for access keys (see goal.h). A key is replicated if its user is.
 #include <utility>
 
 #include "transfer/site/description_check.h"
@@ -56,7 +56,8 @@ void revoke(Goal* goal, const Described& here) {
     }
 }
 
-// With it, whoever holds the first site is an admin here. A later key has come by consent.
+// The first site knows this key, so whoever controls that site is an admin here. A key that was
+// created after the pairing has already had consent.
 void ask_about_shared(Goal* goal, const Described& here) {
     if (here.key().is_inactive() || here.key().created_ms() > goal->at.site.paired_ms()) return;
     constexpr std::string_view kWhy =
@@ -81,7 +82,8 @@ void judge_present(Goal* goal, const Described& here) {
     if (wanted == nullptr || wanted->key().user_id() != user || wanted->secret() != here.secret()) {
         return revoke(goal, here);
     }
-    // The later stop counts, and at once: it only ends sessions and links.
+    // The later time of deactivation applies without consent: it only ends sessions and presigned
+    // URLs.
     if (goal->follows(user) && wanted->key().stopped_ms() > here.key().stopped_ms() &&
         flaw_of(*wanted).empty()) {
         goal->description.keys.at(id).mutable_key()->set_stopped_ms(wanted->key().stopped_ms());

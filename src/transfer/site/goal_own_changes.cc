@@ -1,5 +1,6 @@
-// What this site changed while it was the first, and the promoted one may never have heard of. Each
-// such item has a difference "own change", until the rules find it the same at both sites.
+// Finds what this site changed while it was the first site, and the promoted site may never have
+// received. Each such item has a difference "own change" until the rules find it equal at both
+// sites.
 #include <set>
 
 #include "transfer/site/description_text.h"

@@ -1,5 +1,5 @@
-// The rules for the entities that the first site does not have any more. A user always stops
-// working at once. Whether its rows go too may wait.
+// The rules for IAM entities that the first site no longer has. A removed user is always disabled
+// at once, but deleting it may need consent.
 #include <algorithm>
 #include <set>
 #include <vector>

@@ -1,5 +1,6 @@
-// An own change is kept so that it undoes no revocation of this site. It must not hold up one of
-// the first site either: whoever could do more here than there, because of it, cannot be used.
+// A change that this site made while it was the first site is kept, so that none of its revocations
+// is undone. But that must not block a revocation of the present first site either. So an identity
+// is disabled if such a change could give it more rights here than it has there.
 #include <algorithm>
 #include <map>
 #include <string>

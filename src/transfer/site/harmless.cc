@@ -81,7 +81,7 @@ bool allows_part_of(const Statement& part, const Statement& whole) {
            are_among(whole.conditions, part.conditions, is_same);
 }
 
-// Takes the new delicate statements out of `next`. False: it stays as it is.
+// Removes from `next` the new statements that need consent. Returns whether `next` has changed.
 template <class IsDelicate>
 bool hold_back(const access::Policy& old, IsDelicate is_delicate, bool doubts,
                access::Policy* next) {
@@ -185,7 +185,8 @@ bool is_harmless(const proto::DescribedBucket& bucket, SettingKind kind,
                  const BucketSetting& wanted, bool doubts) {
     const BucketSetting& now = setting_in(bucket, kind);
     switch (kind) {
-        case BucketSetting::kOwnership: {  // it can wake the ACLs that objects have
+        // enabling ACLs activates those that objects already have
+        case BucketSetting::kOwnership: {
             const BucketSetting& block = setting_in(bucket, BucketSetting::kPublicAccess);
             return wanted.ownership().rule() == proto::Ownership::ENFORCED ||
                    now.ownership().rule() != proto::Ownership::ENFORCED ||

@@ -1,5 +1,7 @@
-// The part of a setting or an identity that a second site takes without consent. It gives no access
-// and expires nothing beyond what is wanted, so replicas can go on while the rest waits. Pure.
+// Computes the part of a bucket setting or an IAM entity that a second site (the read-only replica)
+// can take from the first site without the operator's consent. That part grants no access and
+// expires no data beyond what the first site wants. So replication of objects can continue while
+// the rest of the change waits for consent. The rules in goal.h use it. No I/O.
 #pragma once
 
 #include <set>
@@ -23,25 +25,29 @@ class OwnPrincipals {
 };
 
 struct Caution {
-    // The first site has gone back to older metadata: then nothing new is harmless.
+    // The first site's value may be outdated, as after a recovery. Then every new grant needs
+    // consent.
     bool doubts = false;
-    // They must gain nothing by a policy of the first site, which may mean others by their names.
+    // Local identities must gain nothing from a policy of the first site, where the same names may
+    // mean other identities.
     const OwnPrincipals* own = nullptr;
 };
 
-// `wanted` itself if all of it is harmless. `bucket` has the setting that is in force.
+// Returns `wanted` itself if none of it needs consent. `bucket` has the setting that is in force.
 proto::BucketSetting harmless_setting(const proto::DescribedBucket& bucket, SettingKind kind,
                                       const proto::BucketSetting& wanted, const Caution& caution);
 
-// Without what allows an admin action. A document without any stays as it is written.
+// Removes everything that allows an admin action. A policy document without any keeps its exact
+// text.
 proto::Entity without_admin_grants(proto::Entity entity);
 
-// A trust policy without what newly lets in all who can sign, all who have an account with a
-// provider, or one of `own`. `wanted` itself if it has nothing of that.
+// Returns the trust policy `wanted` without new statements that trust every authenticated user,
+// everybody with an account at an identity provider, or one of `own`.
 std::string harmless_trust(const std::string& now, const std::string& wanted,
                            const OwnPrincipals& own);
 
-// Of two sets of documents. False also where that is not plain to see.
+// Whether the policy documents `some` allow nothing beyond `than`. The check is conservative: it
+// also returns false when that is not evident.
 bool allow_no_more(const std::vector<std::string>& some, const std::vector<std::string>& than,
                    access::PolicyKind kind = access::PolicyKind::kIdentity);
 

@@ -1,4 +1,6 @@
-// The way from a first site to the desk of the second. One loop.
+// The connection over which the first site of a pairing sends messages to the server of the second
+// site (desk.h). Each exchange is one signed HTTP request to the second site's S3 address, with the
+// request and the response encrypted (envelope.h). Use it on one event loop.
 #pragma once
 
 #include <memory>
@@ -16,8 +18,9 @@ class SiteLine {
     // `context` outlives it.
     static Result<SiteLine> to(const Context* context, const proto::Remote& remote);
 
-    // The answer is from the cluster `peer`, or from any that has the token if there is no
-    // peer yet. Errors are for people, and say what to do. kDenied: the token is not known there.
+    // Sends a message and returns the response, which must come from the cluster `peer`. If `peer`
+    // is empty, any cluster that has the pairing token may respond. Error messages tell the
+    // operator what to do. kDenied means that the other site does not know the pairing token.
     runtime::Task<Result<proto::SiteAnswer>> exchange(std::string peer, proto::SiteMessage message,
                                                       runtime::Time deadline);
     void abort() { client_->abort(); }

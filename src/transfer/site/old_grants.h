@@ -1,5 +1,7 @@
-// A user or role that arrives from the first site gets nothing that policies of this site gave to
-// an earlier one of its name (docs/adr/0107). Pure.
+// Keeps a user or role that is replicated from the first site from inheriting access at the second
+// site. Bucket policies and trust policies name principals by name, so they may still grant
+// something to an earlier, different holder of the same name. Those grants are removed before the
+// new identity is created (docs/adr/0107). No I/O.
 #pragma once
 
 #include <vector>
@@ -9,8 +11,9 @@
 
 namespace hamster::transfer {
 
-// Takes such grants out of the goal, and answers the steps that end them. These come before all
-// others. Each belongs to the item of the newcomer, which therefore stays away if the step fails.
+// Removes such grants from the target state, and returns the steps that revoke them, which must run
+// before all others. Each step belongs to the item of the new identity, which is therefore not
+// created if the step fails.
 std::vector<DescriptionStep> end_grants_of_namesakes(Goal* goal);
 
 }  // namespace hamster::transfer

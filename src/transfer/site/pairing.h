@@ -1,5 +1,7 @@
-// The secret of a pairing, and the commands about it. The first site keeps that secret in its
-// remote, the second in a key pair. Any loop.
+// Helpers for a pairing: the tie between a first site, which takes the writes, and a second site,
+// its read-only replica. They read the secret that both share, and build the metadata commands that
+// change the pairing's state. The first site stores the secret in its remote, and the second site
+// as the secret of an access key. They can be called on any event loop.
 #pragma once
 
 #include <string>
@@ -11,18 +13,20 @@
 
 namespace hamster::transfer {
 
-// At a first site. kNotFound: this is none.
+// Returns the remote that points to the second site. Fails with kNotFound unless this is a first
+// site.
 Result<proto::Remote> second_site_remote(const meta::View& view);
-// At a second site, also of a former pairing.
+// Returns the secret at a second site. The pairing may also be one that has ended.
 Result<std::string> secret_of_pairing(const Context& context, const meta::View& view,
                                       std::string_view pairing);
-// For the secrets in a description. At either site, of the present pairing.
+// Returns the key that encrypts the secrets in a replicated configuration. Works at either site,
+// for the current pairing.
 Result<crypto::Key256> pairing_key(const Context& context, const meta::View& view);
 
 proto::Command site_step(const proto::Site& site, proto::ChangeSite::Step step);
-// Its news are still to be set.
+// Returns a NoteSite command, to which the caller adds what is to be recorded.
 proto::Command site_note(const proto::Site& site, const proto::SiteNews& news);
-// kConflict: it was refused.
+// Proposes the command. Fails with kConflict if the state machine refuses it.
 runtime::Task<Result<proto::Answer>> commit_for_site(meta::Group* metadata, proto::Command command);
 
 }  // namespace hamster::transfer

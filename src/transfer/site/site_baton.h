@@ -1,15 +1,19 @@
-// The baton of a pairing, at the first site. Its links carry the same one, so a clone can never
-// send the versions while the original sends the settings.
+// The fencing token of a site pairing, as the first site handles it (see baton_carrier.h; `Baton`
+// in the schema). It lets the second site refuse a clone of the first. The pairing's replication
+// links use the same token, so a clone can never send the object versions while the original sends
+// the settings.
 #pragma once
 
 #include "transfer/site/line.h"
 
 namespace hamster::transfer {
 
-// After each answer, before the next report. `is_doubted`: the answer has refused the baton.
+// Advances the token if that is due. Call it after each response, before the next report.
+// `is_doubted` says that the response has refused the token.
 runtime::Task<Result<void>> pass_site_baton(const Context* context, SiteLine* line,
                                             proto::Site site, bool is_doubted);
-// For a message with a report. An error if the second site has refused this store.
+// Returns the token for a message with a report. Fails if the second site has refused this cluster
+// as a clone.
 Result<proto::Baton> shown_site_baton(const Context& context, const proto::Site& site);
 
 }  // namespace hamster::transfer

@@ -1,4 +1,7 @@
-// The leader's jobs for a pairing.
+// Two background jobs that the Raft leader runs for a site pairing, in which a first site takes the
+// writes and a second site is its read-only replica. Jobs (transfer/jobs.h) registers them, and
+// `context` must outlive them. The job that applies replicated settings at the second site is in
+// follower.h.
 #pragma once
 
 #include "jobs/job.h"
@@ -6,9 +9,10 @@
 
 namespace hamster::transfer {
 
-// At a first site: it speaks to the second.
+// The job `site`: at a first site, it exchanges messages with the second site (speaker.h).
 jobs::Spec site_spec(const Context* context);
-// In every role: it gives each bucket what the role asks for, such as its link.
+// The job `site-upkeep`: it gives each bucket what the site's role requires, such as a replication
+// link.
 jobs::Spec site_upkeep_spec(const Context* context);
 
 }  // namespace hamster::transfer

@@ -104,7 +104,7 @@ Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear(SiteStanding here, proto::Sit
 
 Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear_end(SiteStanding here,
                                                        proto::SiteAnswer answer) {
-    // A cluster that has never got anything takes nobody's place.
+    // A promoted cluster that has never received anything from this one does not replace it.
     const bool has_met = !here.site.peer().empty() || answer.from() == here.site.last_peer();
     if (answer.result() == proto::SiteAnswer::PROMOTED && has_met) {
         proto::Command yield = site_step(here.site, proto::ChangeSite::YIELD);
@@ -136,7 +136,8 @@ Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear_taken(SiteStanding here,
         const auto forgotten = co_await forget_site_comparisons(context_->metadata);
         CO_TRY(forgotten);
     }
-    // The backlog was read before the message, and the remainder after it: nothing lies between.
+    // This site's backlog was read before the message was sent, and the second site's state after
+    // it arrived, so no change can be missed between the two.
     const bool is_complete = has_all_arrived(report);
     if (here.site.role() == proto::Site::HANDING_OVER && report.first().doubted_buckets() > 0) {
         base::reached("transfer.hand-over-needs-comparison");
@@ -159,8 +160,9 @@ Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear_taken(SiteStanding here,
     co_return has_description_followed(report) ? Again::kLater : Again::kSoon;
 }
 
-// A link would notice a recovery by itself, but only when it next asks its remote. And after an
-// upgrade, the second site must hear what has become current while it did not follow that.
+// Starts a full scan of the replicated buckets after a recovery, which a link would notice only at
+// its next check of the remote. After an upgrade, a scan also tells the second site which versions
+// became current while it could not replicate that.
 Task<Result<void>> SiteSpeaker::begin_sweeps(proto::SiteReport* report) {
     const bool has_recovered = report->swept_after() != recoveries_of(*report);
     const bool follows =

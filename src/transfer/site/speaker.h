@@ -1,5 +1,9 @@
-// What a first site says to the second, and what it does about the answers. One for each pairing,
-// address and leader. The loop of the context.
+// The client side of the protocol between two paired sites (docs/formats/sites.md). It runs on the
+// leader of the first site, which takes the writes. Each message carries a status report and the
+// next configuration changes to the second site, the read-only replica. The client then acts on the
+// response: it stores the second site's status, completes a hand-over, or steps down if the second
+// site was promoted. A new instance is made for each pairing, address and leader. Use it on the
+// event loop of the Context.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +21,8 @@ class SiteSpeaker {
     SiteSpeaker(const Context* context, std::string pairing, SiteLine line);
 
     enum class Again : std::uint8_t { kNow, kSoon, kLater };
-    // One message and its answer. kConflict: the site has changed meanwhile.
+    // Exchanges one message, and returns when to send the next. Fails with kConflict if the state
+    // of this site has changed meanwhile.
     runtime::Task<Result<Again>> speak();
     void abort() { line_.abort(); }
 
@@ -34,8 +39,9 @@ class SiteSpeaker {
     std::string pairing_;
     SiteLine line_;
     Teller teller_;
-    // Of the last answer. What a message says is read after these were heard, so the second site
-    // never takes an older state after a newer one, even from two leaders.
+    // Both come from the last response. The content of a message is read only after they were
+    // received, so the second site never accepts an older state after a newer one, even from two
+    // leaders.
     std::string challenge_;
     std::uint64_t asked_ = 0;
 };

@@ -1,5 +1,8 @@
-// How two sites stand, as one of them knows it: its own half as it is now, the other one as last
-// heard. Both judge by the same functions. Any thread.
+// The replication status of a site pairing, as one of the two sites knows it: its own half as it is
+// now, and the other site's half as last reported. The first site (which takes the writes) reports
+// its backlog; the second (the read-only replica) reports what it has not applied. Both use the
+// functions here to decide whether the second site is up to date, so they judge alike. They can be
+// called on any thread.
 #pragma once
 
 #include <cstdint>
@@ -18,42 +21,45 @@ struct SiteStanding {
     proto::SiteReport report;
     meta::DateMap dates = {};
 };
-// It may read a row of each bucket: not for a loop. `now_ms`: cluster time.
+// It may read a row for each bucket, so do not call it on an event loop. `now_ms` is cluster time.
 Result<SiteStanding> standing_in(const meta::View& view, base::Metrics* metrics,
                                  std::uint64_t now_ms);
-// The same of a linearizable view, on the pool.
+// Calls standing_in() with a linearizable view, on the thread pool.
 runtime::Task<Result<SiteStanding>> read_standing(const Context* context);
 
-// The node keeps it up to date, for standing_in().
+// The gauge of objects that this site cannot read. The node updates it, and standing_in() reads it.
 base::Gauge& unreadable_at_site(base::Metrics* metrics);
 
-// The second site has versions of its own, and no comparison of this link has shown since then that
-// clients do not get them.
+// Whether versions that only the second site has may hide replicated ones: it has such versions,
+// and no comparison of this link has since shown that clients do not get them.
 bool may_be_covered(const meta::View& view, const proto::Link& link);
 // Puts `heard` into the report. True: the second site has more versions of its own than before.
 bool take_remainder(const proto::SiteRemainder& heard, proto::SiteReport* report);
 
-// Notes the turn of the second site in the report of the first. True: it has gone back, as to a
-// snapshot, and all versions must be offered again.
+// Copies the second site's message counter (`turn`) into the first site's report. Returns true if
+// the counter has decreased: the second site was rolled back, as to a snapshot, and all versions
+// must be offered again.
 bool take_turn(const proto::SiteAnswer& answer, proto::SiteReport* report);
 
-// After a recovery of either site, all versions must be offered again.
+// A value that changes with each recovery of either site, after which all versions must be offered
+// again.
 inline std::uint64_t recoveries_of(const proto::SiteReport& report) {
     return report.first().recovery() ^ report.second().recovery();
 }
-// The counts of owed versions are complete.
+// Whether the counts of versions that are pending replication are complete.
 bool knows_what_is_owed(const proto::SiteReport& report);
-// The second site has the present description, and has followed or counted all of it.
+// Whether the second site has the current configuration, and has applied each part or counted it as
+// a difference.
 bool has_description_followed(const proto::SiteReport& report);
-// Whatever the second site lacks, an operator has chosen so.
+// Whether the second site has everything, except for what an operator has chosen to leave out.
 bool has_all_arrived(const proto::SiteReport& report);
 
-// Whether this site has the level at which the current version of a key follows.
+// Whether this site's format level supports replicating which version of a key is the current one.
 bool can_follow_current(const meta::View& view);
 // Sets NoteSite.lag_ms, if the report proves how far the second site is behind.
 void add_lag(const meta::View& view, const proto::SiteReport& report, proto::NoteSite* note);
 
-// An idle site writes only now and then. `report` is serialized.
+// Whether to store the serialized `report`. An unchanged report is stored only now and then.
 bool is_worth_noting(const Context& context, const proto::SiteNews& news,
                      const std::string& report);
 

@@ -172,7 +172,8 @@ Result<proto::HeardChanges> Teller::next_changes(const meta::View& view) {
 }
 
 Result<proto::DescriptionOffer> Teller::offer(const meta::View& view) {
-    // One that is half sent is finished first: else steady changes would keep all from following.
+    // A half-sent revision is finished first. Otherwise steady changes would keep the second site
+    // from ever having a complete one.
     if (!is_half_sent_) {
         TRY(describe_anew(view));
     }

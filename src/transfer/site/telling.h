@@ -1,6 +1,8 @@
-// Brings the description of the first site to the second, which stores it. Only what has changed
-// is sent, and identities go before buckets. The second site acts on it by itself (follower.h).
-// Every message can be repeated or lost, and can reach any node.
+// Transfers the configuration (description.h) of the first site of a pairing to the second site,
+// which stores it. The sites compare digests, so only changed items are sent, and identities go
+// before buckets. This file has both the sending and the receiving side. Applying the stored
+// configuration is a separate job of the second site (follower.h). Any message may be repeated or
+// lost, and may reach any node.
 #pragma once
 
 #include <cstdint>
@@ -21,14 +23,14 @@ class Teller {
   public:
     explicit Teller(const Context* context) : context_(context) {}
 
-    // What to send next. After a change it reads all identities, and the buckets that have changed:
-    // not for a loop.
+    // Returns what to send next. After a change it reads all identities and the changed buckets, so
+    // do not call it on an event loop.
     Result<proto::DescriptionOffer> offer(const meta::View& view);
-    // The reply to the last offer.
+    // Processes the reply to the last offer.
     void take(const proto::DescriptionReply& reply);
 
-    // By its last reply, the second site has the description of this Following.revision.
-    // nullopt: there is more to send.
+    // Returns the revision (Following.revision) whose configuration the second site has, according
+    // to its last reply. Returns nullopt if there is more to send.
     [[nodiscard]] std::optional<std::uint64_t> told_revision() const;
 
   private:
@@ -41,7 +43,7 @@ class Teller {
 
     Result<void> describe_anew(const meta::View& view);
     Result<void> describe_buckets(const meta::View& view);
-    // Reads it again, and answers its items.
+    // Reads the bucket again, and returns its items.
     Result<Items> describe_bucket(const meta::View& view, const std::string& name);
     void put(Item item);
     void erase(const std::string& name);
@@ -69,7 +71,8 @@ class Teller {
     proto::DescriptionOffer last_;
 };
 
-// At the second site. Any loop. kInvalid: the offer is malformed or too large.
+// Stores the offered changes at the second site, and returns the reply. Runs on any event loop.
+// Fails with kInvalid if the offer is malformed or too large.
 runtime::Task<Result<proto::DescriptionReply>> hear_description(meta::Group* metadata,
                                                                 proto::DescriptionOffer offer);
 

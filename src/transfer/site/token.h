@@ -1,4 +1,7 @@
-// What a person carries from the first site to the second. Pure. Format: docs/formats/sites.md.
+// The pairing token, and its text form. `hamster site pair URL` prints it at the first site, and
+// the operator enters it at the second site, which then becomes the first one's read-only replica.
+// It holds the secret from which all keys of the pairing are derived. No I/O. The format is in
+// docs/formats/sites.md.
 #pragma once
 
 #include <cstdint>
@@ -14,10 +17,10 @@ namespace hamster::transfer {
 struct SiteToken {
     base::UserId pairing = {};
     base::ClusterId cluster = {};  // of the first site
-    std::uint64_t generation = 0;  // the same
+    std::uint64_t generation = 0;  // of the first site; each promotion raises it
     crypto::Key256 secret = {};
 
-    // Of the key pair with which the first site signs. All other keys derive from it.
+    // The secret key with which the first site signs its requests. All other keys derive from it.
     [[nodiscard]] std::string secret_key() const;
     bool operator==(const SiteToken&) const = default;
 };
