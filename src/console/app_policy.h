@@ -1,5 +1,6 @@
-// The least policy with which an application can work in one bucket, or in one folder of it. It
-// changes no setting, and removes no old version. Pure.
+// Generates a least-privilege IAM policy with which an application can work in one bucket, or below
+// one prefix of it. The console offers it when a user creates an access key. The policy allows no
+// change of bucket settings, and no removal of old versions. Pure.
 #pragma once
 
 #include <string>
@@ -20,7 +21,7 @@ struct AppAccess {
     }
 };
 
-// For a user, a key or a session. ValidationError.
+// Returns the policy as JSON, for a user, a key or a session. Fails with ValidationError.
 iam::Outcome<std::string> policy_for(const AppAccess& wanted);
 
 }  // namespace hamster::console

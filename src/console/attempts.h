@@ -1,6 +1,7 @@
-// Limits the attempts to sign in at one node. An address may try a number of times, and fewer times
-// for one key; then it must wait between attempts. Somebody who guesses at a key locks nobody out
-// at another address. Memory is bounded. Any thread; times come in as values.
+// Rate-limits attempts to sign in to the console, on one node. Each client address has a token
+// bucket for all its attempts, and a smaller one for its failed attempts with each access key.
+// Because the limits are per address, somebody who guesses at a key does not lock out its owner at
+// another address. Memory is bounded. Thread-safe; the caller passes in the time.
 #pragma once
 
 #include <cstddef>
@@ -20,11 +21,11 @@ class Attempts {
     };
     static constexpr Rate kOfAddress{60, 1000};  // all attempts
     static constexpr Rate kOfKey{5, 12'000};     // those that fail, from one address
-    // Beyond so many, addresses share one allowance.
+    // Beyond so many token buckets, new addresses share a single one.
     static constexpr std::size_t kMaxKnown = 10'000;
 
-    // Counts an attempt as failed. Not 0: it is refused instead, and may come again in so many ms.
-    // `key` is empty if there is none.
+    // Counts an attempt as failed, until succeed() is called. Returns 0 if it may proceed, or else
+    // the milliseconds to wait. `key` is empty if the attempt names none.
     std::uint64_t begin(std::string_view address, std::string_view key, std::uint64_t now_ms);
     void succeed(std::string_view address, std::string_view key);
 
@@ -32,7 +33,7 @@ class Attempts {
     std::uint64_t take(const std::string& name, Rate rate, std::uint64_t now_ms);
 
     std::mutex mutex_;
-    std::map<std::string, std::uint64_t> whole_at_;  // when an allowance is whole again
+    std::map<std::string, std::uint64_t> whole_at_;  // when each token bucket is full again
     std::uint64_t swept_at_ms_ = 0;
 };
 

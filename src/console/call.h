@@ -1,4 +1,6 @@
-// What a handler of the console works with: one request, on its I/O loop.
+// The context of one request to the web console, which is passed to its handler in ops/. It gives
+// access to the request's head, the signed-in session and the node's shared state, and has helpers
+// for cookies and for audit records. It lives for the request, on the I/O loop that serves it.
 #pragma once
 
 #include <cstdint>
@@ -22,23 +24,24 @@ struct Call {
     s3::Visit* visit = nullptr;
     const s3::RequestHead* head = nullptr;
     const Session* session = nullptr;           // null in an operation that is open to anybody
-    std::vector<std::string> new_cookies = {};  // they go out with an error, too
-    std::string vouched_for = {};  // whom a provider has just named, as PROVIDER:SUBJECT
-    std::string claimed_key = {};  // that exists, and was given with a wrong secret
+    std::vector<std::string> new_cookies = {};  // sent with an error response, too
+    std::string vouched_for = {};  // PROVIDER:SUBJECT that single sign-on has just verified
+    std::string claimed_key = {};  // an existing access key that was given with a wrong secret
 
     [[nodiscard]] const s3::Identity& who() const { return session->caller.identity(); }
     [[nodiscard]] std::uint64_t now_ms() const { return context->metadata->clocks_now(); }
-    // Its address, also behind a trusted proxy.
+    // Returns the client's address, also behind a trusted proxy.
     [[nodiscard]] std::string_view client() const;
     // Where the user's programs reach S3, without a slash at its end: the public URL, or else a
     // guess. Empty: this node serves no S3.
     [[nodiscard]] std::string s3_url() const;
 
-    // As in cookie.h. `kind` tells the cookies of the console apart.
+    // Sets an encrypted cookie (cookie.h). `kind` distinguishes the console's cookies.
     void set_cookie(std::string_view kind, std::string_view content);
     [[nodiscard]] std::vector<std::string> cookies(std::string_view kind) const;
 
-    // For commands and records. `by`: null for somebody who is not signed in.
+    // Describes the caller for metadata commands and audit records. `by` is null if nobody is
+    // signed in.
     [[nodiscard]] proto::Caller caller(std::string_view operation, const s3::Identity* by,
                                        const boost::json::object& details = {}) const;
 
@@ -46,7 +49,7 @@ struct Call {
     [[nodiscard]] std::optional<base::LogRecord> change_record(std::string_view operation,
                                                                std::string_view error_code,
                                                                const s3::Identity& by) const;
-    // Writes a line that needs no more than that.
+    // Writes such a line for a successful operation, with no further fields.
     void log_change(std::string_view operation, const s3::Identity& by) const;
 };
 

@@ -1,5 +1,6 @@
-// Cookies that are sealed under the cluster secret: every node can open them, and nobody else can
-// read or make one. Format: docs/formats/console.md.
+// Writes and reads the console's cookies, which are encrypted and authenticated ("sealed") with the
+// cluster secret. Every node can read them and nobody else can read or forge one, so a browser's
+// session works on any node. The format is in docs/formats/console.md.
 #pragma once
 
 #include <cstddef>
@@ -12,11 +13,11 @@
 
 namespace hamster::console {
 
-// Other programs on the same host can add cookies of the same name. So many are tried.
+// Other programs on the same host can set cookies of the same name, so up to this many are tried.
 inline constexpr std::size_t kMaxCookiesTried = 8;
 
-// The value of Set-Cookie. It names no path: the browser takes the folder of the request, which is
-// api/ under whatever sub-path. Empty `content` deletes the cookie.
+// Returns the value for Set-Cookie. It has no Path, so the browser uses the request's directory,
+// which is api/ below whatever prefix a proxy adds. Empty `content` deletes the cookie.
 std::string set_cookie(const iam::KeyMaker& keys, std::string_view name, std::string_view content,
                        bool is_secure);
 

@@ -1,6 +1,10 @@
-// The entrance of the console and the admin API on one I/O loop. Without a caller it gives only the
-// files of the page, the description of the API, and the operations by which one signs in.
-// docs/internals/console.md has the routes.
+// The HTTP endpoint of the web console and the admin API. There is one for each I/O loop. It serves
+// the files of the web page, authenticates requests by session or by signature, and routes them to
+// the console's own operations (operation.h), to S3, to IAM or to the admin API.
+//
+// Without authentication it serves only the page's files, the OpenAPI description, the readiness
+// check and the operations for signing in, and passes on requests for the admin address's metrics
+// and health checks. docs/internals/console.md lists the routes.
 #pragma once
 
 #include <string>
@@ -12,7 +16,7 @@
 
 namespace hamster::console {
 
-// Whether the door has anything at this path.
+// Whether this endpoint serves the path.
 bool is_console_path(const Options& options, std::string_view path);
 
 class Door final : public s3::Door {

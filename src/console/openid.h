@@ -1,6 +1,7 @@
-// The messages of OpenID Connect's code flow, from the side of the client (OpenID Connect Core 1.0,
-// section 3.1; PKCE: RFC 7636). No URL in them comes from the person who signs in, but the one
-// that their browser returns to. Pure.
+// Builds and validates the messages of OpenID Connect's authorization code flow, with the console
+// as the client (OpenID Connect Core 1.0, section 3.1; PKCE: RFC 7636). ops/sign_on.h runs the flow
+// for single sign-on. The only URL that comes from the person who signs in is the redirect URI, to
+// which their browser returns. Pure: no I/O happens here.
 #pragma once
 
 #include <optional>
@@ -19,12 +20,13 @@ struct Endpoints {
     std::string authorization;
     std::string token;
     bool wants_secret_in_form = false;  // else in the header Authorization
-    std::string userinfo = {};          // empty: it has none that is safe
+    std::string userinfo = {};          // empty if it has none with a safe URL
 };
-// Out of /.well-known/openid-configuration. ProviderFailed: it is not the issuer's, or not safe.
+// Parses /.well-known/openid-configuration. Fails with ProviderFailed if the document names another
+// issuer, or has endpoints without TLS.
 iam::Outcome<Endpoints> endpoints_in(std::string_view configuration, std::string_view issuer);
 
-// What both halves of one flow must know.
+// The values that the authorization request and the code exchange of one flow share.
 struct CodeFlow {
     std::string client_id;
     std::string redirect_uri;
@@ -32,9 +34,9 @@ struct CodeFlow {
     std::string nonce;
     std::string verifier;
 };
-// ValidationError, unless it is a page of `origin`, without query and fragment.
+// Fails with ValidationError unless the URI is a page of `origin`, without query and fragment.
 iam::Outcome<> check_redirect(std::string_view redirect_uri, std::string_view origin);
-// Where the browser goes.
+// Returns the provider's URL to which the browser is sent.
 std::string authorization_url(const Endpoints& endpoints, const CodeFlow& flow,
                               std::string_view scopes);
 // `secret`: empty for a public client.
@@ -44,28 +46,29 @@ struct Tokens {
     std::string id;
     std::string access;  // may be empty
 };
-// Out of the answer to code_exchange(). They are not verified.
+// Extracts the tokens from the response to code_exchange(). It does not verify them.
 iam::Outcome<Tokens> tokens_in(const iam::ProviderAnswer& answer, const CodeFlow& flow);
-// The token was issued to this client, in this flow.
+// Checks that the token was issued to this client, in this flow.
 iam::Outcome<> check_made_for(const iam::WebToken& token, const CodeFlow& flow);
-// Keycloak puts roles only into the access token. This is that token with only these claims, if it
-// has any and is for the same person and client. Its signature is not verified.
+// Keycloak puts roles only into the access token. Returns that token reduced to its role claims, if
+// it has any and is for the same person and client. Its signature is not verified.
 std::optional<iam::WebToken> roles_token(std::string_view access_token,
                                          const iam::WebToken& id_token, const CodeFlow& flow);
-// Out of the answer of the userinfo endpoint. SignOnRefused: it is about somebody else (section
-// 5.3.2). ProviderFailed: it says nothing.
+// Parses the response of the userinfo endpoint. Fails with SignOnRefused if it is about somebody
+// else (section 5.3.2), and with ProviderFailed if it is unusable.
 iam::Outcome<s3::SentFacts> userinfo_in(const iam::ProviderAnswer& answer,
                                         const iam::WebToken& id_token);
 // Adds the claims about the person that the token lacks.
 void add_claims(iam::WebToken* token, const s3::SentFacts& more);
-// A claim of this provider that the policy asks about, and the token lacks. Empty: there is none.
+// Returns a claim of this provider that the policy tests and the token lacks, or an empty string.
 std::string missing_claim(const access::Policy& trust, std::string_view provider,
                           const iam::WebToken& token);
 // An error of OAuth (RFC 6749, sections 4.1.2.1 and 5.2), with what to do about it.
 iam::Fault refusal_of_provider(std::string_view error, std::string_view description,
                                const CodeFlow& flow);
 
-// For the role's session, and so for the logs: the person's name or address, as far as it fits.
+// Returns the role session name, which appears in logs: the person's user name, email address or
+// subject, whichever is first valid as one.
 std::string session_name_of(const iam::WebToken& token);
 // The claims about the person, for a message: `email=a@b.c, groups=staff`. Bounded.
 std::string claims_seen(const iam::WebToken& token);

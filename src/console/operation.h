@@ -1,7 +1,7 @@
-// The table of the console's own operations: what its page needs beyond S3, IAM and the admin API.
-// They run on an I/O loop with the rights of the session, and each asks the authorizer itself. Only
-// the page of the same release may rely on them. The rows are in operation.cc, the handlers in
-// ops/.
+// The table of the console's own operations: those that the web page needs beyond S3, IAM and the
+// admin API. Each is served at api/NAME. They run on an I/O loop with the permissions of the
+// session, and each handler does its own authorization. They are no stable API: only the page of
+// the same release may rely on them. The table is in operation.cc, and the handlers are in ops/.
 #pragma once
 
 #include <cstdint>
@@ -37,8 +37,9 @@ struct Operation {
     std::string_view name;  // it is served at api/NAME. No slash: see cookie.h
     std::string_view method;
     Callers callers;
-    std::optional<limit::Class> queue;  // under overload; none: it does not wait
-    const admin::Type* request;         // both null for a download
+    // its admission queue under overload; nullopt: it never waits
+    std::optional<limit::Class> queue;
+    const admin::Type* request;  // both null for a download
     const admin::Type* answer;
     AnyHandler handler;
     Perform perform;
@@ -47,7 +48,7 @@ struct Operation {
 std::span<const Operation> operations();
 // Null: there is none.
 const Operation* operation_named(std::string_view name);
-// Those with JSON. The path of each is its name.
+// Returns the operations that exchange JSON. The path of each is its name.
 std::vector<admin::Route> routes();
 
 }  // namespace hamster::console

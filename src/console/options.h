@@ -1,4 +1,6 @@
-// What the operator has said about the console and the admin API.
+// The configuration of the web console and the admin API, from the flags -console,
+// -console-allow-http and -public-url of `hamster serve`. It is a part of node::Options, and does
+// not change while the node runs.
 #pragma once
 
 #include <span>
@@ -12,7 +14,7 @@ namespace hamster::console {
 struct Options {
     bool is_on = false;
     std::string address = {};     // of a listener of its own; empty: it is on the admin address
-    bool allows_http = false;     // without TLS beyond loopback, too
+    bool allows_http = false;     // serve without TLS on addresses other than loopback
     std::string public_url = {};  // of S3, without a slash at its end; empty: not known
     std::span<const WebFile> files = {};
 };

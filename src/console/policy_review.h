@@ -1,6 +1,7 @@
-// What an editor shows about a policy while it is typed. Whether it is valid is decided by the
-// parser that decides it when it is stored. Warnings are about valid policies that probably do not
-// do what was meant. Pure.
+// Lints an IAM or bucket policy for the console's policy editor, while the user types. A review has
+// the parse error or the parsed statements, and warnings about valid policies that probably do not
+// do what was meant. Validity is decided by the same parser that is used when the policy is stored.
+// The structs are sent to the web page as JSON. Pure.
 #pragma once
 
 #include <cstdint>
@@ -79,7 +80,7 @@ struct PolicyReview {
 
 inline constexpr std::size_t kMaxPolicyWarnings = 20;
 
-// With the size that the kind may have. `bucket`: of a bucket policy.
+// Parses a draft, and enforces the size limit of its kind. `bucket` is for a bucket policy.
 access::PolicyResult<access::Policy> read_draft(std::string_view document, access::PolicyKind kind,
                                                 std::string_view bucket);
 PolicyReview review_of(std::string_view document, const access::PolicyError& error);

@@ -1,4 +1,6 @@
-// The replies that the console makes by itself, and the headers that keep browsers safe. Pure.
+// Builds the HTTP responses that the console makes itself: JSON, errors, plain text and the files
+// of the web page. It also sets the security headers, such as Content-Security-Policy, which keep a
+// browser from running stored content in the console's origin. Pure.
 #pragma once
 
 #include <string>
@@ -18,8 +20,8 @@ s3::Reply reply_of(admin::HttpAnswer answer);
 s3::Reply text_reply(int status, std::string text);
 s3::Reply file_reply(const WebFile& file, const s3::RequestHead& head);
 
-// For every reply but a file of the page: a browser runs nothing in it, keeps no copy of it, and
-// gives it to no page of another origin.
+// Adds the security headers for every response that is not a file of the page. A browser then runs
+// nothing in it, does not cache it, and gives it to no page of another origin.
 void make_inert(s3::Reply& reply);
 
 // The value of Content-Disposition for a download under this name.

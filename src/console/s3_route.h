@@ -1,5 +1,7 @@
-// The route api/s3: an operation of S3 for a session. Bucket and key stand in the query, because
-// browsers and proxies would change a path with `..` or `//` in it. Pure.
+// Adapts requests and responses for the route api/s3, through which the console's web page performs
+// S3 operations with its session instead of a signature. Bucket and key are passed in the query
+// (x-bucket, x-key), because browsers and proxies would normalize a path with `..` or `//` in it.
+// Pure.
 #pragma once
 
 #include <string_view>
@@ -9,16 +11,16 @@
 
 namespace hamster::console {
 
-// Takes the console's own parameters out of `head`, and gives it the path that S3 has for them.
+// Removes the console's own parameters from `head`, and sets its path to the matching S3 path.
 s3::S3Result<s3::Address> take_address(s3::RequestHead& head);
 
-// For the reply to GetObject and HeadObject. The bytes can only be saved, or shown as a picture or
-// played. The headers that were stored with them get x-hamster- before their names.
+// Makes a response of GetObject or HeadObject safe for a browser: the content can only be saved,
+// shown as an image or played. The object's stored headers get the prefix x-hamster-.
 void disarm(s3::Reply& reply, std::string_view key);
 
-// Browsers log every 404 and 412 as an error, but for the page they are ordinary answers: a setting
-// is not set, a name is taken. If it asks with X-Hamster-Quiet, they come as 200, with the real
-// status in x-hamster-status.
+// Browsers log every 404 and 412 as an error, but for the page they are ordinary results: a setting
+// is absent, or a name is taken. If the request has X-Hamster-Quiet, they are sent as 200, with the
+// real status in x-hamster-status.
 void keep_quiet(s3::Reply& reply, const s3::RequestHead& head);
 
 }  // namespace hamster::console

@@ -69,7 +69,8 @@ std::string id_bytes(const SessionRecord& record) {
     return base::hex_decode(record.id).value_or("");
 }
 
-// Root must be able to look at a cluster that has no quorum. It gets what this node knows then.
+// Root must be able to inspect a cluster that has no quorum, so it then gets this node's possibly
+// stale view.
 Task<Result<meta::View>> view_for(const s3::Context* context, bool is_root) {
     if (is_root && context->is_ready && !context->is_ready()) co_return context->metadata->here();
     auto view = co_await context->metadata->view();
@@ -90,7 +91,8 @@ Task<Outcome<s3::VerifiedSession>> key_of(const Call* call, s3::SessionClaim cla
 }  // namespace
 
 Outcome<> check_own_page(const s3::RequestHead& head) {
-    // No page of another origin can send this header: the browser would ask first, and be refused.
+    // No page of another origin can send this header: the browser's CORS preflight would be
+    // refused.
     if (!head.header(kTokenHeader))
         return refuse(kForeignPage, "The header X-Hamster-Token is missing.");
     const std::string origin = base::lower_case(head.header("origin").value_or(""));

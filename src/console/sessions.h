@@ -1,6 +1,10 @@
-// Sessions of the console (docs/adr/0037). A session is a sealed cookie that names a key, so it is
-// valid on every node and ends with this key. The cookie alone opens nothing, because browsers send
-// it to every port of the host: each request must also show a value that only the page has got.
+// Creates, verifies, renews and ends sessions of the web console (docs/adr/0037). A session is an
+// encrypted cookie that names an access key, so it is valid on every node and ends when that key
+// does.
+//
+// The cookie alone grants nothing, because browsers send it to every port of the host. Each request
+// must also carry a token that only the console's page has received. The functions run on the I/O
+// loop of the request.
 #pragma once
 
 #include <cstdint>
@@ -47,31 +51,32 @@ struct Session {
     s3::VerifiedSession caller;
 };
 
-// What the page keeps. Neither is of use without the cookie.
+// The tokens that the page gets when it signs in. Neither is of use without the cookie.
 struct Entry {
     std::string token;   // for the header X-Hamster-Token
     std::string ticket;  // for the parameter x-ticket, which only reads
     admin::Fields fields() { return {{"token", &token}, {"ticket", &ticket}}; }
 };
 
-// Of a request that has no session yet: whether it comes from the console's own page.
+// Checks that a request without a session comes from the console's own page (against CSRF).
 iam::Outcome<> check_own_page(const s3::RequestHead& head);
 // Counts an attempt to sign in. `key`: empty if there is none. TooManyAttempts.
 iam::Outcome<> count_attempt(const Call& call, std::string_view key);
 
 enum class KeyIs : std::uint8_t {
     kOfUser,
-    kOfSession,  // a temporary one that was made for it, and is erased when it signs out
+    kOfSession,  // a temporary key that was made for the session, and is deleted at sign-out
 };
 // Sets the cookie, and writes a line to the log of changes.
 runtime::Task<iam::Outcome<Entry>> begin_session(Call* call, s3::SessionClaim claim,
                                                  KeyIs key = KeyIs::kOfUser);
-// The session that the request is part of. NotSignedIn, ForeignPage.
+// Returns the request's session. Fails with NotSignedIn, or with ForeignPage for another origin.
 runtime::Task<iam::Outcome<Session>> find_session(const Call* call);
 Result<bool> is_signed_out(const meta::View& view, const SessionRecord& record);
-// Answers its new end.
+// Extends the session, and returns its new expiry time.
 std::uint64_t renew_session(Call* call);
-// Deletes the cookie, even if it fails. Answers whether copies of the cookie are worthless too.
+// Deletes the cookie, even if it fails. Returns whether the session was also revoked in the
+// cluster, which invalidates copies of the cookie.
 runtime::Task<iam::Outcome<bool>> end_session(Call* call);
 
 }  // namespace hamster::console

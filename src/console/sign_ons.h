@@ -1,6 +1,6 @@
-// What one node keeps for single sign-on. Anybody can ask for it, so its cost is bounded: the
-// providers are read once for each change of access, and few requests wait for them at a time. Any
-// thread.
+// The state that one node keeps for single sign-on with OpenID providers. Its operations need no
+// authentication, so their cost has to be bounded. It caches the list of providers until the IAM
+// data changes, and limits how many requests may wait for a provider at a time. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -27,12 +27,14 @@ class SignOns {
         std::string provider;
         std::string label;
     };
-    // The last answer of read(), if no provider has changed since.
+    // Returns the cached result of read(), if it is still current.
     std::optional<std::vector<Offer>> known(const meta::View& view);
-    // The providers that sign people in. It reads all: not for a loop.
+    // Returns the providers that offer sign-in. It reads all providers, so call it on the blocking
+    // pool.
     Result<std::vector<Offer>> read(const meta::View& view);
 
-    // Before a provider is asked. False: too many wait for one. True: call end_asking() later.
+    // Call before contacting a provider. Returns false if too many requests are waiting for one.
+    // After true, call end_asking().
     [[nodiscard]] bool begin_asking();
     void end_asking() { --asking_; }
 

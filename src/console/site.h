@@ -1,5 +1,6 @@
-// The parts of a node that the doors of all its I/O loops share. The node owns them, and they
-// outlive every door.
+// The state that the console's endpoints on all I/O loops of a node share: the options, the sign-in
+// limiter, the single sign-on cache and the way to the admin API. The node owns all of it, and it
+// outlives every endpoint.
 #pragma once
 
 #include <atomic>
@@ -19,14 +20,14 @@ namespace hamster::console {
 
 struct Site {
     const Options* options = nullptr;
-    bool is_on_loopback = false;  // its listener is
+    bool is_on_loopback = false;  // the console listens on a loopback address
     bool s3_has_tls = false;
     const admin::NodeFacts* facts = nullptr;
     iam::KeyMaker keys = {};
     iam::Fetch fetch = {};  // asks OpenID providers
     Attempts* attempts = nullptr;
     SignOns* sign_ons = nullptr;
-    // Bytes that the ZIP downloads under way keep.
+    // The memory that running ZIP downloads hold, in bytes.
     std::shared_ptr<std::atomic<std::uint64_t>> zip_memory =
         std::make_shared<std::atomic<std::uint64_t>>(0);
 

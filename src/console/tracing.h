@@ -1,5 +1,6 @@
-// Tells the trace what only the console's door knows of a request. Each function does nothing while
-// nobody watches.
+// Adds to the live request trace (`hamster trace`) what only the console's endpoint knows about a
+// request: which access key it claims, and why it was refused. Each function does nothing while no
+// trace is running.
 #pragma once
 
 #include <string_view>
@@ -9,7 +10,7 @@
 
 namespace hamster::console {
 
-// The sender says that this is its key.
+// Records the access key that the client claims, before it is verified.
 void trace_claim(const Call& call, std::string_view access_key_id);
 void trace_refusal(const Call& call, const s3::S3Error& error);
 void trace_fault(const Call& call, const iam::Fault& fault);

@@ -1,4 +1,6 @@
-// The files of the page, as they are built into the binary from web/.
+// The static files of the console's web page, which the build compiles from web/ and embeds in the
+// binary. The console's endpoint serves them from memory, each with an ETag and, where it helps,
+// gzipped.
 #pragma once
 
 #include <span>

@@ -1,5 +1,7 @@
-// One page of a folder: as it is, with what was deleted, or as it was at some time. It needs the
-// rights of the listing that it stands for. The work of one request is bounded.
+// The console's operation `browse`, which lists one page of a folder for the file browser. It can
+// show the current objects, include deleted ones, or show the folder as it was at a past time. The
+// caller needs the permission for the equivalent S3 listing. The work of one request is bounded, so
+// a page may be empty and still have a cursor. The structs are its JSON messages.
 #pragma once
 
 #include <cstdint>
@@ -51,8 +53,8 @@ struct FileEntry {
     std::uint64_t size = 0;
     std::uint64_t modified_ms = 0;  // of a deleted key: when it was deleted
     std::string etag = {};
-    // For who may list versions. Of a deleted key, this, `size` and `etag` are those of the last
-    // version with data, if there is one.
+    // Set if the caller may list versions. For a deleted key, this, `size` and `etag` are those of
+    // the last version with data, if there is one.
     std::optional<std::string> version = {};
     std::optional<std::string> marker = {};  // the key is deleted, by this delete marker
     bool operator==(const FileEntry&) const = default;

@@ -1,5 +1,7 @@
-// What one caller may know about buckets and do in them, by one view. Each fact needs the right to
-// the operation of S3 that tells it.
+// Computes the "cards" that the console shows for buckets (buckets.h): a summary of a bucket's
+// settings and usage, and of what the caller may do in it. Each fact is included only if the caller
+// is authorized for the S3 operation that would reveal it. An instance serves one caller and one
+// metadata view, on the I/O loop of the request.
 #pragma once
 
 #include <cstddef>
@@ -13,25 +15,27 @@
 
 namespace hamster::console {
 
-// So many of the prefixes that policies name in a bucket are tried: to list, and to read or write.
+// The most prefixes from policies that are tried in one bucket: for listing, and again for access
+// to objects.
 inline constexpr std::size_t kMostPrefixesTried = 100;
 
 class BucketCards {
   public:
-    // Both outlive it. Deputy::status() must be asked after its answers.
+    // Both outlive it. Check Deputy::status() before using its results.
     BucketCards(Deputy* deputy, const meta::View* view);
 
     [[nodiscard]] bool sees_all() const { return lists_buckets_.value_or(false); }
     // Whether ListBuckets shows it to the caller.
     [[nodiscard]] bool is_listed(const proto::Bucket& bucket) const;
     [[nodiscard]] bool may_create();
-    // Where the caller's own policies allow something. A pattern of the key or the session is not
-    // among them: these policies only take rights away.
+    // The resources on which the caller's own policies allow something. Wildcard buckets in the
+    // policy of a key or session are left out, because those policies only restrict.
     [[nodiscard]] const std::vector<NamedPlace>& leads() const { return leads_; }
     // Whether the policy or the ACL of the bucket names the caller.
     [[nodiscard]] Result<bool> names_caller(const proto::Bucket& bucket) const;
 
-    // Only its name, and where the caller can work at or below `prefix`.
+    // Returns a card with only the name, and the prefixes at or below `prefix` that the caller can
+    // use.
     Result<BucketCard> places_of(const proto::Bucket& bucket, const std::string& prefix);
     Result<void> add_facts(const proto::Bucket& bucket, BucketCard* card);
     Result<BucketDetails> details_of(const proto::Bucket& bucket, const std::string& prefix);

@@ -1,5 +1,7 @@
-// The buckets that a caller can use, also without the right to list all buckets, and what the
-// caller may know about one. A fact that S3 would not tell this caller is left out.
+// The console's operations `buckets` and `bucket`, and their JSON messages. The first lists the
+// buckets that the caller can use, even without the permission to list all buckets. The second
+// describes one bucket, with hints about what the caller may do there. A fact that S3 would not
+// reveal to this caller is left out.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +18,8 @@ namespace hamster::console {
 
 struct Call;
 
-// For who may list the whole bucket. All but `objects` needs the right to list its versions, too.
+// A bucket's usage, for callers who may list all of it. Every field but `objects` also needs the
+// permission to list versions.
 struct BucketStock {
     std::uint64_t objects = 0;
     std::optional<std::uint64_t> bytes = {};  // of all versions and uploaded parts
@@ -86,8 +89,8 @@ struct SettingHint {
     bool write = false;
     admin::Fields fields() { return {{"read", &read}, {"write", &write}}; }
 };
-// What the authorizer says about a plain request for a file directly below the prefix. A policy may
-// judge a real name or header otherwise.
+// Whether a plain request for an object directly below the prefix would be authorized. These are
+// only hints for the page: a policy may decide otherwise for a real key or header.
 struct Hints {
     bool list = false;
     bool list_versions = false;
@@ -145,7 +148,8 @@ struct BucketDetails {
     BucketCard card;
     std::optional<std::string> owner;
     std::optional<DefaultRetention> default_retention;
-    // Who has new files encrypted: bucket, cluster or nobody. S3 says AES256 in all three cases.
+    // Whose setting encrypts new objects: bucket, cluster or nobody. S3 reports AES256 in all three
+    // cases.
     std::optional<std::string> encrypted_by;
     std::optional<admin::ReplicaConsent> replicas;  // for who may read the rules of replication
     Hints may;

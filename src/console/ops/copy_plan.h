@@ -1,6 +1,10 @@
-// S3 cannot move or change a file: it is written anew, and a plain copy drops its lock, key and
-// ACL. This says which headers give the copy what the file has and what its new bucket gives, and
-// what the user must agree to first. It changes nothing, and needs the rights of the copy.
+// The console's operation `plan-copy`, which prepares a copy, move or metadata edit of an object.
+// S3 can do these only by writing a new object, and a plain copy drops the object lock, the
+// encryption key and the ACL.
+//
+// The plan has the request headers that preserve them, combined with the defaults of the target
+// bucket, and the concerns that the user must confirm first. Planning changes nothing, and needs
+// the same permissions as the copy.
 #pragma once
 
 #include <cstdint>
@@ -36,11 +40,12 @@ struct CopyPlanRequest {
 struct CopyPlan {
     std::string etag;
     std::string state;              // changes with all that the caller may read of the source
-    std::string mark;               // for x-hamster-if-mark; empty: the level is too low
+    std::string mark;               // for x-hamster-if-mark; empty: format level too low
     bool needs_client_key = false;  // SSE-C: nothing else is answered
     std::map<std::string, std::string> headers;
     std::vector<std::string> concerns;  // `concerns` in web/src/texts.ts explains each
-    // For a copy in parts, which takes nothing along. With the same parts it gets the same ETag.
+    // For a multipart copy, which inherits nothing from its source. With the same part sizes it
+    // gets the same ETag.
     std::map<std::string, std::string> upload_headers;
     std::vector<std::uint64_t> part_sizes;
     admin::Fields fields() {

@@ -1,6 +1,7 @@
-// Makes requests to S3 in the name of a session, or only asks the authorizer about them. Each one
-// has the address and the transport of the console's own request, and is judged like any client's.
-// It keeps copies, so it may outlive that request. One loop.
+// Lets the console's operations make internal S3 requests on behalf of the signed-in session, or
+// only check whether such requests would be authorized. Each request has the client address and
+// transport of the console's own request, and is authorized like that of any S3 client. The object
+// copies what it needs, so it may outlive that request. Use it on one I/O loop only.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,7 @@ struct S3Request {
     std::string key = {};
     std::vector<s3::QueryParam> query = {};
     std::vector<s3::Header> headers = {};
-    s3::SentFacts sent = {};  // as in s3::Question; only for questions
+    s3::SentFacts sent = {};  // as in s3::Question; only for authorization checks
 
     // `version`: as S3 writes it; empty: the newest.
     static S3Request of_object(std::string_view method, std::string bucket, std::string key,
@@ -52,21 +53,23 @@ class Deputy {
     // The bucket, if the request is allowed. NoSuchBucket, AccessDenied.
     [[nodiscard]] s3::S3Result<proto::Bucket> authorize(const meta::View& view,
                                                         const S3Request& request) const;
-    // The same where the work goes on after a denial, which is not logged. What cannot be decided
-    // counts as denied, and is kept for status().
+    // Like authorize(), for callers that continue after a denial, which is not logged. An error
+    // counts as a denial, and is kept for status().
     [[nodiscard]] bool may(const meta::View& view, const S3Request& request);
     // For ListBuckets and CreateBucket, as s3::authorize_service(). Nullopt: denied.
     [[nodiscard]] std::optional<bool> may_of_service(const meta::View& view,
                                                      const S3Request& request);
-    // Must be asked before an answer that rests on may() is sent.
+    // Returns the first error that may() has met. Check it before sending a response that relies on
+    // may().
     [[nodiscard]] s3::S3Result<> status() const { return status_; }
 
     // Runs the handler of a request that has no body.
     runtime::Task<s3::S3Result<s3::Reply>> perform(S3Request request);
     // The same for a request with a signature of its own.
     runtime::Task<s3::S3Result<s3::Reply>> perform_signed(s3::RequestHead head);
-    // Reads the key of the session again. InvalidAccessKeyId: it has gone or ended, or the user has
-    // signed out. Work that has begun does not end with the session's time.
+    // Verifies the session's access key again. Fails with InvalidAccessKeyId if the key is deleted
+    // or expired, or the user has signed out. The session's own timeout does not end work that has
+    // begun.
     runtime::Task<s3::S3Result<>> refresh();
 
   private:

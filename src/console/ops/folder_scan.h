@@ -1,5 +1,6 @@
-// Reads one page of a folder from one view, in short steps. It decides about no rights. Pages that
-// follow each other's cursors neither skip nor repeat an entry, wherever a scan is stopped.
+// Reads one page of a folder listing for browse.h from one metadata view. It works in short steps,
+// so that the caller can yield the event loop between them. It does no authorization itself.
+// Consecutive pages neither skip nor repeat an entry, wherever a scan is stopped.
 #pragma once
 
 #include <cstddef>

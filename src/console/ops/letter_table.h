@@ -1,4 +1,6 @@
-// What Unicode says about letters beyond ASCII. The build writes it: console/web/letters.mjs.
+// Unicode tables with which name_filter.h compares names regardless of case and normalization form:
+// the decomposition of each non-ASCII letter, and the combining marks. The build generates their
+// definitions with console/web/letters.mjs.
 #pragma once
 
 #include <array>
@@ -9,7 +11,7 @@ namespace hamster::console {
 // The bytes of one character in UTF-8, read as a big-endian number.
 using Letter = char32_t;
 
-// A letter taken apart (NFKD), and without its case.
+// A letter and its case-folded NFKD decomposition.
 struct PlainSpelling {
     Letter letter;
     std::array<Letter, 4> parts;  // filled up with zeros

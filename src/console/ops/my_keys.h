@@ -1,6 +1,10 @@
-// The caller's own access keys. They need no Allow, but a Deny of iam:ListAccessKeys,
-// iam:CreateAccessKey or iam:DeleteAccessKey holds, and so does the limit of the session's key. No
-// key that is made here may do more than that key, or lasts longer.
+// The console's operations with which users list, create, rename and revoke their own access keys,
+// and their JSON messages. They need no Allow in a policy, but an explicit Deny of
+// iam:ListAccessKeys, iam:CreateAccessKey or iam:DeleteAccessKey applies.
+//
+// A key may have a "limit": a policy that restricts it to a part of its user's permissions. The
+// limit of the session's key applies too, and a new key can neither do more than that key nor
+// expire later.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +30,7 @@ struct MyKey {
     std::string policy;            // its limit; empty: none
     bool is_active = false;
     bool has_ended = false;
-    bool is_current = false;  // this session stands on it
+    bool is_current = false;  // this session was signed in with it
     bool can_revoke = false;
     bool can_rename = false;
     std::string key_name;
@@ -63,7 +67,7 @@ struct MyKeys {
 };
 runtime::Task<iam::Outcome<MyKeys>> list_my_keys(Call* call, admin::Nothing request);
 
-// A limit that cannot be read is refused: to ignore it would give more than was asked for.
+// A malformed limit is refused, because ignoring it would grant more than was requested.
 struct MyKeyRequest {
     std::uint64_t expires_ms = 0;  // 0: as late as it may
     std::optional<std::string> policy;
@@ -98,7 +102,7 @@ struct MyKeyName {
 };
 // NoSuchEntity, also if it is somebody else's.
 runtime::Task<iam::Outcome<admin::Nothing>> revoke_my_key(Call* call, MyKeyName request);
-// The same. A Deny of iam:UpdateAccessKey holds.
+// Fails as revoke_my_key() does. An explicit Deny of iam:UpdateAccessKey applies.
 runtime::Task<iam::Outcome<admin::Nothing>> rename_my_key(Call* call, admin::KeyRenaming request);
 
 struct AppPolicy {

@@ -1,4 +1,5 @@
-// Whether a name contains what somebody has typed, whatever the case and the Unicode form. Pure.
+// The substring filter behind the console's search fields for buckets and files. It tests whether a
+// name contains the typed text, regardless of case and of Unicode normalization form. Pure.
 #pragma once
 
 #include <string>

@@ -1,5 +1,7 @@
-// The buckets and prefixes that policies name for one caller. They are only where it is worth
-// asking the authorizer: Deny and most conditions are not looked at. Pure.
+// Extracts the buckets and prefixes that a policy mentions for one caller. The console uses them to
+// show a user where they can work, when they may not list all buckets or a whole bucket. The
+// results are only candidates, which still have to be authorized: Deny statements and most
+// conditions are ignored. Pure.
 #pragma once
 
 #include <span>
@@ -25,8 +27,8 @@ struct NamedPlace {
     [[nodiscard]] bool is_one_bucket() const { return bucket_start().size() == bucket.size(); }
 };
 
-// Of the statements that allow one of `actions`. In a bucket policy only those count that name the
-// caller: what is open to everybody is not for everybody to discover.
+// Returns the resources of the statements that allow one of `actions`. In a bucket policy only
+// statements that name the caller count, so that public buckets cannot be discovered this way.
 std::vector<NamedPlace> places_in(const access::Policy& policy, const s3::Rights& who,
                                   std::span<const std::string_view> actions);
 

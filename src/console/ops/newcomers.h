@@ -1,5 +1,7 @@
-// Whether policies let somebody read or delete a file in its new place who could not in its old
-// one. It asks for each user and role, from the caller's address and from an unknown one.
+// Checks whether moving an object would give somebody access who had none: whether policies let
+// anybody read or delete it at its new location who could not at the old one. copy_plan.h warns the
+// user if so. The policies are evaluated for each user and role, both from the caller's address and
+// from an unknown one.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +11,7 @@
 
 namespace hamster::console {
 
-// It names nobody: the caller may not know the users.
+// The result names nobody, because the caller may not be allowed to know the users.
 enum class Newcomers : std::uint8_t { kNone, kSome, kTooManyToAsk };
 
 // All four outlive the task.

@@ -1,6 +1,9 @@
-// Policies in an editor: whether a draft is valid, and what it would decide. Nothing is stored.
-// Nobody learns more about users and buckets here than by storing the draft, and only who has
-// admin:TestPolicies learns what the policies of another user say.
+// The operations behind the console's policy editor, and their JSON messages. They validate a draft
+// policy, simulate what it would decide for a request, and list the known actions. Nothing is
+// stored.
+//
+// A caller learns no more about users and buckets than by storing the draft. Only a caller with
+// admin:TestPolicies learns what the policies of another user decide.
 #pragma once
 
 #include <cstdint>

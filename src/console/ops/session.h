@@ -1,4 +1,7 @@
-// Signing in with a key pair, and what the page needs to know about its session.
+// The console's operations around a session, and their JSON messages. welcome() lists the single
+// sign-on providers for the sign-in page, and sign_in() starts a session from an access key pair.
+// The others describe the session and the caller's permissions to the web page, renew the session
+// and end it. console/sessions.h implements the sessions themselves.
 #pragma once
 
 #include <cstdint>
@@ -64,7 +67,8 @@ struct SessionFacts {
     std::string release;
     bool is_read_only = false;     // the whole site, because another one is or becomes the first
     bool has_second_site = false;  // it copies the buckets that have versioning
-    bool keeps_sessions_ended = false;  // when their user or key is switched on again
+    // ended sessions stay so if their user or key is enabled again
+    bool keeps_sessions_ended = false;
     bool refuses_signature_v2 = false;
     admin::Fields fields() {
         return {{"name", &name},

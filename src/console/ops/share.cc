@@ -87,9 +87,9 @@ std::string policy_of_link(const ShareRequest& request) {
         boost::json::object{{"Version", "2012-10-17"}, {"Statement", std::move(statement)}});
 }
 
-// The key of single sign-on ends with its session. So the link gets one beside it: of the same
-// role, provider and person, that can only read this object. Its secret is used once, and shown to
-// nobody.
+// The key of a single sign-on ends with its session. So the link gets a key of its own, for the
+// same role, provider and person, that can only read this object. Its secret is used once, and
+// shown to nobody.
 Task<Outcome<s3::Credential>> key_for_link(const Call* call, std::string policy,
                                            std::uint64_t ends_ms) {
     const std::uint64_t expires_ms = base::round_up(ends_ms, kLinkKeyUnitMs);

@@ -1,5 +1,7 @@
-// A link to one object: a presigned URL of S3. It outlives the session, and ends with the key, user
-// or role behind it. It never gives more than the caller has.
+// The console's operation `share`, which creates a presigned S3 URL for downloading one object. The
+// link outlives the console session, but stops working when the key, user or role behind it ends.
+// It never grants more than the caller has, and it is returned only after it has been recorded in
+// the audit log.
 #pragma once
 
 #include <cstdint>

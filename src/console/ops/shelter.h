@@ -1,5 +1,7 @@
-// What the settings of a bucket do for a file under one name, and to it. A file can lose protection
-// by another place alone, also if it keeps all that it has itself.
+// Computes how a bucket's settings protect or expose an object under a given key: who may read it,
+// when a lifecycle rule expires it, and to how many sites it is replicated. copy_plan.h compares
+// this before and after a copy or move, because an object can lose protection by its new location
+// alone, even if it keeps all its own attributes.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +27,7 @@ struct Shelter {
     std::size_t replicas = 0;               // at other sites
 };
 
-// What conditions see of a request for it over TLS.
+// Returns the condition keys that a policy sees for a read of the object over TLS.
 s3::SentFacts facts_of_reading(const PlacedFile& file);
 
 // As if the file were written now.

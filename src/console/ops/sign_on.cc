@@ -195,7 +195,8 @@ Task<Outcome<bool>> ask_userinfo(const Call* call, std::string url, std::string 
     co_return false;
 }
 
-// Or the person would get another role than usual, or pass a Deny.
+// Refuses if the role's trust policy tests a claim that may be missing. Otherwise the person could
+// get another role than usual, or escape a Deny.
 Outcome<> check_needs_no_userinfo(const Call& call, const proto::Entity& provider,
                                   const proto::Entity& role, const iam::WebToken& token) {
     const auto trust = call.context->policies.find(role.trust_policy(), access::PolicyKind::kTrust);

@@ -1,6 +1,9 @@
-// Single sign-on: an OpenID provider says who somebody is, and the first role that trusts them
-// gives the session its temporary key. Between the two halves all state lies in a sealed cookie, so
-// any node can finish what another has begun. No token and no secret reaches the browser.
+// The console's two operations for single sign-on with OpenID Connect. The first sends the browser
+// to the provider, and the second handles its return. The provider authenticates the person, and
+// the first role whose trust policy accepts them gives the session its temporary key.
+//
+// Between the two, all state is in an encrypted cookie, so any node can finish a flow that another
+// has begun. No provider token and no secret key reaches the browser.
 #pragma once
 
 #include <string>
@@ -43,7 +46,7 @@ struct SignOnFinishRequest {
                 {"error_description", &error_description}};
     }
 };
-// Those of begin_sign_on(), SignOnExpired, SignOnRefused, NoRoleForYou.
+// Fails as begin_sign_on() does, or with SignOnExpired, SignOnRefused or NoRoleForYou.
 runtime::Task<iam::Outcome<Entry>> finish_sign_on(Call* call, SignOnFinishRequest request);
 
 }  // namespace hamster::console

@@ -1,5 +1,6 @@
-// Files that are stored with a Content-Encoding. A file on a disk has no such header. So what is
-// saved is unpacked, or else has the ending that says how it is packed.
+// Downloads objects that are stored with a Content-Encoding, such as gzip, from the console. A
+// saved file has no such header, so the content is either decompressed on the way, or the file name
+// gets the extension of its compression format. Used for single downloads and for ZIP archives.
 #pragma once
 
 #include <string>
@@ -12,12 +13,12 @@ struct SavedFile {
     s3::Reply reply;          // of GetObject. Its stream and length are of what is to be saved
     std::string ending = {};  // to add to the name
 };
-// A file is unpacked only after a first reading has shown that all of it can be. So a damaged or
+// An object is decompressed only after a first pass has shown that all of it can be. A damaged or
 // wrongly labelled one is saved as it is stored. `deputy` outlives the task.
 runtime::Task<s3::S3Result<SavedFile>> open_for_saving(Deputy* deputy, S3Request request);
 
-// ?bucket, key and version: the file as above. With ?shown_as=TYPE and etag it is for a preview,
-// and the browser unpacks as much as it needs.
+// Serves the object named by the parameters `bucket`, `key` and `version`, as above. With
+// `shown_as` (a content type) and `etag` it serves a preview, which the browser decompresses.
 runtime::Task<iam::Outcome<s3::Reply>> download_unpacked(Call* call);
 
 }  // namespace hamster::console

@@ -1,5 +1,6 @@
-// A folder, or some of what is in it, as one ZIP file that is made while it is sent. Each object is
-// read by GetObject as the caller. What cannot be read is named in a last entry.
+// The console's operations for downloading a folder, or selected entries of it, as one ZIP archive
+// that is generated while it is sent. Each object is read by GetObject with the caller's
+// permissions. Objects that cannot be read are listed in a text file at the end of the archive.
 #pragma once
 
 #include <cstdint>
@@ -39,7 +40,8 @@ struct ZipEstimate {
             {"file_name", &file_name}, {"files", &files}, {"bytes", &bytes}, {"denied", &denied}};
     }
 };
-// A link cannot show an error, so the page asks this first. It fails as the download would.
+// A download link cannot show an error, so the page calls this first. It fails as the download
+// would.
 runtime::Task<iam::Outcome<ZipEstimate>> check_zip(Call* call, ZipRequest request);
 
 // The parameters are `bucket`, `prefix`, `name` any number of times, and `at_ms`.

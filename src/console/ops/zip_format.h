@@ -1,5 +1,6 @@
-// The bytes of a ZIP file around its data, for a writer that cannot go back (APPNOTE.TXT 6.3.10 of
-// PKWARE). Nothing is compressed. ZIP64 is used only where a number needs it. Pure.
+// Writes the headers and the central directory of a ZIP archive, for streaming: it never seeks back
+// (PKWARE's APPNOTE.TXT 6.3.10). The caller sends the data of the entries itself. Nothing is
+// compressed, and ZIP64 is used only where a number needs it. No I/O.
 #pragma once
 
 #include <cstddef>
@@ -15,8 +16,8 @@ struct ZipEntry {
     std::uint64_t modified_ms = 0;
 };
 
-// The file is all that it answers, in this order, and the data of each entry between begin() and
-// end().
+// The archive consists of all strings that the methods return, in call order, with the data of each
+// entry between those of begin() and end().
 class ZipWriter {
   public:
     std::string begin(ZipEntry entry);

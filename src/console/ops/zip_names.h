@@ -1,5 +1,6 @@
-// Turns keys into the names of one archive. Whatever the keys are, each name stays inside the
-// folder where it is unpacked, and no file replaces another or has the name of a folder. Pure.
+// Turns object keys into the entry names of one ZIP archive. Keys can hold anything, such as `..`
+// or control characters. The names are sanitized so that each stays inside the folder where the
+// archive is unpacked, and no file replaces another or has the name of a folder. No I/O.
 #pragma once
 
 #include <cstddef>
@@ -10,7 +11,7 @@
 
 namespace hamster::console {
 
-// One name between slashes, with _ for what is dangerous in it.
+// Sanitizes one path component, replacing what is dangerous with _.
 std::string harmless_name(std::string_view name);
 
 class ZipNames {

@@ -1,5 +1,6 @@
-// The objects that a ZIP file is to have, page by page, as the caller may list them. A file that is
-// asked for by its name needs no right to list.
+// Enumerates the objects of a ZIP download (zip.h) page by page, with the caller's permission to
+// list. It is run once to count the objects and again to send them. An object that is requested by
+// name needs no permission to list, unless a past time is requested.
 #pragma once
 
 #include <cstddef>
@@ -30,7 +31,8 @@ class ZipSelection {
     // ValidationError.
     static iam::Outcome<ZipSelection> of(ZipRequest request);
 
-    // Some more; it may be none. After an error it can be asked again. `deputy` outlives the task.
+    // Returns the next objects, possibly none. It may be called again after an error. `deputy`
+    // outlives the task.
     runtime::Task<iam::Outcome<std::vector<ZipObject>>> next(Deputy* deputy);
     [[nodiscard]] bool is_done() const { return at_ == request_.names.size(); }
     // Keys that were looked at so far.

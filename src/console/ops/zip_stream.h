@@ -1,5 +1,7 @@
-// The body of a ZIP download. It holds one object open at a time. Each object is in the archive
-// whole, or is named in its last entry; else the stream fails, and the archive has no directory.
+// The response body of a ZIP download (zip.h), generated as the client reads it. It holds one
+// object open at a time. An object that cannot be opened is listed in the archive's last entry. If
+// an object fails midway, the stream fails before the central directory is written, so the archive
+// cannot pass for a complete one.
 #pragma once
 
 #include <atomic>
@@ -17,7 +19,8 @@
 
 namespace hamster::console {
 
-// The names of an archive stay in memory until its end. Bytes: of one, and of all on a node.
+// An archive's names stay in memory until it ends. These are the limits in bytes, for one archive
+// and for all on a node.
 inline constexpr std::uint64_t kMostZipMemory = 64ULL << 20U;
 inline constexpr std::uint64_t kMostZipMemoryOfNode = 4 * kMostZipMemory;
 
