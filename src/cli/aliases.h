@@ -1,5 +1,7 @@
-// Spellings of earlier releases. Each works for ever, and only the help of its verb names it.
-// docs/adr/0064-one-spelling-for-one-thing.md has the rules for new ones.
+// The table of subcommands and flags that earlier releases spelled differently. The parser (args.h)
+// maps each to its present spelling, so that old scripts keep working for ever. Only the help of
+// the affected subcommand mentions them. docs/adr/0064-one-spelling-for-one-thing.md has the rules
+// for adding one.
 #pragma once
 
 #include "cli/args.h"

@@ -1,6 +1,9 @@
-// The command line, table-driven: one row per verb gives dispatch, help, completion and docs.
-// `-flag value`, `-flag=value`, `--flag value` and `--flag=value` mean the same; flags and operands
-// may be mixed; everything after a bare `--` is an operand. Pure.
+// The table-driven parser of the `hamster` command line. Each subcommand, such as `user create`, is
+// one `Verb`. Dispatch, help, shell completion and the reference are all generated from these rows
+// (verbs.h has the table).
+//
+// `-flag value`, `-flag=value`, `--flag value` and `--flag=value` mean the same. Flags and operands
+// may be mixed, and everything after a bare `--` is an operand. Pure.
 #pragma once
 
 #include <cstdint>
@@ -23,9 +26,9 @@ struct Flag {
     std::string_view fallback;  // used when not given; empty: none
     bool required = false;
     bool needs_socket = false;      // refused with -endpoint
-    bool is_flag_only = false;      // gives up data: never from a variable or the file
+    bool is_flag_only = false;      // can lose data: never from a variable or the file
     bool repeats = false;           // may be given several times; commas then join its values
-    std::string_view choices = {};  // words among its values, which count in any case
+    std::string_view choices = {};  // known values, which match in any case
     std::string_view heading = {};  // in the help, above this flag and those after it
 };
 
@@ -34,11 +37,11 @@ constexpr Flag with_choices(std::string_view choices, Flag flag) {
     return flag;
 }
 
-// An older spelling of a verb, or of one of its flags. What runs the verb sees only today's.
+// An older spelling of a subcommand, or of one of its flags. Handlers see only the present one.
 struct Alias {
     std::string_view verb;
     std::string_view old;  // "-detach", or the words of a verb
-    // The flag that `old` means. An old verb turns it on, or gives it its operand as the value.
+    // The flag that `old` means. An old subcommand turns it on, or passes its operand as the value.
     std::string_view flag = {};
 
     [[nodiscard]] bool is_flag() const { return old.starts_with('-'); }
@@ -50,25 +53,27 @@ class Sources;
 struct Terminal;
 using Run = int (*)(const Args& args, Terminal& terminal);
 
-// What a verb takes from variables and the file (config/configure.h).
+// Which settings a subcommand takes from environment variables and the configuration file
+// (config/configure.h).
 enum class Role : std::uint8_t {
     kPlain,  // the data directory
     kNode,   // all flags that `serve` has too. Any mistake in the file is refused
-    kProbe,  // the same, but mistakes in other lines do not count. Its exit code is 0 or 1
+    kProbe,  // a health probe: the same, but ignores unrelated mistakes; exits with 0 or 1
 };
 
+// One subcommand.
 struct Verb {
     std::string_view path;  // "init", "user create". If others begin with it, it has no operands
     std::string_view operands;  // "NAME", space separated. "DIR...": or more. "[NAME]": or none
     std::string_view summary;   // one line
     std::span<const Flag> flags;
     Run run;
-    std::string_view lesson = {};  // shown below the flags: examples, explanations
+    std::string_view lesson = {};  // the long help, shown below the flags
     Role role = Role::kPlain;
     std::span<const Alias> aliases = {};  // verbs() adds them
 };
 
-// What one invocation was given.
+// The parsed flags and operands of one invocation.
 class Args {
   public:
     // The value, or the flag's fallback; nullopt when neither is there.
@@ -79,18 +84,20 @@ class Args {
     [[nodiscard]] bool was_given(std::string_view flag) const { return given_.contains(flag); }
     [[nodiscard]] const std::vector<std::string>& operands() const { return operands_; }
 
-    // Also a switch that was turned off.
+    // Like was_given(), but also true for a switch that was explicitly turned off.
     [[nodiscard]] bool was_said(std::string_view flag) const { return said_.contains(flag); }
-    // The variable, or the file and its line. Empty: the command line, or nothing.
+    // Returns where a flag's value came from: a variable, or the file and its line. Empty if it
+    // came from the command line or is not set.
     [[nodiscard]] std::string source_of(std::string_view flag) const;
-    // The value of a switch is true, false or another word for them; else kInvalid.
+    // Sets a flag. The value of a switch must be true, false or a synonym; otherwise returns
+    // kInvalid.
     Result<void> take(const Flag& flag, std::string value, std::string source);
     // kInvalid: a required flag is missing.
     [[nodiscard]] Result<void> check_required() const;
 
-    // The variables and the file. Only a verb of Role::kPlain may have none.
+    // The environment variables and the configuration file. May be null only for Role::kPlain.
     std::shared_ptr<const Sources> sources;
-    // The node to ask, from -endpoint or the environment. Null: that of -data-dir.
+    // The remote node to contact, from -endpoint or the environment. Null: the node of -data-dir.
     std::shared_ptr<const Endpoint> endpoint;
 
   private:
@@ -112,18 +119,19 @@ struct Match {
     const Flag* implied = nullptr;  // by an old spelling of the verb
 };
 
-// The longest verb that `words` start with; the error says what was meant, if that can be guessed.
+// Finds the longest subcommand that `words` start with. The error suggests what was probably meant.
 Result<Match> find_verb(std::span<const Verb> verbs, std::span<const std::string> words);
 
-// `words` are those after the verb. Errors are kInvalid and say what to type instead. A verb
-// with -config may get required flags from elsewhere: for it, check_required() is still to do.
+// Parses the `words` after the subcommand. Errors are kInvalid and say what to type instead. A
+// subcommand with -config may get required flags from elsewhere, so its caller must call
+// check_required() later.
 Result<Args> parse(const Verb& verb, std::span<const std::string> words,
                    const Flag* implied = nullptr);
 
-// Null: the verb has none of this name.
+// Returns null if the subcommand has no such flag.
 const Flag* find_flag(const Verb& verb, std::string_view name);
 
-// For one with is_flag_only that was set elsewhere.
+// Returns the error for a flag with is_flag_only that was set in a variable or the file.
 Error only_as_flag(const Flag& flag);
 
 // The candidate closest to `word`, if any is close enough to be what was meant.

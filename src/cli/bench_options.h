@@ -1,4 +1,7 @@
-// Turns the flags of `hamster bench` and the environment into the options of the load generator.
+// Turns the flags of `hamster bench`, and the access keys in the environment, into the options of
+// the load generator (bench/options.h). It fills in the defaults that depend on the mode and the
+// machine. A value out of range, or flags that contradict each other, give kInvalid with a message
+// for the user.
 #pragma once
 
 #include "bench/options.h"

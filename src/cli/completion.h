@@ -1,4 +1,5 @@
-// The scripts with which shells complete a command line. Pure.
+// Generates the tab-completion scripts for bash, zsh and fish, which `hamster completion` prints.
+// They are made from the table of subcommands, so they always match the binary. Pure.
 #pragma once
 
 #include <optional>

@@ -1,9 +1,10 @@
-// Asks the running node for an admin operation: over the control socket of its data directory, or
-// at an endpoint (remote/endpoint.h). A verb does not notice which. An operation is named by its
-// handler; the table (admin/operation.h) has its route.
+// The client with which subcommands call an admin operation on a running node: over the Unix
+// control socket of its data directory, or over HTTP with -endpoint (remote/endpoint.h). A
+// subcommand does not notice which. An operation is identified by its handler function, and the
+// table in admin/operation.h has its route. Calls block.
 //
-// During an upgrade the node may be of another release. A field that it does not send has its
-// default in the typed answer, and -json prints what the node sent, not what was read from it.
+// During an upgrade the node may run another release. A field that it does not send has its default
+// in the typed response, and -json prints the response as the node sent it.
 #pragma once
 
 #include <boost/json/serialize.hpp>
@@ -23,17 +24,18 @@ namespace hamster::cli {
 
 // unix:/absolute/path of the socket in a data directory.
 std::string control_address(const std::string& data_dir);
-// Where to ask its node: there, unless it also listens where no disk can fail.
+// Returns the address at which to reach its node: the socket outside of the disks if the node has
+// one (disks/spare_socket.h), or else control_address().
 std::string address_of_node(const std::string& data_dir);
 
-// Nobody listens on the control socket of this directory, as far as this user can tell.
+// Returns the error for a directory on whose control socket nobody listens, with the likely cause.
 Error why_not_running(const std::string& data_dir);
 
-// One request, on loops of its own. Errors as http::Client.
+// Sends one request and blocks, on event loops of its own. Errors are those of http::Client.
 Result<http::Answer> exchange(http::ClientOptions client, http::Request request,
                               runtime::Micros patience);
 
-// An answer, and the JSON that it was read from.
+// A typed response, and the JSON that it was parsed from.
 template <class Answer>
 struct Reply : Answer {
     boost::json::value as_sent;
@@ -48,12 +50,12 @@ struct Reply : Answer {
 // The flags that name the same node in the next command, for a hint: "-data-dir DIR".
 std::string flags_of_node(const Args& args);
 
-// Answers a JSON object. kUnavailable: no node is running there. kDenied: this caller may not ask.
-// Another error of the node is kInvalid, and keeps its text.
+// Returns a JSON object. Fails with kUnavailable if no node is running there, and with kDenied if
+// the caller is not authorized. Any other error of the node is kInvalid, and keeps its text.
 Result<boost::json::value> call_node(const Args& args, const admin::Operation& operation,
                                      std::string body);
 
-// Asks the node of -data-dir or -endpoint. Errors as call_node().
+// Calls an operation on the node of -data-dir or -endpoint. Errors are those of call_node().
 template <class Parts, class Request, class Answer>
 Result<Reply<Answer>> ask(const Args& args, admin::Handler<Parts, Request, Answer> handler,
                           std::type_identity_t<Request> request = {}) {
@@ -66,14 +68,14 @@ Result<Reply<Answer>> ask(const Args& args, admin::Handler<Parts, Request, Answe
     return Reply<Answer>{std::move(answer), std::move(json)};
 }
 
-// Says what went wrong; the exit code, which is another one when no node is running.
+// Prints the error and returns the exit code: kExitNotRunning if no node is running.
 int report_failure(Terminal& terminal, const Error& error);
 
-// Prints `json` with -json, else `text`; and a line feed. Answers kExitOk.
+// Prints `json` with -json, or else `text`, and a line feed. Returns kExitOk.
 int show(const Args& args, Terminal& terminal, const boost::json::value& json,
          std::string_view text);
 
-// A whole verb of one request. `text_of` turns the answer into the text for people.
+// Implements a subcommand that is a single request. `text_of` formats the response for people.
 template <class Parts, class Request, class Answer, class TextOf>
 int ask_and_show(const Args& args, Terminal& terminal,
                  admin::Handler<Parts, Request, Answer> handler,

@@ -1,5 +1,7 @@
-// Reads a declaration, and the secrets that it refers to: variables of this process, and files
-// whose relative paths begin in the folder of the declaration.
+// Reads a declaration file, which lists the buckets, users, keys and policies that a store should
+// have, for `hamster apply` and `serve -apply`. It also resolves the file's references to secrets:
+// environment variables of this process, and files whose relative paths start in the declaration's
+// folder.
 #pragma once
 
 #include <map>

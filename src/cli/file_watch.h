@@ -1,5 +1,6 @@
-// Notices that files have been replaced, also behind symbolic links, as Kubernetes and certbot do
-// it. Blocks for a moment.
+// Detects by polling that files have changed or were replaced, also behind symbolic links, as
+// Kubernetes and certbot do it. `hamster serve` uses it to reload TLS certificates and root's keys.
+// Each call blocks briefly in stat(2). Not thread-safe.
 #pragma once
 
 #include <string>
@@ -11,9 +12,10 @@ class FileWatch {
   public:
     explicit FileWatch(std::vector<std::string> paths = {});
 
-    // True once after a change, when two looks have seen the same: then all of it is there.
+    // Returns true once after a change, when two consecutive calls have seen the same new state, so
+    // that a half-written file is not read.
     bool has_changed();
-    // The files are read now.
+    // Records the present state of the files as the one that was read.
     void note_read();
 
   private:

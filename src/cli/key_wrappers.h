@@ -1,5 +1,7 @@
 // Turns the flags -master-key-file, -master-key-command, -master-key-vault and -old-master-key into
-// the objects that protect master keys outside of the cluster.
+// key wrappers. A key wrapper encrypts the cluster's master keys with a key that is kept outside of
+// the cluster: in a file, behind a program, or in Vault. At most one of the first three flags may
+// be given.
 #pragma once
 
 #include "cli/args.h"
@@ -25,7 +27,7 @@ inline constexpr Flag kMasterKeyVault{
 // `random` outlives them.
 Result<crypto::KeyWrappers> key_wrappers(const Args& args, const Terminal& terminal,
                                          crypto::KeySource* random);
-// Of `init`, before which nothing was told.
+// The same without -old-master-key, for `init`, where there is no earlier key.
 Result<crypto::KeyWrappers> first_key_wrappers(const Args& args, const Terminal& terminal,
                                                crypto::KeySource* random);
 

@@ -1,4 +1,5 @@
-// The libraries of others that are in this binary. cmake/versions.cmake writes the definition.
+// Lists the third-party libraries in this binary and their versions, for bug reports
+// (system_facts.h). The build generates the definition in cmake/versions.cmake.
 #pragma once
 
 namespace hamster::cli {

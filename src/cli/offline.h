@@ -1,4 +1,7 @@
-// Runs a verb that works on a data directory itself, instead of asking a running node.
+// Runs a subcommand that works directly on a node's disks instead of calling a running node, such
+// as `init` or `recover`. It starts the event loops, checks that this user may use the disks, and
+// runs the work as a coroutine. If root runs it on another user's directory, the process switches
+// to that user.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -22,7 +25,7 @@ struct Offline {
     std::vector<std::string> labelled;  // where disks with a label were found
     runtime::World* world = nullptr;    // of the node; with `disks.set`, only in work_on()
 };
-// Answers the exit code.
+// Returns the exit code.
 using OfflineWork = std::function<runtime::Task<int>(const Offline*)>;
 
 // Runs `work`, if this user may use the disks. It opens and locks none of them.
@@ -30,8 +33,8 @@ int work_beside(const Args& args, Terminal& terminal, const OfflineWork& work);
 // The same, with the disks open.
 int work_on(const Args& args, Absent absent, Terminal& terminal, const OfflineWork& work);
 
-// Writes the line of the log of changes for such a verb. No node runs, so it goes to the stderr of
-// this process. `error`: null after a success.
+// Writes the change-log line for such a subcommand. No node is running, so it goes to this
+// process's standard error. `error` is null after a success.
 void log_offline_change(const Terminal& terminal, std::string_view operation,
                         const boost::json::object& arguments, const Error* error);
 

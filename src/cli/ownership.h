@@ -1,5 +1,7 @@
-// Checks which user owns the files of a data directory. A node must be able to write all of them:
-// one start as another user leaves files that its own user cannot open later.
+// Checks that the process runs as a suitable Unix user for a data directory, and explains what to
+// do if not. A node must be able to write all its files, and a single start as another user,
+// typically root, leaves files that its own user cannot open later. Some functions let root drop
+// its privileges and continue as the directory's owner.
 #pragma once
 
 #include <optional>
@@ -9,10 +11,10 @@
 
 namespace hamster::cli {
 
-// kDenied, with what to do, when this process should not use the directory: it cannot write all of
-// it, or it is root and would leave files that the owner cannot open. Changes nothing. A directory
-// that is not there yet is fine. For development root takes anybody's: a container is given a
-// folder of the developer.
+// Returns kDenied, with advice, if this process cannot write all of the directory, or is root and
+// would leave files that the owner cannot open. It changes nothing, and a directory that does not
+// exist yet passes. In development mode root may use anybody's directory, because a container is
+// given a folder of the developer.
 Result<void> check_ownership(const std::string& data_dir, bool is_for_development);
 
 // The part of that which refuses a directory of MinIO.
@@ -23,19 +25,19 @@ Result<void> check_not_of_minio(const std::string& data_dir);
 std::optional<std::string> why_owner_cannot_read(const std::string& data_dir,
                                                  const std::string& file);
 
-// If root must not write this directory of a node, all threads go on as its owner, for good.
-// False: the user stays.
+// If root must not write this node's directory, the whole process switches permanently to its
+// owner. Returns whether it did.
 Result<bool> go_on_as_owner(const std::string& data_dir);
 
 struct ReadableFile {
     std::string path;    // absolute
     std::string copies;  // a folder in the data directory, to be removed after use; or empty
 };
-// For a file that only root may read, and a directory that root must not write: root goes on as the
-// owner of the directory, with a copy of the file. Before there are other threads.
+// For a file that only root may read, and a directory that root must not write: switches to the
+// directory's owner, and gives it a copy of the file. Call before other threads exist.
 Result<ReadableFile> read_as_owner(const std::string& data_dir, const std::string& file);
 
-// kDenied, with what to do, when this user may not speak to the node of a directory.
+// Returns kDenied, with advice, if this user may not use the control socket of the directory.
 Result<void> check_access(const std::string& data_dir);
 
 }  // namespace hamster::cli

@@ -1,5 +1,6 @@
-// For verbs that print for long. SIGPIPE is ignored while they ask a node, so they must look
-// themselves whether anybody reads what they print.
+// Lets a subcommand that prints for a long time notice that the reader of its output has gone, as
+// with `| head`. SIGPIPE is ignored while a subcommand calls a node, so it has to check for a
+// closed pipe itself.
 #pragma once
 
 #include <optional>

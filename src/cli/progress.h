@@ -1,5 +1,6 @@
-// Waits for long work of a node: asks each second, and shows the progress on one line of standard
-// error. The work goes on in the node if the command is interrupted.
+// Lets a subcommand wait for long-running work in a node. It polls once a second and shows the
+// progress on one line of standard error. The work continues in the node if the command is
+// interrupted.
 #pragma once
 
 #include <unistd.h>
@@ -18,7 +19,7 @@
 namespace hamster::cli {
 
 inline constexpr auto kLookEvery = std::chrono::seconds(1);
-inline constexpr int kMaxFailures = 60;  // looks in a row: the node restarts, or nobody leads
+inline constexpr int kMaxFailures = 60;  // polls in a row, to outlast a restart or an election
 
 // One line, written over again on a terminal.
 class ProgressLine {
@@ -49,12 +50,12 @@ class ProgressLine {
     std::string shown_;
 };
 
-// What one look has found. nullopt: the work goes on.
+// The result of one poll. Nullopt: the work is still running.
 template <class Outcome>
 using Look = Result<std::optional<Outcome>>;
 
-// Looks again and again until there is an outcome. Looks may fail for a while, unless they
-// are denied.
+// Polls until there is an outcome. Failed polls are retried up to kMaxFailures times, but kDenied
+// ends the wait at once.
 template <class Outcome>
 Result<Outcome> watch(Terminal& terminal, const std::function<Look<Outcome>(ProgressLine&)>& look) {
     ProgressLine line(&terminal);

@@ -1,4 +1,6 @@
-// Asks the operator before something that cannot be undone. Without a terminal the answer is no.
+// Prompts the operator for confirmation before an action that cannot be undone. It writes to
+// standard error and reads standard input. If that is no terminal, as in a script, the answer is
+// no.
 #pragma once
 
 #include <string>
@@ -8,7 +10,8 @@
 
 namespace hamster::cli {
 
-// `question` ends with "[y/N] ". No without a terminal, and then says which flag agrees.
+// `question` ends with "[y/N] ". Without a terminal it returns false, and names `flag` as the way
+// to confirm.
 bool agrees(const std::string& question, std::string_view flag, Terminal& terminal);
 
 }  // namespace hamster::cli

@@ -1,4 +1,5 @@
-// -bytes-per-second, of imports and remotes.
+// Defines and parses -bytes-per-second, the flag that throttles copying from or to another store.
+// The subcommands for imports, replication remotes and a second site share it.
 #pragma once
 
 #include <cstdint>

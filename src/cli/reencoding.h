@@ -1,5 +1,6 @@
-// What `optimize` and `encrypt -existing` share: the cluster stores objects anew, and the verb
-// waits for it and says how it ended.
+// Shared by `hamster optimize` and `hamster encrypt -existing`, which both make the cluster rewrite
+// existing objects in the background: with the present erasure profile, or encrypted. These helpers
+// poll until that work stops, show its progress, and report whether it finished.
 #pragma once
 
 #include <fmt/format.h>
@@ -16,7 +17,7 @@
 
 namespace hamster::cli {
 
-// Answers the first look that finds the work not running.
+// Polls, and returns the first response that says that the work is not running.
 template <class Parts, class Request, class Answer>
 Result<Reply<Answer>> wait_for_reencoding(const Args& args, Terminal& terminal,
                                           admin::Handler<Parts, Request, Answer> handler) {

@@ -1,4 +1,6 @@
-// Entry point of the hamster command.
+// The entry point of the `hamster` command, which main() and tests call. It finds the subcommand,
+// parses its flags, completes them from the environment and the configuration file, and runs it, or
+// prints help. Errors are printed to the terminal and become the exit code (terminal.h).
 #pragma once
 
 #include <string>
@@ -8,7 +10,7 @@
 
 namespace hamster::cli {
 
-// `words` are those after the program's name; answers the exit code.
+// `words` are the arguments after the program's name. Returns the exit code.
 int run(const std::vector<std::string>& words, Terminal& terminal);
 
 }  // namespace hamster::cli

@@ -1,5 +1,6 @@
-// Turns the flags and the environment of init, join and serve into the options of a node. An error
-// is a wrong command line (kExitUsage), and names the flag.
+// Turns the flags and environment of `init`, `join` and `serve` into the options of a node
+// (node::Options), and validates them. An error means a wrong command line (kExitUsage), and names
+// the flag.
 #pragma once
 
 #include "base/result.h"
@@ -12,12 +13,13 @@ namespace hamster::cli {
 // -log-level and HAMSTER_LOG_FORMAT.
 Result<void> set_up_log(const Args& args, const Terminal& terminal);
 
-// What a node says about itself; only what is given on the command line.
+// Returns only the options that describe the node and its disks, such as name, address and zone.
 Result<node::Options> node_options(const Args& args);
 
 Result<node::Options> serve_options(const Args& args, const Terminal& terminal);
-// With what needs other files and services: master keys, OpenID providers. It changes nothing, so
-// all that `serve` refuses belongs here, where `config check` sees it. `random` outlives them.
+// Like serve_options(), plus the options that need other files or services: master keys and OpenID
+// providers. It changes nothing, so every check of `serve` belongs here, where `config check` runs
+// it too. `random` outlives the options.
 Result<node::Options> whole_options(const Args& args, const Terminal& terminal,
                                     crypto::KeySource* random);
 

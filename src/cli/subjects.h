@@ -1,5 +1,6 @@
-// What people want to do, and the command lines that do it. The help, the man page and the
-// reference show the verbs in this order.
+// The help topics, called subjects: each is a task such as "undo" or "disks", with example command
+// lines. Every subcommand belongs to exactly one subject. The help, the man page and the reference
+// list the subcommands in this order.
 #pragma once
 
 #include <span>
@@ -12,28 +13,28 @@ namespace hamster::cli {
 
 struct Example {
     std::string_view line;  // without "hamster"
-    // Empty in exactly one example of each verb: the verb belongs to that subject, and its summary
-    // is shown.
+    // Empty in exactly one example of each subcommand. That example decides the subcommand's
+    // subject, and is shown with its summary.
     std::string_view purpose = {};
 };
 
 struct Subject {
     std::string_view name;
-    std::string_view title;  // in the words of somebody who does not know the verbs
+    std::string_view title;  // in the words of somebody who does not know the subcommands
     std::span<const Example> examples;
     std::string_view lesson = {};  // shown above the examples
 };
 
-// Of the first one, `hamster help` shows each verb.
+// The overview of `hamster help` lists each subcommand of the first subject.
 std::span<const Subject> subjects();
 // Null: there is none.
 const Subject* find_subject(std::string_view name);
 
 const Verb& verb_of(const Example& example);
-// Those that belong to it.
+// Returns the subcommands that belong to the subject.
 std::vector<const Verb*> verbs_of(const Subject& subject);
 
-// The one that speaks most of these words, which name no verb. Null: none does.
+// Returns the subject that best matches words which name no subcommand, or null.
 const Subject* subject_about(std::span<const std::string> words);
 
 }  // namespace hamster::cli

@@ -1,4 +1,6 @@
-// What a bug report says of the machine and the binary.
+// Collects facts about the machine and the binary: kernel, processor, cores, memory and library
+// versions. `serve` passes them to the node, which includes them in the bug report of `hamster
+// report`.
 #pragma once
 
 #include <sys/utsname.h>

@@ -1,5 +1,6 @@
-// The output streams and the environment of a verb, and the exit codes. Verbs get them as an
-// argument, so that tests can replace them.
+// A subcommand's view of its process: the output streams, the environment variables, and the exit
+// codes that it may return. Subcommands get a `Terminal` as an argument instead of using the
+// globals, so that tests can replace them.
 #pragma once
 
 #include <functional>
@@ -11,7 +12,7 @@
 
 namespace hamster::cli {
 
-// Of a value that the user has not typed into this command.
+// Where a setting came from that was not typed on the command line, for error messages.
 struct ValueOrigin {
     std::string name;    // -s3
     std::string value;   // empty for a secret
@@ -29,13 +30,13 @@ struct Terminal {
     std::vector<ValueOrigin> origins = {};
 };
 
-// Exit codes of every verb; printed by `hamster help -all`.
+// Exit codes of every subcommand; printed by `hamster help -all`.
 inline constexpr int kExitOk = 0;
 inline constexpr int kExitFailed = 1;
 inline constexpr int kExitUsage = 2;       // the command line or the environment is wrong
-inline constexpr int kExitNotRunning = 3;  // the verb needs the running node, and there is none
+inline constexpr int kExitNotRunning = 3;  // a running node is needed, and there is none
 
-// Says what went wrong, and where the settings come from that it mentions; the exit code.
+// Prints the error, and the origin of each setting that it mentions. Returns `code`.
 int report_error(Terminal& terminal, const Error& error, int code = kExitFailed);
 
 }  // namespace hamster::cli

@@ -1,6 +1,6 @@
-// HAMSTER_TEST_SETTINGS lets tests with real processes shorten what they would wait for:
-// `garbage=6s,round=2s,files=4MiB`. A value can only be lowered. Nothing that guards data
-// against wrong clocks, and nothing about locks, can be set here.
+// Parses HAMSTER_TEST_SETTINGS, with which tests that run real processes shorten a node's timers
+// and shrink its files, for example `garbage=6s,round=2s,files=4MiB`. A value can only be lowered.
+// Nothing that guards data against wrong clocks, and nothing about object locks, can be set here.
 #pragma once
 
 #include "base/result.h"

@@ -1,6 +1,7 @@
-// The table of verbs. Dispatch, help and completions are made from it. Each file in verbs/ has the
-// rows of some verbs, with their flags and the functions that run them. A new verb also needs an
-// example in subjects.cc.
+// The table of all subcommands of `hamster` (each a `Verb`, see args.h), and the flags that many of
+// them share. Dispatch, help and shell completion are generated from it. Each file in verbs/
+// defines some rows, with their flags and the functions that run them. A new subcommand also needs
+// an example in subjects.cc.
 #pragma once
 
 #include <span>
@@ -12,16 +13,16 @@ namespace hamster::cli {
 
 std::span<const Verb> verbs();
 
-// Of a verb that works on the data directory itself, or asks for an operation with kSocketOnly.
+// For a subcommand that works on the data directory itself, or calls an operation with kSocketOnly.
 inline constexpr Flag kDataDir{"data-dir", "DIR", "the node's data directory", "", true};
-// Of every other verb that asks a node. verbs() adds -endpoint and -endpoint-ca behind it.
+// For every other subcommand that calls a node. verbs() adds -endpoint and -endpoint-ca after it.
 inline constexpr Flag kAskedNode{"data-dir", "DIR", "the data directory of a node on this machine",
                                  ""};
 inline constexpr Flag kEndpoint{
     "endpoint", "URL", "or the address of its console; needs a key pair in the environment", ""};
 inline constexpr Flag kEndpointCa{"endpoint-ca", "FILE",
                                   "with https: the CA, if the system lacks it", ""};
-// verbs() adds it to each verb that has -data-dir.
+// verbs() adds it to each subcommand that has -data-dir.
 inline constexpr Flag kConfig{
     "config", "FILE", "the node's file of settings, or `none`. Else /etc/hamster/hamster.conf", ""};
 inline constexpr Flag kJson{"json", "", "print JSON", ""};

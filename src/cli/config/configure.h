@@ -1,6 +1,7 @@
-// Gives a command what its command line leaves open. The order is: flag, variable, file, default.
-// A flag that gives up data comes from nowhere else, and a command that names one node never gets
-// the file of another one. docs/reference/configuration.md has the rules.
+// Fills in the settings that a subcommand's command line leaves open. The precedence is: flag,
+// environment variable, configuration file, default. A flag that can lose data is accepted only on
+// the command line, and a command that names one node never reads the default file of another.
+// docs/reference/configuration.md has the rules.
 #pragma once
 
 #include <optional>
@@ -13,11 +14,12 @@
 
 namespace hamster::cli {
 
-// Completes `args` of a verb that has -config. The verb runs with the terminal that is answered:
+// Completes `args` of a subcommand that has -config. Run the subcommand with the returned terminal:
 // its variables include those of the file, and its errors say where a value came from.
 Result<Terminal> configure(const Verb& verb, Args* args, const Terminal& terminal);
 
-// The default file, if there is one that is not read because it is of another data directory.
+// Returns the default configuration file if it exists but is ignored, because it belongs to another
+// data directory.
 std::optional<std::string> skipped_file(const Args& args, const Terminal& terminal);
 
 }  // namespace hamster::cli

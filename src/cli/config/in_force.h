@@ -1,4 +1,6 @@
-// What `serve` runs with, and where each setting comes from. Secrets are hidden.
+// Lists the effective settings of `hamster serve`: the value of each, and whether it comes from a
+// flag, an environment variable, the configuration file or the default. `hamster config check`
+// prints the list. The values of secrets are hidden.
 #pragma once
 
 #include <string>
@@ -15,7 +17,7 @@ struct InForce {
     std::string variable;
     std::string value;   // empty: not set
     std::string source;  // flag, variable, file or default
-    std::string from;    // which one
+    std::string from;    // the flag, variable or line of the file
     admin::Fields fields() {
         return {{"name", &name},
                 {"variable", &variable},

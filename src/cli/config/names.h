@@ -1,5 +1,6 @@
-// The names of settings. Each has a variable, HAMSTER_FOO_BAR, and a name in the file, foo-bar.
-// They come from the flags of `serve`, and from the table here for those that have no flag. Pure.
+// The catalogue of a node's settings, with lookup by name. Each setting has an environment
+// variable, HAMSTER_FOO_BAR, and a name in the configuration file, foo-bar. Most are derived from
+// the flags of `serve`; names.cc lists those that have no flag. Pure.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +18,7 @@ inline constexpr std::string_view kFileSuffix = "_FILE";
 
 enum class Holds : std::uint8_t {
     kText,
-    kPath,    // in the file, a relative one counts from the folder of the file
+    kPath,    // in the file, a relative path is relative to the file's folder
     kSwitch,  // true or false
     kSecret,  // never shown; NAME_FILE may name a file that holds it
 };
@@ -38,7 +39,7 @@ std::span<const SettingName> setting_names();
 const SettingName* find_setting(std::string_view variable);
 // Also foo-bar, -foo-bar, FOO_BAR and any other case.
 const SettingName* find_written_setting(std::string_view written);
-// For a name that is none: the one that was probably meant, or null.
+// Returns the setting that an unknown name was probably meant to be, or null.
 const SettingName* nearest_setting(std::string_view written);
 
 std::string variable_of(std::string_view flag);

@@ -1,6 +1,7 @@
-// The key pairs of root that `serve` is given: those in the file of -root-key-file, else those of
-// the variables and the configuration file. MinIO's names count where ours are not set; a pair is
-// never made of one of each. An error names what the user has set, but never its value.
+// Reads the access key pairs of root, the superuser, for `serve`. They come from the file of
+// -root-key-file, or else from the environment and the configuration file. MinIO's variable names
+// are used if Hamster's are not set, but one pair never mixes the two. An error names the setting,
+// but never its value.
 #pragma once
 
 #include <functional>
@@ -14,12 +15,12 @@
 
 namespace hamster::cli {
 
-// One or two.
+// Returns one or two pairs.
 Result<admin::RootCredentials> root_keys(const Args& args);
-// The same without refusing weak ones, for a verb that serves nobody.
+// The same without refusing weak keys, for a subcommand that serves no clients.
 Result<admin::RootCredentials> unchecked_root_keys(const Args& args);
 
-// Reads them again. Null: they do not come from files.
+// Reads the pairs again, for a reload. Null if they do not come from files.
 using RootKeyReader = std::function<Result<admin::RootCredentials>()>;
 RootKeyReader root_key_reader(const Args& args);
 

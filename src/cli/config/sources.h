@@ -1,5 +1,7 @@
-// Where settings come from besides flags: the variables, and one file. A variable wins over the
-// file, and what is empty is not set. No error holds a value: it may be a secret.
+// Looks up settings in the two sources besides flags: the environment and one configuration file. A
+// variable takes precedence over the file, and an empty value counts as not set. A secret NAME can
+// also be given as NAME_FILE, the path of a file that holds it. No error message quotes a value,
+// since it may be a secret.
 #pragma once
 
 #include <cstddef>
@@ -30,9 +32,9 @@ class Sources {
     // Without a file. `env` may be null.
     explicit Sources(Terminal::Lookup env) : env_(std::move(env)) {}
 
-    // Takes the lines of a file. Those that are wrong are left out, and fault() tells the first.
-    // In kShell, only root's keys are taken, the last line of a name counts, and other lines are
-    // for others.
+    // Parses the content of a file. Invalid lines are skipped, and fault() reports the first. With
+    // the dialect kShell only root's keys are read, other lines are ignored, and the last line of a
+    // name wins.
     void take(const std::string& path, std::string_view saved, base::Dialect dialect);
     void read(const std::string& path);
     // With the file as it is now.

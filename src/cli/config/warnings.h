@@ -1,5 +1,7 @@
-// What a user has set and may expect to have an effect, although it has none. Only names are told,
-// never values. The variables that Kubernetes makes for a Service are nobody's mistake.
+// Produces warnings about settings that the user may expect to have an effect although they have
+// none: misspelled variables, MinIO's variables, and lines of the file that a variable overrides.
+// It also warns of unsafe ones, such as a secret in a world-readable file. Warnings name settings,
+// never their values. The variables that Kubernetes injects for a Service are ignored.
 #pragma once
 
 #include <string>

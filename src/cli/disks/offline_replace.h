@@ -1,4 +1,6 @@
-// `hamster disk replace` for a node alone that does not start, because half of its disks are dead.
+// The offline path of `hamster disk replace`, for a single-node cluster that refuses to start
+// because half of its disks are dead. It works on the disks directly (node/disks/lost_disks.h). The
+// missing disk could hold newer changes, so the operator has to confirm first, or pass -force.
 #pragma once
 
 #include <string>

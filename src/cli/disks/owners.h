@@ -1,4 +1,7 @@
-// check_ownership() for the disks of a node, any of which may be dead, unmounted or hanging.
+// Checks that this process runs as a suitable user for all disks of a node, by applying
+// check_ownership() (cli/ownership.h) to each. Any disk may be dead, unmounted or hung, so those
+// with a label are checked on their own threads, with a timeout. A disk that fails or hangs passes,
+// because the node deals with it later.
 #pragma once
 
 #include <string>
@@ -9,7 +12,8 @@
 
 namespace hamster::cli {
 
-// Answers where the disks are that have a label. If none has, all named paths are checked.
+// Returns the paths of the disks that have a label, the file by which a node knows its disks. If
+// none has one, all named paths are checked.
 runtime::Task<Result<std::vector<std::string>>> check_owners(runtime::real::Loops* loops,
                                                              node::DiskOptions options,
                                                              bool is_for_development);

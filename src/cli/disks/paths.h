@@ -1,4 +1,6 @@
-// The flags that name the disks of a node. Nothing here touches a disk.
+// Defines and parses the flags that name a node's disks (-data-dir, -disks, -fast-dir) into
+// node::DiskOptions. It expands ranges such as /mnt/disk{1...4}, and refuses paths that are
+// repeated or nested. It opens no disk, since one may hang.
 #pragma once
 
 #include <string>
@@ -25,7 +27,7 @@ Result<std::vector<std::string>> expand_ranges(const std::string& pattern);
 // Absolute, and without a slash at the end.
 std::string whole_path(const std::string& path);
 
-// Of -data-dir, and of those other flags that the verb has.
+// Parses -data-dir, and whichever of the other disk flags the subcommand has.
 Result<node::DiskOptions> disk_options(const Args& args);
 // "-data-dir A -disks B,C", for a hint.
 std::string flags_of_disks(const Args& args);

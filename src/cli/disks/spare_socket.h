@@ -1,6 +1,7 @@
-// The control socket of a node with several disks that lies on none of them: in /run/hamster, or
-// else in /dev/shm/hamster-UID. Its name is made from the path of a disk, which is never touched.
-// Only a directory counts that no other user can have made or filled.
+// Locates the "spare" control socket, which a node with several disks opens outside of all of them,
+// so that local commands reach it when a disk is dead. It is in /run/hamster, or else in
+// /dev/shm/hamster-UID. Its name is a hash of a disk's path, and the disk itself is never accessed.
+// A directory is used only if no other user can have created it or written to it.
 #pragma once
 
 #include <string>
@@ -9,11 +10,12 @@ namespace hamster::cli {
 
 // For the node. Empty: there is no such directory, and the log says so.
 std::string make_spare_address(const std::string& disk_path);
-// For a verb. Empty: no node listens for this path.
+// For a subcommand. Empty: no node listens for this path.
 std::string find_spare_address(const std::string& disk_path);
-// For a node with one disk. Another node may still listen for this path, where it once had a disk.
+// For a node with one disk. Unlinks the spare socket for this path, on which another node that once
+// had a disk there may still listen.
 void claim_path(const std::string& disk_path);
-// Unless somebody listens there.
+// Removes the socket file, unless a process listens on it.
 void remove_spare_socket(const std::string& address);
 
 }  // namespace hamster::cli

@@ -1,6 +1,7 @@
-// Draws series of the history with characters. Bars stand on 0, and the highest fills the chart. A
-// column that covers several values shows the largest, so that no peak is lost. A time that is not
-// known stays empty. Pure.
+// Draws time series from the metrics history as bar charts made of characters, for `hamster top`
+// and `hamster metrics`. Bars start at 0, and the highest fills the chart. A column that covers
+// several values shows the largest, so that no peak is lost. A time without a value stays empty.
+// Pure.
 #pragma once
 
 #include <cstddef>

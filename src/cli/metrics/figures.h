@@ -1,4 +1,6 @@
-// Measured values and tables of them, short enough for a terminal. What is not known is "-". Pure.
+// Formats measured values (counts, bytes, durations) compactly for a terminal, and lays out tables
+// of them in aligned columns. A `Figure` is a value that may be unknown, and is then shown as "-".
+// Pure.
 #pragma once
 
 #include <cstddef>

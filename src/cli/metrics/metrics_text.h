@@ -1,4 +1,5 @@
-// Metrics and their history, as `hamster metrics` lists them for people. Pure.
+// Formats a cluster's metrics as tables, and their history as charts, for the text output of
+// `hamster metrics`. Nodes that did not respond are listed at the end. Pure.
 #pragma once
 
 #include <string>

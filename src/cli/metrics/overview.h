@@ -1,6 +1,7 @@
-// The figures of one frame of `top`, from two answers of GetMetrics. Rates are computed for each
-// node by its own uptime and then added, so a node that restarts or is silent for a while makes no
-// jump. Its fields are the JSON of `top -json`. Pure.
+// Computes the figures for one refresh of `hamster top`, from two consecutive responses of the
+// admin operation GetMetrics. Rates are computed for each node from its own uptime and then added,
+// so a node that restarts or stops responding for a while causes no spike. The fields are also the
+// JSON output of `top -json`. Pure.
 #pragma once
 
 #include <optional>
@@ -23,7 +24,7 @@ struct Overview {
     struct Node {
         std::string name;
         std::string state;  // leader, ready, not ready, full, degraded, overloaded or silent
-        std::optional<std::string> silent;  // why
+        std::optional<std::string> silent;  // why it did not respond
         Traffic traffic;
         Figure uptime_s, connections, disk_free_bytes, disk_full_in_s, lag_entries, clock_ahead_s;
         Figure open_descriptors, descriptor_limit;
@@ -43,8 +44,9 @@ struct Overview {
         std::string name, severity, subject;
         admin::Fields fields();
     };
-    // Of nodes, hosts, zones or disks: every object survives the loss of `survives` more at least.
-    // `objects` and `bytes` survive no more than that.
+    // For one failure domain (node, host, zone or disk): every object survives the loss of at least
+    // `survives` more of them. `objects` and `bytes` count the data that survives no more than
+    // that.
     struct Durability {
         std::string domain;
         Figure survives, planned, objects, bytes;

@@ -1,4 +1,6 @@
-// An overview for people: as a frame of `top`, and as the summary of `hamster metrics`. Pure.
+// Formats a cluster overview (overview.h) as text: as one screen, or "frame", of `hamster top`, and
+// as the summary that `hamster metrics` prints. Lines carry a tone instead of escape codes;
+// screen.h colours them. Pure.
 #pragma once
 
 #include <cstdint>
@@ -16,8 +18,8 @@ struct FrameLine {
     Tone tone = Tone::kPlain;
 };
 
-// Never higher than the canvas. Where that is low, each table keeps its first rows, and the last
-// tables go first. `history` may be null.
+// Returns no more lines than the canvas is high. If space is short, each table keeps its first
+// rows, and the last tables are dropped first. `history` may be null.
 std::vector<FrameLine> frame_of(const Overview& overview, const admin::MetricsHistory* history,
                                 Canvas canvas);
 

@@ -1,6 +1,7 @@
-// The terminal of this process: its size, and the whole of it for a live view. While a Screen
-// exists, the signals that end or stop a process are events instead, so that the terminal is always
-// given back as it was. Make it before any thread.
+// Full-screen terminal output for `hamster top`: it switches to the alternate screen, draws frames,
+// and waits for keys. While a Screen exists, the signals that end or suspend a process are
+// delivered as events instead, so that the terminal is always restored. Create it before any
+// thread, because threads inherit the signal mask.
 #pragma once
 
 #include <termios.h>
@@ -33,7 +34,7 @@ class Screen {
     enum class Event : std::uint8_t { kNone, kRedraw, kQuit };
     // Returns early when a key is pressed or a signal comes.
     Event wait(std::chrono::milliseconds at_most);
-    // Gives the terminal back. May be repeated.
+    // Restores the terminal. Idempotent.
     void leave();
 
   private:

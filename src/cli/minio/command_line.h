@@ -1,4 +1,7 @@
-// Turns the command line of `minio server` into that of `serve`. All this holds for every store.
+// Translates the command line of `minio server` into that of `hamster serve`, so that `hamster
+// server` can replace MinIO in an existing container or service definition. It covers drives,
+// addresses, certificates and root's keys. These apply to every store, unlike the variables of
+// wishes.h, which by default apply only to a store that `hamster server` created.
 #pragma once
 
 #include <string>
@@ -20,7 +23,7 @@ struct ServeCommand {
     }
 };
 
-// With their ranges written out. kInvalid: one is on another machine.
+// Expands ranges such as {1...4}. Returns kInvalid if a drive is on another machine.
 Result<std::vector<std::string>> local_drives(const std::vector<std::string>& patterns);
 
 Result<ServeCommand> serve_command_for(const Args& args, const std::vector<std::string>& drives,
@@ -33,7 +36,8 @@ struct Configured {
     Args args;
     Terminal terminal;
 };
-// `words`, which begin with "serve", and what it finds in variables and in its file.
+// Parses `words`, which begin with "serve", and completes them from the environment and the
+// configuration file.
 Result<Configured> configure_serve(const std::vector<std::string>& words, const Terminal& terminal);
 
 }  // namespace hamster::cli::minio

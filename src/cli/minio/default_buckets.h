@@ -1,4 +1,6 @@
-// MINIO_DEFAULT_BUCKETS, of Bitnami's image. As there, a bucket that exists is left as it is.
+// Supports MINIO_DEFAULT_BUCKETS, the variable with which Bitnami's MinIO image creates buckets at
+// start, optionally with anonymous access. It turns the list into a declaration that the node
+// applies when it starts (node/declared.h). As in that image, an existing bucket is left unchanged.
 #pragma once
 
 #include <string>
@@ -7,7 +9,8 @@
 
 namespace hamster::cli::minio {
 
-// `list`: "a:public,b". Behind a colon stands a word of `mc anonymous set`. kInvalid.
+// `list` is like "a:public,b". The word after a colon is a policy name of `mc anonymous set`.
+// Returns kInvalid for a wrong name or word.
 Result<node::Declared> default_buckets(const std::string& list);
 
 }  // namespace hamster::cli::minio

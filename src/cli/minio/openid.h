@@ -1,4 +1,6 @@
-// MINIO_IDENTITY_OPENID_...: each set of them is a client at a provider.
+// Translates MinIO's MINIO_IDENTITY_OPENID_* variables into OpenID Connect providers, for `hamster
+// server`. Each set of variables with the same suffix describes one client at a provider. The
+// result is a declaration that the node applies at each start (node/declared.h).
 #pragma once
 
 #include <string>
@@ -21,8 +23,9 @@ struct OpenIdClient {
 
 Result<std::vector<OpenIdClient>> read_openid_clients(Variables* variables);
 
-// The URL does not tell whether the issuer ends with a slash, or has another host. A provider that
-// does not answer gets a warning. It runs loops of its own.
+// Fetches each provider's configuration to learn its issuer, because the URL does not show whether
+// the issuer ends with a slash or has another host. A provider that does not respond causes only a
+// warning. Blocks, on event loops of its own.
 Result<void> ask_for_issuers(const iam::Fetch& fetch, std::vector<OpenIdClient>* clients);
 
 // As in MinIO, a provider whose variables are gone lets nobody in any more.

@@ -1,5 +1,6 @@
-// The variables that ask for a protection which Hamster does not give. To run without it would
-// deceive the operator. Pure.
+// Makes `hamster server` refuse to start if a MinIO variable requests a protection that Hamster
+// does not provide, such as KES, LDAP, an audit webhook or more parity than the disks allow.
+// Ignoring it would leave the operator believing that it is in effect. Pure.
 #pragma once
 
 #include <cstddef>
@@ -9,11 +10,11 @@
 
 namespace hamster::cli::minio {
 
-// kInvalid, with a line for each.
+// Returns kInvalid, with one line for each such variable.
 Result<void> check_protections(Variables* variables, bool has_tls);
 
-// The profile that gives a new store of this shape the parity of the storage class. Empty: the
-// automatic one does. kInvalid: it can begin with none that does.
+// Returns the erasure profile that gives a new store of this shape the parity of
+// MINIO_STORAGE_CLASS_STANDARD. Empty if the automatic profile does; kInvalid if none is possible.
 Result<std::string> profile_for_parity(const Variables& variables, std::size_t nodes,
                                        std::size_t disks_of_each);
 

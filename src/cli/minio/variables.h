@@ -1,5 +1,6 @@
-// MinIO's variables, as MinIO reads them. What is empty is not set. No error holds a value: it may
-// be a secret.
+// Reads MinIO's environment variables for `hamster server`, with MinIO's conventions: its words for
+// on and off, its MINIO_CONFIG_ENV_FILE, and name suffixes for several targets. An empty value
+// counts as not set. No error message quotes a value, since it may be a secret.
 #pragma once
 
 #include <map>
@@ -14,7 +15,8 @@
 
 namespace hamster::cli::minio {
 
-// True: they count also in a store that `server` has not made. False: they count nowhere.
+// If true, MinIO's variables also apply to a store that `server` did not create. If false, they
+// never apply.
 inline constexpr const char* kSwitch = "HAMSTER_MINIO_VARIABLES";
 
 using Values = std::map<std::string, std::string, std::less<>>;
@@ -27,7 +29,8 @@ Result<Terminal> with_env_file(const Terminal& terminal);
 // Without the blanks around them, and without empty ones.
 std::vector<std::string> items_of(std::string_view list, std::string_view separators = ",");
 
-// It remembers which of them have had an effect: the others get a warning.
+// A snapshot of the environment. take() marks a variable as used and look() does not, so that the
+// unused ones can get a warning.
 class Variables {
   public:
     explicit Variables(const Terminal& terminal);

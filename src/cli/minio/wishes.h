@@ -1,4 +1,7 @@
-// What MinIO's variables ask of a node and of its store: docs/reference/minio-variables.md.
+// Translates MinIO's environment variables into settings of a node, for `hamster server`: domains,
+// region, URLs, the master key, webhooks, default buckets and OpenID providers. read_wishes()
+// parses and validates them, and grant() applies the result to node::Options. What belongs in the
+// cluster's metadata becomes declarations (node/declared.h). See docs/reference/minio-variables.md.
 #pragma once
 
 #include <memory>
@@ -12,7 +15,7 @@
 
 namespace hamster::cli::minio {
 
-// A text is empty if it is not asked for.
+// A string is empty if its variable is not set.
 struct Wishes {
     std::string domains = {};
     std::string region = {};
@@ -25,10 +28,10 @@ struct Wishes {
     std::vector<std::shared_ptr<const node::Declared>> declared = {};
 };
 
-// `ours`: the settings of `serve`, which win. An error names the variable.
+// `ours` are Hamster's own settings of `serve`, which take precedence. An error names the variable.
 Result<Wishes> read_wishes(Variables* variables, const Args& ours);
 
-// It may ask OpenID providers, for some seconds. `random` outlives the options.
+// May block for some seconds, to contact OpenID providers. `random` outlives the options.
 Result<void> grant(const Wishes& wishes, crypto::KeySource* random, node::Options* options);
 
 }  // namespace hamster::cli::minio

@@ -1,5 +1,7 @@
-// What a new store on some disks would hold and survive. It asks the functions that a running store
-// asks for its layout. Pure.
+// The capacity calculator behind `hamster plan`. From the disk sizes of some hosts it computes how
+// much a new store would hold, which failures it would survive, and which additional disk would
+// help most. It uses the same placement functions as a running cluster. A profile is an erasure
+// coding scheme, such as 4+2. Pure.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// A plan for people, and for programs. Hosts count from 1. Pure.
+// Formats the result of `hamster plan` (disk_plan.h) as tables for people, or as JSON for programs.
+// Hosts are numbered from 1 in both, but from 0 in the plan. Pure.
 #pragma once
 
 #include <string>

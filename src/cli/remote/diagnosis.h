@@ -1,7 +1,8 @@
-// Says why a request to an endpoint has failed, and what to do. Whatever listens there may be no
-// node at all, so little of what it sends is quoted, and none of it can steer a terminal. Pure.
+// Turns a failed request to a remote node (-endpoint) into an error message that names the likely
+// cause and what to do. The server there may not be a Hamster node at all, so little of its
+// response is quoted, and control characters are escaped. Pure.
 //
-// kUnavailable: no node was reached. kDenied: asking again will not help.
+// kUnavailable means that no node was reached, and kDenied that a retry will not help.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,7 @@
-// A node that is asked over the network (-endpoint) instead of through its control socket: where it
-// is, and the key pair that signs the requests. The secret key itself is never sent.
+// Describes a node that a subcommand reaches over the network (-endpoint) instead of through its
+// control socket: its URL, the TLS and proxy options, and the caller's key pair from the
+// environment. It also builds the admin API requests, signed with SigV4, so the secret key itself
+// is never sent.
 #pragma once
 
 #include <cstdint>
@@ -33,7 +35,8 @@ struct Endpoint {
     [[nodiscard]] std::string text() const { return origin.text() + sub_path; }
 };
 
-// For a verb with kAskedNode. Null: -data-dir names the node. kInvalid, with what to do.
+// For a subcommand with kAskedNode. Returns null if -data-dir names the node. Errors are kInvalid,
+// with advice.
 Result<std::shared_ptr<const Endpoint>> endpoint_in(const Args& args, const Terminal& terminal);
 
 http::Request signed_request(const Endpoint& endpoint, const admin::Operation& operation,

@@ -1,5 +1,7 @@
-// A stream on which no text can steer a terminal. A verb prints through it on a terminal, and when
-// its answers come over the network, where they may be forged: so no verb can forget a field.
+// An output stream that escapes control characters, so that untrusted text such as an object key
+// cannot inject terminal escape sequences. A subcommand's whole output goes through it on a
+// terminal, and also when responses come over the network, where they may be forged. So no
+// subcommand can forget to escape a field.
 #pragma once
 
 #include <ostream>
@@ -11,7 +13,7 @@
 
 namespace hamster::cli {
 
-// Passes all on to `target`, as `shown` writes it. It keeps nothing back.
+// Writes everything to `target`, escaped by `shown`. It does not buffer.
 class GuardedOutput final : private std::streambuf, public std::ostream {
   public:
     using Shown = std::string (*)(std::string_view);
@@ -28,7 +30,7 @@ class GuardedOutput final : private std::streambuf, public std::ostream {
     Shown shown_;
 };
 
-// For the control sequences of the verb itself: `stream`, without its guards.
+// Returns the stream beneath all guards, for the subcommand's own escape sequences.
 std::ostream& unguarded(std::ostream& stream);
 
 }  // namespace hamster::cli

@@ -1,4 +1,5 @@
-// Command lines for tests, with spaces between their words. No variable is set.
+// Test helpers that parse or run a `hamster` command line given as one string, with spaces between
+// its words. The command sees an empty environment.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -21,7 +22,7 @@ inline Result<Args> parsed(std::string_view line) {
     return parse(*match.verb, std::span(words).subspan(match.words), match.implied);
 }
 
-// Runs it, and answers all that it prints.
+// Runs the command, expects the exit code, and returns all that it prints.
 inline std::string said_to(std::string_view line, int code = kExitOk) {
     std::ostringstream out;
     Terminal terminal{out, out, [](const char*) -> const char* { return nullptr; }};

@@ -1,4 +1,5 @@
-// The beginning of `hamster status`: the one sentence, and the alarms with what to do. Pure.
+// Formats the beginning of `hamster status`: a one-sentence summary of the cluster's health, and
+// then the active alarms, each with its meaning and what to do about it. Pure.
 #pragma once
 
 #include <string>

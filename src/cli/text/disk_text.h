@@ -1,4 +1,6 @@
-// Texts about disks: their table, and what the verbs of `hamster disk` ask and answer. Pure.
+// Formats the admin API's information about disks for a terminal: the disk tables of `hamster disk
+// list` and `hamster status`, and the results and confirmation prompts of the other `hamster disk`
+// subcommands. Pure.
 #pragma once
 
 #include <string>
@@ -12,7 +14,8 @@ namespace hamster::cli {
 // These end with a line feed.
 std::string disk_list_text(const admin::DiskList& list);
 std::string free_paths_text(const admin::FreePaths& found);
-// For `hamster status`: of many disks only those that need a word. Empty: each node has one.
+// For `hamster status`. Of many disks it lists only those that need attention. Empty if each node
+// has one disk.
 std::string disks_in_status_text(const admin::LeaderView& cluster);
 
 // "n1/d2, n1/d3". Empty: no disk of this member is down, or it has only one.
@@ -22,7 +25,7 @@ std::vector<std::string> unread_disks(const std::vector<admin::DiskStatus>& disk
 // What is under way on a disk, and what that waits for. Empty: nothing.
 std::string disk_work_text(const admin::DiskStatus& disk);
 std::string added_disk_text(const admin::AddedDisk& added);
-// Ends with the question.
+// The confirmation prompt before a disk is removed whose shards may be needed.
 std::string disk_loss_text(const admin::DiskRemoval& answer);
 
 }  // namespace hamster::cli

@@ -1,4 +1,6 @@
-// The lines of `hamster status` that say what survives how many more failures. Pure.
+// Formats the durability table of `hamster status`: how much of the stored data would survive the
+// loss of no, one, or more further disks, nodes, hosts or zones, and how much cannot be read now.
+// Pure.
 #pragma once
 
 #include <string>
@@ -7,7 +9,7 @@
 
 namespace hamster::cli {
 
-// Empty for a lone node that can read everything: its note says all there is to say.
+// Empty for a single node with one disk that can read everything.
 std::string durability_text(const admin::LeaderView& cluster);
 
 }  // namespace hamster::cli

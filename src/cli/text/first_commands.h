@@ -1,4 +1,5 @@
-// The commands that `serve` prints when a node is ready, to paste into another terminal.
+// Formats the getting-started hints that `hamster serve` prints when a node is ready: `aws`
+// commands to paste into another terminal, and the URL of the web console.
 #pragma once
 
 #include <string>
@@ -10,7 +11,8 @@ namespace hamster::cli {
 // Of a node that serves S3.
 std::string s3_url_of(const node::Options& options);
 
-// Holds root's key pair: for a terminal, never for a log. Empty when S3 is not served.
+// The text contains root's secret key, so print it to a terminal, never to a log. Empty if S3 is
+// not served.
 std::string first_commands(const node::Options& options);
 // Where the console is, or why it is off. Empty if the operator has not asked for one.
 std::string console_line(const node::Options& options);

@@ -1,5 +1,6 @@
-// Texts about the layout: its profile, what its members still have to move, and the
-// questions before a drain or the removal of a lost node. Pure.
+// Formats the state of the layout, the table that assigns shards to disks, for `hamster status` and
+// the subcommands that change it. It covers the erasure profile, what members still have to move or
+// repair, and the confirmation prompts before a drain or the removal of a lost node. Pure.
 #pragma once
 
 #include <cstdint>
@@ -17,9 +18,9 @@ std::string leaving_text(const admin::MemberStatus& member);
 std::string full_text(const admin::MemberStatus& member);
 // What the reconciler of a member has to restore; empty: nothing.
 std::string repair_text(const admin::MemberStatus& member);
-// What people are asked before a drain that costs something; ends with the question.
+// The confirmation prompt before a drain that changes the profile or has another cost.
 std::string question_text(const admin::Drain& answer);
-// What people are asked before a lost node is removed with what lies on it; ends with the question.
+// The confirmation prompt before a lost node is removed together with its shards.
 std::string loss_text(const admin::LostNodeRemoval& answer);
 // "[#########...........] 45 %, 1.2 GiB left". Of `at_start` bytes `left` are to be done.
 std::string progress_text(std::uint64_t at_start, std::uint64_t left);

@@ -1,4 +1,6 @@
-// Texts about an upgrade: which nodes run which release, and what the level waits for. Pure.
+// Formats the state of a rolling upgrade for a terminal: which nodes run which release, and what
+// keeps the cluster from raising its format level. The format level says what all nodes can read;
+// once it has risen, no node can go back to an older release. Pure.
 #pragma once
 
 #include <string>
@@ -7,8 +9,8 @@
 
 namespace hamster::cli {
 
-// Lines for the time of an upgrade; empty when all nodes are through with it. `level` and
-// `next_level` are fields of `answer`.
+// Returns the lines about a pending rise of the format level, or an empty string if none is
+// pending.
 std::string level_text(const admin::Releases& upgrade);
 // "0.1.0 on n2, n3; 0.2.0 on n1"; empty when all run the same one.
 std::string releases_text(const admin::Releases& upgrade);

@@ -1,4 +1,5 @@
-// The links of replication and a running import, for people. Pure.
+// Formats the status of a replication link, and of a running import, for a terminal. A link is the
+// replication from one bucket here to one bucket of a remote store. Pure.
 #pragma once
 
 #include <string>
@@ -7,7 +8,8 @@
 
 namespace hamster::cli {
 
-// What it owes, and why. Each line ends with a line feed; all but the first begin with `indent`.
+// Describes the link's backlog and errors. Each line ends with a line feed; all but the first begin
+// with `indent`.
 std::string link_lines(const admin::LinkStatus& link, std::string_view indent);
 std::string import_glance_text(const admin::ImportGlance& job);
 

@@ -1,5 +1,6 @@
-// Prints the record of what was done about lost versions. `objects -lost` and `retention report`
-// end with it.
+// Prints the records of what operators did about lost object versions (those with too few shards
+// left), such as accepting the loss. It fetches them from the node page by page. The output of
+// `hamster objects -lost` and `hamster retention report` ends with them.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,8 @@ enum class LossForm : std::uint8_t {
     kCsv,   // rows with the columns of `retention report`
 };
 
-// Of one bucket; empty: of all. Nothing if there is no record. One page at a time comes and goes.
+// Prints the records of `bucket`, or of all buckets if it is empty. Prints nothing if there are
+// none.
 Result<void> print_loss_records(const Args& args, const std::string& bucket, LossForm form,
                                 std::ostream& out);
 

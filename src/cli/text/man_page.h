@@ -1,5 +1,6 @@
-// The man page hamster(1), in roff, made from the table of verbs. It has no date, so that the same
-// release always gives the same page. Pure.
+// Generates the man page hamster(1) in roff, for `hamster manual`, from the tables of subcommands
+// and help subjects. The page has no date, so that the same release always gives the same bytes.
+// Pure.
 #pragma once
 
 #include <string>

@@ -1,4 +1,6 @@
-// Records of the feed, and its extent, for a terminal. Pure.
+// Formats records of the change feed, the cluster's ordered log of changes that serves as the audit
+// log, for a terminal. It also describes how far back the feed reaches, since old records are
+// dropped. Pure.
 #pragma once
 
 #include <string>

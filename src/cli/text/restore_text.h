@@ -1,4 +1,6 @@
-// What `hamster restore` tells people: what would change, how far it is, and how it ended. Pure.
+// Formats the output of `hamster restore`, which brings a bucket's keys back to their state at a
+// past time. It covers the preview of what would change, the progress, and the outcome with the
+// commands to continue or undo it. Pure.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
-// Writes text of users, such as object keys, for a terminal: control characters are made visible,
-// so that they cannot act there. Pure.
+// Escapes untrusted text, such as object keys, for output. Control characters are made visible, so
+// that they cannot act as terminal escape sequences. There are variants for a shell argument, for
+// text that is already laid out, and for JSON. Pure.
 #pragma once
 
 #include <string>

@@ -1,4 +1,6 @@
-// A pair of sites, for people. Pure.
+// Formats the state of site replication for `hamster site` and `hamster status`. Of a pair of
+// sites, the first takes writes and the second is its read-only replica. The texts cover both
+// roles, the backlog, and the changes that wait for the second site's consent. Pure.
 #pragma once
 
 #include <string>
@@ -18,7 +20,8 @@ std::string site_status_text(const admin::SiteStatus& site);
 
 // Each line of these ends with a line feed.
 std::string bullet_lines(const std::vector<std::string>& sentences);
-// The first site has chosen much of this text, so none of it can begin a line.
+// Much of this text comes from the first site, so it is escaped and indented, and cannot forge a
+// line.
 std::string consent_lines(const admin::ConsentItem& item);
 
 }  // namespace hamster::cli

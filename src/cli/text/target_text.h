@@ -1,4 +1,6 @@
-// How far a webhook or the audit export is, in words for people. Pure.
+// Formats the delivery status of a target of the change feed, that is, a webhook or the audit
+// export: its backlog, the records that it skipped or lost, and its current error. Used by `hamster
+// status` and the targets' own subcommands. Pure.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// Usage and quotas as people read them. Pure.
+// Formats the tables of `hamster usage` and `hamster quota`: the objects and bytes that each bucket
+// and owner holds, their quotas and rate limits, and what compression saves. Pure.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,6 @@
-// What `replication verify` and `site verify` share.
+// The flags and the implementation that `hamster replication verify` and `hamster site verify`
+// share. Both compare a bucket with its replica in another store, print the differences, and on
+// request repair them.
 #pragma once
 
 #include "admin/ops/transfer/link_status.h"
@@ -13,7 +15,7 @@ inline constexpr Flag kVerifyMend{
 inline constexpr Flag kVerifyUncover{
     "uncover", "", "where the remote serves something else, write what is current here again", ""};
 
-// Compares, prints and mends, as these flags and -json say. The exit code.
+// Verifies one link (a bucket and its replica) as these flags and -json say. Returns the exit code.
 int verify_link(const Args& args, Terminal& terminal, const admin::LinkStatus& link);
 
 }  // namespace hamster::cli

@@ -1,5 +1,6 @@
-// `hamster serve`: runs the node until a signal ends it. Its row and its flags are in new_node.cc,
-// with those of init and join, which share most of them.
+// Implements `hamster serve`, which runs a node until a signal ends it. The MinIO-compatible
+// `hamster server` runs the same code with hooks. The subcommand's row and flags are in
+// new_node.cc, with those of init and join, which share most of them.
 #pragma once
 
 #include <functional>
