@@ -1,7 +1,8 @@
-// Gives each PUT of one phase of the load generator its own body, and the hash that is signed.
+// Gives each PUT of one phase of the load generator (`hamster bench`) a unique body, and the
+// SHA-256 of it that SigV4 signs.
 //
 // That hash must be known before the first byte is sent, and costs the client as much as the
-// server. So the hashes of large bodies are computed before the clock starts (docs/adr/0095).
+// server. So the hashes of large bodies are computed before the measurement starts (docs/adr/0095).
 #pragma once
 
 #include <cstdint>
@@ -24,9 +25,11 @@ class Bodies {
 
     // Before the phase, on all cores. It takes half of the phase's time, 8 s at most.
     runtime::Task<void> hash_ahead(runtime::World* world, const runtime::Stop* stop);
-    // Completes a PUT. False: hash_now() must follow. Any loop, like that.
+    // Sets the seed and the hash of a PUT. If it returns false, call hash_now(). Both may be called
+    // from any loop.
     [[nodiscard]] bool give_to(Request* put) const;
-    // It does nothing if `is_over` when its turn comes; a thread of the pool asks that.
+    // Hashes on the thread pool. It does nothing if `is_over`, which a pool thread calls, is true
+    // by then.
     runtime::Task<void> hash_now(runtime::World* world, std::function<bool()> is_over,
                                  Request* put) const;
 

@@ -1,5 +1,7 @@
-// One keep-alive connection of the load generator: sends a request and checks the answer, which
-// http::Connection reads. A failure is counted, and the next request connects again. One loop.
+// One keep-alive HTTP connection of the load generator (`hamster bench`). It signs and sends a
+// request, reads the response with http::Connection, and checks its status, its length and
+// optionally its content. A failure is reported in the outcome, and the next request reconnects.
+// Use it on one event loop only.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +21,7 @@ struct Outcome {
     unsigned status = 0;
     std::string error;        // empty: all is well; else the S3 code, the status, or what broke
     std::uint64_t bytes = 0;  // of object content, either way
-    // The server asks for fewer requests. The answer to a HEAD has no code.
+    // Whether the server is throttling. The response to a HEAD has no S3 error code.
     [[nodiscard]] bool is_refusal() const {
         return status == 429 || error == "503" || error == "503 SlowDown";
     }

@@ -1,8 +1,8 @@
-// What the objects of the load generator consist of. No body repeats a block of itself or of
-// another one, so a store gains nothing by finding equal blocks, or by compression.
+// Generates and verifies the object data of the load generator (`hamster bench`). No body repeats a
+// block of itself or of another one, so a store gains nothing from deduplication or compression.
 //
 // A body begins with its seed. The rest follows from the seed and the number of the object, so a
-// later run can verify it. Pure; any thread.
+// later run can verify it. No I/O; usable on any thread.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +19,9 @@ class Content {
 
     void fill(std::uint64_t offset, base::MutableBytes out) const;
     [[nodiscard]] std::string sha256() const;  // hex
-    // For a body that is read from its beginning on. It gives the seed, which must be 0 before.
-    // A body that a release before 0.18.0 has written matches too.
+    // Verifies the next piece of a body that is read in order from its start. The seed is taken
+    // from the body, so construct with seed 0. A body written by a release before 0.18.0 matches
+    // too.
     [[nodiscard]] bool matches(std::uint64_t offset, base::Bytes read);
 
   private:

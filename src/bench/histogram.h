@@ -1,5 +1,6 @@
-// Latencies in fixed memory: log-linear buckets, so that any value is known to within 1 %. One
-// thread; merge to add up those of several.
+// A latency histogram of fixed size for the load generator (`hamster bench`). Its buckets are
+// log-linear, as in HdrHistogram, so any value is known to within 1 %. It is not thread-safe: each
+// thread records into its own, and they are merged afterwards.
 #pragma once
 
 #include <array>

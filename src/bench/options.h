@@ -1,4 +1,6 @@
-// The options of one run of the load generator, and the parsers of sizes and durations. Pure.
+// The options of one run of the load generator (`hamster bench`): the target, the kind of requests,
+// and how many to send for how long. cli/bench_options.h fills them from flags. The parsers for
+// sizes and durations are also used by other subcommands. Pure.
 #pragma once
 
 #include <chrono>
@@ -27,7 +29,7 @@ struct Options {
     std::size_t clients = 0;
     std::size_t threads = 0;
     std::chrono::microseconds duration{};
-    // Before the duration. With it, rates count only what is answered within the duration.
+    // Runs before `duration`. If it is set, rates count only responses within `duration`.
     std::chrono::microseconds warm_up{};
     std::uint64_t rate = 0;  // requests offered in a second; 0: each client sends at once
     std::optional<std::uint64_t> requests;  // ends the run instead of the duration

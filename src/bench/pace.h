@@ -1,4 +1,6 @@
-// When the clients of the load generator send: at an offered rate, and after a refusal. Pure.
+// Decides when the clients of the load generator (`hamster bench`) send. `Schedule` gives the send
+// times for an open-loop run at a fixed rate, and backoff() gives the jittered delay after the
+// server has throttled a request. No I/O.
 #pragma once
 
 #include <chrono>

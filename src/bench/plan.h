@@ -1,5 +1,7 @@
-// Decides which request a client sends next. A phase is a counter of tickets that the clients of
-// all loops draw from. All other state belongs to one client.
+// Decides which request a client of the load generator (`hamster bench`) sends next. There is one
+// Plan for each phase: preparing objects, measuring, and cleaning up. The clients of all event
+// loops share it, and draw request numbers ("tickets") from an atomic counter. All other state
+// belongs to a single client.
 #pragma once
 
 #include <atomic>
@@ -34,7 +36,8 @@ class Plan {
 
     // nullopt: the phase has nothing more to do.
     std::optional<Request> next(Client* client);
-    // What a listing answered; sets where the client goes on. The number of keys in it.
+    // Parses a listing response, stores the client's continuation token, and returns the number of
+    // keys.
     std::uint64_t take_listing(Client* client, std::string_view xml) const;
     [[nodiscard]] bool measures() const { return phase_ == Phase::kMeasure; }
     [[nodiscard]] std::uint64_t object_of_put(std::uint64_t number) const;

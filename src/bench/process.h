@@ -1,4 +1,6 @@
-// Reads from /proc how much processor time and memory a process has used. Linux.
+// Reads from /proc how much CPU time and memory a process has used. The load generator (`hamster
+// bench`) uses it to report the cost per request of itself and, with -server-pid, of a server on
+// the same machine. Linux only.
 #pragma once
 
 #include <cstdint>

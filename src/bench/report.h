@@ -1,4 +1,6 @@
-// The measurements of one run of the load generator, and their text and JSON. Pure.
+// The measurements of one run of the load generator (`hamster bench`): latencies, throughput,
+// errors and CPU use. Each event loop fills a `Tally` of its own, and these are merged into the
+// `Report`, which is printed as text or JSON. Pure.
 #pragma once
 
 #include <array>
@@ -20,8 +22,9 @@ struct Tally {
     std::string first_error;  // with what was asked
     std::uint64_t bytes = 0;  // of object content, either way
     std::uint64_t keys = 0;   // listed
-    // With a warm-up: successes during it, which are in no latency, and those after the duration,
-    // which are, or the slowest would be missing. Neither count for a rate.
+    // With a warm-up: the successes during it, and those that finish after the duration. Only the
+    // late ones count for latency, or the slowest requests would be missing. Neither count for a
+    // rate.
     std::uint64_t early = 0;
     std::uint64_t late = 0;
     std::uint64_t hashed_meanwhile = 0;  // large bodies that were not hashed before the run

@@ -1,4 +1,6 @@
-// Requests of the load generator as bytes: heads signed with SigV4.
+// Describes one S3 request of the load generator (`hamster bench`), and serializes its HTTP head,
+// signed with SigV4. Without an access key the head is not signed. Object data is not held here:
+// connection.h generates it while it sends.
 #pragma once
 
 #include <cstdint>
@@ -31,7 +33,7 @@ struct Request {
     std::string content_md5;         // base64; empty: none
 };
 
-// Writes and signs heads. One loop.
+// Writes and signs request heads. It caches the signing key, so use one for each event loop.
 class Signer {
   public:
     explicit Signer(const Options& options);

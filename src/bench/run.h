@@ -1,5 +1,6 @@
-// One run of the load generator: makes the bucket and the objects, runs the load, reports, and
-// cleans up. Control loop.
+// Coordinates one run of the load generator (`hamster bench`). It creates the bucket and the
+// objects, runs the load with one `Worker` on each I/O loop, prints the report, and deletes what it
+// created. It runs on the control loop, the event loop that carries no load itself.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +20,8 @@ class Run {
     // Everything must outlive the run.
     Run(runtime::real::Loops* loops, Shared* shared, std::ostream* out, std::ostream* err);
 
-    // The report is printed; the error is for the user. False: there were errors in it.
+    // Runs all phases and prints the report. Returns false if requests failed or none succeeded. An
+    // error is a message for the user.
     runtime::Task<Result<bool>> go();
 
   private:

@@ -1,5 +1,6 @@
-// Runs the clients of one loop during one phase of the load generator, and adds up what they
-// measure.
+// Runs the share of the load generator's clients (`hamster bench`) that belongs to one event loop.
+// Each client has its own connection, and sends the requests of the phase's `Plan` one after
+// another. The worker adds up their measurements, which `Run` collects after each phase.
 #pragma once
 
 #include <atomic>

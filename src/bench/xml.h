@@ -1,5 +1,6 @@
-// The little XML that the load generator reads. Lenient: it measures servers, it does not judge
-// them. Pure.
+// Minimal helpers with which the load generator (`hamster bench`) extracts error codes,
+// continuation tokens and key counts from S3's XML responses. They search for substrings and
+// validate nothing, because the tool measures servers and does not test their conformance. Pure.
 #pragma once
 
 #include <cstddef>
