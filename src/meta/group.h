@@ -1,10 +1,12 @@
-// The replicated metadata as its users see it: they propose commands and read views. An answer
-// comes only after the command is durable on a majority of the voters, and a view holds every
-// command that was answered before it. A cluster has one group, which holds all metadata.
+// The interface to the replicated metadata, which is one Raft group for the whole cluster. Callers
+// change the metadata by proposing commands, and read it through views (snapshots). A proposal
+// returns only after the command is durable on a majority of the voters, and a view contains every
+// command that was acknowledged before it. "Any loop" below means any of the node's event loop
+// threads; the control loop is the one that runs Raft.
 //
 // Files under `dir`: log/ and vote (raft/log.h), and store/ or another store
-// (replica/store_dirs.h). The store has no log of its own. It is flushed now and then, and the next
-// start applies again from the Raft log what the store lacks.
+// (replica/store_dirs.h). The store has no write-ahead log of its own. It is flushed now and then,
+// and the next start replays from the Raft log what the store lacks.
 #pragma once
 
 #include <functional>
@@ -28,50 +30,57 @@ class Replica;
 class Group {
   public:
     virtual ~Group() = default;
-    // Proposes a command and answers once it is committed, applied and durable. Mints request_id
-    // when empty; sets the stamp. Who retries mints it himself (mint_request_id of stamp_now())
-    // and keeps it. A refusal by the state (NO_SUCH_KEY, PRECONDITION_FAILED, ...) is an Answer,
-    // not an Error. Errors: kUnknownOutcome (it may have happened: retry with the same request
-    // id), and those that say that this proposal changed nothing: kNoSpace, kTooLarge,
-    // kUnavailable (stopping), kIo (an earlier failure poisoned the group; it only reads until it
-    // is opened again). Any loop. Where another node leads it is forwarded, and tried again for
-    // some seconds while nobody does.
+    // Proposes a command, and returns its result once it is committed, applied and durable. Sets
+    // the timestamp, and generates request_id if it is empty. A caller that retries must generate
+    // the id itself (mint_request_id() of stamp_now()) and reuse it. A refusal by the state machine
+    // (NO_SUCH_KEY, PRECONDITION_FAILED, ...) is an Answer, not an Error.
+    //
+    // Errors: kUnknownOutcome (it may have been applied: retry with the same request id), and those
+    // that mean that this proposal changed nothing: kNoSpace, kTooLarge, kUnavailable (stopping),
+    // kIo (after an earlier failure the group is read-only until it is opened again). Any loop. If
+    // another node leads, the command is forwarded. While none does, it is retried for some
+    // seconds.
     virtual runtime::Task<Result<proto::Answer>> propose(proto::Command command) = 0;
     // A linearizable view: everything acknowledged before the call is in it. Any loop.
     // kUnavailable when leadership cannot be confirmed.
     virtual runtime::Task<Result<View>> view() = 0;
-    // What is applied here, without asking anybody: it may lag behind what others know, but not
-    // behind a view that was taken here before. Any loop.
+    // A view of the local state, without contacting other nodes. It may be stale, but is never
+    // older than a view that was taken here before. Any loop.
     [[nodiscard]] virtual View here() = 0;
-    // Grows after here() has got another newest version of a master key, or may have. Any loop.
+    // A counter for invalidating caches. It grows after the newest version of a master key has
+    // changed in here(), or may have. Any loop.
     [[nodiscard]] virtual std::uint64_t master_key_changes() const = 0;
-    // Cluster time, ms since 1970: the stamp the next command would get. Any loop.
+    // Cluster time in ms since 1970: the timestamp ("stamp") that the next command would get. It
+    // never goes back. Any loop.
     virtual std::uint64_t stamp_now() = 0;
-    // The date of that stamp (schema/date_map.h). Any loop.
+    // The date that people see for that stamp (schema/date_map.h). Any loop.
     virtual std::uint64_t date_now() { return stamp_now(); }
     // The date from which a new retention counts: retention_start() of now. Any loop.
     virtual std::uint64_t retention_now() { return date_now(); }
-    // What most clocks of the cluster say now, as far as this node has heard: cluster time may be
-    // ahead of them. Any loop.
+    // The time that most clocks of the cluster show now, as far as this node knows. Cluster time
+    // may be ahead of it. Any loop.
     virtual std::uint64_t clocks_now() = 0;
-    // Waits for the proposals under way, then flushes the store, so that the next start has
-    // nothing to replay. Later proposals answer kUnavailable. On the control loop, once. Views must
-    // be gone before the group is destroyed.
+    // Waits for the proposals under way, then flushes the store, so that the next start has nothing
+    // to replay. Later proposals fail with kUnavailable. Call it once, on the control loop. Views
+    // must be gone before the group is destroyed.
     virtual runtime::Task<void> stop() = 0;
 };
 
-// Work that an operator can ask for takes a `through`: the group by which its commands name who has
-// asked (replica/on_behalf.h). Null: nobody has, and they go to the node's own.
+// Chooses the group for work that an operator may have requested. `through` is the group that
+// attributes commands to the requester (replica/on_behalf.h). If it is null, nobody has requested
+// the work, and the node's `own` group is used.
 inline Group* either(Group* through, Group* own) { return through != nullptr ? through : own; }
 
-// Of the metadata of a node that votes alone: nobody else has it. meta/recovery/checkpoints.h
+// Checkpoints protect the metadata of a node that is the only voter, because no other node has a
+// copy. See meta/recovery/checkpoints.h.
 struct CheckpointOptions {
     std::string_view dir;  // beside the group's, a literal; empty: none are made
     std::uint64_t after_bytes = 256ULL << 20;         // of the log, or as many as the metadata has
     std::uint64_t after_ms = 24ULL * 60 * 60 * 1000;  // of cluster time, if anything has changed
-    std::uint64_t reserve_bytes = 1ULL << 30;         // space that is for other things
-    // True: the store may be lost while the log is not, as on a node with several disks. Then the
-    // last checkpoint stays, also on a full disk and when others vote. Control loop; may be empty.
+    std::uint64_t reserve_bytes = 1ULL << 30;         // free disk space that checkpoints leave
+    // Returns true if the store may be lost while the log is not, as on a node with several disks.
+    // Then the last checkpoint is kept, even on a full disk and when other nodes vote. Called on
+    // the control loop; may be empty.
     std::function<bool()> are_vital = {};
 };
 
@@ -83,19 +92,22 @@ struct GroupOptions {
     // A store of this size goes into checkpoints and snapshots as table files, not row by row.
     std::uint64_t tables_from_bytes = 16ULL << 20;
     base::ClusterId cluster{};  // metadata of another cluster is refused; zero: not checked
-    // This node. Zero: the one that voted first, or a new one; for a lone voter only.
+    // This node's id. Zero, for a sole voter only: the id that it first voted for, or a new one.
     base::NodeId self{};
-    // The directory was made by joining a cluster: nothing there means that nothing has come yet.
-    // Without it a group that names no members is that of a lone voter.
+    // The directory was made by joining a cluster, so an empty one only means that nothing has been
+    // replicated yet. If this is false, a group that names no members has this node as its sole
+    // voter.
     bool is_newcomer = false;
-    base::LogIndex floor{};  // it does not vote before its log has this entry: raft/core.h
+    base::LogIndex floor{};  // it does not vote until its log has this entry: raft/core.h
     Wire* wire = nullptr;    // to the other nodes; null: there are none
     runtime::Micros raft_tick{50'000};
-    std::uint32_t level = kLevel;  // the highest that this node knows
+    std::uint32_t level = kLevel;  // the highest format level that this node supports
     CheckpointOptions checkpoints;
-    // Called when the log has no space for a proposal; true: it is worth another try. May be empty.
+    // Called when the log has no disk space for a proposal. Returns true if a retry is worthwhile.
+    // May be empty.
     std::function<runtime::Task<bool>()> make_room;
-    // For Command.copy. Control loop; may be empty.
+    // Returns the value for Command.copy: not 0 if this node runs from a copy of a data directory.
+    // Called on the control loop; may be empty.
     std::function<std::uint64_t()> copy_mark = {};
 };
 

@@ -1,6 +1,8 @@
-// Applies one log entry to the rows. Apply is deterministic: the same entries give the same bytes
-// in every replica, so it reads no clock, disk or random number. It is also total: no command and
-// no row, whatever it holds, stops a replica (docs/adr/0018).
+// The state machine of the metadata: applies one committed Raft log entry to the rows (key-value
+// pairs) of the store. Apply is deterministic: the same entries give the same bytes in every
+// replica, so it reads no clock, file or random number. It is also total: no command and no row,
+// whatever it holds, stops a replica (docs/adr/0018). A command that meets inconsistent rows is
+// refused with the status CONTRADICTION instead.
 #pragma once
 
 #include <functional>
@@ -14,7 +16,8 @@
 
 namespace hamster::meta {
 
-// The log entry that is applied; `term` and `chain` are 0 where there is no log.
+// The position of the entry that is applied. `term` and `chain`, the log hash, are 0 where there is
+// no log.
 struct EntryMark {
     base::LogIndex index;
     base::Term term;
@@ -23,28 +26,27 @@ struct EntryMark {
         : index(i), term(t), chain(c) {}
 };
 
-// Applies one command, together with the applied index and the remembered answer: all of
-// it is staged, or nothing. It takes effect with Staging::write(). A replayed request id changes
-// nothing and returns the first answer.
-// Rows that do not fit each other: CONTRADICTION, and only the count of such refusals changes. Of
-// DropGarbage, SettleSlots and FillSlots the rest is done.
-// Errors are those of this node's store (kIo, kNoSpace, kCorrupt): the replica must stop.
+// Applies one command. Its changes, the applied index and its cached result are staged together or
+// not at all, and take effect with Staging::write(). A repeated request id changes nothing and
+// returns the first result. If rows are inconsistent, the status is CONTRADICTION, and only the
+// count of such refusals changes; DropGarbage, SettleSlots and FillSlots still do the rest of their
+// work. Errors are those of this node's store (kIo, kNoSpace, kCorrupt): the replica must stop.
 // Entries are applied in log order without gaps: the index is applied_index() + 1.
 Result<proto::Answer> apply(Staging& staging, const EntryMark& mark, const proto::Command& command);
 
-// The same for a log entry of any kind: a command, a change of who takes part, or one that does
-// nothing. One whose payload cannot be read is a CONTRADICTION. `look` sees the command first.
-// kUnsupported: it is of a level that this replica does not know. The replica must stop before it;
-// the error says which release can go on. Nothing is staged then.
+// The same for a log entry of any kind: a command, a membership change or a no-op. An unreadable
+// payload is a CONTRADICTION. `look` is called with the command first. kUnsupported: the entry has
+// a format level that this replica does not know. Nothing is staged then, the replica must stop
+// before the entry, and the error says which release can continue.
 Result<proto::Answer> apply_entry(Staging& staging, const proto::Entry& entry,
                                   const std::function<void(proto::Command&)>& look = {});
-// Whether this build has heard of the command.
+// Whether this build knows the kind of the command.
 bool is_known(const proto::Command& command);
 
 // The bytes of a log entry's payload. kCorrupt when they are no command at all.
 Result<proto::Command> decode_command(base::Bytes payload);
 
-// How far the store has come; all zero in a new one.
+// Returns the store's record of its last applied entry; all zero in a new store.
 Result<proto::Applied> applied(const kv::Store& store);
 Result<proto::Applied> applied(const Staging& staging);
 // The last applied index in the store; 0 in a new one.

@@ -1,6 +1,8 @@
-// The functions that apply each kind of command. Each checks its command against the transaction,
-// writes its changes into it, and answers. If the answer is not OK, the dispatcher drops the
-// changes, so a function may refuse after it has written. Private to apply.
+// The handlers of the metadata's state machine, one for each kind of command, and the helpers that
+// they share; grouped by the file that defines them. A handler validates its command against the
+// transaction, writes its changes into it, and returns the result for the proposer. If that is not
+// OK, the dispatcher (apply.cc) drops the changes, so a handler may refuse after it has written. A
+// function named judge...() only validates: it returns a refusal, or nullopt. Private to apply.
 #pragma once
 
 #include <optional>
@@ -30,7 +32,7 @@ Answered apply_begin_restore(Txn& txn, const proto::BeginRestore& command,
                              const proto::Caller& caller);
 Answered apply_step_restore(Txn& txn, const proto::StepRestore& command);
 Answered apply_stop_restore(Txn& txn, const proto::StopRestore& command);
-// Its restore goes with the bucket.
+// Removes the restore of a bucket that is being deleted.
 Result<void> forget_restore(Txn& txn, const base::BucketId& bucket);
 
 // apply_versioning.cc
@@ -51,9 +53,11 @@ Answered apply_release_bucket(Txn& txn, const proto::ReleaseBucket& command);
 // backup_state.cc
 Answered apply_note_backup(Txn& txn, const proto::NoteBackup& command);
 Answered apply_note_histories(Txn& txn, const proto::NoteHistories& command);
-// What an older copy of the metadata does not know of, and cannot do without.
+// The kinds of changes that make an older backup of the metadata insufficient: blobs were
+// rewritten, or a master key or the cluster secret has changed.
 enum class Outdating : std::uint8_t { kRewritten, kMasterKey, kSecret };
-// `made_ms`: when the thing was made that changes; copies from before that are not affected.
+// Records such a change. `made_ms` is when the changed thing was created; backups from before that
+// are not affected.
 Result<void> outdate_backups(Txn& txn, Outdating what, std::uint64_t made_ms);
 
 // master_keys.cc
@@ -69,10 +73,11 @@ Answered apply_delete_bucket(Txn& txn, const proto::DeleteBucket& command);
 // The row that every command on a bucket reads and writes; absent: no such bucket.
 Result<std::optional<proto::BucketCounters>> load_counters(const Txn& txn,
                                                            const base::BucketId& bucket);
-// The usage of the owner follows. Not for what a client adds: see put_counters_within_quotas().
+// Stores the counters and updates the owner's usage. For what a client adds, use
+// put_counters_within_quotas().
 Result<void> put_counters(Txn& txn, const base::BucketId& bucket,
                           const proto::BucketCounters& counters);
-// What a bucket is like: its own row says it to who reads, the counters to who writes.
+// The two rows of a bucket. Readers find its properties in `bucket`, and writers in `counters`.
 struct BucketRows {
     proto::Bucket bucket;
     proto::BucketCounters counters;
@@ -80,7 +85,8 @@ struct BucketRows {
 Result<std::optional<BucketRows>> load_bucket(const Txn& txn, const base::BucketId& bucket);
 // Only for changes that leave every count as it is.
 void put_bucket(Txn& txn, const base::BucketId& bucket, const BucketRows& rows);
-// So many more and so many less. Objects: keys whose newest version is no delete marker.
+// These four add `more` to a counter and subtract `less`. Objects are keys whose newest version is
+// not a delete marker.
 Result<void> count_objects(const base::BucketId& bucket, proto::BucketCounters& counters,
                            std::uint64_t more, std::uint64_t less);
 Result<void> count_versions(const base::BucketId& bucket, proto::BucketCounters& counters,
@@ -95,19 +101,19 @@ Answered apply_count_usage(Txn& txn, const proto::CountUsage& command);
 
 // apply_quota.cc
 Answered apply_set_quota(Txn& txn, const proto::SetQuota& command);
-// put_counters(), and the refusal if they have grown beyond a quota.
+// Like put_counters(), but returns a refusal if the counters have grown beyond a quota.
 Result<std::optional<proto::Answer>> put_counters_within_quotas(
     Txn& txn, const base::BucketId& bucket, const proto::BucketCounters& counters);
 
 // apply_bucket_setting.cc
-// Whether the setting is one with which ACLs count.
+// Whether the setting enables ACLs.
 bool has_acls(const proto::BucketSetting& setting);
 Answered apply_put_bucket_setting(Txn& txn, const proto::PutBucketSetting& command);
-// What a new bucket begins with.
+// Stores the initial settings of a new bucket.
 Answered put_first_settings(
     Txn& txn, const base::BucketId& bucket,
     const google::protobuf::RepeatedPtrField<proto::BucketSetting>& settings);
-// They go with the bucket.
+// Removes the settings of a bucket that is being deleted.
 Result<void> erase_settings(Txn& txn, const base::BucketId& bucket);
 
 // apply_object.cc
@@ -118,20 +124,23 @@ Answered apply_change_access(Txn& txn, const proto::ChangeAccess& command);
 Answered apply_put_session(Txn& txn, const proto::PutSession& command);
 Answered apply_end_session(Txn& txn, const proto::EndSession& command);
 Answered apply_note_key_uses(Txn& txn, const proto::NoteKeyUses& command);
-// The next `stopped_ms` of a user or key. `given`: by the command, or 0. `switches`: on or off.
+// Returns the next `stopped_ms` of a user or key; its sessions end when that changes. `given` is
+// the command's value, or 0. `switches`: it is being enabled or disabled.
 Result<std::uint64_t> next_stop(const Txn& txn, std::uint64_t old, std::uint64_t given,
                                 bool switches);
-// Ends every change of users, keys and entities: what was planned before it is refused.
+// The last step of every change of users, keys and IAM entities. It advances their revision, so
+// that changes planned against the old one are refused.
 Answered next_access_revision(Txn& txn);
 Answered apply_put_object_acl(Txn& txn, const proto::PutObjectAcl& command);
 Result<proto::ClusterSettings> load_cluster_settings(const Txn& txn);
 // The refusal of a retention that is longer than the cluster allows. An absent one reads no row.
 Result<std::optional<proto::Answer>> judge_retention(const Txn& txn,
                                                      const proto::Retention& wanted);
-// The refusal of a key that no request could name. Only one with a first slash reads a row.
+// The refusal of a key that no request could name (view/slashed_keys.h). It reads a row only if the
+// key begins with a slash.
 Result<std::optional<proto::Answer>> judge_new_key(const Txn& txn, std::string_view key);
 Answered apply_set_cluster_settings(Txn& txn, const proto::SetClusterSettings& command);
-// Judges a condition against the version it is about; nullopt: it holds.
+// Checks a request's precondition against the version that it is about; nullopt if it holds.
 std::optional<proto::Answer> judge(const proto::Precondition& condition,
                                    const proto::Version* present);
 
@@ -139,8 +148,8 @@ std::optional<proto::Answer> judge(const proto::Precondition& condition,
 Answered apply_create_upload(Txn& txn, const proto::CreateUpload& command);
 Answered apply_put_part(Txn& txn, const proto::PutPart& command);
 Answered apply_abort_upload(Txn& txn, const proto::AbortUpload& command);
-// Ends an upload: its row, its parts' rows and its share of the counters go. The blobs of parts
-// that `keep` does not name are let go. `keep` is sorted.
+// Ends an upload: removes its row, its parts' rows and its share of the counters. Releases the
+// blobs of the parts whose numbers are not in `keep`, which is sorted.
 Result<void> end_upload(Txn& txn, const proto::Upload& upload, std::span<const proto::Part> parts,
                         std::span<const std::uint32_t> keep, proto::BucketCounters& counters);
 // Remembers how an upload ended, and forgets some that ended long ago.
@@ -178,14 +187,14 @@ Answered apply_found_blob(Txn& txn, const proto::FoundBlob& command);
 
 // apply_rotation.cc
 Answered apply_rotation(Txn& txn, const proto::Command& command);  // one of three
-// The number of the cluster secret under which everything new is sealed, and the answer to what is
-// sealed under another one.
+// The number of the cluster secret under which everything new is encrypted, and the refusal of a
+// value that is encrypted under another one.
 Result<std::uint32_t> present_secret(const Txn& txn);
 proto::Answer refuse_secret();
 
 // apply_level.cc
 Answered apply_raise_level(Txn& txn, const proto::RaiseLevel& command);
-// What the cluster is at.
+// Returns the cluster's format level.
 Result<std::uint32_t> load_level(const Txn& txn);
 
 // apply_layout.cc
@@ -201,7 +210,7 @@ Answered apply_replace_blob(Txn& txn, const proto::ReplaceBlob& command);
 
 // apply_recovery.cc
 Result<proto::Recoveries> load_recoveries(const Txn& txn);
-// `voter`: the id of the node that goes on.
+// `voter` is the id of the node that continues as the only voter.
 Result<void> apply_recovery(Txn& txn, const proto::Recovery& recovery, std::string_view voter);
 Answered apply_readmit_node(Txn& txn, const proto::ReadmitNode& command);
 
@@ -211,9 +220,10 @@ Answered apply_set_leaving(Txn& txn, const proto::SetLeaving& command);
 Answered apply_remove_node(Txn& txn, const proto::RemoveNode& command);
 // Makes `node` a member; it has been judged by judge_newcomer().
 void put_new_node(Txn& txn, proto::Node node);
-// Whether the release of a node that joins, or does so again, knows the level.
+// Refuses a node that joins or rejoins if its release does not know the cluster's format level.
 Result<std::optional<proto::Answer>> judge_release(const Txn& txn, const proto::Node& node);
-// What keeps a node from becoming a member: malformed, spent, taken, too many.
+// Refuses a new member that is malformed, whose id was used before, whose name is taken, or that is
+// one too many.
 Result<std::optional<proto::Answer>> judge_newcomer(const Txn& txn, const proto::Node& node);
 // nullopt: there is none of this id. kContradiction when its row is another node's.
 Result<std::optional<proto::Node>> load_member(const Txn& txn, const base::NodeId& id);

@@ -1,6 +1,7 @@
-// The rows of a blob, which is first live, then garbage, then gone. Each change also updates what
-// is derived from the blob's row: the table of degraded blobs, its alias, and the counts
-// (blob_counts.h). Private to apply.
+// Changes the metadata rows of a blob, the stored bytes of one object or part. A blob is first
+// live, then garbage, then gone. Each change also updates what is derived from the blob's row: the
+// table of blobs that lack a shard, the counts (blob_counts.h), and its alias. An alias maps the id
+// that parts refer to onto the new id of a blob that was re-encoded. Private to apply.
 #pragma once
 
 #include <optional>
@@ -14,30 +15,31 @@
 
 namespace hamster::meta {
 
-// The live blob that parts call `named`: under that id, or where its alias leads. The id that a
-// re-encoded blob lies under is not its name: nullopt. kContradiction.
+// Returns the live blob that parts refer to as `named`: under that id, or through its alias. The
+// new id of a re-encoded blob is not such a name, and gives nullopt. May fail with kContradiction.
 Result<std::optional<BlobEntry>> find_live(const Txn& txn, const BlobId& named);
-// Whether the id was a blob's in any way: live, garbage, or the name of one that was re-encoded.
+// Whether the id is taken: by a live blob, by garbage, or as the alias of a re-encoded blob.
 Result<bool> is_spent(const Txn& txn, const BlobId& id);
-// The node with the only shard of a blob that is not placed. nullopt: the founder of a cluster that
-// has none yet.
+// Returns the node with the only shard of a blob that is not placed by the layout. nullopt stands
+// for the founding node, while the cluster has not recorded one yet.
 Result<std::optional<NodeId>> holder_of(const Txn& txn, const proto::Blob& blob);
 
-// A blob that was not there becomes live.
+// Adds a new live blob.
 Result<void> enter_blob(Txn& txn, const BlobEntry& entry);
-// The row of a live blob again, with other references or fewer missing slots. One without
-// references is a contradiction.
+// Rewrites the row of a live blob, with other references or fewer missing shards. A blob without
+// references gives kContradiction.
 Result<void> put_live(Txn& txn, const BlobEntry& entry);
-// The slot's shard was missing and is there now.
+// Records that the missing shard of this slot has been written.
 Result<void> fill_slot(Txn& txn, BlobEntry entry, base::Slot slot);
-// A blob that lay with its holder lies where the layout says from now on.
+// Records that a blob which was stored on its holder is placed by the layout from now on.
 Result<void> place_blob(Txn& txn, BlobEntry entry);
-// The operator accepts that a live blob is lost; and it can be read again after all.
+// These two record that the operator accepts the loss of a live blob, and that it can be read again
+// after all.
 Result<void> mark_lost(Txn& txn, BlobEntry entry);
 Result<void> mark_found(Txn& txn, BlobEntry entry);
-// A live blob becomes garbage. Its alias, if it has one, leads nowhere any more and goes.
+// Turns a live blob into garbage, and removes its alias if it has one.
 Result<void> retire_blob(Txn& txn, BlobEntry entry);
-// Garbage is gone for good.
+// Removes the row of a garbage blob for good.
 Result<void> forget_blob(Txn& txn, const BlobId& id, const proto::Garbage& garbage);
 
 }  // namespace hamster::meta

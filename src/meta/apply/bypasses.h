@@ -1,5 +1,6 @@
-// Records for auditors each time that a user bypasses a lock in governance mode. There is one row
-// for each user and bucket. Private to apply.
+// Records, for auditors, each time that a user bypasses S3 object lock in GOVERNANCE mode, by
+// deleting a locked version or changing its retention. There is one row of the metadata for each
+// user and bucket. Private to apply, the Raft state machine.
 #pragma once
 
 #include <string>
@@ -17,9 +18,9 @@ struct Bypassed {
     const std::string& version;
     bool is_deleted = false;  // else its retention was changed
 };
-// Not below level 5, where older releases know no such rows.
+// Does nothing below format level 5, where older releases know no such rows.
 Result<void> note_bypass(Txn& txn, const Bypassed& bypassed);
-// They go with the bucket.
+// Removes the records of a bucket that is being deleted.
 Result<void> forget_bypasses(Txn& txn, const BucketId& bucket);
 
 }  // namespace hamster::meta

@@ -1,7 +1,9 @@
-// The disks in the rows of the members, as apply reads and changes them. Private to apply.
+// Applies the commands that add disks to a cluster member, change their state and remove them, and
+// validates the disks that a node reports. The disks of a member are listed in its row of the
+// metadata. Private to apply, the Raft state machine.
 //
-// Invariants: a member has at least one disk; no id is that of two disks; a disk never changes its
-// node or its number; a number that was used never comes back.
+// Invariants: a member has at least one disk; no two disks have the same id; a disk never changes
+// its node or its number; a number is never reused.
 #pragma once
 
 #include <cstddef>
@@ -16,18 +18,19 @@
 
 namespace hamster::meta {
 
-// kContradiction.
+// Returns all members; kContradiction if their rows are inconsistent.
 Result<std::vector<proto::Node>> load_members(const Txn& txn);
-// That are not leaving. A dead one counts: it waits for its replacement.
+// Counts the disks that are not being emptied. A dead one counts, because it waits for its
+// replacement.
 std::size_t count_staying_disks(std::span<const proto::Node> members);
-// What a refusal calls them: "nodes" while no member lists disks.
+// The word for disks in an error message: "nodes" while no member lists disks.
 const char* word_for_disks(std::span<const proto::Node> members);
 // Whether a shard may be on one of them according to the layout.
 Result<bool> is_in_layout(const Txn& txn, std::span<const proto::Disk> disks);
 
 // The row of a new member, with the disks that it has brought: sorted, and all active.
 proto::Node with_new_disks(proto::Node node);
-// Whether the disks of this row are well formed, and fit those of the other members.
+// Returns a refusal unless the node's disks are well formed, and fit those of the other members.
 Result<std::optional<proto::Answer>> judge_disks(const Txn& txn, const proto::Node& node);
 
 Result<proto::Answer> apply_put_disks(Txn& txn, const proto::PutDisks& command);

@@ -1,4 +1,7 @@
-// The layout's rows, as apply reads and writes them. Private to apply.
+// Reads and writes the metadata rows of the layout, the table that says on which disks the shards
+// of each partition are stored. One row describes the layout as a whole, and one row each partition
+// (schema/layout.h). Where a row is absent, the initial layout applies. Private to apply, the Raft
+// state machine.
 #pragma once
 
 #include <cstdint>
@@ -11,17 +14,17 @@
 
 namespace hamster::meta {
 
-// What holds without rows too. kContradiction.
+// Returns the initial layout if there is no row; kContradiction if the row is malformed.
 Result<proto::Layout> load_layout(const Txn& txn);
 // partition < 4096.
 Result<PartitionPlaces> load_places(const Txn& txn, std::uint16_t partition);
 // Every partition, in order, as earlier commands left it.
 Result<std::vector<PartitionPlaces>> load_all_places(const Txn& txn);
-// Whether the slot is on the node, in a partition that has changed last in that version.
+// Whether the slot is on the disk `node`, and the partition was last changed in layout `version`.
 bool is_place(const PartitionPlaces& places, base::Slot slot, const base::DiskId& node,
               std::uint64_t version);
 
-// The first time, blobs are counted by geometry from then on.
+// Stores the layout. From the first call on, blobs are counted by geometry.
 Result<void> put_layout(Txn& txn, const proto::Layout& layout);
 void put_places(Txn& txn, std::uint16_t partition, const PartitionPlaces& places);
 

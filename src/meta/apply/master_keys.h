@@ -1,5 +1,6 @@
-// Master keys, which seal the keys of bodies. Each version of a master key counts the live bodies
-// that need it, and is dropped only when there are none. Private to apply.
+// The state machine's checks and reference counts for master keys, which wrap ("seal") the data
+// keys of encrypted object bodies. Each version of a master key counts the live bodies that need
+// it, and is dropped only when there are none. Private to apply.
 #pragma once
 
 #include <optional>
@@ -11,11 +12,12 @@
 
 namespace hamster::meta {
 
-// What keeps a new body from being sealed like this; nullopt: nothing.
+// Returns the refusal if a new body may not use this wrapped key; else nullopt.
 Result<std::optional<proto::Answer>> judge_seal(const Txn& txn, const proto::Seal& seal);
-// What keeps the new body of a client from being stored as it is: all are to be encrypted.
+// Returns the refusal if a client's new body is not encrypted although the cluster requires it.
 Result<std::optional<proto::Answer>> judge_unsealed(const Txn& txn, const proto::Blob& blob);
-// A live body came or went that has this seal. The client's keys are not counted.
+// Counts live bodies with this seal as they come (`more`) and go (`less`). Keys that the client
+// provides (SSE-C) are not counted.
 Result<void> count_seal(Txn& txn, const proto::Seal& seal, std::uint64_t more, std::uint64_t less);
 
 }  // namespace hamster::meta

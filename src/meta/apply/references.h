@@ -1,6 +1,7 @@
-// Counts the references to blobs. Each part of a version or of an upload that names a blob is one
-// reference, and a blob without references becomes garbage. When a blob is re-encoded, its parts
-// keep naming the old id. Private to apply.
+// Reference counting for blobs, the stored bytes of objects, which copies of an object share. Each
+// part of a version or of an upload that names a blob is one reference, and a blob without
+// references becomes garbage. When a blob is re-encoded under a new id, its parts keep naming the
+// old one. Private to apply, the Raft state machine.
 #pragma once
 
 #include <optional>

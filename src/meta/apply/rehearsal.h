@@ -1,6 +1,7 @@
-// Tries commands on a view, with the real apply. What they change stays in memory, and goes with
-// this object. So a series of changes can be judged whole before the first one is proposed. One
-// thread; not for a loop.
+// A dry run of metadata commands: applies them to a view with the real state machine, but keeps
+// their changes in memory, where they vanish with this object. So a series of changes can be
+// validated as a whole before the first one is proposed. Use it from one thread. It blocks, so do
+// not use it on an event loop.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +16,7 @@ class Rehearsal {
   public:
     Rehearsal(View start, std::uint64_t stamp_ms);
 
-    // What the cluster would answer. kUnsupported: its level is too low.
+    // Returns what the cluster would. kUnsupported: the cluster's format level is too low.
     Result<proto::Answer> apply(proto::Command command);
     // Unlike other views, it shows later commands too, and cannot be read backwards.
     [[nodiscard]] View view() const { return View(store_->snapshot()); }
@@ -25,7 +26,7 @@ class Rehearsal {
     std::uint64_t stamp_ms_;
 };
 
-// The rows of a store that was just founded, at the newest level.
+// Returns a view of a newly created cluster, at the newest format level.
 Result<View> view_of_new_store(std::uint64_t stamp_ms);
 
 }  // namespace hamster::meta

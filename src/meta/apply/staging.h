@@ -1,7 +1,8 @@
-// Holds the changes of applied commands until they are written to the store as one batch. Reads see
-// these changes. A row that every command needs (the level, the applied index, a counter) is read
-// and written only once for each batch. So nobody else may write to the store between the first
-// read and write(). Private to apply and the replica; one thread.
+// A write buffer between the state machine (apply) and the key-value store. It holds the changes of
+// applied commands until they are written to the store as one batch, and reads see these changes. A
+// row that every command needs (the format level, the applied index, a counter) is read and written
+// only once for each batch. So nobody else may write to the store between the first read and
+// write(). Private to apply and the replica; one thread.
 #pragma once
 
 #include <cstddef>
@@ -30,8 +31,8 @@ void add_to(kv::Batch& batch, const Changes& changes);
 
 class Staging {
   public:
-    // `level`: the highest that the replica knows. `census` hears of the changes of live blobs; may
-    // be null.
+    // `level` is the highest format level that the replica knows. `census` is notified of the
+    // changes of live blobs, and may be null.
     explicit Staging(kv::Store& store, std::uint32_t level = kLevel, BlobCensus* census = nullptr)
         : store_(store), level_(level), census_(census) {}
     Staging(const Staging&) = delete;
@@ -39,16 +40,17 @@ class Staging {
 
     // Never null. Valid until take(), write() or snapshot().
     [[nodiscard]] Result<const RowValue*> find(const std::string& row) const;
-    // Takes the changes of one whole command, so that whatever is written ends between two.
+    // Adds the changes of one whole command, so that a write to the store never splits a command.
     void take(Changes changes);
-    // Writes what was taken, and forgets what was read. After it the store alone holds everything.
+    // Writes the buffered changes and drops the cached reads. Afterwards the store holds
+    // everything.
     Result<void> write();
-    // All rows, for a scan. It writes what was taken, too.
+    // Returns all rows, for a scan. It writes the buffered changes first.
     Result<std::shared_ptr<const kv::Snapshot>> snapshot();
     [[nodiscard]] kv::Store& store() { return store_; }
     [[nodiscard]] std::uint32_t level() const { return level_; }
     [[nodiscard]] BlobCensus* census() const { return census_; }
-    // write() when enough waits that its memory counts; a no-op before.
+    // Calls write() if the buffer has grown large; else does nothing.
     Result<void> write_if_large();
 
   private:

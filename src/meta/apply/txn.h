@@ -1,11 +1,11 @@
-// The transaction of one command. Its reads see its own changes and those of earlier commands
-// (staging.h). A refusal drops all its changes, and a commit stages all of them. Private to apply;
-// one thread.
+// The transaction in which the metadata's state machine (apply) runs one command. Its reads see its
+// own changes and those of earlier commands (staging.h). A refusal drops all its changes, and a
+// commit stages all of them. Private to apply; one thread.
 //
-// Every row is checked when it is read (docs/adr/0018). A row that cannot be parsed, or that does
-// not fit another row, gives kContradiction. All replicas have the same rows and so get the same
-// error: the command, or the part of it that read the row, is refused, and the replica goes on. Any
-// other error comes from this node's store.
+// Every row is checked when it is read (docs/adr/0018). A row that cannot be parsed, or that is
+// inconsistent with another row, gives kContradiction. All replicas have the same rows and so get
+// the same error: the command, or the part of it that read the row, is refused, and the replica
+// continues. Any other error comes from this node's store.
 #pragma once
 
 #include <algorithm>
@@ -39,11 +39,13 @@ class Txn {
     Txn& operator=(const Txn&) = delete;
 
     [[nodiscard]] base::LogIndex index() const { return index_; }
-    // For order and ages. The other times here are dates (date_map.h).
+    // The command's timestamp, which never goes back: for ordering and for ages. The other times
+    // here are dates, which the operator can set back (date_map.h).
     [[nodiscard]] std::uint64_t stamp_ms() const { return times_.stamp_ms; }
     [[nodiscard]] const DateMap& dates() const { return times_.dates; }
     [[nodiscard]] std::uint64_t date_ms() const { return dates().date_of(stamp_ms()); }
-    // Since level 20. Before that, clocks_ms() is the date.
+    // Whether the command says what the nodes' clocks showed, as it does since format level 20.
+    // Before that, clocks_ms() is the date.
     [[nodiscard]] bool knows_clocks() const { return times_.clocks_ms != 0; }
     [[nodiscard]] std::uint64_t clocks_ms() const {
         return knows_clocks() ? times_.clocks_ms : date_ms();
@@ -51,7 +53,7 @@ class Txn {
     [[nodiscard]] std::uint64_t retention_start_ms() const {
         return retention_start(date_ms(), clocks_ms(), lock_ms());
     }
-    // The time by which locks end: not later than the date.
+    // Lock time, by which object locks expire. It is never later than the date.
     [[nodiscard]] std::uint64_t lock_ms() const {
         return counts_lock_time() ? earlier_by(times_.lock_ms, dates().offset_ms()) : date_ms();
     }
@@ -83,14 +85,15 @@ class Txn {
     }
     void put(std::string row, const google::protobuf::MessageLite& message);
     void erase(std::string row) { changes_[std::move(row)] = std::nullopt; }
-    // Applies to the rows that were there before this command. Only of rows that are not counted in
-    // the sum of the state.
+    // Applies to the rows that existed before this command. Only for rows that are not part of the
+    // checksum of the state.
     void erase_range(std::string from, std::string to);
 
-    // A record for the feed, to be filled in. It is kept or dropped with the other changes.
+    // Returns a new record for the change feed, to be filled in. It is kept or dropped with the
+    // other changes.
     proto::FeedRecord& record(proto::FeedRecord::Kind kind);
     [[nodiscard]] bool has_records() const { return !records_.empty(); }
-    // The one that was made last; there is one.
+    // Returns the record that was made last. There must be one.
     proto::FeedRecord& last_record();
     std::vector<proto::FeedRecord> take_records() { return std::exchange(records_, {}); }
 
@@ -106,20 +109,21 @@ class Txn {
 
     // Since level 2.
     [[nodiscard]] bool keeps_sum() const { return staging_.level() > kFirstLevel; }
-    // What the changes do to the sum of the state (state_sum.h).
+    // How the changes alter the checksum of the state (state_sum.h).
     [[nodiscard]] Result<std::uint64_t> change_of_sum() const;
     // Forgets every change so far: the command was refused.
     void discard();
     // Range erasures write through to the store.
     Result<void> commit();
 
-    // The row is not what it should be.
+    // Returns the kContradiction error for this row.
     static std::unexpected<Error> contradiction(std::string_view row);
-    // `count`, which `row` keeps, after so many more and so many less. kContradiction when there
-    // were not so many, or the sum does not fit.
+    // Returns `count` + `more` - `less`, for a counter that is stored in `row`. kContradiction on
+    // underflow or overflow.
     static Result<std::uint64_t> recount(std::string_view row, std::uint64_t count,
                                          std::uint64_t more, std::uint64_t less);
-    // A contradiction that was met and passed by. It is counted whatever becomes of the command.
+    // Records a contradiction that the command has skipped. It is counted even if the command is
+    // refused.
     void note(Error contradiction);
     struct Noted {
         std::uint64_t count = 0;
@@ -127,7 +131,8 @@ class Txn {
     };
     [[nodiscard]] const Noted& noted() const { return noted_; }
 
-    // Makes a change that the rest of the command goes on without, when it meets a contradiction.
+    // Runs `change` as a nested transaction. If it meets a contradiction, only its changes are
+    // dropped, and the command continues.
     template <class Change>  // Result<void>(Txn&)
     Result<void> attempt(Change change) {
         Txn part(this);
@@ -142,7 +147,7 @@ class Txn {
     }
 
   private:
-    // A part of `whole`, whose changes it sees, and which stays as it is until join().
+    // A nested transaction. It sees the changes of `whole`, which stays unchanged until join().
     explicit Txn(Txn* whole)
         : staging_(whole->staging_), index_(whole->index_), times_(whole->times_), whole_(whole) {}
     void join();

@@ -1,13 +1,15 @@
-// Keeps the counts of usage in step with the versions: the delete markers and locked bytes of each
-// bucket, and the sum of each owner (docs/adr/0033). Private to apply.
+// Keeps the usage counters consistent with the object versions: the delete markers and the bytes
+// under object lock of each bucket, and the totals of each bucket owner (docs/adr/0033). Private to
+// apply, the Raft state machine. Invariants:
 //
 // - An owner's row is the sum of usage_of() over its buckets that have `usage`.
-// - A bucket's `usage` has exactly its versions up to the row `counted_to`, or all of them.
+// - A bucket's `usage` covers exactly its versions up to the row `counted_to`, or all of them.
 // - The locked bytes of a bucket are those under a legal hold, and those in its LockedBytes rows.
-//   Such a row has the versions whose retention ends in one hour. Rows up to `unlocked_to` are
-//   gone.
+//   Such a row counts the versions whose retention ends in the same hour. Rows up to `unlocked_to`
+//   are gone.
 //
-// A count that is damaged is noted as a contradiction, and stops no command: deletes must work.
+// A damaged counter is recorded as an inconsistency, but fails no command, because deletes must
+// work.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +23,7 @@
 
 namespace hamster::meta {
 
-// All that these counts need to know of a version.
+// What one version contributes to these counters.
 struct VersionShare {
     bool is_marker = false;
     std::uint64_t locked_bytes = 0;
@@ -31,7 +33,8 @@ struct VersionShare {
 };
 VersionShare share_of(const proto::Version& version);
 
-// The version in `row` was as `gone`, and is as `come` now. For no version, either is empty.
+// The version in `row` contributed `gone` before, and contributes `come` now. Either is empty if
+// there is no version.
 struct VersionChange {
     const std::string& row;
     VersionShare gone = {};
@@ -40,12 +43,12 @@ struct VersionChange {
 // The caller puts the counters.
 Result<void> count_change(Txn& txn, const BucketId& bucket, proto::BucketCounters& counters,
                           const VersionChange& change);
-// The hour of this LockedBytes row is over.
+// Takes the bytes of this LockedBytes row out of the locked ones, because its hour has passed.
 Result<void> unlock_bytes(Txn& txn, const std::string& row);
 
 // From now on the bucket counts for its owner. The caller puts the counters.
 void begin_usage(proto::BucketCounters& counters, const std::string& owner);
-// The same for a bucket from before level 8, unless that is done. It reads no version.
+// The same for a bucket from before format level 8, unless that is done. It reads no version.
 Result<void> adopt_bucket(Txn& txn, const BucketId& bucket, proto::BucketCounters& counters);
 
 struct Recounted {
@@ -55,7 +58,7 @@ struct Recounted {
 // Puts the counters (null: erases them), and changes the owner's row by as much as they change.
 Result<Recounted> replace_counters(Txn& txn, const BucketId& bucket,
                                    const proto::BucketCounters* counters);
-// Says in the owner's row whether there is a quota; answers that row.
+// Records in the owner's row whether there is a quota, and returns that row.
 Result<proto::Usage> note_owner_quota(Txn& txn, const UserId& owner, bool has_quota);
 
 Result<proto::UsageProgress> load_usage_progress(Txn& txn);

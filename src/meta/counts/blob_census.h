@@ -1,10 +1,11 @@
-// Counts the live blobs of each partition by kind (docs/adr/0036, 0098). The counts say what
-// survives a failure, what is left to re-encode, and which shards a disk must have.
+// Counts the live blobs (stored object bodies) of each placement partition, grouped by kind
+// (docs/adr/0036, 0098). Without a scan of all blobs, the counts tell what survives a failure, what
+// is left to re-encode, and which shards a disk must have.
 //
-// When the replica starts or gets other rows, it reads the counts that were saved (census_rows.h),
-// and the blobs of the other partitions. From then on apply tells of every row that it changes.
-// Invariant: of a partition that is counted, counts() is what a recount of Replica::here() would
-// give. Control loop.
+// When the replica starts or installs a snapshot, it loads the saved counts (census_rows.h), and
+// scans the blobs of the other partitions. From then on apply reports every blob row that it
+// changes. Invariant: for a partition that is counted, counts() is what a recount of
+// Replica::here() would give. Runs on the control loop, the thread that runs Raft.
 #pragma once
 
 #include <array>
@@ -36,7 +37,8 @@ struct BlobKind {
     std::uint32_t k = 0;
     std::uint32_t m = 0;
     std::uint64_t missing = 0;  // bit i: slot i was never written
-    // Of a blob that is not placed: the node with its only shard. Zeros: the founder.
+    // For a blob outside the layout: the node with its only shard. Zeros mean the node that founded
+    // the cluster.
     std::optional<base::NodeId> holder{};
     std::uint8_t size_class = 0;
     bool is_encrypted = false;
@@ -59,9 +61,9 @@ struct BlobCount {
 // By partition; in the order of the kinds, and none with a count of 0.
 using BlobCounts = std::vector<std::vector<BlobCount>>;
 
-// The count of this blob alone. Nullopt: its loss is accepted, so it is in no count.
+// Returns the count of this one blob; nullopt if its loss is accepted, so that it is not counted.
 std::optional<BlobCount> count_of(const base::BlobId& id, const proto::Blob& blob);
-// A blob of that kind, for the rules that take a row.
+// Returns a blob of that kind, for functions that need a blob's row.
 proto::Blob example_of(const BlobKind& kind);
 void add_count(const BlobCount& count, std::vector<BlobCount>* partition);
 void subtract_count(const BlobCount& count, std::vector<BlobCount>* partition);
@@ -71,7 +73,7 @@ void count_change(const base::BlobId& id, const std::optional<std::string>& befo
 
 class BlobCensus {
   public:
-    // Fewer blobs are read as fast as their counts.
+    // A partition with fewer blobs is scanned as fast as its saved counts are read.
     static constexpr std::uint64_t kLargeFrom = 16;
 
     BlobCensus();
@@ -80,24 +82,24 @@ class BlobCensus {
 
     // `change`: from count_change().
     void note_change(std::uint16_t partition, const std::vector<BlobCount>& change);
-    // The replica has other rows: the count begins anew.
+    // Starts the count again, because the replica's store was replaced.
     void reset();
 
-    // Counts the next partitions on the pool, while apply goes on. `now` must show every change
-    // that was noted, and no other. After an error, and when `go_on` says no, the count begins
-    // anew. One call at a time, and only until is_complete().
+    // Counts the next partitions on the thread pool, while apply continues. `now` must show every
+    // change given to note_change(), and no other. After an error, or when `go_on` returns false,
+    // the count starts again. One call at a time, and only until is_complete().
     runtime::Task<Result<void>> count_more(runtime::BlockingPool* pool, View now,
                                            std::function<bool()> go_on);
-    // The same for a partition that is counted, from its blobs: a wrong count must not last for
-    // ever. True: it was wrong, and is put right.
+    // Counts a partition again from its blobs, so that a wrong count does not last for ever.
+    // Returns true if the count was wrong and has been corrected.
     runtime::Task<Result<bool>> recount(runtime::BlockingPool* pool, View now,
                                         std::uint16_t partition, std::function<bool()> go_on);
-    // Gives the large partitions their rows, once is_complete() and the level allows it. `store` as
-    // `now` above. Answers how many blobs the new rows count.
+    // Saves the counts of the large partitions, once is_complete() and the format level allows it.
+    // `store` must be as `now` above. Returns how many blobs the new rows count.
     Result<std::uint64_t> save(kv::Store* store);
 
     [[nodiscard]] bool is_counted(std::uint16_t partition) const { return partition < counted_; }
-    // Counted, and worth being known by its counts.
+    // Whether the partition is counted, and has enough blobs to use its counts instead of a scan.
     [[nodiscard]] bool is_large(std::uint16_t partition) const;
     [[nodiscard]] bool is_complete() const { return counted_ == counts_.size(); }
     [[nodiscard]] std::size_t percent() const { return 100 * counted_ / counts_.size(); }

@@ -1,9 +1,10 @@
-// Counts blobs, live and garbage, by node and by geometry. A blob whose loss is accepted is not
-// counted. Private to apply.
+// Maintains the replicated counts of blobs (stored object bodies), live and garbage: by geometry (k
+// data and m parity shards), and by holder. A holder is the node with the only shard of a blob that
+// is not placed by the layout. A blob whose loss is accepted is not counted. Private to apply.
 //
-// Counts by geometry are complete once the layout has a row. A store without that row is counted in
-// small steps, in the order of the rows. One row says how far the count has come, and blobs up to
-// there are counted when they come and go. So no client waits for a scan of all blobs.
+// The counts by geometry are complete once the layout has a row. A store without that row is
+// counted in small steps, in key order. One row records the progress, and blobs up to there are
+// counted as they come and go. So no client waits for a scan of all blobs.
 #pragma once
 
 #include <cstddef>
@@ -18,25 +19,25 @@
 
 namespace hamster::meta {
 
-// A blob has come: its holder, if it is not placed, has one more, and so has its geometry.
+// Counts a new blob for its geometry, and for its holder if it has one.
 Result<void> count_blob(Txn& txn, const BlobEntry& entry);
-// It is gone for good.
+// Takes a blob that is permanently gone out of the counts.
 Result<void> uncount_blob(Txn& txn, const BlobId& id, const proto::Blob& blob);
-// It has no holder any more.
+// Takes a blob out of its holder's count.
 Result<void> drop_held(Txn& txn, const proto::Blob& blob);
 
-// Counts the blobs that were there before anybody was counted for them. Until the trust row exists
-// nobody is: a blob without holder is the founder's, and there is none yet. Once, with that row.
+// Counts the existing blobs by holder, once, when the row `Trust` is written. Until then nothing is
+// counted by holder: a blob that names none belongs to the founding node, which is not known yet.
 Result<void> count_all_blobs_held(Txn& txn, const NodeId& founder);
 
 using GeometryCounts = std::map<Geometry, proto::GeometryCount>;
-// What is counted; before the layout's row the blobs that are not counted yet are counted now. A
-// command that writes the row calls it, and changes no blobs.
+// Returns the counts. If the layout has no row yet, it first counts the remaining blobs. For a
+// command that writes that row and changes no blobs.
 Result<GeometryCounts> count_geometries(Txn& txn);
-// The layout's row is written: it stands for how far the counting has got.
+// Ends the stepwise count: the layout's row is being written, and replaces the record of progress.
 Result<void> end_counting(Txn& txn);
-// Counts up to `limit` more blobs, live and as many that are garbage. True: there are no others,
-// and the layout's row is to be written now. Only while there is none.
+// Counts up to `limit` more live blobs, and as many that are garbage. Returns true if none are
+// left: the caller must then write the layout's row. Only while there is no such row.
 Result<bool> count_more_geometries(Txn& txn, std::size_t limit);
 
 }  // namespace hamster::meta

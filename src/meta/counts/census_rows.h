@@ -1,7 +1,8 @@
-// The counts of a large partition (blob_census.h) as a row of the store, so that a start need not
-// read its blobs. Each replica decides which of these rows it has, so they are not in the sum of
-// the state. Invariant: a row that exists is what a recount would give. Apply changes it in the
-// same batch as the blobs. Pure.
+// Encodes the blob counts of a large partition (blob_census.h) as a row of the metadata store, so
+// that a start need not scan the partition's blobs. Each replica decides for itself which of these
+// rows it keeps, so they are left out of the checksum by which replicas are compared. Invariant: a
+// row that exists is what a recount would give, because apply changes it in the same batch as the
+// blobs. Pure.
 #pragma once
 
 #include <cstdint>

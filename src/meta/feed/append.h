@@ -1,8 +1,9 @@
-// Writes the records of a command into the feed, in the transaction of its changes: there is no
-// change without its record, and no record without its change. Private to apply.
+// Appends records to the change feed, the ordered log of all changes from which the audit log and
+// webhooks are served. The records of a command are written in the same transaction as its changes,
+// so there is no change without its record, and no record without its change. Private to apply.
 //
-// The feed never refuses a command. Where its own rows do not fit each other, that is counted as a
-// contradiction, and it goes on as well as it can. Errors are those of the store.
+// The feed never makes a command fail. If its own rows are inconsistent, that is counted (as a
+// "contradiction"), and it continues as well as it can. Errors are those of the store.
 #pragma once
 
 #include <optional>
@@ -11,10 +12,11 @@
 
 namespace hamster::meta {
 
-// When the cluster reaches the level. Before that, records are dropped.
+// Creates the feed when the cluster reaches the format level that has it. Until then, records are
+// dropped.
 Result<void> begin_feed(Txn& txn);
-// Readers may have seen records that this state lacks. So the sequence leaps past all of them, and
-// `recovery` notes from where to where.
+// After a recovery, readers may have seen records that this state lacks. So the sequence jumps past
+// all of them, and the jump is recorded in `recovery`.
 Result<void> continue_feed_after(Txn& txn, proto::Recovery* recovery);
 // Takes the records out of `txn`, and gives each its sequence, time and caller. The last step of a
 // command, and not inside Txn::attempt().
@@ -25,7 +27,8 @@ Answered apply_trim_feed(Txn& txn);
 // nullopt: there is no feed yet.
 Result<std::optional<proto::FeedHead>> load_feed_head(Txn& txn);
 
-// The row, for who goes on without it. nullopt: there is none, or it cannot be read.
+// Loads a row that the caller can do without. Returns nullopt if it is absent or unreadable; the
+// latter is counted as a contradiction.
 template <class Message>
 Result<std::optional<Message>> load_or_note(Txn& txn, const std::string& row) {
     auto loaded = txn.load<Message>(row);

@@ -1,6 +1,7 @@
-// Makes the record of a command that changes a bucket, a user or the cluster. Versions get theirs
-// in apply/key_versions.h. It copies only names and values that are listed here, so no secret of a
-// command reaches the feed. Private to apply.
+// Builds the change feed record of a command that changes a bucket, a user or the cluster. Object
+// versions get their records in apply/key_versions.h. Only names and values that are explicitly
+// listed in the implementation are copied, so no secret in a command reaches the feed. Private to
+// apply.
 #pragma once
 
 #include "meta/apply/txn.h"

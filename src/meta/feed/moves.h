@@ -1,6 +1,7 @@
-// A store that goes on from a copy of its files may have gone back to an old backup. Others may
-// have records that it lacks, so its feed leaps as after a recovery (docs/adr/0069). Private to
-// apply.
+// Handles a "move": a store that continues from a copy of its files. The copy may be an old backup,
+// so consumers of the change feed may have seen records that this store lacks. The feed's sequence
+// therefore jumps ahead, as after a recovery, and no number is used twice (docs/adr/0069). Private
+// to apply.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +10,8 @@
 
 namespace hamster::meta {
 
-// After each command, before its records are appended. `state_ms`: the cluster time before it.
+// Records a move if the command reports a new one. Called after each command, before its records
+// are appended. `state_ms` is the cluster time before the command.
 Result<void> note_move(Txn& txn, const proto::Command& command, const proto::Answer& answer,
                        std::uint64_t state_ms);
 

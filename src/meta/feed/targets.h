@@ -1,8 +1,9 @@
-// Applies the commands about the targets of the feed, and queues records for webhooks. Private to
-// apply.
+// Applies the commands that manage the consumers ("targets") of the change feed, which are the
+// webhooks and the audit export, and queues records for webhooks. Private to apply.
 //
-// Which webhook gets a record is decided with the change itself, by the rules that its bucket has
-// then. So a later change of the rules, or the end of the bucket, takes nothing back.
+// Which webhook gets a record is decided together with the change, by the notification rules that
+// its bucket has then. So changing the rules later, or deleting the bucket, cancels no queued
+// event.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +20,7 @@ Answered apply_move_cursor(Txn& txn, const proto::MoveCursor& command);
 // The refusal of rules that are malformed, or name a webhook that does not exist.
 Result<std::optional<proto::Answer>> judge_notifications(const Txn& txn,
                                                          const proto::Notifications& rules);
-// At most one Delivery for each webhook. Answers the bytes of the new rows.
+// Queues the record at most once for each webhook. Returns the size of the new rows in bytes.
 Result<std::uint64_t> queue_deliveries(Txn& txn, const proto::FeedRecord& record);
 
 }  // namespace hamster::meta

@@ -1,15 +1,16 @@
-// Drops the oldest records of the feed. A record goes when it is older than the limit and no target
-// waits for it or for an earlier one. It also goes when the feed is larger than its limit, whoever
-// waits: that target's cursor then counts it as lost. Private to apply.
+// Enforces the retention limits of the change feed by dropping its oldest records. A record is
+// dropped when it is older than the age limit and no consumer (a webhook or the audit export) still
+// needs it or an earlier one. It is also dropped when the feed exceeds its size limit, whoever
+// needs it: that consumer's cursor then counts it as lost. Private to apply.
 #pragma once
 
 #include "meta/apply/txn.h"
 
 namespace hamster::meta {
 
-// Records go in steps, each with one erasure of a range. This reads no row.
+// Records are dropped in batches, each with one range deletion. This check reads no row.
 bool is_time_to_trim(const Txn& txn, const proto::FeedHead& head);
-// Before the command adds records. The caller puts the head.
+// Called before the command adds records. The caller stores `head`.
 Result<void> trim_feed(Txn& txn, proto::FeedHead& head);
 
 }  // namespace hamster::meta

@@ -1,5 +1,6 @@
-// Settings as the short texts that records of the feed hold in `subject` and `value`. They are
-// hashed, so every release must write the same. Pure.
+// Formats bucket settings, tags, ACLs and locks as the short texts that records of the change feed
+// hold in `subject` and `value`. The records are hashed on every replica, so every release must
+// produce the same texts. Pure.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,8 @@
-// Writes and reads a checkpoint: all rows of the metadata after one log entry. The file has them
-// itself, or names copies of table files (tables/table_copies.h). A reader can tell from these
-// alone whether they are complete and undamaged. Format: docs/formats/checkpoints.md. Control loop;
-// rows are read on the pool.
+// Writes and reads a checkpoint file: a copy of all rows of the metadata as of one Raft log entry,
+// used to rebuild a damaged store and as a backup. The file either contains the rows, or names
+// copies of RocksDB table files (tables/table_copies.h). A reader can tell from these files alone
+// whether they are complete and undamaged. Runs on the control loop; rows are read on the thread
+// pool. Format: docs/formats/checkpoints.md.
 #pragma once
 
 #include <atomic>
@@ -15,26 +16,27 @@
 
 namespace hamster::meta {
 
-inline constexpr std::string_view kUnfinishedName = "unfinished";  // among the checkpoints
-// Of a copy of the metadata, so that a sync of the log never waits for more than this.
+inline constexpr std::string_view kUnfinishedName = "unfinished";  // the file that is being written
+// A copy of the metadata is fsynced after this many bytes, so that an fsync of the log never waits
+// for more than this.
 inline constexpr std::uint64_t kSyncEveryBytes = 8ULL << 20;
 
-// How a checkpoint is written beside the work of clients. By default: at once.
+// Throttles the writing of a checkpoint in favour of clients. The default is full speed.
 struct Pace {
-    const std::atomic<bool>* is_over = nullptr;  // set: kUnavailable
+    const std::atomic<bool>* is_over = nullptr;  // setting it cancels with kUnavailable
     std::uint64_t reserve_bytes = 0;             // less than this free on the disk: kNoSpace
-    int rest = 0;  // after each part a pause, so many times as long as the part took
+    int rest = 0;  // the pause after each part, as a multiple of the time that the part took
 };
-// After a part that was begun at `since`.
+// Pauses as `pace` says, after a part that was begun at `since`.
 runtime::Task<Result<void>> pause_after(runtime::World* world, Pace pace, runtime::Time since);
 
-// Writes `path` anew; when it returns, the content is durable and was read back, and the name is
-// durable once the directory is synced. After an error the file is of no use. kCorrupt, kIo:
-// perhaps of the rows, perhaps of the file.
+// Writes the file `path`. On success the content is durable and was read back; the name is durable
+// once the directory is synced. After an error the file is of no use. kCorrupt and kIo may concern
+// the source rows or the file.
 runtime::Task<Result<void>> write_checkpoint(runtime::World* world, std::string path,
                                              OutgoingSnapshot from, Pace pace);
 
-// What a checkpoint says of itself.
+// The header of a checkpoint.
 struct CheckpointInfo {
     raft::Tail at;
     proto::Membership members;
@@ -43,7 +45,7 @@ struct CheckpointInfo {
     std::uint64_t date_offset_ms = 0;  // by which `stamp_ms` is ahead of its date
 };
 
-// As write_checkpoint(), of copies that lie beside `path` already.
+// Like write_checkpoint(), for table files whose copies already lie beside `path`.
 runtime::Task<Result<void>> write_table_list(runtime::Disk* disk, std::string path,
                                              CheckpointInfo info);
 
@@ -53,8 +55,8 @@ class CheckpointReader {
     static runtime::Task<Result<std::unique_ptr<CheckpointReader>>> open(runtime::Disk* disk,
                                                                          std::string path);
     [[nodiscard]] const CheckpointInfo& info() const { return info_; }
-    // The next rows, verified. The one with `is_last` comes only when the end of the file vouches
-    // for all that was read; not to be called after it, nor if info() has tables.
+    // Returns the next rows, verified. The part with `is_last` is returned only after the file's
+    // trailer has confirmed all that was read. Do not call it after that, nor if info() has tables.
     runtime::Task<Result<proto::SnapshotPart>> next();
 
   private:
@@ -79,11 +81,11 @@ class CheckpointReader {
     CheckpointInfo info_;
 };
 
-// The files that a checkpoint with these bytes needs beside it. Verifies nothing.
+// Returns the table copies that the checkpoint with the content `file` needs. Verifies nothing.
 std::vector<std::string> copies_named_in(std::string_view file);
 
-// Reads all of it. Errors as the reader's; kCorrupt also if it was written without some rows.
-// Copies of tables had all when they were made: their checksums are enough.
+// Reads the whole checkpoint. Errors as the reader's; kCorrupt also if it was written with rows
+// missing. Copies of tables were checked for that when they were made, so their checksums suffice.
 runtime::Task<Result<CheckpointInfo>> verify_checkpoint(runtime::World* world, runtime::Disk* disk,
                                                         std::string path, Pace pace = {});
 

@@ -1,11 +1,12 @@
-// The checkpoints that a node keeps while it is the only voter, or has several disks. It keeps two,
-// and the log from the older one on. So either checkpoint and the log hold everything that was
-// acknowledged, and one damaged file loses nothing. Until it has two, a new node keeps its whole
-// log.
+// Schedules, writes and deletes the checkpoints (full copies of the metadata) that a node keeps
+// while it is the only voter, or has several disks. It keeps two, and the Raft log from the older
+// one on. So either checkpoint and the log hold everything that was acknowledged, and one damaged
+// file loses nothing. Until it has two, a new node keeps its whole log.
 //
-// A checkpoint is named <log index, 20 digits>.checkpoint. One of a large store names copies of
-// table files. It takes over those of the checkpoint that it replaces, and never those of the one
-// that stays. Any other file in their directory is one that is still being written. Control loop.
+// A checkpoint is named <log index, 20 digits>.checkpoint. That of a large store names copies of
+// table files, which form its "side". It reuses the copies of the checkpoint that it replaces, and
+// never those of the one that stays. Any other file in their directory is one that is still being
+// written. Runs on the control loop.
 #pragma once
 
 #include <atomic>
@@ -37,10 +38,11 @@ struct Checkpoint {
 runtime::Task<Result<std::vector<Checkpoint>>> list_checkpoints(runtime::Disk* disk,
                                                                 std::string dir);
 
-// For the next Checkpoints::open(). Later checkpoints would take its damaged copies over.
+// Leaves a mark for the next Checkpoints::open() that this checkpoint has damaged copies. Otherwise
+// later checkpoints would reuse them.
 runtime::Task<void> note_damaged_copies(runtime::Disk* disk, std::string checkpoint);
 
-// Whether what was written after a checkpoint is in the log.
+// Whether the log continues from a checkpoint at the entry `at`.
 runtime::Task<bool> goes_on_from(raft::Log* log, raft::Tail at);
 
 inline bool are_vital(const CheckpointOptions& options) {
@@ -52,15 +54,15 @@ class Checkpoints {
     Checkpoints(runtime::World* world, CheckpointOptions options)
         : world_(world), options_(std::move(options)) {}
 
-    // What is there; removes what `log` does not go on from, but nothing that is ahead of it. Once,
-    // before all else.
+    // Finds the existing checkpoints. Removes those from which `log` does not continue, but none
+    // that is ahead of the log. Call it once, before all else.
     runtime::Task<void> open(raft::Log* log);
 
-    // Whether it is time for another one. `metadata_bytes` is asked only when it matters.
+    // Whether it is time for another checkpoint. `metadata_bytes` is called only when it matters.
     [[nodiscard]] bool is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
                               const std::function<std::uint64_t()>& metadata_bytes);
-    // Makes another one due. The error may pass, so this one and its log stay until then. `path`
-    // may be that of one of its tables.
+    // Reports an unreadable checkpoint, and makes another one due. The error may be transient, so
+    // this one and its log stay until then. `path` may be that of one of its tables.
     void note_unreadable(const std::string& path);
     // The next is_due() says yes, unless one is being made or has just failed.
     void make_due() { is_asked_for_ = true; }
@@ -72,28 +74,32 @@ class Checkpoints {
     [[nodiscard]] base::LogIndex newest() const {
         return kept_.empty() ? base::LogIndex{} : kept_.front().at.index;
     }
-    // One up to `at` or further is about to be made: it is not due, and the log behind `at` stays.
+    // Announces a checkpoint at `at` or later. Meanwhile no other is due, and the log after `at`
+    // stays.
     void begin(const raft::Tail& at) { making_ = at; }
     [[nodiscard]] bool has_room_for(std::uint64_t bytes) const;
-    // After begin(): writes it beside all other work, and lets go of the third. Errors as
-    // write_checkpoint()'s; it is tried again after a while, also if there is no `from`.
+    // After begin(): writes the checkpoint in the background, and deletes the third newest. Errors
+    // as write_checkpoint()'s. After an error, also one in `from`, it is due again after a while.
     runtime::Task<Result<void>> make(Result<OutgoingSnapshot> from,
                                      const std::atomic<bool>* is_over);
 
-    // On a disk that is nearly full: make_room() has something to give up, or has just done so and
-    // the log can lose what it was kept for.
+    // On a disk that is nearly full: whether make_room() has something to delete, or has just done
+    // so and the log can be truncated.
     [[nodiscard]] bool has_to_give_way() const;
-    // Gives up checkpoints, and with them the log, as far as a nearly full disk needs the space.
+    // Deletes checkpoints, and releases the log kept for them, as far as a nearly full disk needs
+    // the space.
     runtime::Task<void> make_room();
-    // Others vote now: they have everything, and what is here becomes old.
+    // Drops the checkpoints because other nodes vote now and have everything.
     runtime::Task<void> give_up();
-    // Rows of another node replace those that they were made of, also the one that is being made.
+    // Drops the checkpoints, also one being written, because another node's snapshot replaces the
+    // store.
     runtime::Task<void> forget();
-    // Whether they and the log have everything.
+    // Whether the checkpoints and the log together hold the whole metadata.
     [[nodiscard]] bool are_complete() const {
         return !is_making_void_ && (has_whole_log_ || !kept_.empty());
     }
-    // The log may lose what is up to this entry, once the store is durable up to `flushed`.
+    // Returns the entry up to which the log may be truncated, once the store is durable up to
+    // `flushed`.
     [[nodiscard]] raft::Tail needed_behind(raft::Tail flushed);
 
   private:
@@ -104,12 +110,13 @@ class Checkpoints {
     [[nodiscard]] std::uint64_t least_log_between() const;  // two checkpoints, in bytes
     [[nodiscard]] CopyPlan plan_copy(const Checkpoint& made, const kv::TableSet& tables,
                                      std::size_t* count) const;
-    // Answers what it has cost, for people.
+    // Returns a description of the cost, for people.
     runtime::Task<Result<std::string>> write_tables(OutgoingSnapshot from, CopyPlan plan, Pace pace,
                                                     Checkpoint* made);
     runtime::Task<void> remove_unused_copies();
     runtime::Task<void> drop_damaged(Pace pace);
-    // A vital one could be given up, if the copies that the newest has taken over were read.
+    // Whether a vital checkpoint could be deleted, if the copies that the newest reuses were
+    // verified.
     [[nodiscard]] bool is_room_held_by_unread() const;
     runtime::Task<void> read_newest_for_room(const std::atomic<bool>* is_over);
     [[nodiscard]] std::string dir() const { return std::string(options_.dir); }
@@ -129,7 +136,7 @@ class Checkpoints {
     bool is_one_ahead_ = false;
     bool is_asked_for_ = false;
     bool may_have_copies_ = false;
-    runtime::Time next_look_{};       // at the free space
+    runtime::Time next_look_{};       // when to check the free space again
     std::uint64_t wanted_bytes_ = 0;  // of the log, for the next one, as far as is known
     std::uint64_t since_ms_ = 0;  // cluster time of the newest, or when there was none; 0: not yet
     runtime::Time not_before_{};  // after a failure

@@ -1,6 +1,7 @@
-// Reads metadata that is not in use, without changing its files. It builds a temporary store from
-// that metadata's store or checkpoint, and applies the rest of its log. The end of a member's log
-// is applied too: nothing says whether it was committed. Control loop.
+// Reads a set of metadata files that is not in use (a "history": a Raft log with its store or
+// checkpoints), without changing those files. It builds a temporary store from that store or a
+// checkpoint, and applies the rest of the log. In the log of a cluster member that includes the
+// tail, since nothing says whether it was committed. Runs on the control loop.
 #pragma once
 
 #include <functional>
@@ -23,8 +24,8 @@ struct HistoryRows {
     bool is_complete = false;  // else damage hides its last changes, or all of them
 };
 
-// The store is made below `scratch` on the disk of `world`, and the caller removes it. Damage is no
-// error. Fails with kUnavailable as soon as `goes_on` answers false.
+// The store is made under `scratch` on the disk of `world`, and the caller removes it. Damage is
+// not an error. Fails with kUnavailable as soon as `goes_on` returns false.
 runtime::Task<Result<HistoryRows>> read_history(runtime::World* world, std::string scratch,
                                                 HistoryFiles files, std::function<bool()> goes_on);
 

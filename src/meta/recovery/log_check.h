@@ -1,5 +1,7 @@
-// Checks that the log of a lone voter has every entry after a starting point (starting_points.h),
-// and begins a new log after that point if it does not. Control loop, before the group is open.
+// Log steps of the recovery of a sole voter's damaged metadata. They check that the Raft log has
+// every entry after a starting point, which is a store, a checkpoint or the empty state
+// (starting_points.h), and begin a new log after that point if it does not. They run on the control
+// loop, before the metadata group is open.
 #pragma once
 
 #include <string>
@@ -9,34 +11,35 @@
 
 namespace hamster::meta {
 
-// Who takes part after the last entry of `log`; `members`: after entry `at`.
+// Returns the membership after the last entry of `log`, given the `members` after entry `at`.
 runtime::Task<Result<raft::Members>> members_at_log_end(raft::Log* log, raft::LogIndex at,
                                                         raft::Members members);
 
-// Files of the log that check_log_after() had set aside when it was interrupted.
+// Moves back the log files that an interrupted check_log_after() had set aside.
 runtime::Task<Result<void>> put_log_back(runtime::Disk* disk, std::string dir);
 
-// Whether the log has everything that followed `origin`. Damage in files that hold nothing of it is
-// no matter: those files are removed. Otherwise nothing changes. Answers where the log ends.
-// kPrecondition: other nodes vote too. kCorrupt, kIo: it says what is damaged or missing.
+// Checks that the log has everything that followed `origin`, and returns its last entry. Damaged
+// files that hold none of those entries are removed; nothing else changes. kPrecondition: other
+// nodes vote too. kCorrupt, kIo: the message says what is damaged or missing.
 runtime::Task<Result<raft::Tail>> check_log_after(runtime::World* control, std::string dir,
                                                   GroupOptions options, StartingPoint origin,
                                                   base::Metrics* metrics);
 
-// The log of an earlier release does not show that its last file is gone. `known`: an entry that
-// was applied. Of an earlier term than the log's end it is from before this node went on without
-// it.
+// Whether a log that ends at `end` has lost its tail, which the log of an earlier release cannot
+// show by itself. `known` is an entry that was applied. If its term is earlier than that of `end`,
+// it is from before a recovery that dropped it, and proves nothing.
 inline bool has_lost_end(const raft::Tail& end, const raft::Tail& known) {
     return known.index > end.index && known.term >= end.term;
 }
 
-// For a log that is to begin behind `origin`; before all else. Where others voted at that time the
-// node does not vote before it has what they have, or is made the only voter (sole_voter.h).
+// Writes the Raft vote for a log that is to begin after `origin`; call it before all else. If
+// others voted at that time, this node does not vote until it has caught up with them, or is made
+// the only voter (sole_voter.h).
 runtime::Task<Result<void>> vote_anew(runtime::Disk* disk, std::string dir, StartingPoint origin,
                                       base::NodeId self);
-// The next entry follows `at`, whatever was there: what went on behind it, or cannot be read, is
-// kept as raft::kDamagedLog, until there is another one to keep. To be called again after an
-// interruption.
+// Resets the log so that its next entry follows `at`. Whatever came after `at`, or cannot be read,
+// is kept as raft::kDamagedLog, until another damaged log replaces it. After an interruption, call
+// it again.
 runtime::Task<Result<void>> begin_log_after(runtime::World* control, std::string dir,
                                             GroupOptions options, raft::Tail at,
                                             base::Metrics* metrics);

@@ -1,5 +1,7 @@
-// Takes a starting point (starting_points.h) of a lone voter as far as its damaged log can still be
-// read. Such a node commits every entry that it has. Control loop, before the group is open.
+// Salvages what can still be read of a sole voter's damaged Raft log. It advances a starting point
+// (a store, a checkpoint or the empty state: starting_points.h) by the readable entries that follow
+// it. This is safe because a sole voter commits every entry that it has. Runs on the control loop,
+// before the metadata group is open.
 #pragma once
 
 #include <string>
@@ -10,11 +12,12 @@
 namespace hamster::meta {
 
 struct Salvaged {
-    StartingPoint origin;      // as it was, if the log adds nothing and is not complete
+    StartingPoint origin;      // unchanged, if the log adds nothing and is not complete
     bool is_complete = false;  // the damage has hit nothing that follows the rows
 };
 
-// Changes nothing. kPrecondition: the log shows that other nodes have come to vote.
+// Finds out how far the log can be read, and changes nothing. kPrecondition: the log shows that
+// other nodes have become voters.
 runtime::Task<Result<Salvaged>> salvage_log(runtime::Disk* disk, std::string dir,
                                             GroupOptions options, StartingPoint origin);
 // Brings `store`, which has the rows of `origin`, up to origin.at. Durable when it returns.
@@ -22,8 +25,9 @@ runtime::Task<Result<void>> apply_salvaged(runtime::World* control, std::string 
                                            GroupOptions options, StartingPoint origin,
                                            std::string store);
 
-// For `recover` on a member that has given up its log (raft/lost_log.h) and has not caught up: what
-// can be read there of the entries that follow `log`. `applied`: the store's last one.
+// For `hamster recover` on a member that has discarded its log (raft/lost_log.h) and has not caught
+// up: returns the entries after the end of `log` that can be read in the discarded one. `applied`
+// is the store's last entry.
 runtime::Task<Result<std::vector<proto::Entry>>> entries_given_up(runtime::Disk* disk,
                                                                   std::string dir, raft::Log* log,
                                                                   raft::Tail applied);

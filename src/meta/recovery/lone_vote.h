@@ -1,5 +1,7 @@
-// A new vote for a node that votes alone and cannot read its own. It has promised nobody anything,
-// and only must not use a term twice. Control loop, before the group is open.
+// Replaces the unreadable Raft vote file (term and vote) of a node that is the only voter. That is
+// safe, because such a node has promised nothing to any other. It only must not use a term twice,
+// so the new term lies far beyond the last one that is known. Runs on the control loop, before the
+// metadata group is open.
 #pragma once
 
 #include <string>
@@ -8,7 +10,7 @@
 
 namespace hamster::meta {
 
-// Does nothing unless the vote is damaged. kCorrupt: it is, and others may vote.
+// Does nothing unless the vote is damaged. Fails with kCorrupt if it is, and others may vote.
 runtime::Task<Result<void>> renew_lone_vote(runtime::World* control, std::string dir,
                                             GroupOptions options);
 

@@ -1,5 +1,6 @@
-// A node with several disks can lose its store and keep its log. It makes the store anew from its
-// own checkpoint also when others vote, because they may have lost theirs as well. Control loop.
+// Rebuilds the metadata store of a node with several disks, which can lose the disk of its store
+// and keep its Raft log. The store is rebuilt from the node's own checkpoint even if other nodes
+// vote, because they may have lost their stores as well. Runs on the control loop.
 #pragma once
 
 #include <string>
@@ -8,7 +9,7 @@
 
 namespace hamster::meta {
 
-// False: the log does not go on from any checkpoint, or is damaged.
+// Returns false if the log does not continue from any checkpoint, or is damaged.
 runtime::Task<Result<bool>> replace_lost_store(runtime::World* control, std::string dir,
                                                GroupOptions options, base::Metrics* metrics);
 

@@ -1,6 +1,7 @@
-// Opens the metadata when the store may be damaged. If other nodes vote, the rows come from them
-// (open_without_store.cc). A node that votes alone rebuilds its store from a checkpoint and the
-// log, if these hold everything that was acknowledged. Control loop.
+// Opens the metadata at the start of a node, and handles a damaged store. If other nodes vote, the
+// store will be replaced by a snapshot from them (open_without_store.cc). A sole voter rebuilds its
+// store from a checkpoint and the Raft log, if these hold everything that was acknowledged. Runs on
+// the control loop.
 #pragma once
 
 #include <string>
@@ -9,19 +10,19 @@
 
 namespace hamster::meta {
 
-// open_files(), or open_without_store() where others have the rows of a damaged store. That of a
-// node which votes alone is read, and made anew if a checkpoint and the log, or the log alone, hold
-// everything that was acknowledged. Otherwise the error says what is damaged, and what `recover`
-// could restore. A store that opens is used all the same: known_damage() says what it lacks.
-// Without options.checkpoints nothing is read or made anew.
+// Like open_files(), or open_without_store() if the store is damaged and others have the metadata.
+// The store of a sole voter is verified, and rebuilt if a checkpoint and the log, or the log alone,
+// hold everything that was acknowledged. Otherwise the error says what is damaged, and what
+// `hamster recover` could restore. A damaged store that opens is used all the same: known_damage()
+// says what it lacks. Without options.checkpoints nothing is verified or rebuilt.
 runtime::Task<Result<GroupFiles>> open_or_rebuild_files(runtime::World* control, std::string dir,
                                                         GroupOptions options,
                                                         base::Metrics* metrics);
 
-// The next start reads all of the store, however large it is. `damage`: what is known of it.
+// Makes the next start verify the whole store, however large it is. `damage`: what is known so far.
 runtime::Task<Result<void>> note_suspect(runtime::Disk* disk, std::string dir,
                                          std::string damage = {});
-// What a start has found damaged in the store and could not mend; empty: nothing.
+// Returns the damage that a start has found in the store and could not repair; empty if none.
 runtime::Task<std::string> known_damage(runtime::Disk* disk, std::string dir);
 
 }  // namespace hamster::meta

@@ -1,9 +1,10 @@
-// A rescue: the metadata is damaged and no other node has it, so the node goes back to the newest
-// state that is left. Later changes may be lost. Afterwards the node is the only voter
-// (sole_voter.h). Control loop, while the group is not open.
+// A "rescue", the disaster recovery behind `hamster recover`: the metadata is damaged and no other
+// node has it, so the node goes back to the newest state that is left. Later changes may be lost.
+// Afterwards the node is the only voter (sole_voter.h). Runs on the control loop, while the
+// metadata group is not open.
 //
-// Shards that were written after that state have no rows, so they look like garbage. They are kept
-// until the operator says that nothing newer will be restored.
+// Shards that were written after that state are unknown to it, so they look like garbage. They are
+// kept until the operator says that nothing newer will be restored.
 #pragma once
 
 #include <optional>
@@ -15,20 +16,20 @@
 
 namespace hamster::meta {
 
-// What a node that votes alone can go on from.
+// The state from which a sole voter can continue.
 struct ChosenStart {
-    StartingPoint origin;      // from which the log goes on to its end, or else the newest
-    bool is_complete = false;  // the first
-    std::string damage;        // of the log, as it was met first
+    StartingPoint origin;      // one from which the log is intact to its end, else the newest
+    bool is_complete = false;  // the log is intact from `origin` to its end
+    std::string damage;        // the first damage that was found in the log
 };
-// `store`: the one in use, if all of it is good. kPrecondition: other nodes vote too. No error is
-// about damage.
+// `store` is the store in use, if all of it verifies. kPrecondition: other nodes vote too. Damage
+// is reported in the result, never as an error.
 runtime::Task<Result<ChosenStart>> choose_starting_point(runtime::World* control, std::string dir,
                                                          GroupOptions options,
                                                          std::optional<StartingPoint> store,
                                                          base::Metrics* metrics);
-// Before the node goes on from `origin` without what followed. False: nothing says who votes now.
-// kPrecondition: others do, and `origin` does not know them.
+// Checks the voters before the node continues from `origin` and drops what followed. Returns false
+// if nothing says who votes now. kPrecondition: others vote, and `origin` does not know them.
 runtime::Task<Result<bool>> check_alone(runtime::Disk* disk, std::string dir, StartingPoint origin,
                                         base::NodeId self);
 
@@ -41,26 +42,27 @@ struct Rescue {
 };
 PastState state_of(const Rescue& rescue);
 
-// What could be done; changes nothing, but ends what was interrupted. nullopt: nothing is damaged,
-// or others have the metadata. `backup`: use this file, on `disk`, a checkpoint. kCorrupt: nothing
-// is left. kPrecondition: the backup is not for this node as it is.
+// Plans a rescue. It changes nothing, except that it finishes an interrupted one. Returns nullopt
+// if nothing is damaged, or others have the metadata. `backup` is the path on `disk` of a
+// checkpoint to use. kCorrupt: no state is left. kPrecondition: the backup does not fit this node
+// as it is.
 runtime::Task<Result<std::optional<Rescue>>> plan_rescue(runtime::World* control, std::string dir,
                                                          GroupOptions options,
                                                          base::Metrics* metrics,
                                                          runtime::Disk* disk, std::string backup);
-// Done completely when it returns. After an interruption it is finished by
-// finish_interrupted_rescue(), or nothing has been replaced yet and it is to be planned again.
+// Carries out the plan. After an interruption, either finish_interrupted_rescue() completes it, or
+// nothing has been replaced yet and it must be planned again.
 runtime::Task<Result<void>> perform_rescue(runtime::World* control, std::string dir,
                                            GroupOptions options, base::Metrics* metrics,
                                            Rescue rescue);
 
-// Before the files are opened, at each start: a rescue that has replaced the store goes on, and
-// files of the log that were set aside come back.
+// Called at each start, before the files are opened. Completes a rescue that has already replaced
+// the store, and moves back log files that were set aside.
 runtime::Task<Result<void>> finish_interrupted_rescue(runtime::World* control, std::string dir,
                                                       GroupOptions options, base::Metrics* metrics);
 
-// Cluster time of the older state that this node went on with, ms since 1970; nullopt: it did not,
-// or the operator has said that nothing newer will come.
+// Returns the cluster time, in ms since 1970, of the older state that this node went back to;
+// nullopt if it did not, or the operator has said that nothing newer will be restored.
 runtime::Task<Result<std::optional<std::uint64_t>>> rescued_to(runtime::Disk* disk,
                                                                std::string dir);
 runtime::Task<Result<void>> note_rescue(runtime::Disk* disk, std::string dir, std::uint64_t to_ms);

@@ -1,7 +1,8 @@
-// Makes a stopped replica the only voter of its group. This is the last resort when most voters, or
-// their metadata, are lost. The other members stay members and may come back (docs/adr/0029).
+// Forces a stopped replica to become the only voter of the metadata's Raft group. This is the last
+// resort, by `hamster recover`, when most voters or their metadata are lost. The other members stay
+// members and may rejoin (docs/adr/0029).
 //
-// The decision is first written to the file `verdict`. The next start appends it to the log.
+// The decision is first written to the file `verdict`. The next start appends it to the Raft log.
 #pragma once
 
 #include <cstdint>
@@ -17,13 +18,13 @@ namespace hamster::meta {
 
 using NodeRows = std::map<base::NodeId, proto::Node>;
 
-// What a replica that is not running knows, store and log together.
+// The state of a stopped replica, from its store and its log together.
 struct InspectedGroup {
     raft::Members members;
     NodeRows nodes;
     raft::Tail last;
     std::uint64_t stamp_ms = 0;        // cluster time of its last command
-    bool is_in_doubt = false;          // the others had other rows than this replica
+    bool is_in_doubt = false;          // its store is damaged, or differed from the others
     std::uint64_t date_offset_ms = 0;  // by which `stamp_ms` is ahead of its date
     bool has_lost_log = false;         // so it cannot vote
 };
@@ -35,7 +36,7 @@ runtime::Task<Result<InspectedGroup>> inspect_group(runtime::World* control, std
 runtime::Task<Result<NodeRows>> nodes_in_checkpoint(runtime::Disk* disk, std::string path,
                                                     base::ClusterId cluster);
 
-// What a recovery goes on from.
+// The state from which a recovery continues.
 struct PastState {
     proto::Recovery::Source source = proto::Recovery::STORE;
     base::LogIndex index;
@@ -43,19 +44,21 @@ struct PastState {
     std::uint64_t date_offset_ms = 0;  // by which `stamp_ms` is ahead of its date
     [[nodiscard]] std::uint64_t date_ms() const { return earlier_by(stamp_ms, date_offset_ms); }
 };
-// From its next start on, this replica votes alone, and shards that `state` does not know are kept.
-// Durable when it returns. `newest_ms`: the latest cluster time that any node is known to have
-// seen.
+// Records the decision durably. From its next start on, this replica is the only voter, and shards
+// that `state` does not know are kept. `newest_ms` is the latest cluster time that any node is
+// known to have seen.
 runtime::Task<Result<void>> write_verdict(runtime::World* control, std::string dir, PastState state,
                                           std::uint64_t newest_ms);
 // nullopt: there is none.
 runtime::Task<Result<std::optional<proto::Recovery>>> read_verdict(runtime::Disk* disk,
                                                                    std::string dir);
-// For open_group(), before the log is used. Nothing happens without a verdict.
+// Appends the recorded decision to the log, if there is one. For open_group(), before the log is
+// used.
 runtime::Task<Result<GroupFiles>> append_verdict(runtime::World* control, std::string dir,
                                                  GroupOptions options, base::Metrics* metrics,
                                                  GroupFiles files);
-// Once it is applied, and before any other node is heard.
+// Removes the file. Call it once the decision is applied, and before any message of another node is
+// received.
 runtime::Task<Result<void>> forget_verdict(runtime::Disk* disk, std::string dir);
 
 }  // namespace hamster::meta

@@ -1,5 +1,6 @@
-// The states from which a lone voter can rebuild damaged metadata: its store, a checkpoint, or the
-// empty state. Also makes a new store from one of them and puts it in use. Control loop, before the
+// The states from which a sole voter can rebuild damaged metadata by replaying its Raft log: its
+// store, a checkpoint, or the empty state. These functions verify such a starting point, build a
+// new store from it, and put that store in use. They run on the control loop, before the metadata
 // group is open.
 #pragma once
 
@@ -33,28 +34,28 @@ struct StartingPoint {
     std::uint64_t date_offset_ms = 0;  // by which `stamp_ms` is ahead of its date
 };
 
-// Each start of a node that votes alone is a term of its own: what it wrote after it had gone back
-// to an older state is newer than what it had before, whatever the indices say.
+// Compares by term first. A sole voter begins a new term at each start, so what it wrote after
+// going back to an older state counts as newer than what it had before, whatever the indices say.
 inline bool is_newer(const raft::Tail& a, const raft::Tail& b) {
     return std::pair(a.term, a.index) > std::pair(b.term, b.index);
 }
 
-// Reads all of it: an error says what is damaged. One that has no rows yet is kNothing.
+// Verifies the whole store; an error says what is damaged. A store without rows gives kNothing.
 runtime::Task<Result<StartingPoint>> examine_store(runtime::World* control, std::string dir,
                                                    GroupOptions options);
-// The same.
+// The same for a checkpoint.
 runtime::Task<Result<StartingPoint>> examine_checkpoint(runtime::World* control,
                                                         runtime::Disk* disk, std::string path);
 // The good checkpoints of this node, the newest first, and kNothing last.
 runtime::Task<std::vector<StartingPoint>> spare_starting_points(runtime::World* control,
                                                                 GroupOptions options);
 
-// Makes a store of a checkpoint, or an empty one, beside the one in use. Answers its name. Nothing
-// is left of it after an error, nor of earlier attempts.
+// Builds a store from a checkpoint, or an empty one, beside the one in use, and returns its name.
+// Nothing is left of it after an error, nor of earlier attempts.
 runtime::Task<Result<std::string>> make_store(runtime::World* control, std::string dir,
                                               GroupOptions options, StartingPoint origin);
-// Uses it from now on. Another one that was in use is kept as kDamagedStore, until there is another
-// one to keep. A crash leaves the one or the other in use.
+// use_store() switches to the store in `place`. The one that was in use is kept under this name,
+// until another damaged store replaces it. A crash leaves the one or the other in use.
 inline constexpr std::string_view kDamagedStore = "damaged-store";
 runtime::Task<Result<void>> use_store(runtime::Disk* disk, std::string dir, StoreDir place);
 

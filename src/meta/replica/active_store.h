@@ -1,7 +1,8 @@
-// The store that a replica uses now, the last entry applied to it, and the two small files that
-// describe it: `current` (store_dirs.h) and the log's anchor (log_anchor.h). A snapshot can replace
-// the store at any co_await; a reader keeps the old one alive for as long as it needs it.
-// Control loop; get() and snapshot() on any thread.
+// Owns the key-value store that a replica of the metadata uses now, and knows the last log entry
+// applied to it. It also writes the two small files that describe the store: `current`, which names
+// its directory (store_dirs.h), and the log's anchor (log_anchor.h). A Raft snapshot can replace
+// the store at any co_await; a reader keeps the old one alive for as long as it needs it. Runs on
+// the control loop; get() and snapshot() may be called on any thread.
 #pragma once
 
 #include <memory>
@@ -24,20 +25,22 @@ class ActiveStore {
 
     [[nodiscard]] std::shared_ptr<kv::Store> get() const;
     [[nodiscard]] SharedRows snapshot() const;
-    // That of get(), unless is_installing().
+    // The directory of the store that get() returns, unless is_installing().
     [[nodiscard]] std::string dir() const { return context_->dir + "/" + store_dir_.store; }
     [[nodiscard]] const raft::Tail& last_applied() const { return last_applied_; }
     void set_last_applied(const raft::Tail& entry) { last_applied_ = entry; }
 
-    // The three steps of installing a snapshot. First: the next start opens the store `name`.
+    // The three steps of installing a snapshot. First, records that the next start must open the
+    // store `name`.
     runtime::Task<Result<void>> begin_install(std::string name);
-    // Then `received` is used. Returns the store that was in use.
+    // Second, switches to `received`. Returns the store that was in use.
     std::shared_ptr<kv::Store> replace(std::shared_ptr<kv::Store> received);
-    // Last, when the log has been emptied for it.
+    // Third, after the log has been emptied, records that the installation is complete.
     runtime::Task<Result<void>> end_install();
     [[nodiscard]] bool is_installing() const { return store_dir_.is_installed; }
 
-    // To be awaited before the log loses anything. Any applied entry will do as the anchor.
+    // Writes the anchor. Must be awaited before the log is truncated. Any applied entry will do as
+    // the anchor.
     runtime::Task<Result<void>> anchor_log();
     // Removes the directories of all stores but this one and `incoming`, which may be empty.
     runtime::Task<void> remove_others(std::string incoming);

@@ -1,9 +1,10 @@
-// Applies committed entries to the store (apply/apply.h), in the order of the log and each once. It
-// keeps the answers that proposers on this node wait for, and tells the watchers what has changed.
-// Nobody hears of a change before the store has it. Control loop, unless a method says otherwise.
+// Applies committed Raft entries to the metadata store (apply/apply.h), in log order and each once.
+// It keeps the results that proposals on this node wait for, and notifies the watchers of changes,
+// but never before the store has them. Runs on the control loop, unless a method says otherwise.
 //
-// The loop does not wait for the disk here. Apply pauses while the store is behind with its writes,
-// and in front of an entry that needs cold rows, until the pool has read them (docs/adr/0102).
+// The loop never blocks on the disk here. Apply pauses while the store stalls its writes, and
+// before an entry that needs cold (uncached) rows, until the thread pool has read them
+// (docs/adr/0102).
 #pragma once
 
 #include <atomic>
@@ -35,12 +36,12 @@ class Applier {
     };
     Applier(ReplicaContext* context, Parts parts, base::Metrics* metrics);
 
-    // At the start: reads what the store says about itself.
+    // At the start: loads the state that is recorded in the store.
     Result<void> recall_state();
     // As raft::StateMachine's.
     Result<std::size_t> apply(const std::vector<proto::Entry>& entries,
                               const std::vector<bool>& wanted);
-    // Of an applied entry that was `wanted`. Once.
+    // Returns the result of an applied entry that was `wanted`. Call it once for each entry.
     proto::Answer take_answer(raft::LogIndex index);
 
     [[nodiscard]] BlobCensus& census() { return census_; }
@@ -51,7 +52,7 @@ class Applier {
     void watch_identities(std::function<void()> changed) {
         identities_changed_ = std::move(changed);
     }
-    // Members or the level may have changed.
+    // To be called when the members or the format level may have changed.
     void note_members();
     // A snapshot has replaced the rows: any user, key or master key may have changed.
     void note_new_rows();
@@ -77,9 +78,9 @@ class Applier {
     BlobCensus census_;
     std::map<std::uint64_t, proto::Answer> answers_;  // by index: of proposals that wait
     std::uint32_t level_ = kFirstLevel;
-    std::uint64_t contradictions_ = 0;          // that were told of
+    std::uint64_t contradictions_ = 0;          // inconsistencies logged so far
     std::string contradiction_;                 // the last of them
-    std::optional<runtime::Time> waits_since_;  // for space
+    std::optional<runtime::Time> waits_since_;  // for disk space
     std::uint64_t written_to_ = 0;              // the last entry that the store had by then
     std::uint64_t read_from_ = 0;               // the entries that were read ahead last
     std::uint64_t read_to_ = 0;
@@ -87,7 +88,7 @@ class Applier {
     std::function<void()> changed_;
     std::function<void()> identities_changed_;
     std::atomic<std::uint64_t> master_key_changes_ = 0;  // read on any loop
-    // By the entries that are being applied.
+    // What the entries that are being applied have changed.
     bool is_changed_ = false;
     bool are_identities_changed_ = false;
     bool is_master_key_changed_ = false;

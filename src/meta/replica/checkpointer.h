@@ -1,6 +1,7 @@
-// Decides when a replica writes a checkpoint (recovery/checkpoints.h), and how
-// much of the log must stay for the checkpoints. Only a sound store gets one. Also writes the
-// backups that the operator asks for, which always have the rows. Control loop.
+// Decides when a replica writes a checkpoint, a local copy of the whole metadata from which a
+// damaged store can be rebuilt (recovery/checkpoints.h), and how much of the Raft log must be kept
+// for the checkpoints. Only a healthy store is checkpointed. Also writes the backups that the
+// operator requests, which are always one self-contained file of rows. Runs on the control loop.
 #pragma once
 
 #include <optional>
@@ -24,19 +25,21 @@ class Checkpointer {
 
     // At the start: finds the checkpoints that are there.
     runtime::Task<void> open(raft::Log* log);
-    // The disk is nearly full, and a flush would free space: then no checkpoint is to begin.
+    // Whether the disk is nearly full and a flush would free space. No checkpoint should begin
+    // then.
     [[nodiscard]] bool needs_flush() const;
     // Begins one if it is due. `stamp_ms`: cluster time of the last applied entry.
     void maybe_checkpoint(std::uint64_t stamp_ms);
-    // Writes one that has all that is applied now, if this replica keeps any. A failure is logged.
+    // Writes a checkpoint of all that is applied now, if this replica keeps any. A failure is
+    // logged. Setting *is_over cancels it.
     runtime::Task<void> write_now(std::uint64_t stamp_ms, const std::atomic<bool>* is_over);
     // As Replica::damaged_checkpoints().
     runtime::Task<std::vector<std::string>> find_damaged(const std::atomic<bool>* is_over);
     // The log must keep what follows this entry. nullopt: it is not kept for checkpoints.
     runtime::Task<std::optional<raft::Tail>> log_to_keep(raft::Tail flushed);
-    // Gives up checkpoints as far as a nearly full disk needs the space.
+    // Deletes checkpoints as far as a nearly full disk needs the space.
     runtime::Task<void> make_room();
-    // A snapshot takes the place of the store.
+    // To be called when a snapshot replaces the store.
     runtime::Task<void> note_new_rows();
     // These three as Replica's.
     void replace_checkpoint(const std::string& path, std::uint64_t stamp_ms);

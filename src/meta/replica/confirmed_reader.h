@@ -1,9 +1,11 @@
-// Linearizable reads: rows that hold everything that was acknowledged before the call. A replica
-// that cannot confirm this with the leader, or is in doubt, answers with an error.
+// Serves linearizable reads of the metadata, by Raft's ReadIndex protocol: a view contains
+// everything that was acknowledged before the call. It returns an error if the leader cannot
+// confirm this, or if the replica distrusts its own state (store_state.h).
 //
-// The readers of one loop share a trip to the control loop, and the view that it brings. A reader
-// may join a trip only until the leader is asked: an earlier question could miss a write that was
-// acknowledged before the reader came. Control loop; view() on any loop.
+// The readers of one event loop are batched: they share one call to the control loop, and the view
+// that it returns. A reader may join a batch only until the request to the leader is sent, because
+// an earlier request could miss a write that was acknowledged before the reader came. Runs on the
+// control loop; view() may be called on any loop.
 #pragma once
 
 #include <functional>
@@ -25,12 +27,13 @@ class ConfirmedReader {
     runtime::Task<Result<View>> view();
     // `before_asking`: as in Driver::read_barrier(), for each attempt.
     runtime::Task<Result<SharedRows>> confirmed_rows(std::function<void()> before_asking = {});
-    // At the start of a lone voter: waits until everything in its log is applied.
+    // At the start of a sole voter: waits until everything in its log is applied.
     runtime::Task<Result<void>> catch_up_alone();
 
   private:
     struct Trip;
-    // The open trip of the loop. True: it is a new one, which the caller has to make.
+    // Joins the open batch of the loop. The flag is true if the batch is new: the caller must then
+    // run it.
     std::pair<std::shared_ptr<Trip>, bool> join_trip(const runtime::Executor& loop);
     void close_trip(const Trip* trip);
     runtime::Task<void> make_trip(Trip* trip);

@@ -1,7 +1,8 @@
-// Decides what happens when the store of a replica fails, is damaged, or differs from the others.
-// Where other nodes vote, the replica is in doubt until it has got their rows, and the file
-// `in-doubt` keeps it so over a restart. A node that votes alone marks its store as suspect, and
-// the next start checks all of it. docs/adr/0022 says why this is safe. Control loop.
+// Decides what happens when the metadata store of a replica fails, is corrupt, or differs from
+// those of the other replicas. If other nodes vote, the replica becomes "in doubt": it serves no
+// reads until a snapshot from the leader has replaced its store. The file `in-doubt` keeps it so
+// across a restart. A sole voter instead marks its store as suspect, and its next start verifies
+// the whole store. docs/adr/0022 says why this is safe. Runs on the control loop.
 #pragma once
 
 #include <string>
@@ -18,11 +19,12 @@ class DamageHandler {
                   SnapshotSender* sender)
         : context_(context), state_(state), store_(store), sender_(sender) {}
 
-    // At the start: the store is a stand-in for one that has `damage`.
+    // At the start: the store is an empty placeholder for one that could not be opened because of
+    // `damage`.
     void begin_without_rows(const Error& damage);
-    // At the start: the last run ended in doubt.
+    // At the start: restores the doubt with which the last run ended.
     runtime::Task<void> recall_doubt();
-    // At the start: the doubt ends without new rows, because nobody else votes any more.
+    // At the start: ends the doubt without a snapshot, because no other node votes any more.
     runtime::Task<Result<void>> give_up_doubt();
     runtime::Task<Result<void>> remove_doubt_file();
 
@@ -34,14 +36,17 @@ class DamageHandler {
     void fail_store(const Error& error);
     // A flush has failed, and the store stays in use.
     void fail_flush(const Error& error);
-    // Begins to doubt a damaged store. False: it is not damaged, or nobody else votes.
+    // Puts the replica in doubt if its store is damaged. Returns false if it is not damaged, or no
+    // other node votes.
     bool gives_up_store(const Error& error);
-    // A read has met damage. The other rows are served until a whole snapshot is here.
+    // Whether a read has met damage, and the replica serves the other rows until it has received a
+    // complete snapshot.
     [[nodiscard]] bool awaits_whole_rows() const;
-    // Called often. A leader that awaits whole rows hands over, since only a leader sends them.
+    // Called often. A leader that needs a snapshot itself transfers the leadership, since only a
+    // leader sends snapshots.
     void review_lead();
 
-    // If `error` may come from the disk, the next start reads all of the store.
+    // If `error` may come from the disk, makes the next start verify the whole store.
     void suspect_store(const Error& error);
     runtime::Task<void> note_suspicion();
 
@@ -55,7 +60,7 @@ class DamageHandler {
     SnapshotSender* sender_;
     base::Term led_term_;
     runtime::Time next_review_;     // at the earliest
-    std::uint32_t hand_overs_ = 0;  // for this damage
+    std::uint32_t hand_overs_ = 0;  // leadership transfers for this damage
 };
 
 }  // namespace hamster::meta

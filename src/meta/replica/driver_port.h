@@ -1,5 +1,7 @@
-// What raft::Driver calls in a replica. Each call is passed on to the part whose job it is. Control
-// loop.
+// The adapter through which raft::Driver, which does the I/O of the Raft core, calls into a replica
+// of the metadata. It implements the driver's transport and state machine interfaces, and passes
+// each call on to the responsible part. It also adds the leader's lock time (schema/steady_time.h)
+// to outgoing appends. Runs on the control loop.
 #pragma once
 
 #include <utility>

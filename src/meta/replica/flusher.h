@@ -1,5 +1,6 @@
-// Flushes the store after so many bytes of the log, and then lets the log drop its beginning. The
-// log loses only entries whose changes the store has on its disk. Control loop.
+// Flushes the metadata store each time that a set number of log bytes has been applied, and then
+// truncates the start of the Raft log. The store has no write-ahead log of its own, so the Raft log
+// may drop only entries whose changes the store has on disk. Runs on the control loop.
 #pragma once
 
 #include <cstdint>

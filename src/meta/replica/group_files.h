@@ -1,5 +1,5 @@
-// Opens the store and the log of a group, without starting a replica on them. Private to opening
-// and recovery.
+// Opens the store and the Raft log of the metadata group in the directory `dir`, without starting a
+// replica on them. open_group() and the recovery code use these steps; nothing else should.
 #pragma once
 
 #include <memory>
@@ -16,19 +16,20 @@ namespace hamster::meta {
 
 struct GroupFiles {
     StoreDir place;
-    proto::Applied state;   // from where on the log is needed
-    raft::Members members;  // then
+    proto::Applied state;   // the store's last applied entry; the log is needed from there
+    raft::Members members;  // as of that entry
     std::unique_ptr<kv::Store> store;
     std::unique_ptr<raft::Log> log;
-    // The store cannot be used, and `store` stands in for it: the rows are to come from others.
+    // Set if the real store cannot be used. `store` is then a placeholder until another node sends
+    // a snapshot.
     std::optional<Error> damage;
 };
 
 // kCorrupt when it is the store that is damaged.
 runtime::Task<Result<GroupFiles>> open_store(runtime::World* control, std::string dir,
                                              GroupOptions options);
-// After open_store() has met `damage`: the log, and what stands in for the store, if others have
-// its rows. kCorrupt: nobody has; it says what to do.
+// For when open_store() has failed with `damage`: opens the log and a placeholder store, if other
+// nodes have the metadata. If none has, fails with kCorrupt and a message that says what to do.
 runtime::Task<Result<GroupFiles>> open_without_store(runtime::World* control, std::string dir,
                                                      GroupOptions options, base::Metrics* metrics,
                                                      Error damage);
@@ -39,15 +40,15 @@ runtime::Task<Result<GroupFiles>> open_log(runtime::World* control, std::string 
 // The store and the log, both as they are.
 runtime::Task<Result<GroupFiles>> open_files(runtime::World* control, std::string dir,
                                              GroupOptions options, base::Metrics* metrics);
-// kUnsupported when the rows are of a later release.
+// Fails with kUnsupported if the store's format level is above `known`: a later release wrote it.
 Result<void> check_level(const kv::Store& store, std::uint32_t known);
-// Who takes part as far as the store knows; the log may know more.
+// Returns the Raft membership as the store has it; the log may have a newer one.
 Result<raft::Members> members_in(const kv::Store& store, const GroupOptions& options);
 
-// Whether the replica in `dir` is to get other rows before it is believed.
+// Whether the replica in `dir` is marked as in doubt: it needs a snapshot before it is trusted.
 runtime::Task<Result<bool>> is_noted_in_doubt(runtime::Disk* disk, std::string dir);
-// Ends such a doubt if it came from damage and `store` is whole. Else a passing fault of the
-// storage under all nodes would leave nobody to get rows from.
+// Removes that mark if it came from damage and `store` now verifies. Otherwise a transient fault of
+// the storage under all nodes would leave no node to get a snapshot from.
 runtime::Task<Result<void>> review_noted_damage(runtime::World* control, std::string dir,
                                                 kv::Store* store);
 

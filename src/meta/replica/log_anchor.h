@@ -1,6 +1,7 @@
-// The log's anchor, in the file `footing`: one applied entry, and the members after it. With the
-// anchor the log can be used although the store is damaged, so the node stays a voter while it gets
-// the rows from the others. The log never drops an entry that follows the anchor. Format:
+// Reads and writes the log's anchor (`Footing` in the schema, in the file `footing`): one applied
+// Raft entry, and the membership after it. It is kept outside the metadata store, so that the Raft
+// log can be used even if the store is damaged. The node then stays a voter while it gets a
+// snapshot from the others. The log never drops an entry that follows the anchor. Format:
 // docs/formats/data-directory.md.
 #pragma once
 
@@ -14,18 +15,19 @@
 
 namespace hamster::meta {
 
-// After the last entry that is applied to these rows. nullopt while no row says who takes part: a
-// node that was always alone has nobody to get rows from. An error: they cannot be read.
+// Returns the anchor at the last entry applied to `rows`. Returns nullopt while no row has a
+// membership: a node that was always a single-node cluster has nobody to get a snapshot from. Fails
+// if the rows cannot be read.
 Result<std::optional<proto::Footing>> log_anchor_of(const kv::Snapshot& rows);
 
 // nullopt: there is none that can be used.
 runtime::Task<std::optional<proto::Footing>> read_log_anchor(runtime::Disk* disk, std::string dir);
 runtime::Task<Result<void>> write_log_anchor(runtime::Disk* disk, std::string dir,
                                              proto::Footing anchor);
-// Whether there is one behind entry `after`, by which other nodes than `self` vote.
+// Whether there is an anchor after entry `after` that lists other voters than `self`.
 runtime::Task<bool> anchors_other_voters(runtime::Disk* disk, std::string dir, base::NodeId self,
                                          base::LogIndex after);
-// For a log that begins anew.
+// Removes the anchor, for a log that is started again.
 runtime::Task<Result<void>> forget_log_anchor(runtime::Disk* disk, std::string dir);
 
 }  // namespace hamster::meta

@@ -1,5 +1,7 @@
-// The metadata as one request sees it: each command that is proposed here names who asked for it,
-// so its records in the feed do. One loop at a time.
+// A wrapper of the metadata group for the duration of one request. It puts the identity of the
+// caller into each command that is proposed through it, so that the records in the change feed, and
+// thus the audit log, say who made the change. All other calls are passed on. Use it from one event
+// loop at a time.
 #pragma once
 
 #include <utility>
@@ -14,9 +16,9 @@ class OnBehalf final : public Group {
     OnBehalf(Group* group, proto::Caller caller) : group_(group), caller_(std::move(caller)) {}
 
     [[nodiscard]] const proto::Caller& caller() const { return caller_; }
-    // Until a command that leaves a record has been carried out.
+    // True until a command that leaves a record in the feed has succeeded.
     [[nodiscard]] bool lacks_record() const { return lacks_record_; }
-    // The request has only asked a question, or its command comes later.
+    // Declares that no record is needed: the request only reads, or its command comes later.
     void waive_record() { lacks_record_ = false; }
 
     // A command that names a caller keeps it.
@@ -36,7 +38,7 @@ class OnBehalf final : public Group {
     std::uint64_t date_now() override { return group_->date_now(); }
     std::uint64_t retention_now() override { return group_->retention_now(); }
     std::uint64_t clocks_now() override { return group_->clocks_now(); }
-    // The group is not its own.
+    // Does nothing: the wrapper does not own the group.
     runtime::Task<void> stop() override { co_return; }
 
   private:

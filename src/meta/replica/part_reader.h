@@ -1,5 +1,6 @@
-// Reads a snapshot of the rows in parts of bounded size, on the pool. It gives the last part only
-// if no row was missing (row_check.h), so that nobody takes a short copy for a whole one.
+// Reads a snapshot of the metadata in chunks ("parts") of bounded size, on the thread pool, to be
+// sent to another replica or written to a checkpoint. It returns the last part only if no row was
+// missing (row_check.h), so that an incomplete copy is never taken for a complete one.
 #pragma once
 
 #include <atomic>
@@ -12,13 +13,13 @@ namespace hamster::meta {
 
 class PartReader {
   public:
-    // `is_over` ends a long read with kUnavailable; may be null.
+    // Setting *is_over cancels a long read with kUnavailable. It may be null.
     PartReader(runtime::World* world, OutgoingSnapshot from, const std::atomic<bool>* is_over)
         : world_(world), from_(std::move(from)), is_over_(is_over) {}
 
-    // The part behind `after`, which is row number `rows_before`; nothing in front of the first
-    // one. Unless the part before ended there, all rows up to it are read again. kCorrupt: the
-    // store is damaged. One call at a time.
+    // Returns the part that follows the key `after`, which is row number `rows_before`; the first
+    // part follows no row. Unless the previous part ended there, all rows up to it are read again.
+    // kCorrupt: the store is damaged. One call at a time.
     runtime::Task<Result<proto::SnapshotPart>> read(std::uint64_t rows_before, std::string after);
 
   private:

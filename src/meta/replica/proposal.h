@@ -1,5 +1,6 @@
-// A command as bytes, ready for the log. All that takes time is done once, by whoever makes it; a
-// leader only puts its stamps in front. The result is byte for byte the serialized command. Pure.
+// A metadata command, serialized for the Raft log. The costly serialization is done once, on the
+// proposer's own thread. The leader, which has only one thread for Raft, just prepends its
+// timestamps. The result is byte for byte the serialized command. Pure.
 #pragma once
 
 #include <cstddef>
@@ -13,22 +14,24 @@ namespace hamster::meta {
 
 class Proposal {
   public:
-    // The stamps and the level that `command` may have do not count.
+    // Any timestamps and format level that `command` already has are ignored.
     explicit Proposal(proto::Command command);
 
-    // What is committed must be applied by everybody: nothing enters the log that cannot be read.
+    // Whether the bytes can be parsed again. Every replica must apply what is committed, so nothing
+    // unreadable may enter the log.
     [[nodiscard]] bool is_readable() const;
     [[nodiscard]] bool has_request_id() const { return !request_id_.empty(); }
     void set_request_id(std::string id) { request_id_ = std::move(id); }
-    // That the cluster must have.
+    // The format level that the cluster must have.
     [[nodiscard]] std::uint32_t level() const { return level_; }
     // Nearly all of its bytes.
     [[nodiscard]] std::size_t body_bytes() const { return body_.size(); }
 
-    // For the leader, when that is another node.
+    // The bytes to forward to the leader, if that is another node.
     [[nodiscard]] std::string unstamped() const;
-    // For the log. `steady_ms`: 0 where the cluster does not count lock time. `copy` and
-    // `clocks_ms`: as in Command; only these fields may stand out of order.
+    // The bytes for the log. `steady_ms` is lock time (schema/steady_time.h), or 0 if the cluster
+    // does not keep it. `copy` and `clocks_ms` are as in Command; only these fields may be out of
+    // field order.
     [[nodiscard]] std::string stamped(std::uint64_t stamp_ms, std::uint64_t steady_ms,
                                       std::uint64_t copy = 0, std::uint64_t clocks_ms = 0) const;
 

@@ -1,7 +1,7 @@
-// Takes a command to the leader's log and returns its answer. The leader stamps and appends it; any
-// other node forwards it. Every attempt has the same request id, so the command happens at most
-// once. An answer comes only after the entry is committed and applied. Control loop; propose() on
-// any loop.
+// Gets a metadata command into the leader's Raft log and returns its result. The leader timestamps
+// and appends the command; any other node forwards it to the leader. Every retry has the same
+// request id, so the command takes effect at most once. The result is returned only after the entry
+// is committed and applied. Runs on the control loop; propose() may be called on any loop.
 #pragma once
 
 #include <map>
@@ -27,14 +27,14 @@ class Proposer {
 
     // As Group's.
     runtime::Task<Result<proto::Answer>> propose(proto::Command command);
-    // A command that another node has forwarded; answers with the bytes of an Answer. The caller
-    // holds the gate.
+    // Proposes a command that another node has forwarded, and returns a serialized Answer. The
+    // caller must have entered the replica's gate.
     runtime::Task<Result<std::string>> serve(std::string payload);
     // To be called when the driver may know another leader.
     void note_leader();
 
   private:
-    // A proposal that another node has; waits for the answer, or for another leader.
+    // A proposal that was forwarded. It waits for the response, or for a change of the leader.
     struct Forwarded {
         base::NodeId leader;
         std::optional<Result<std::string>> reply;
@@ -47,9 +47,9 @@ class Proposer {
     runtime::Task<Result<proto::Answer>> propose_as_leader(const Proposal* proposal);
     runtime::Task<Result<proto::Answer>> propose_elsewhere(base::NodeId leader, std::string bytes);
     runtime::Task<void> forward(std::shared_ptr<Forwarded> forwarded, std::string bytes);
-    // Why this node takes no command at all.
+    // Returns the error if this node accepts no commands at all.
     [[nodiscard]] std::optional<Error> obstacle() const;
-    // Why not all members could apply this one.
+    // Returns an error if the command needs a higher format level than the cluster has.
     [[nodiscard]] std::optional<Error> obstacle_in(const Proposal& proposal) const;
 
     ReplicaContext* context_;

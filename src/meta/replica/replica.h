@@ -1,6 +1,8 @@
-// One node's copy of the metadata, which raft/driver keeps equal to the other copies. This
-// interface adds to Group what the cluster module needs: messages, members, sums and doubt. Control
-// loop, unless a method says otherwise.
+// One node's replica of the metadata, which Raft (raft/driver) keeps equal to the others. To the
+// reads and writes of Group, this interface adds what the cluster module needs: passing Raft
+// messages, changing the membership, comparing checksums of the state between replicas, and
+// replacing a state that is damaged or has diverged. open_group() creates it. Call it on the
+// control loop, the thread that runs Raft, unless a method says otherwise.
 #pragma once
 
 #include <atomic>
@@ -21,23 +23,25 @@ namespace hamster::meta {
 
 class BlobCensus;
 
-// What the group of one node asks of that of another.
+// The kinds of requests that one replica sends to another.
 enum class Ask : std::uint8_t { kPropose = 1, kSnapshot = 2 };
 
-// The way to the other nodes.
+// The transport to the replicas on other nodes.
 class Wire {
   public:
     virtual ~Wire() = default;
     // One-way; may get lost.
     virtual void send(proto::RaftMessage message) = 0;
-    // Whether the node is likely to answer. Only for what people are told.
+    // Whether the node is likely to respond. Used only in messages for people.
     [[nodiscard]] virtual bool is_up(base::NodeId /*node*/) const { return true; }
-    // Answered by Replica::serve() over there. After any error but kDenied it may have run or not.
+    // Sends a request to Replica::serve() on that node. After any error but kDenied, it may or may
+    // not have been executed.
     virtual runtime::Task<Result<std::string>> ask(base::NodeId to, Ask what, std::string payload,
                                                    runtime::Time deadline) = 0;
 };
 
-// Of a planted bug, which some nodes have: what they write for the owner of a version.
+// For a bug that tests plant to make replicas diverge: the nodes for which makes_other_rows() is
+// true write this as the owner of a version.
 inline constexpr std::string_view kOtherOwner = "another owner";
 inline bool makes_other_rows(const base::NodeId& node) { return node.view().back() % 4 == 1; }
 
@@ -50,52 +54,57 @@ class Replica : public Group {
 
     // Cluster time of the latest entry that is applied here, ms since 1970; 0: none is.
     [[nodiscard]] virtual std::uint64_t last_stamp() const = 0;
-    // The time by which locks end, as far as this node can prove it now; 0: not known. Any loop.
+    // Lock time, by which object locks expire, as far as this node can prove it now; 0 if unknown.
+    // Any loop.
     virtual std::uint64_t steady_now() = 0;
-    // `changed` is called after members, tokens or the trust of the metadata changed, or who votes
-    // or leads; it must not wait. One watcher.
+    // `changed` is called after the members, the join tokens or the CA in the metadata have
+    // changed, or the voters or the leader. It must not block. There is one watcher.
     virtual void watch(std::function<void()> changed) = 0;
     // The same for users and their keys.
     virtual void watch_identities(std::function<void()> changed) = 0;
-    // The level of the cluster, as far as it is applied here.
+    // The cluster's format level, as far as it is applied here.
     [[nodiscard]] virtual std::uint32_t level() const = 0;
-    // The live blobs by partition. It follows apply; somebody else must call its count_more().
+    // The counts of live blobs by partition. Apply keeps them current, but somebody else must call
+    // count_more() for the initial count.
     virtual BlobCensus& census() = 0;
     // BlobCensus::save(), if the store is sound.
     virtual Result<void> save_census() = 0;
 
-    // The sum of the state (state_sum.h) after the latest entry; nullopt: not known, or in doubt.
+    // The checksum of the state (state_sum.h) after the latest entry. sum() returns nullopt if it
+    // is unknown, or the replica is in doubt.
     struct Summed {
         raft::LogIndex index;
         std::uint64_t sum = 0;
     };
     [[nodiscard]] virtual std::optional<Summed> sum() const = 0;
-    // After an earlier entry; nullopt: not known any more, or not yet.
+    // The checksum after an earlier entry; nullopt if it is not known any more, or not yet.
     [[nodiscard]] virtual std::optional<std::uint64_t> sum_after(raft::LogIndex index) const = 0;
-    // The rows came as a snapshot up to this entry; 0: they were made here.
+    // The last entry of the snapshot that the store came from; 0 if it was built here.
     [[nodiscard]] virtual raft::LogIndex copied() const = 0;
-    // After this entry, the last time that was asked, most voters had what this replica has.
+    // The entry at which most voters had the same checksum as this replica, when last compared.
     [[nodiscard]] virtual raft::LogIndex agreed() const = 0;
     virtual void note_agreed(raft::LogIndex index) = 0;
-    // Most others have another state after that entry. This replica answers nobody any more until
-    // it has got theirs: the leader sends it when it is asked to. Not where nobody else votes.
+    // Reports that most others have a different state after that entry. This replica is then "in
+    // doubt": it serves nothing until it has their state, which the leader sends on request. Has no
+    // effect if no other node votes.
     virtual void doubt(raft::LogIndex index) = 0;
     [[nodiscard]] virtual bool is_in_doubt() const = 0;
     // For people.
     [[nodiscard]] virtual std::string_view reason_for_doubt() const = 0;
-    // The leader sends its state to such a replica, which has come to `from`. To be called again
-    // and again; who needs another one soon after has to wait for it, longer each time.
+    // On the leader: sends a snapshot to a replica in doubt, which has reached entry `from`. To be
+    // called repeatedly. A replica that soon needs another snapshot must wait, longer each time.
     virtual void send_state(base::NodeId to, raft::LogIndex from) = 0;
     // Writes all that was acknowledged before the call to a checkpoint, at once; `path` is relative
     // to the data directory. Errors as view()'s and write_checkpoint()'s.
     virtual runtime::Task<Result<CheckpointInfo>> back_up(std::string path) = 0;
-    // Whether the log and the checkpoints of this node alone have all that the store has. If not,
-    // and checkpoints are vital, it begins one.
+    // Whether this node's log and checkpoints alone suffice to rebuild the store. If not, and
+    // CheckpointOptions::are_vital, it begins a checkpoint.
     virtual bool can_rebuild_store() { return false; }
-    // This one cannot be read. It stays until a new one is written.
+    // Reports that this checkpoint cannot be read. It is kept until a new one is written.
     virtual void replace_checkpoint(const std::string& /*path*/) {}
     // Reads the kept checkpoints, and returns the paths of damaged or missing ones. It also reads
-    // their source, the store, which notes its own damage. *is_over ends this call and the next.
+    // their source, the store, which records its own damage. *is_over cancels this and
+    // replace_files().
     virtual runtime::Task<std::vector<std::string>> damaged_checkpoints(
         const std::atomic<bool>* is_over) = 0;
     // Makes these checkpoints and log files unnecessary, and removes them: it writes both
@@ -103,23 +112,28 @@ class Replica : public Group {
     // free space, so the caller must verify the outcome.
     virtual runtime::Task<void> replace_files(std::set<std::string> damaged,
                                               const std::atomic<bool>* is_over) = 0;
-    // From here on nobody waits for a leader: who has none is answered at once. Nor does a snapshot
-    // wait for space on the disk. Before stop().
+    // Prepares for stop(): from now on, requests fail at once if there is no leader, and a snapshot
+    // does not wait for disk space.
     virtual void end_waiting() = 0;
     [[nodiscard]] virtual const raft::Driver& driver() const = 0;
-    // As raft::Driver's; only where the leader is.
+    // These two as raft::Driver's, on the leader only: change the membership, and transfer the
+    // leadership.
     virtual runtime::Task<Result<void>> change_members(raft::Members next) = 0;
     virtual Result<void> transfer(base::NodeId to) = 0;
-    // As raft::Driver's.
+    // The next four as raft::Driver's. This one reports that the node's disk is failing.
     virtual void set_disk_degraded(bool is_degraded) = 0;
+    // Reports that this node was rolled back, and has forgotten votes and entries of terms before
+    // `term`. It must not lead with a log that ends before `needed`.
     virtual bool come_back(base::Term term, base::LogIndex needed) = 0;
+    // Reports an entry that was committed before this start, so that no leader may replace it.
     virtual void keep(raft::Position committed) = 0;
+    // Returns the log hash at this entry.
     virtual runtime::Task<std::uint64_t> chain_at(base::LogIndex index) = 0;
     // As GroupOptions::floor, from now on.
     virtual void set_floor(base::LogIndex index) = 0;
 };
 
-// Leads, and has the rows to do it by.
+// Whether the replica is the leader, and is not in doubt about its state.
 inline bool leads(const Replica& replica) {
     return replica.driver().core().role() == raft::Role::kLeader && !replica.is_in_doubt();
 }

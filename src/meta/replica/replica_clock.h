@@ -1,7 +1,8 @@
-// The two times of a replica: cluster time, which stamps commands (stamp_clock.h), and lock time,
-// by which object locks end (steady_time.h). Both are learnt from applied entries and from the
-// leader, and lock time also from the last run (time_note.h). Stamps and lock time never go back.
-// Control loop; the const methods on any thread.
+// The two clocks of a metadata replica. Cluster time gives commands their timestamps ("stamps",
+// stamp_clock.h). Lock time decides when object locks expire, and does not follow a wall clock that
+// jumps ahead (steady_time.h). Both are learned from applied entries and from the leader, and lock
+// time also from the previous run (time_note.h). Neither ever goes back. Runs on the control loop;
+// the const methods may be called on any thread.
 #pragma once
 
 #include <atomic>
@@ -26,12 +27,13 @@ class ReplicaClock {
     [[nodiscard]] std::uint64_t retention_now() const;
     [[nodiscard]] std::uint64_t last_stamp() const { return stamps_.last(); }
     [[nodiscard]] std::uint64_t lock_time_now() const;
-    // Lock time plus the offset of dates, as commands, heartbeats and the note carry it.
+    // Lock time plus the offset between stamps and dates: the form in which commands, heartbeats
+    // and the saved file carry it.
     [[nodiscard]] std::uint64_t steady_now() const { return steady_.at(context_->now()); }
     // For the command that the leader appends next.
     std::uint64_t next_stamp();
 
-    // At the start: reads what the last run wrote down.
+    // At the start: loads the lock time that the previous run saved.
     runtime::Task<void> recall();
     // At the start, without a store: the last cluster time that is known.
     void note_stamp(std::uint64_t stamp_ms) { stamps_.note(stamp_ms, context_->now()); }
@@ -39,8 +41,9 @@ class ReplicaClock {
     void note_applied(const proto::Applied& state);
     // Takes over the driver's cluster time.
     void note_cluster_time();
+    // Takes the leader's lock time from a Raft message.
     void hear(const proto::RaftMessage& message);
-    // At the stop, when the gate is closed: writes lock time down.
+    // At the stop, when the replica's tasks have ended: saves lock time.
     runtime::Task<void> save_at_stop();
 
   private:
@@ -57,7 +60,7 @@ class ReplicaClock {
     SteadyTime saved_;  // as the file has it
     bool is_saving_ = false;
     std::uint64_t applied_lock_ms_ = 0;
-    std::optional<proto::TimeNote> earlier_;  // of the last run, until it is judged
+    std::optional<proto::TimeNote> earlier_;  // from the previous run, until it is validated
 };
 
 }  // namespace hamster::meta

@@ -1,5 +1,7 @@
-// What all parts of one replica share: the world, the options, the Raft driver, and the gate that
-// their tasks run in. It knows none of the parts. Control loop; the atomics are read anywhere.
+// What all parts of one metadata replica (replica_impl.h) share: the runtime (clock, disk, thread
+// pool), the options, the Raft driver, and the gate, which tracks their background tasks so that a
+// stop can wait for them. It refers to none of the parts. Use it on the control loop; the atomics
+// may be read on any thread.
 #pragma once
 
 #include <atomic>
@@ -35,7 +37,7 @@ struct ReplicaContext {
     std::unique_ptr<raft::Driver> driver;  // from the start on
     std::uint64_t replayed_to = 0;         // the last entry in the log when it was opened
     std::atomic<bool> is_alone{false};     // a read needs no confirmation by other nodes
-    bool lags_behind_learners = false;     // apply waits: they may show more than this node
+    bool lags_behind_learners = false;     // apply is paused, so learners may be ahead
     bool is_ending = false;                // nothing waits for a leader any more
     std::atomic<bool> is_closing{false};   // long work is to break off
     runtime::Gate gate;

@@ -1,6 +1,7 @@
-// The one implementation of Replica. It owns the parts, starts and stops them, and passes each call
-// on to the part whose job it is. A part uses only the parts that are declared before it, and none
-// knows this class. Threads: as Group and Replica say.
+// The only implementation of Replica, one node's copy of the Raft-replicated metadata. It owns the
+// parts (proposer, applier, snapshot sender and so on), starts and stops them, and passes each call
+// on to the responsible part. A part uses only the parts that are declared before it, and none
+// knows this class. The rules for threads are those of Group and Replica.
 #pragma once
 
 #include <memory>
@@ -20,13 +21,13 @@ class ReplicaImpl final : public Replica {
     ReplicaImpl(runtime::World* control, std::string dir, GroupOptions options,
                 base::Metrics* metrics, StoreDir store_dir, std::unique_ptr<kv::Store> store);
 
-    // Before start(): the store stands in for a damaged one, and the others have the rows.
-    // `stamp_ms`: the last cluster time that is known.
+    // Before start(): declares that the store is a placeholder for a damaged one, and that other
+    // nodes have the metadata. `stamp_ms` is the last known cluster time.
     void do_without_rows(const Error& damage, std::uint64_t stamp_ms);
-    // Takes part with `log`, whose node is options.self. Once, before all else.
+    // Starts Raft on `log`, as the node options.self. Call it once, before all else.
     runtime::Task<Result<void>> start(std::unique_ptr<raft::Log> log, raft::Applied applied,
                                       base::Metrics* metrics);
-    // A lone voter: waits until everything in its log is applied.
+    // For a sole voter: waits until everything in its log is applied.
     runtime::Task<Result<void>> lead_alone() { return reader_.catch_up_alone(); }
     // Ends all tasks and the driver, and writes nothing. Instead of stop(), if the start has
     // failed.

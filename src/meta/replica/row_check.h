@@ -1,6 +1,8 @@
-// Tells from the rows of a state alone whether they are all there (docs/adr/0055). Most rows must
-// add up to the sum that one of them keeps (state_sum.h). The tables outside of the sum must fit
-// what summed rows say of them. docs/formats/keyspace.md has the rules.
+// Verifies that a copy of the metadata (a snapshot, a checkpoint or a store) is complete, using
+// only its own rows, because a scan of a damaged store can silently skip rows (docs/adr/0055). The
+// hashes of most rows must add up to the checksum that one row stores (state_sum.h). The tables
+// outside that checksum must match the counts that checksummed rows keep of them.
+// docs/formats/keyspace.md has the rules.
 #pragma once
 
 #include <cstdint>
@@ -16,15 +18,17 @@ namespace hamster::meta {
 
 class RowCheck {
   public:
-    // In the order of their keys.
+    // Adds the next row, in key order.
     void add(std::string_view key, std::string_view value);
-    // The table of this row may be left out, if the sum of all rows is set in the end.
+    // Whether this row's table matters only for the checksum. It may then be skipped, if set_sum()
+    // supplies the checksum of all rows in the end.
     static bool only_sums(std::string_view key);
     void set_sum(std::uint64_t sum) { sum_ = sum; }
-    // After the last row. kCorrupt. `what` names the rows, for people.
+    // After the last row: fails with kCorrupt if the rows are incomplete. `what` names them in the
+    // message.
     [[nodiscard]] Result<void> verdict(std::string_view what) const;
-    // The same of rows that were read from `source`. The tables that no other row counts are read
-    // once more. An error leaves its store damaged.
+    // The same for rows that were read from `source`. The tables that no other row counts are read
+    // once more. An error marks the source's store as damaged.
     [[nodiscard]] Result<void> verdict_on(const kv::Snapshot& source) const;
 
     [[nodiscard]] std::uint64_t rows() const { return rows_; }

@@ -1,5 +1,6 @@
-// Proposes a command that holds a value sealed under the cluster secret. If the secret was replaced
-// meanwhile, apply refuses the command; it is then made again under the new secret.
+// Proposes a metadata command that contains a value encrypted ("sealed") under the cluster secret,
+// such as a secret key. If the cluster secret was rotated meanwhile, apply refuses the command. It
+// is then built again, under the new secret, and retried.
 #pragma once
 
 #include <functional>
@@ -8,7 +9,7 @@
 
 namespace hamster::meta {
 
-// As Group::propose(), with what `make` returns. Any loop.
+// Like Group::propose(), with the command that `make` returns for each attempt. Any loop.
 runtime::Task<Result<proto::Answer>> propose_sealed(Group* group,
                                                     std::function<proto::Command()> make);
 

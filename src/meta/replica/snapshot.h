@@ -1,9 +1,10 @@
-// Takes a snapshot of the rows, and writes its parts (part_reader.h) into a new store. That runs on
-// the pool, so the control loop never waits for it. A large store goes as its table files instead
+// Raft snapshots of the metadata: takes one on the sender, and writes its chunks ("parts",
+// part_reader.h) into a new store on the receiver. That runs on the thread pool, so the control
+// loop never blocks on it. A large store is sent as its RocksDB table files instead of row by row
 // (tables/table_transfer.h).
 //
-// Two replicas at the same entry hold the same rows. So a transfer that broke off can go on where
-// it stopped, as long as the sender still has the snapshot.
+// Two replicas at the same log entry hold the same rows. So an interrupted transfer can resume
+// where it stopped, as long as the sender still has the snapshot.
 #pragma once
 
 #include <memory>
@@ -35,8 +36,8 @@ struct OutgoingSnapshot {
     std::uint64_t date_offset_ms = 0;  // by which `stamp_ms` is ahead of its date
 };
 
-// Takes one of `store`. `otherwise`: who votes where the rows do not say it, as those of a node
-// that was always alone. kUnavailable while nobody is known to vote.
+// Makes a snapshot of `rows`. `otherwise` is the membership to use if the rows have none, as in a
+// cluster that always had a single node. kUnavailable while no voter is known.
 Result<OutgoingSnapshot> take_snapshot(std::shared_ptr<const kv::Snapshot> rows,
                                        std::optional<proto::Membership> otherwise = std::nullopt);
 
@@ -46,8 +47,8 @@ class IncomingSnapshot {
     static runtime::Task<Result<std::unique_ptr<IncomingSnapshot>>> begin(
         runtime::World* world, std::string dir, kv::Options options, proto::SnapshotPart first);
     [[nodiscard]] bool is_of(const proto::SnapshotPart& part) const;
-    // Rows that do not follow what is there change nothing: the reply says where to go on. One call
-    // at a time.
+    // Stores a part. One that does not continue the rows received so far is ignored, and the reply
+    // says where to resume. One call at a time.
     runtime::Task<Result<proto::SnapshotReply>> take(proto::SnapshotPart part);
     // After the last part: durable and complete, or an error.
     runtime::Task<Result<void>> finish();

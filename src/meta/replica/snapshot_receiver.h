@@ -1,5 +1,6 @@
-// Receives the rows of another replica into a new store, and puts that store in place of the one in
-// use. A crash leaves either the old store or the new one in use. Control loop.
+// The receiving side of Raft's InstallSnapshot for the metadata. It writes the snapshot of another
+// replica into a new store, and then switches from the store in use to the new one. The switch is
+// atomic: a crash leaves either the old store or the new one in use. Runs on the control loop.
 #pragma once
 
 #include <memory>
@@ -12,7 +13,7 @@ namespace hamster::meta {
 
 class SnapshotReceiver {
   public:
-    // All that depends on the rows, and so has to hear of new ones.
+    // The parts that depend on the store, and must be notified when it is replaced.
     struct Parts {
         StoreState* state;
         ActiveStore* store;
@@ -26,7 +27,7 @@ class SnapshotReceiver {
     };
     SnapshotReceiver(ReplicaContext* context, Parts parts) : context_(context), parts_(parts) {}
 
-    // Answers with the bytes of a SnapshotReply. After the last part it calls Driver::install().
+    // Returns a serialized SnapshotReply. After the last part it calls Driver::install().
     runtime::Task<Result<std::string>> receive_part(proto::SnapshotPart part);
     // As raft::StateMachine's: the driver calls it when nothing else is under way.
     runtime::Task<Result<void>> install();

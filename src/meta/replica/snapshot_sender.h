@@ -1,5 +1,7 @@
-// Sends the rows of this replica to another one: to a follower whose entries are gone from the log,
-// or to a replica that is in doubt. Rows that are in doubt themselves are never sent. Control loop.
+// The sending side of Raft's InstallSnapshot for the metadata. It streams this replica's state to a
+// follower whose next entries are gone from the log, or to a replica that is "in doubt": one whose
+// own state is damaged or has diverged (store_state.h). A state that is itself in doubt is never
+// sent. Runs on the control loop.
 #pragma once
 
 #include <map>
@@ -19,10 +21,11 @@ class SnapshotSender {
     void send_to_follower(const base::NodeId& to);
     // As Replica::send_state().
     void send_to_doubter(base::NodeId to, raft::LogIndex from);
-    // The nodes that have asked for rows in the last seconds.
+    // The nodes in doubt that have requested a snapshot in the last seconds.
     [[nodiscard]] std::set<base::NodeId> nodes_in_doubt() const;
 
-    // A snapshot is kept so that a transfer that broke off can go on. These let go of them.
+    // A snapshot is kept so that an interrupted transfer can resume. These two release such
+    // snapshots.
     void drop_all() { outgoing_.clear(); }
     void drop_before(raft::LogIndex index);
 

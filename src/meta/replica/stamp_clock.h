@@ -1,10 +1,12 @@
-// The lower bound for the stamp of the next command: stamps never go back. If the cluster's clocks
-// are behind the highest stamp, for example after a fast clock was corrected, the bound moves on
-// from that stamp, a little slower than real time, until the clocks catch up. Otherwise all ages,
-// which are measured in cluster time, would stand still until then.
+// Computes the lower bound for the timestamp ("stamp") of the next metadata command, so that stamps
+// never go back. If the cluster's clocks are behind the highest stamp, for example after a fast
+// clock was corrected, the bound advances from that stamp, a little slower than real time, until
+// the clocks catch up. Otherwise all ages, which are measured in stamps, would stand still until
+// then.
 //
-// Only the leader stamps by this bound. On the other nodes cluster time is then the highest stamp
-// and moves only with commands (the collector proposes some), so all nodes agree on it. Any thread.
+// Only the leader stamps by this bound. On the other nodes cluster time is then the highest stamp,
+// and advances only with commands (the garbage collector proposes some), so all nodes agree on it.
+// Any thread.
 #pragma once
 
 #include <atomic>

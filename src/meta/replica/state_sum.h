@@ -1,7 +1,8 @@
-// The sum of the hashes of all rows. Replicas with the same sum after the same entry hold the same
-// rows (docs/adr/0019). A command updates the sum from the rows that it changes, without a scan.
-// Rows that may differ between releases are left out: remembered answers, and the replica's own
-// progress.
+// The checksum of the replicated state, by which a diverged replica is detected: the sum of the
+// hashes of all rows of the metadata. Replicas with the same sum after the same log entry hold the
+// same rows (docs/adr/0019). A command updates the sum from the rows that it changes, without a
+// scan. Rows that may differ between releases are left out: the cached results of requests, and the
+// replica's own progress. So are the tables that are erased by ranges.
 #pragma once
 
 #include <atomic>
@@ -17,16 +18,17 @@
 
 namespace hamster::meta {
 
+// Whether the row with this key is part of the checksum.
 bool is_counted(std::string_view row);
 std::uint64_t sum_of_row(std::string_view row, std::string_view value);
 // Reads everything. kUnavailable when `is_over` becomes true meanwhile.
 Result<std::uint64_t> sum_of_rows(const kv::Snapshot& rows, const std::atomic<bool>& is_over);
 
-// Nothing is missing from the sum: no older release, which does not keep it, has applied anything
-// without it, and the rows from before have been counted.
+// Whether the stored checksum covers all rows: no older release, which does not maintain it, has
+// applied an entry since, and the rows from before have been added.
 bool is_summed(const proto::Applied& state);
 
-// What a replica had at its last entries, to compare it with others that were there earlier.
+// The checksums after a replica's latest entries, for comparison with replicas that lag behind.
 class SumHistory {
   public:
     void note(base::LogIndex index, std::uint64_t sum);

@@ -1,5 +1,6 @@
-// Which directory holds the store of a group. A snapshot is received into a new directory, and
-// comes into use at once when the small file `current` is rewritten. Format:
+// Tracks which directory holds the metadata store that is in use. A Raft snapshot is received into
+// a new directory, and takes effect atomically when the small file `current` is rewritten to name
+// it. In all functions, `dir` is the directory that holds the stores and the log. Format:
 // docs/formats/data-directory.md.
 #pragma once
 
@@ -17,7 +18,7 @@ struct StoreDir {
     bool operator==(const StoreDir&) const = default;
 };
 
-// The place of a group without the file is the default one. kCorrupt.
+// Reads the file `current`; without it, returns the default. kCorrupt if it is damaged.
 runtime::Task<Result<StoreDir>> read_store_dir(runtime::Disk* disk, std::string dir);
 runtime::Task<Result<void>> write_store_dir(runtime::Disk* disk, std::string dir, StoreDir place);
 // A directory name that is not in use.
@@ -26,7 +27,7 @@ runtime::Task<Result<std::string>> free_store_name(runtime::Disk* disk, std::str
 runtime::Task<void> remove_other_stores(runtime::Disk* disk, std::string dir, std::string keep,
                                         std::string also);
 
-// A directory with the files in it. The same.
+// Removes a directory and the files in it. Likewise, what cannot be removed stays.
 runtime::Task<void> remove_with_files(runtime::Disk* disk, std::string path);
 
 }  // namespace hamster::meta

@@ -1,5 +1,6 @@
-// How far a replica can trust its store. Only a sound store gets checkpoints, and a store in doubt
-// answers no reads until the rows of another replica have replaced it. Pure.
+// A small state machine for how far a replica can trust its metadata store. Only a sound store is
+// checkpointed. A store is "in doubt" if it is damaged or differs from those of most voters, and
+// then serves no reads until a snapshot from another replica has replaced it. Pure.
 //
 //   Sound    --fail()-------------> Failed
 //   Sound, Failed --begin_doubt()-> InDoubt  --end_doubt()-----> Sound, or Failed if a write failed
@@ -14,7 +15,7 @@ namespace hamster::meta {
 
 enum class Doubt : std::uint8_t {
     kRowsDiffer,    // from those of most voters
-    kStoreDamaged,  // its files are
+    kStoreDamaged,  // its files are corrupt
 };
 
 class StoreState {
@@ -45,7 +46,7 @@ class StoreState {
         Doubt cause;
         bool has_failed;  // as Failed, too
     };
-    // A stand-in without rows has the place of a damaged store.
+    // An empty placeholder is used instead of a damaged store.
     struct NoRows {};
 
     std::variant<Sound, Failed, InDoubt, NoRows> state_;

@@ -1,5 +1,6 @@
-// The sums of this replica's rows (state_sum.h) after its latest entries, which the leader compares
-// with those of the other replicas. A sum is given out only if it covers every row. Control loop.
+// Keeps the checksums of this replica's state (state_sum.h) after its latest log entries. The
+// leader compares them with those of the other replicas, to detect one that has diverged. A
+// checksum is reported only if it covers every row. Runs on the control loop.
 #pragma once
 
 #include <memory>
@@ -18,8 +19,9 @@ class SumAudit {
              DamageHandler* damage)
         : context_(context), state_(state), store_(store), damage_(damage) {}
 
-    // For a store that is new to this run. If it does not know its sum, its rows are counted while
-    // commands go on. `is_copy`: the rows have just come from another replica.
+    // Starts on a store that was just opened or installed. If the store has no complete checksum,
+    // its rows are summed in the background while commands continue. `is_copy`: it has just come
+    // from another replica.
     Result<void> begin(bool is_copy);
     // `state`: after the entry `index`.
     void note_applied(raft::LogIndex index, const proto::Applied& state);

@@ -1,8 +1,9 @@
-// Keeps lock time over a restart (docs/adr/0024). The note holds lock time and the machine's uptime
-// at one moment. Within the same boot, this gives lock time at any later moment; so the note is
-// written only when lock time gains on the machine's clock, and at a stop. After a reboot it gives
-// only a lower bound. If the note is lost, locks last longer, never shorter. Format:
-// docs/formats/data-directory.md.
+// Saves lock time across a restart (docs/adr/0024). Lock time is the clock by which object locks
+// expire; it advances only with monotonic clocks. A small file, the "note", holds lock time and the
+// machine's uptime at one moment. Within the same boot, this gives lock time at any later moment.
+// So the file is written only when lock time gains on the machine's clock, and at a stop. After a
+// reboot it gives only a lower bound. If the file is lost, locks last longer, never shorter.
+// Format: docs/formats/data-directory.md.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +15,8 @@
 
 namespace hamster::meta {
 
-// It is at least so late now, by lock time. Never later than the machine's date, `unix_ms`: clones
-// of a running machine share a boot id, but not their uptime.
+// Returns a lower bound of the present lock time. It is never later than the machine's date,
+// `unix_ms`, because clones of a running machine share a boot id, but not their uptime.
 std::uint64_t time_proven_by(const proto::TimeNote& note, const runtime::Uptime& uptime,
                              std::uint64_t unix_ms);
 

@@ -1,4 +1,5 @@
-// What the settings of the whole cluster may be, and what they mean for a new bucket. Pure.
+// Validates, parses and formats the cluster-wide list of allowed CORS origins, and derives from the
+// cluster-wide settings those that a new bucket starts with. Pure: no I/O and no state.
 #pragma once
 
 #include <cstddef>
@@ -11,18 +12,18 @@
 
 namespace hamster::meta {
 
-// Each request of a browser is held against all of them.
+// Each request of a browser is compared with all origins.
 inline constexpr std::size_t kMaxCorsOrigins = 100;
 inline constexpr std::size_t kMaxCorsOriginBytes = 300;  // a scheme, a DNS name and a port
 
 // kInvalid says what an origin looks like.
 Result<void> check_cors_origin(std::string_view origin);
 Result<void> check_cors_origins(const proto::ClusterSettings& settings);
-// From a list with commas, or `off`. After an error the settings are of no use.
+// Parses a comma-separated list, or `off`. After an error the settings must not be used.
 Result<void> set_cors_origins(std::string_view text, proto::ClusterSettings* settings);
 std::string cors_origins_text(const proto::ClusterSettings& settings);
 
-// What a bucket begins with if its maker says nothing, in the order of the kinds.
+// The settings that a new bucket gets unless its creator chooses others, ordered by kind.
 std::vector<proto::BucketSetting> settings_of_new_bucket(const proto::ClusterSettings& settings);
 
 }  // namespace hamster::meta

@@ -1,4 +1,6 @@
-// Computes the ETag and the checksum of a multipart object from those of its parts. Pure.
+// Computes the ETag and the checksum of a multipart object from those of its parts, by the rules of
+// S3. The state machine uses this to complete a multipart upload without reading the object's
+// bytes. Pure.
 #pragma once
 
 #include <optional>

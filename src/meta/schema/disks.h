@@ -1,5 +1,6 @@
-// The disks of the members, as their rows say. A row that lists none has one: number 1, with the id
-// and the capacity of the node. Pure; any thread.
+// Looks up the disks of the cluster's members in their metadata rows (proto::Node), by node or by
+// disk id. A row that lists no disks stands for a node with one: number 1, with the id and the
+// capacity of the node. Pure; any thread.
 #pragma once
 
 #include <cstddef>
@@ -21,16 +22,16 @@ inline constexpr std::size_t kMaxDiskTextBytes = 4096;
 
 // Never empty; by number.
 std::vector<proto::Disk> disks_of(const proto::Node& node);
-// Zero: malformed.
+// Returns zero if the id is malformed.
 base::DiskId disk_id_of(const proto::Disk& disk);
 std::optional<proto::Disk> find_disk(const proto::Node& node, const base::DiskId& disk);
 // "n1/d3"; "n1" if the row lists no disks.
 std::string disk_name(const proto::Node& node, const proto::Disk& disk);
 // The active disk of the node that replaces this one. Null: there is none.
 const proto::Disk* replacement_of(const proto::Node& node, const proto::Disk& disk);
-// The operator wants it empty: it or its node is drained, or another disk replaces it.
+// Whether the disk is to be emptied: it or its node is being drained, or another disk replaces it.
 bool is_leaving(const proto::Node& node, const proto::Disk& disk);
-// Of the disks that the row lists, for people. Nullopt: they are well formed.
+// Returns a message that says what is malformed about the row's disks; nullopt if nothing is.
 std::optional<std::string> flaw_of_disks(const proto::Node& node);
 
 // All disks of some members, by id.
@@ -50,9 +51,9 @@ class DiskMap {
 
     // Null: it or its node was removed, or it is newer than these rows.
     [[nodiscard]] const Entry* find(const base::DiskId& disk) const;
-    // An unknown disk is taken for the first one of a node.
+    // An unknown disk id is taken for that of a node's first disk, which equals the node's id.
     [[nodiscard]] base::NodeId node_of(const base::DiskId& disk) const;
-    // The id of one that is unknown.
+    // Returns the id as text if the disk is unknown.
     [[nodiscard]] std::string name_of(const base::DiskId& disk) const;
     [[nodiscard]] const std::map<base::DiskId, Entry>& all() const { return disks_; }
 

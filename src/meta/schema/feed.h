@@ -1,6 +1,7 @@
-// The rules of the feed that apply and its readers share: limits, the chain, and which webhook gets
-// which record. Apply uses them, so every release must answer the same. Pure.
-// Format: docs/formats/feed.md.
+// The rules of the change feed, the ordered log of all changes from which the audit log and
+// webhooks are served: its limits, its hash chain, and which webhook gets which record. Writers and
+// readers share them. The state machine (apply) depends on them, so every release must compute the
+// same results. Pure. Format: docs/formats/feed.md.
 #pragma once
 
 #include <cstddef>
@@ -33,7 +34,7 @@ struct FeedLimits {
 // Always within the bounds above.
 FeedLimits feed_limits(const proto::ClusterSettings& settings);
 
-// Each is looked at when old records go, and has a loop on the leader.
+// Each webhook is checked whenever old records are trimmed, and has a task on the leader.
 inline constexpr std::size_t kMaxWebhooks = 100;
 inline constexpr std::size_t kMaxWebhookNameBytes = 64;
 inline constexpr std::size_t kMaxTargetBytes = 1UL << 20;  // its row: a bundle of CAs fits
@@ -47,7 +48,8 @@ bool is_webhook_name(std::string_view name);
 // The `value` of a new null version whose `replaced_ms` is that of a delete marker.
 inline constexpr std::string_view kReplacedMarker = "replaced a marker";
 
-// The chain of a record, from that of the record before it and its own serialized bytes.
+// Returns the chained hash of a record, from that of the previous record and its own serialized
+// bytes.
 std::string chain_of(std::string_view chain_before, std::string_view record);
 // Sets who caused it.
 void name_caller(const proto::Caller& caller, proto::FeedRecord* record);

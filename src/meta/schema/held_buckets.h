@@ -1,7 +1,7 @@
-// Protects locked buckets after a recovery. The recovered metadata may lack legal holds and longer
-// retention that were set later. So every bucket with object lock is held: none of its versions is
-// removed until the operator releases it (docs/adr/0030). Delete markers have no locks and no data,
-// so they may be removed.
+// Protects buckets with object lock after a recovery to older metadata, which may lack legal holds
+// and longer retention that were set later. So every such bucket is "held": none of its versions is
+// removed until the operator releases the bucket (docs/adr/0030). Delete markers have no locks and
+// no data, so they may be removed.
 #pragma once
 
 #include <string_view>
@@ -22,7 +22,8 @@ bool is_held(const proto::BucketCounters& counters, const proto::Recoveries& rec
 
 // These two for apply.
 Result<bool> is_held(const Txn& txn, const proto::BucketCounters& counters);
-// The bucket gets object lock now: no Recovery so far has cost it a lock.
+// For a bucket that gets object lock now: exempts it from all earlier recoveries, which cannot have
+// lost a lock of it.
 Result<void> begin_unheld(const Txn& txn, proto::BucketCounters& counters);
 
 }  // namespace hamster::meta

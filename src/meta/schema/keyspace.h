@@ -1,5 +1,8 @@
-// The key of each row in the ordered store. The rows of a bucket are keyed by its id first, so that
-// ranges could be split among several Raft groups. Pure. Format: docs/formats/keyspace.md.
+// Builds and parses the keys of all rows (key-value pairs) in the ordered metadata store. The first
+// byte of a key selects its table. The rows of a bucket are keyed by its id first, so that ranges
+// could be split among several Raft groups. A function named ..._row() returns the key of a row.
+// "Since level N" names the format level from which a table exists; be16, be32 and be64 are
+// big-endian integers. Pure. Format: docs/formats/keyspace.md.
 #pragma once
 
 #include <compare>
@@ -21,7 +24,8 @@ using base::UserId;
 using base::VersionId;
 using crypto::TokenId;
 
-// First byte of every row.
+// The first byte of every key. Each comment gives the rest of the key -> the value, usually by its
+// protobuf message.
 enum class Table : unsigned char {
     kBucketByName = 'b',    // name -> Bucket
     kBucketById = 'i',      // bucket id -> name
@@ -105,12 +109,12 @@ std::optional<std::string> unescape_key(std::string_view& row);
 // The id of the version that log entry `index` commits: a UUIDv7 of its stamp whose next 64 free
 // bits are the index. Byte order is commit order, within one millisecond too.
 VersionId commit_order_id(std::uint64_t stamp_ms, base::LogIndex index);
-// A request id that apply accepts until kRequestMemoryMs after `stamp_ms`.
+// Returns a request id that apply accepts until kRequestMemoryMs after `stamp_ms`.
 base::RequestId mint_request_id(std::uint64_t stamp_ms, const base::RequestId& random);
 // The first 48 bits of a UUIDv7: ms since 1970.
 std::uint64_t uuid_ms(std::string_view id);
 
-// Of a session of the console that would have lasted to `until_ms` at most.
+// Marks a console session that was ended early, and would have lasted to `until_ms` at most.
 std::string ended_session_row(std::uint64_t until_ms, std::string_view session_id);
 std::string bucket_row(std::string_view name);
 std::string bucket_id_row(const BucketId& bucket);
@@ -153,9 +157,9 @@ std::string part_row(const UploadId& upload, std::uint32_t number);
 std::string parts_of_upload(const UploadId& upload);  // prefix
 std::string finished_upload_row(const UploadId& upload);
 std::string finished_time_row(std::uint64_t finished_ms, const UploadId& upload);
-// What is to be looked at at a time, because something of it may have expired.
+// What a scheduled lifecycle check examines.
 enum class Due : unsigned char {
-    kBucket = 'b',  // all of it, to find out when; the key is empty
+    kBucket = 'b',  // the whole bucket, to schedule its checks; the key is empty
     kUploads = 'u',
     kVersions = 'v',
 };
@@ -194,8 +198,8 @@ std::optional<Geometry> geometry_of_row(std::string_view row);
 std::string user_row(const UserId& user);
 std::string user_name_row(std::string_view name);
 std::string credential_row(std::string_view access_key_id);
-// Temporary keys begin with this, which no other key does, and go on with their end: so their rows
-// lie together, and those that have ended come first.
+// The id of a temporary access key begins with this, which no other id does, and continues with its
+// expiry time. So their rows lie together, and the expired ones come first.
 inline constexpr std::string_view kTemporaryKey = "ASIA0";
 std::string temporary_key_prefix(std::uint64_t expires_ms);
 // `caller`: as in proto::KeySession; empty: all of them together.
@@ -203,7 +207,9 @@ std::string session_counts_row(std::string_view caller);
 // `kind`: of proto::Entity. An empty name gives the prefix of the kind.
 std::string entity_row(int kind, std::string_view name);
 std::string entity_id_row(std::string_view id);
-// To the name of a bucket, Difference, HeardItem and FollowedMark. An empty name gives the prefix.
+// The kinds of rows for replicating settings between sites (following.h). Their values are the name
+// of a bucket, Difference, HeardItem and FollowedMark. In following_row(), an empty name gives the
+// prefix.
 enum class Followed : unsigned char {
     kChangedBucket = 'c',
     kDifference = 'd',
@@ -234,8 +240,10 @@ std::string site_bucket_row(const BucketId& bucket);
 std::string withheld_row(const BucketId& bucket, std::string_view key, const VersionId& name);
 std::string withheld_of_bucket(const BucketId& bucket);  // prefix
 std::string link_row(std::uint64_t link);
+// A version that is pending on a replication link. `place` is its sort position within its key.
 std::string owed_row(std::uint64_t link, std::string_view key, std::string_view place);
 std::string owed_of_link(std::uint64_t link);  // prefix
+// The two queues of a link. turn_row() is the entry at the position `ticket` in one of them.
 enum class Lane : unsigned char { kFailed = 'f', kWaiting = 'w' };
 std::string turn_row(std::uint64_t link, Lane lane, std::uint64_t ticket);
 std::string turns_of_link(std::uint64_t link);  // prefix

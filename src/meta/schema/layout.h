@@ -1,5 +1,8 @@
-// Where the shards of a blob lie, as the metadata says (docs/adr/0015). Pure functions of a blob's
-// row and its partition's row; any thread.
+// Resolves on which disks the shards of a blob (the stored bytes of one object or part) lie
+// (docs/adr/0015). Each blob belongs to a partition. The layout gives each partition an ordered
+// list of disks, its slots, and shard i goes to slot i. A blob that is "not placed" lies outside
+// the layout, as one shard on one node, its holder. The founder is the node that created the
+// cluster. These are pure functions of the metadata rows of a blob and its partition; any thread.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +18,7 @@ namespace hamster::meta {
 
 // One partition of the layout. Slot i is on the disk nodes[i].
 struct PartitionPlaces {
-    // A node that may have shards of the slot which the slot's own node has not fetched yet.
+    // A former disk of a slot. It may have shards that the slot's present disk has not fetched yet.
     struct Source {
         base::Slot slot;
         base::DiskId node;
@@ -27,13 +30,14 @@ struct PartitionPlaces {
     bool operator==(const PartitionPlaces&) const = default;
 };
 
-// A live blob under the id that its shards bear; what names it is `blob.logical()` if that is set.
+// A live blob, by the id under which its shards are stored. Parts refer to it by `blob.logical()`
+// if that is set.
 struct BlobEntry {
     base::BlobId id;
     proto::Blob blob;
 };
 
-// Blobs of one geometry, live and garbage.
+// The number of blobs, live and garbage, with k data shards and m parity shards.
 struct GeometryEntry {
     std::uint32_t k = 0;
     std::uint32_t m = 0;
@@ -52,16 +56,16 @@ std::uint32_t width_of(const proto::Blob& blob);
 inline bool is_accepted_as_lost(const proto::Blob& blob) { return blob.lost_ms() != 0; }
 // Whether the slot is known to have no shard yet.
 bool is_missing(const proto::Blob& blob, base::Slot slot);
-// Whom to ask for the shard, in this order: the slot's node, then the sources of the slot; of a
-// blob that is not placed its holder, or the founder when it names none. Nobody for a slot whose
-// shard is missing, or that the blob or the partition does not have. A place may be a node that was
-// removed: it is out of reach then. `places` is of the blob's partition, from the view that the
-// blob's row was read from.
+// Returns the disks to read the slot's shard from, in this order: the slot's disk, then its
+// sources. For a blob that is not placed, it is its holder, or the founder if it names none. Empty
+// if the shard is missing, or the blob or the partition has no such slot. A disk may belong to a
+// node that was removed, and is then unreachable. `places` must be of the blob's partition, from
+// the same view as the blob's row.
 std::vector<base::DiskId> places_of(const proto::Blob& blob, const PartitionPlaces& places,
                                     base::Slot slot, const base::NodeId& founder);
 
-// What holds without a row: 1+0, every partition on the founder (zeros: nobody has been founded
-// yet, all is on this node).
+// The layout that applies while there is no row: 1+0, with every partition on the founder. A
+// founder of zeros means that none is recorded yet, and all is on this node.
 proto::Layout first_layout();
 PartitionPlaces first_places(const base::NodeId& founder);
 

@@ -1,6 +1,7 @@
-// Levels say which features all members of a cluster can apply (docs/adr/0019). Each release knows
-// the levels up to its own. The metadata holds the cluster's level, and no node makes a command, a
-// row or a file of a higher level. Pure.
+// Format levels, which make rolling upgrades safe (docs/adr/0019). A level names the features that
+// all members of a cluster can read and apply. Each release knows the levels up to its own. The
+// metadata holds the cluster's level, and no node produces a command, a row or a file of a higher
+// one. Each constant below is the level at which a feature begins. Pure.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,7 @@ inline constexpr std::uint32_t kAddsParityFrom = 3;
 inline constexpr std::uint32_t kCountsBlobsFrom = 3;
 // From this level on, a member that is leaving and has no place in the layout gets none.
 inline constexpr std::uint32_t kSparesLeavingFrom = 3;
-// From this level on, a blob says what the whole of its body hashes to.
+// From this level on, a blob's row has a hash of its whole body.
 inline constexpr std::uint32_t kHashesBodiesFrom = 4;
 // From this level on, buckets can keep old versions and lock them.
 inline constexpr std::uint32_t kVersionsFrom = 4;
@@ -29,7 +30,7 @@ inline constexpr std::uint32_t kVersionsFrom = 4;
 inline constexpr std::uint32_t kListsGarbageFrom = 4;
 // From this level on, objects can expire.
 inline constexpr std::uint32_t kExpiresFrom = 5;
-// From this level on, locks end by a time of their own.
+// From this level on, object locks expire by a clock of their own (steady_time.h).
 inline constexpr std::uint32_t kCountsLockTimeFrom = 5;
 // From this level on, bodies can be encrypted.
 inline constexpr std::uint32_t kEncryptsFrom = 5;
@@ -45,7 +46,8 @@ inline constexpr std::uint32_t kHasPoliciesFrom = 6;
 
 // From this level on, an upload remembers the request that began it.
 inline constexpr std::uint32_t kRemembersUploadStartFrom = 7;
-// From this level on, a temporary key says all that it came from, and such keys are counted.
+// From this level on, a temporary key records all that it was derived from, and such keys are
+// counted.
 inline constexpr std::uint32_t kTracesSessionsFrom = 7;
 // From this level on, every change of the operator can name the state that it was planned from.
 inline constexpr std::uint32_t kGuardsChangesFrom = 7;
@@ -61,7 +63,7 @@ inline constexpr std::uint32_t kCountsUsageFrom = 8;
 // checksum was asked for.
 inline constexpr std::uint32_t kWatchesKeysFrom = 7;
 
-// From this level on, a recovery is recorded, and the other members come back after it.
+// From this level on, a recovery is recorded, and the other members rejoin after it.
 inline constexpr std::uint32_t kRecordsRecoveriesFrom = 7;
 
 // From this level on, policies can give admin actions, sessions of the console can be ended early,
@@ -71,7 +73,7 @@ inline constexpr std::uint32_t kHasConsoleFrom = 9;
 // From this level on, the address of a member can be a host name.
 inline constexpr std::uint32_t kResolvesNamesFrom = 10;
 
-// From this level on, every change leaves a record in the feed.
+// From this level on, every change leaves a record in the change feed.
 inline constexpr std::uint32_t kHasFeedFrom = 11;
 
 // From this level on, versions can be imported and replicated.
@@ -80,29 +82,32 @@ inline constexpr std::uint32_t kTransfersFrom = 12;
 // From this level on, two clusters can be paired as sites, a version knows when its tags and locks
 // have changed, and an imported one knows its source.
 inline constexpr std::uint32_t kHasSitesFrom = 13;
-// From this level on, what had not followed to the second site outlasts a promotion, at both sites.
+// From this level on, both sites remember across a promotion which changes had not been replicated
+// to the second site.
 inline constexpr std::uint32_t kOutlastsPromotionFrom = 14;
 // From this level on, a second site makes current what is current at the first.
 inline constexpr std::uint32_t kFollowsCurrentFrom = 20;
-// From this level on, a store notes when it goes on from a copy of its files.
+// From this level on, a store records when it continues from a copy of its files.
 inline constexpr std::uint32_t kRecordsMovesFrom = 14;
-// From this level on, a receiver of replicas counts what it takes, and a second site notes what it
-// removes by itself.
+// From this level on, a receiver of replicas counts the writes that it accepts, and a second site
+// records what it removes by itself.
 inline constexpr std::uint32_t kAccountsForReplicasFrom = 14;
 
-// From this level on, an event that waits for a webhook keeps all that it will say.
+// From this level on, an event that is queued for a webhook stores all the facts that it will
+// report.
 inline constexpr std::uint32_t kKeepsEventFactsFrom = 14;
 
-// From this level on, apply judges a forced delete.
+// From this level on, apply checks the condition of a forced delete (view/forced_delete.h).
 inline constexpr std::uint32_t kJudgesForcedDeletesFrom = 14;
 
-// From this level on, keys have a name and a last use, what has ended with a user or a key stays
-// ended, and a shared link has a record of its own kind.
+// From this level on, access keys have a name and a last use, sessions that ended with a disabled
+// user or key stay ended, and a shared link has a record of its own kind.
 inline constexpr std::uint32_t kTracksKeysFrom = 14;
 
 // From this level on, a node can have several disks, and there are profiles wider than 4+2.
 inline constexpr std::uint32_t kHasDisksFrom = 15;
-// From this level on, a delete can ask that nothing of its version has changed.
+// From this level on, a delete can require that nothing of its version has changed
+// (version_mark.h).
 inline constexpr std::uint32_t kJudgesMarksFrom = 15;
 
 // From this level on, settings, identities and rules can be as MinIO has them.
@@ -115,19 +120,20 @@ inline constexpr std::uint32_t kScalesFrom = 17;
 inline constexpr std::uint32_t kWebsitesFrom = 18;
 inline constexpr std::uint32_t kCompressesFrom = 18;
 
-// From this level on, an import leaves room for the versions that it has left out.
+// From this level on, an import leaves free sort positions for the versions that it has left out.
 inline constexpr std::uint32_t kLeavesRoomFrom = 19;
-// From this level on, a replica can name the versions that lie above it against their dates.
+// From this level on, a replicated version can name the versions that are newer than it despite
+// their dates.
 inline constexpr std::uint32_t kNamesAboveFrom = 19;
 // From this level on, the cluster remembers the keys that were deleted.
 inline constexpr std::uint32_t kRemembersDeletedKeysFrom = 19;
 
 // From this level on, commands say what the clocks showed, and dates can be set back.
 inline constexpr std::uint32_t kResetsDatesFrom = 20;
-// From this level on, a master key also seals the cluster secret and the keys of the nodes.
+// From this level on, a master key also encrypts the cluster secret and the keys of the nodes.
 inline constexpr std::uint32_t kSealsFilesFrom = 20;
-// From this level on, a key knows which key has made it, and a session ends for good with the
-// policies and the token rule that it came from.
+// From this level on, an access key records which key created it, and a session ends for good with
+// the policies and the token rule that it came from.
 inline constexpr std::uint32_t kTracksMakersFrom = 20;
 // From this level on, two sites compare their identities apart from their buckets, and only the
 // buckets that have changed.
@@ -135,10 +141,10 @@ inline constexpr std::uint32_t kComparesInPartsFrom = 20;
 
 // The first release that knows the level, 1 to kLevel.
 std::string_view release_of(std::uint32_t level);
-// What a release knows, as far as this one can tell: at most kLevel.
+// The highest level that a release knows, as far as this one can tell: at most kLevel.
 std::uint32_t level_of(std::string_view release);
 
-// The highest level of all that is set in it (command_level.cc).
+// The level that a command needs: the highest of all that is set in it (command_level.cc).
 std::uint32_t level_needed_by(const proto::Command& command);
 
 }  // namespace hamster::meta

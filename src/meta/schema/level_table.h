@@ -1,8 +1,10 @@
-// The level of every command, field and enum value in commands.proto and records.proto: the first
-// level whose release knows it. Each has exactly one; level_table_test.cc fails otherwise.
+// Gives the format level (level.h) of every command, field and enum value in commands.proto and
+// records.proto: the first level whose release knows it. During a rolling upgrade, this keeps new
+// fields away from older nodes. Each has exactly one level; level_table_test.cc fails otherwise.
 //
-// level_needed_by() computes the level of a command from this table. For what only apply writes,
-// the table is the rule that apply has to keep: it writes no field above the cluster's level.
+// level_needed_by() computes the level of a command from this table. For fields that only apply
+// writes, the table is the rule that apply has to keep: it writes no field above the cluster's
+// level.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,8 @@
-// Evaluates the lifecycle rules of a bucket: which versions and uploads expire, and when. Pure.
+// Evaluates the S3 lifecycle rules of a bucket: which versions and multipart uploads expire, and
+// when. Pure.
 //
-// Days are counted as in S3: so many days after the thing was made, rounded up to the next midnight
-// UTC.
+// Days are counted as in S3: so many days after the version or upload was created, rounded up to
+// the next midnight UTC.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +26,7 @@ struct Expiry {
     const proto::Lifecycle::Rule* rule = nullptr;  // one of the rules that were given
 };
 
-// All that follows answers the first time, and nullopt for never.
+// The next four return the earliest expiry by any rule, or nullopt for never.
 
 // Of the newest version of a key, which is no delete marker.
 std::optional<Expiry> expiry_of(const proto::Lifecycle& rules, std::string_view key,
@@ -33,32 +34,35 @@ std::optional<Expiry> expiry_of(const proto::Lifecycle& rules, std::string_view 
 // Of a delete marker that is the only version of its key.
 std::optional<Expiry> expiry_of_marker(const proto::Lifecycle& rules, std::string_view key,
                                        const proto::Version& marker);
-// Of a version that is not the newest since then. `newer`: others that are not the newest either.
+// Of a version that has been noncurrent since `since_ms`. `newer` is the number of newer noncurrent
+// versions.
 std::optional<Expiry> expiry_of_noncurrent(const proto::Lifecycle& rules, std::string_view key,
                                            const proto::Version& version, std::uint64_t since_ms,
                                            std::size_t newer);
 std::optional<Expiry> expiry_of_upload(const proto::Lifecycle& rules, const proto::Upload& upload);
 
-// Whether an enabled rule selects the version as it is `after` a change, and did not `before`.
-// One that takes the place of a faster one does not count.
+// Whether an enabled rule selects the version as it is `after` a change, and did not `before`. A
+// rule that replaces one with an earlier expiry does not count.
 bool meets_another_rule(const proto::Lifecycle& rules, std::string_view key,
                         const proto::Version& before, const proto::Version& after);
 
-// When to look at a key, one version of which is not the newest since then, whatever it is.
+// Returns the times at which to check a key that has a version which is noncurrent since
+// `since_ms`, whatever that version's attributes are.
 std::vector<std::uint64_t> noncurrent_looks(const proto::Lifecycle& rules, std::string_view key,
                                             std::uint64_t since_ms);
-// Versions of the key that are not the newest since then, or longer, may have expired by now.
+// Returns the time such that versions of the key which became noncurrent then or earlier may have
+// expired by `now_ms`.
 std::optional<std::uint64_t> noncurrent_until(const proto::Lifecycle& rules, std::string_view key,
                                               std::uint64_t now_ms);
 // The most versions that a rule keeps besides the newest.
 std::size_t most_kept(const proto::Lifecycle& rules);
 
-// The midnight at `ms` or behind it.
+// The first midnight at or after `ms`.
 std::uint64_t next_midnight(const proto::Lifecycle& rules, std::uint64_t ms);
-// What all keys have in common that an enabled rule may be about; nullopt: there is no such rule.
+// The prefix common to all keys that an enabled rule may select; nullopt if there is no such rule.
 std::optional<std::string> common_prefix(const proto::Lifecycle& rules);
-// The time by which objects expire. It may be ahead of lock time (steady_time.h) by a day, so that
-// clocks that leap forward end little.
+// The time by which objects expire. It is at most a day ahead of lock time (steady_time.h), so that
+// clocks that jump forward expire little.
 std::uint64_t expiry_time(std::uint64_t stamp_ms, std::uint64_t lock_ms);
 // Within the limits that apply counts on.
 bool is_valid(const proto::Lifecycle& rules);

@@ -1,11 +1,13 @@
-// Versions that were made in another store (docs/adr/0052). Pure.
+// Identifies and orders foreign versions: object versions that were created in another store, their
+// origin, and came here by import or replication (docs/adr/0052). Pure.
 //
-// Such a version has two ids. Clients see the one of its origin, a text. Our own one, `version_id`,
-// is only its place among the versions of its key: it has the time of the origin's date, and its
-// last bit is set, which no id has that a Hamster shows.
+// Such a version has two ids. Clients see that of its origin, a text. Our internal one,
+// `version_id`, is only its *place*: its sort position among the versions of its key. The place
+// encodes the date at the origin, and its last bit is set, which is never so in an id that a
+// Hamster shows.
 //
-// A *name* is what a client calls a version, as 16 bytes: zeros for null, the bytes of 32 hex
-// digits, or else a hash of the text. A version that was made here has its id as its name.
+// A *name* is the id that clients see, as 16 bytes: zeros for null, the bytes of 32 hex digits, or
+// else a hash of the text. A version that was made here has its id as its name.
 #pragma once
 
 #include <cstddef>
@@ -25,16 +27,17 @@ inline constexpr std::uint64_t kLastForeignDateMs = 253'402'300'799'999;  // the
 
 // Printable ASCII without spaces, not too long, and neither "null" nor 32 zeros.
 bool is_origin_version(std::string_view text);
-// Not one that this store could have made.
+// Whether this store could not have generated the id.
 bool looks_foreign(std::string_view origin_version);
-// Empty: null.
+// An empty `origin_version` stands for the null version.
 base::VersionId name_of_origin(std::string_view origin_version);
 base::VersionId name_of(const proto::Version& version);
 // As in Origin: what clients see, but empty for null.
 std::string shown_id_of(const proto::Version& version);
-// The stamp at which it counts as made in the history of its key. DateMap turns it into a date.
+// The timestamp at which the version counts as created in the history of its key. DateMap turns it
+// into a date.
 std::uint64_t made_stamp_of(const proto::Version& version);
-// The same before a second site has moved it up.
+// The same before a second site (a read-only replica cluster) moved it up in the order.
 std::uint64_t first_made_stamp_of(const proto::Version& version);
 // The place that it had at that time. Its first one, if it was made later.
 std::string place_at(const proto::Version& version, std::uint64_t stamp_ms);
@@ -42,7 +45,8 @@ inline bool is_replica(const proto::Version& version) {
     return version.has_origin() && version.origin().way() == proto::Origin::REPLICATION;
 }
 
-// For a new version that is made of an old one: takes away where that came from, and went to.
+// For a new version that is copied from an old one: clears where that came from, and where it was
+// replicated to.
 void clear_history(proto::Version* version);
 
 // Whether each field can be stored, and shown in a header.
@@ -50,14 +54,15 @@ bool is_valid(const proto::Foreign& foreign);
 // Whether `here` is the version that `foreign` describes. They have the same name.
 bool is_same_version(const proto::Version& here, const proto::Foreign& foreign, std::uint64_t size);
 
+// What is known about where a foreign version belongs among the versions of its key.
 struct PlaceWish {
     base::VersionId by_date;                    // commit_order_id() of its date
     base::VersionId latest;                     // and of now
     std::optional<base::VersionId> older = {};  // the places of its neighbours, if they are here
     std::optional<base::VersionId> newer = {};
 };
-// Between the neighbours if there is room, and below all that is made later. Apply uses it, so
-// every release must answer the same.
+// Chooses a place: between the neighbours if there is one free, and below all versions that are
+// created later. Apply uses it, so every release must compute the same.
 base::VersionId place_for(const PlaceWish& wish);
 // The same for an import: it leaves room for versions that a later import fits in. `below`: the
 // next place in use below `wish.newer`.

@@ -1,6 +1,6 @@
 // The rules of usage and quotas: what a bucket adds to its owner's usage, and which writes a quota
-// refuses. Apply decides by these rules. The S3 front uses the same ones to refuse before the body.
-// Pure.
+// refuses. The state machine (apply) decides by these rules. The S3 server uses the same ones to
+// refuse a request before it reads the body. Pure.
 //
 // A quota refuses only growth. So a bucket that is above its quota can always become smaller.
 #pragma once
@@ -23,8 +23,8 @@ inline constexpr std::uint64_t kLockHourMs = 60ULL * 60 * 1000;
 // What one bucket holds. It is uncounted while its delete markers and locks are not all known.
 proto::Usage usage_of(const proto::BucketCounters& counters);
 
-// What quotas limit. Every version with data is an object here, also an old one. A delete marker is
-// none, so that no delete makes a bucket larger.
+// The amounts that quotas limit. Every version with data counts as an object, also a noncurrent
+// one. A delete marker does not, so that no delete makes a bucket larger.
 struct Stock {
     std::uint64_t bytes = 0;
     std::uint64_t objects = 0;

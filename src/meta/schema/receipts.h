@@ -1,5 +1,7 @@
-// A bucket counts what it takes from each link. A link that has heard a higher count knows that the
-// bucket has gone back: docs/formats/replicas.md. Pure.
+// Lets the sender of replication detect that the destination bucket was rolled back. The bucket
+// counts the replicated writes that it accepts from each link ("receipts"), and returns the count
+// in its responses. A sender that has seen a higher count before knows that writes were lost. Pure.
+// Protocol: docs/formats/replicas.md.
 #pragma once
 
 #include <algorithm>
@@ -9,7 +11,8 @@
 
 namespace hamster::meta {
 
-// Marks begin with 1. Few, because the counts lie in a row that each write changes.
+// A link is identified by a mark, from 1 to this. The range is small because the counts lie in a
+// row that each write changes.
 inline constexpr std::uint32_t kMaxLinkMark = 1023;
 
 inline std::uint64_t receipts_of(const google::protobuf::RepeatedPtrField<proto::Receipts>& all,

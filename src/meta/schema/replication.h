@@ -1,5 +1,7 @@
-// The limits of import and replication, and which link wants which version. Apply uses them, so
-// every release must answer the same. Pure. Format: docs/formats/transfer.md.
+// The limits of import and replication, and the matching of object versions against S3 replication
+// rules. A remote is another S3 store that is registered here, and a link connects a local bucket
+// with one bucket of a remote. The state machine (apply) uses all this, so every release must
+// compute the same results. Pure. Format: docs/formats/transfer.md.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +18,7 @@ inline constexpr std::size_t kMaxLinksOfBucket = 28;  // S3: destinations
 inline constexpr std::size_t kMaxLinks = 10'000;  // besides those of a site, one for each bucket
 inline constexpr std::size_t kMaxRemotes = 100;
 inline constexpr int kMaxSettled = 1000;              // items of one SettleCopies
-inline constexpr std::uint32_t kMaxSwept = 2000;      // versions that one SweepLink looks at
+inline constexpr std::uint32_t kMaxSwept = 2000;      // versions that one SweepLink examines
 inline constexpr std::size_t kMaxFailureBytes = 512;  // of a text for people; the rest is cut off
 inline constexpr std::uint64_t kKeptImports = 20;     // older ones go, with their reports
 inline constexpr std::uint64_t kMaxFindings = 1'000'000;  // that a report lists; more are counted
@@ -29,11 +31,12 @@ bool is_remote_name(std::string_view name);
 
 // The numbers of its links, ascending.
 std::vector<std::uint64_t> links_of(const proto::Replication& rules);
-// The link to a second site wants all. No other one wants a replica, so there are no loops, or a
-// marker of a lifecycle rule.
+// Whether the link must replicate the version. The link to a second site (the cluster's read-only
+// replica) replicates all. No other link replicates a replica, so there are no loops, nor a delete
+// marker that a lifecycle rule made.
 bool is_wanted(const proto::Replication& rules, std::uint64_t link, std::string_view key,
                const proto::Version& version);
-// Null: the link has done nothing about it.
+// Returns the version's replication state on this link; null if the link has done nothing about it.
 const proto::Copy* copy_of(const proto::Version& version, std::uint64_t link);
 
 // Whether the link would want a delete marker that a client puts on this key now.

@@ -1,4 +1,6 @@
-// The rules of a restore that apply and the planner share (docs/adr/0051). Pure.
+// Limits and helpers for restores. A restore brings the keys of a bucket back to a past point in
+// time, by adding new versions and delete markers. The background job that plans its steps and the
+// state machine that applies them share these rules (docs/adr/0051). Pure.
 #pragma once
 
 #include <cstddef>
@@ -13,13 +15,14 @@ namespace hamster::meta {
 inline constexpr std::size_t kMaxRunningRestores = 100;  // the status shows all of them
 inline constexpr int kMaxRestoreStepKeys = 1000;
 inline constexpr int kMaxRestoreStepParts = 20'000;  // more than the largest object has
-inline constexpr int kRestoreNamesKeys = 10;         // of those that are left out
+inline constexpr int kRestoreNamesKeys = 10;         // skipped keys that the result names
 inline constexpr std::size_t kMaxRestoreAskedBytes = 100;
 
 // `bytes`: of the version that comes back.
 void count_outcome(proto::Restore::Outcome outcome, std::uint64_t bytes,
                    proto::Restore::Counts* counts);
-// What a version passes on to the one that brings it back: all but its id, date and locks.
+// Returns what an old version passes on to the new one that restores it: all but its id, date and
+// locks.
 proto::Version content_of(proto::Version version);
 std::string_view word_for(proto::Restore::State state);
 std::string_view word_for(proto::Restore::Outcome outcome);

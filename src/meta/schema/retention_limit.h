@@ -1,6 +1,7 @@
-// The longest retention that may be set in a cluster. The limit judges only what is set from now
-// on: it never shortens a lock that exists. A date that a client names is taken as it is, or
-// refused. Only a bucket's default that is older than the limit is cut to it. Pure.
+// The operator's limit on how long an object lock retention may be in this cluster. It applies only
+// to what is set from now on, and never shortens an existing lock. A date that a client names is
+// either accepted as it is, or refused. Only a bucket's default retention from before the limit is
+// cut to it. Pure.
 #pragma once
 
 #include <cstdint>
@@ -27,8 +28,8 @@ std::optional<std::string> why_too_long(const proto::ClusterSettings& settings,
                                         const proto::Retention& wanted, std::uint64_t now_ms);
 std::optional<std::string> why_too_long(const proto::ClusterSettings& settings,
                                         const proto::ObjectLock& lock, std::uint64_t now_ms);
-// Whether `wanted` locks the version neither longer nor harder than it is locked already. The limit
-// does not stand in the way of that.
+// Whether `wanted` locks the version neither longer nor more strictly than it is locked already.
+// The limit does not apply to such a request.
 bool adds_nothing(const proto::Version& version, const proto::Retention& wanted);
 // For the retention that a bucket's default gives a version that is made now.
 void cut_to_limit(const proto::ClusterSettings& settings, std::uint64_t now_ms,

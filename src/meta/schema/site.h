@@ -1,5 +1,8 @@
-// What the row Site means, and the names of a pairing's parts. Apply uses this, so every release
-// must answer the same. Pure. Format: docs/formats/sites.md.
+// Interprets the metadata row `Site`, which holds this cluster's role in a pairing: two clusters,
+// of which the first site takes writes and the second is its read-only replica. Also derives the
+// names of the user and the access key with which the first site acts at the second. The state
+// machine (apply) uses this, so every release must compute the same results. Pure. Format:
+// docs/formats/sites.md.
 #pragma once
 
 #include <algorithm>
@@ -17,13 +20,13 @@ namespace hamster::meta {
 inline constexpr std::string_view kSiteRemote = "(site)";
 inline constexpr int kMaxLeftOut = 1000;
 inline constexpr int kMaxFormerPairings = 8;  // older ones go, with their users
-inline constexpr int kMaxAlterations = 64;    // of SiteNews; each answer of a second site has them
+inline constexpr int kMaxAlterations = 64;  // in SiteNews; each response of a second site has them
 inline constexpr std::size_t kMaxSiteReportBytes = 128U << 10U;  // half is for kMaxLeftOut names
 
 inline std::string site_row() { return system_row("site"); }
 inline std::string site_news_row() { return system_row("site-news"); }
 
-// It speaks to a second site, or tries to.
+// Whether this cluster sends to a second site, or tries to.
 inline bool is_first_site(const proto::Site& site) {
     return site.role() == proto::Site::FIRST || site.role() == proto::Site::HANDING_OVER ||
            site.role() == proto::Site::HANDED_OVER || site.role() == proto::Site::TAKING_BACK;
@@ -41,7 +44,7 @@ inline bool is_left_out(const proto::Site& site, std::string_view bucket) {
 inline bool is_user_of_first_site(const proto::Site& site, std::string_view user_id) {
     return is_second_site(site) && site.pairing() == user_id;
 }
-// Null: it is none.
+// Returns null if `id` is not that of a former pairing.
 inline const proto::Site::Former* former_pairing(const proto::Site& site, std::string_view id) {
     for (const proto::Site::Former& former : site.former()) {
         if (former.pairing() == id) return &former;

@@ -1,6 +1,8 @@
-// The rules for versions between two sites: which buckets are linked, which changes need consent,
-// and what only one site has. Apply uses them, so every release must answer the same. Pure.
-// Format: docs/formats/site-versions.md.
+// The rules for replicating object versions from the first site, which takes writes, to the second,
+// its read-only replica: which buckets get a replication link, which changes the second site
+// withholds until its operator consents, and which versions only the second site has. The state
+// machine (apply) uses them, so every release must compute the same results. Pure. Format:
+// docs/formats/site-versions.md.
 #pragma once
 
 #include <cstdint>
@@ -12,10 +14,10 @@ namespace hamster::meta {
 
 inline constexpr int kMaxLinkedAtOnce = 31;  // buckets of one LinkSite: an entry has 31 numbers
 
-// A second site that is further behind ends no version, and both sites raise an alarm.
+// A second site that lags further behind expires no version, and both sites raise an alarm.
 inline constexpr std::uint64_t kMostSiteLagMs = 3'600'000;
 
-// The bits of Withheld.kinds.
+// The bits of Withheld.kinds: which parts of a change wait for consent.
 inline constexpr std::uint32_t kWithheldUnlock = 1U << 0U;
 inline constexpr std::uint32_t kWithheldTags = 1U << 1U;
 inline constexpr std::uint32_t kWithheldPublicAcl = 1U << 2U;
@@ -24,11 +26,12 @@ inline constexpr std::uint32_t kWithheldMarker = 1U << 4U;
 // With kWithheldTags: they would replace those that were set while this site was the first.
 inline constexpr std::uint32_t kWithheldOverOwnTags = 1U << 5U;
 
-// What rows keep of the id of a pairing. 0 only if it is no id.
+// Returns the hash of a pairing's id, which is what rows store. 0 only if `pairing` is not an id.
 std::uint64_t mark_of_pairing(std::string_view pairing);
-// That of the pairing in which this is the second site; 0: there is none.
+// The hash of the pairing in which this cluster is the second site; 0 if there is none.
 std::uint64_t followed_pairing(const proto::Site& site);
-// That of the pairing whose Withheld rows count. They outlast it, until the site follows again.
+// The hash of the pairing whose Withheld rows count. They outlast it, until this cluster is a
+// second site again.
 inline std::uint64_t consent_pairing(const proto::Site& site) {
     return is_second_site(site) ? followed_pairing(site) : site.left_pairing();
 }
@@ -36,24 +39,26 @@ inline std::uint64_t consent_pairing(const proto::Site& site) {
 inline bool is_read_only(const proto::Site& site) {
     return is_second_site(site) || has_stepped_down(site);
 }
-// For clients. Empty: it is not.
+// The reason to give to clients; empty if the site is not read-only.
 std::string_view why_read_only(const proto::Site& site);
 
 // The Link.pairing that the bucket should have; 0: no such link.
 std::uint64_t wanted_site_link(const proto::Site& site, const proto::Bucket& bucket);
 // Null: there is none.
 const proto::Replication::Rule* site_rule_of(const proto::Replication& rules);
-// As clients have set them.
+// Returns the rules as clients have set them, without the internal rule for the second site.
 proto::Replication without_site_rule(proto::Replication rules);
 
 // For FromSite.rules: the same at both sites. 0: none of them makes delete markers.
 std::uint64_t hash_of_expiries(const proto::Lifecycle& rules);
 
-// At a second site: the bucket may hold what a first site has had, even if it does not follow now.
+// At a second site: whether the bucket may hold versions that a first site has had, even if it is
+// not replicated now.
 inline bool keeps_surplus(const proto::Site& site, const proto::BucketCounters& counters) {
     return site.was_first() || counters.pairing() != 0;
 }
-// At a second site: how many versions the first one has not shown in this pairing.
+// At a second site: counts the versions that the first site has not sent or offered in this
+// pairing.
 std::uint64_t count_only_here(const proto::Site& site, const proto::BucketCounters& counters);
 // Counts a version that has got, or has lost, this Version.pairing.
 void add_shared(std::uint64_t pairing, proto::BucketCounters* counters);

@@ -1,7 +1,8 @@
-// Lock time: the time by which object locks end (docs/adr/0024). It advances with monotonic clocks,
-// which nobody can set. If cluster time jumps ahead, lock time does not follow, so a wrong clock
-// cannot end a lock early. The leader adds it to every command and heartbeat, and every node keeps
-// it in case it becomes the leader. replica/time_note.h keeps it over a restart. Any thread.
+// Lock time: the clock by which S3 object locks expire (docs/adr/0024). It advances with monotonic
+// clocks, which nobody can set. If the cluster's wall-clock time jumps ahead, lock time does not
+// follow, so a wrong clock cannot end a lock early. The leader adds it to every command and
+// heartbeat, and every node tracks it in case it becomes the leader. replica/time_note.h saves it
+// across a restart. Any thread.
 #pragma once
 
 #include <atomic>
@@ -13,7 +14,7 @@ namespace hamster::meta {
 
 class SteadyTime {
   public:
-    // It is at least so late now, ms since 1970.
+    // Reports that lock time is at least `lock_ms` (ms since 1970) at the monotonic time `now`.
     void note(std::uint64_t lock_ms, runtime::Time now);
     // 0: nothing was noted yet.
     [[nodiscard]] std::uint64_t at(runtime::Time now) const;

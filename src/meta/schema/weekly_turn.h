@@ -1,5 +1,7 @@
-// What is known by its sum is still read once a week: each partition at its own time, by the
-// calendar, so that restarts neither repeat nor put off the work. Pure.
+// A schedule that gives each placement partition one turn a week. Background checks that normally
+// rely on a partition's counts and checksums use it to read the partition in full now and then. The
+// turns are spread over the week by the calendar, so that restarts neither repeat nor put off the
+// work. No I/O: the caller passes the time.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +15,8 @@ class WeeklyTurn {
     static constexpr std::uint64_t kWeekMs = 7ULL * 24 * 3600 * 1000;
 
     explicit WeeklyTurn(std::uint64_t unix_ms) : first_(number_at(unix_ms)), end_(first_) {}
-    // It is now the turn of those whose time has come since the last call. False: of none.
+    // Selects the partitions whose turn has come since the last call, for includes(). Returns false
+    // if there are none.
     bool advance(std::uint64_t unix_ms) {
         first_ = end_;
         end_ = number_at(unix_ms);

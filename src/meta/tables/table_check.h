@@ -1,6 +1,7 @@
-// Tells whether table files hold all rows of a state, and no others: by the checksums of their
-// blocks, and by RowCheck. If an earlier set is known to be whole, the sum follows from that one's
-// and from the rows that differ (docs/adr/0100).
+// Verifies that a set of RocksDB table files (SSTs), such as a checkpoint or a received snapshot,
+// holds all rows of one state of the metadata, and no others. It checks the block checksums, and
+// the rows with RowCheck. If an earlier set is known to be complete, the checksum of the state is
+// derived from that set's and from the rows that differ, without a full scan (docs/adr/0100).
 #pragma once
 
 #include <optional>
@@ -12,12 +13,12 @@ namespace hamster::meta {
 
 class TableCheck {
   public:
-    // `unread`: the tables whose blocks have not been verified.
+    // `unread`: the tables whose blocks have not been verified. `whole`: the earlier, complete set.
     TableCheck(kv::PlacedTables tables, std::vector<kv::TableFile> unread,
                std::optional<kv::PlacedTables> whole = std::nullopt);
 
-    // Blocks for one table, or for some milliseconds. True: they are whole. Not again after that,
-    // nor after an error: kCorrupt, kIo.
+    // Does the next piece of work, blocking for one table or for some milliseconds. Returns true
+    // when the set is verified. Do not call it after that, nor after an error (kCorrupt, kIo).
     Result<bool> step();
 
     [[nodiscard]] std::uint64_t rows_read() const { return rows_read_; }

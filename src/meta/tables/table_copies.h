@@ -1,6 +1,8 @@
-// The copies of table files that a checkpoint names. They lie beside it, in `dir`. Each belongs to
-// one of two sides, and a checkpoint has only those of its own. docs/formats/checkpoints.md.
-// Control loop.
+// Writes, verifies and restores the copies of RocksDB table files (SSTs) that make up a checkpoint
+// of a large metadata store. The copies lie beside the checkpoint file, in `dir`. Each belongs to
+// one of two sets, called sides, and a checkpoint uses only those of its own side. So the two
+// checkpoints of a node share no file, and a new one reuses the copies of the one that it replaces.
+// Runs on the control loop. Format: docs/formats/checkpoints.md.
 #pragma once
 
 #include "meta/recovery/checkpoint_file.h"
@@ -20,9 +22,10 @@ kv::PlacedTables placed_copies(runtime::Disk* disk, const std::string& dir,
 
 struct CopyPlan {
     std::uint32_t side = 1;
-    SharedTableList replaced;  // of this side: its copies are taken over. May be null
-    SharedTableList newest;    // what has changed is told from it. May be null
-    bool reads_all = false;    // of the store and of this side, and all rows
+    // the last checkpoint of this side, whose copies are reused; may be null
+    SharedTableList replaced;
+    SharedTableList newest;  // the base for the incremental check; may be null
+    bool reads_all = false;  // verify all files of the store and of this side, and all rows
 };
 struct CopiedTables {
     proto::TableList list;
@@ -30,18 +33,18 @@ struct CopiedTables {
     std::uint64_t rows_read = 0;
     bool doubts_newest = false;
 };
-// When it returns, the copies are durable and their rows are whole. Errors as write_checkpoint()'s.
+// On success, the copies are durable and verified to be complete. Errors as write_checkpoint()'s.
 runtime::Task<Result<CopiedTables>> copy_tables(runtime::World* world, std::string dir,
                                                 std::shared_ptr<const PinnedTables> from,
                                                 CopyPlan plan, Pace pace);
 
-// Whether all are there, with their sizes. `list` lives in the frame that awaits this. kCorrupt.
+// Checks that all copies exist with the right sizes; else kCorrupt. `list` must outlive the task.
 runtime::Task<Result<void>> find_copies(runtime::Disk* disk, std::string dir,
                                         const proto::TableList* list);
 // Reads one, and compares it with the checksum in its name. kCorrupt.
 runtime::Task<Result<void>> verify_copy(runtime::World* world, runtime::Disk* disk,
                                         std::string path, Pace pace = {});
-// Makes the directory `store`, on the disk of `world`, a store of them.
+// Builds a store from the copies, in the directory `store` on the disk of `world`.
 runtime::Task<Result<void>> restore_copies(runtime::World* world, runtime::Disk* disk,
                                            std::string dir, SharedTableList list,
                                            std::string store);

@@ -1,5 +1,7 @@
-// What checkpoints and snapshots of table files share: holding the files of the store, and reading
-// and writing them in pieces. Control loop.
+// A large metadata store goes into checkpoints and Raft snapshots as its RocksDB table files
+// (SSTs), not row by row. This header has what both uses share: pinning the files of the live store
+// so that they are not deleted, and reading and writing such files in pieces. Runs on the control
+// loop.
 #pragma once
 
 #include <atomic>
@@ -16,7 +18,7 @@ struct PinnedTables {
     std::shared_ptr<const kv::TableSet> set;
 };
 
-// Otherwise it is copied row by row.
+// Whether the store is to be copied as table files. Otherwise it is copied row by row.
 bool goes_as_tables(runtime::Disk* disk, const std::string& dir, const kv::Store& store,
                     const GroupOptions& options);
 // As take_snapshot(), with `tables` in place of `rows`. It has at least what was applied before the
@@ -25,11 +27,13 @@ runtime::Task<Result<OutgoingSnapshot>> take_tables(runtime::World* world,
                                                     std::shared_ptr<kv::Store> store,
                                                     std::string dir,
                                                     std::optional<proto::Membership> otherwise);
-// After a copy has failed with `error`: if the original is to blame, its store counts as damaged.
+// Called after a copy has failed with `error`. If the source file is at fault, marks its store as
+// damaged.
 runtime::Task<void> examine_original(runtime::World* world,
                                      std::shared_ptr<const PinnedTables> tables, Error error,
                                      const std::atomic<bool>* is_over);
-// Reads every block of the store's tables from the device. Damage leaves the store damaged.
+// Reads every block of the store's tables from the device, and marks the store as damaged if one is
+// bad.
 runtime::Task<void> scrub_tables(runtime::World* world, std::shared_ptr<kv::Store> store,
                                  std::string dir, const std::atomic<bool>* is_over);
 

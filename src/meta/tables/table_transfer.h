@@ -1,6 +1,7 @@
-// A snapshot of table files on its way: one run of bytes, first the list and then the files. The
-// receiver says at which offset it goes on. docs/formats/raft-messages.md. Control loop; one call
-// at a time.
+// The two ends of the transfer of a Raft snapshot that consists of RocksDB table files (SSTs). The
+// snapshot is sent as one byte stream: first the list of the files, then the files. The receiver
+// replies with the offset that it needs next, so an interrupted transfer resumes. Runs on the
+// control loop; one call at a time. Format: docs/formats/raft-messages.md.
 #pragma once
 
 #include "meta/tables/table_check.h"
@@ -11,9 +12,10 @@ namespace hamster::meta {
 class OutgoingTables {
   public:
     OutgoingTables(runtime::Disk* disk, std::shared_ptr<const PinnedTables> tables);
-    // Without bytes: it asks for the offset, or at the end for more of the check.
+    // A piece without data. It asks the receiver for its offset or, at the end, to continue its
+    // verification.
     [[nodiscard]] const proto::TablePiece& question() const { return question_; }
-    // At the end: question().
+    // Returns the piece at `offset`; question() at the end of the stream.
     runtime::Task<Result<proto::TablePiece>> read(std::uint64_t offset);
 
   private:
@@ -34,12 +36,13 @@ class IncomingTables {
           list_checksum_(first.list_checksum()),
           list_bytes_(first.list_bytes()) {}
 
-    // Two replicas with the same rows have different files.
+    // Whether the piece belongs to this transfer. Two replicas with the same rows have different
+    // files.
     [[nodiscard]] bool is_of(const proto::TablePiece& piece) const {
         return piece.list_checksum() == list_checksum_ && piece.list_bytes() == list_bytes_;
     }
-    // A piece at another offset changes nothing. True: the store is durable and whole. Not again
-    // after that, nor after an error.
+    // Stores a piece; one at another offset is ignored. Returns true when the store is durable and
+    // verified. Do not call it after that, nor after an error.
     runtime::Task<Result<bool>> take(proto::TablePiece piece);
     [[nodiscard]] std::uint64_t offset() const { return offset_; }
 

@@ -13,7 +13,8 @@ namespace hamster::meta {
 namespace {
 
 Result<void> note_alteration(Txn& txn, const std::string& bucket_id) {
-    // Below the level no row may refuse the command: replicas of older releases read none here.
+    // Below that format level, an unreadable row must not refuse the command: replicas that run an
+    // older release read no row here, and would apply it.
     const auto level = load_level(txn);
     if (!level && level.error().code != Code::kContradiction) return std::unexpected(level.error());
     if (level.value_or(kFirstLevel) < kAccountsForReplicasFrom) return {};

@@ -1,12 +1,15 @@
-// What a receiver of replicas notes, so that its sender can learn that a copy is no longer as it
-// was sent. docs/formats/replicas.md and sites.md. Private to apply.
+// Bookkeeping on the receiving side of replication, which lets the sender learn that a replica is
+// no longer as it was sent. A bucket counts the replicated writes that it accepts
+// (schema/receipts.h), and a second site (the read-only replica of another cluster) records the
+// buckets in which it has deleted a version, changed a legal hold or accepted a loss on its own.
+// Private to apply. Formats: docs/formats/replicas.md and sites.md.
 #pragma once
 
 #include "meta/apply/apply_parts.h"
 
 namespace hamster::meta {
 
-// After each command that has succeeded.
+// Updates that bookkeeping. Called after each command that has succeeded.
 Result<void> account_for(Txn& txn, const proto::Command& command);
 
 }  // namespace hamster::meta

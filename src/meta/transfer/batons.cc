@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::size_t kMaxBatonBytes = 1024;
 
-// The one that has rested longest goes.
+// At the limit, evicts the token that was written longest ago.
 Result<void> make_room_for_baton(Txn& txn, std::string_view kind) {
     const std::string all = baton_row(kind);
     TRY_ASSIGN(const auto rows, txn.scan(all, after_prefix(all), kMaxBatons));

@@ -1,4 +1,7 @@
-// Applies the command that stores a baton. Private to apply.
+// Applies the command that stores a fencing token (`Baton` in the schema), by which the receiver of
+// replication tells its sender from a clone of that sender (view/batons.h). The command is a
+// compare-and-swap: it is refused unless the stored token still has the value that the command
+// names. Private to apply.
 #pragma once
 
 #include "meta/apply/apply_parts.h"

@@ -1,5 +1,7 @@
-// The list of the buckets whose description has changed last, at both sites. With it, the jobs that
-// compare the sites read only those (docs/formats/description.md#changed-buckets).
+// A ring buffer, stored in the metadata, of the buckets whose settings changed most recently. Both
+// clusters of a site pairing keep it: the first site, which takes writes, and the second, its
+// read-only replica. The jobs that compare the settings of the two read only these buckets instead
+// of all (docs/formats/description.md#changed-buckets).
 #pragma once
 
 #include <string_view>
@@ -9,9 +11,9 @@
 
 namespace hamster::meta {
 
-// Before the command is applied. It changes `head`, which the caller stores.
+// Adds the buckets that `command` is about to change. Updates `head`, which the caller stores.
 Result<void> note_changed_buckets(Txn& txn, const proto::Command& command, proto::Following* head);
-// The same for one bucket, at a level that has the list. An empty name is passed over.
+// Adds one bucket; only at a format level that has the list. An empty name is ignored.
 void note_changed_bucket(Txn& txn, std::string_view name, proto::Following* head);
 
 }  // namespace hamster::meta

@@ -37,7 +37,8 @@ Result<bool> tell_second_site(Txn& txn, const BucketId& bucket, const std::strin
     return is_doubted && !(report.ParseFromString(news.report()) && report.follows_current());
 }
 
-// It keeps the locks too: they are part of what a client gets.
+// Adds a copy of the version as the newest one. The copy keeps the locks too, because clients see
+// them.
 Answered add_same_again(Txn& txn, const std::string& row, KeyVersions& versions) {
     TRY_ASSIGN(const auto old, txn.load<proto::Version>(row));
     if (!old) return Txn::contradiction(row);
@@ -71,7 +72,7 @@ Result<void> doubt_links(Txn& txn, const BucketId& bucket, const std::string& ke
         if (is_to_site && next) {
             TRY_ASSIGN(is_doubted, tell_second_site(txn, bucket, key, *next, is_doubted));
         } else if (is_to_site && !is_doubted) {
-            // The second site may not have heard yet that this last marker had become current.
+            // The second site may not have learned yet that this last marker had become current.
             TRY_ASSIGN(is_doubted, txn.exists(owed_row(number, key, place_of(gone))));
         }
         if (!is_doubted) continue;
@@ -100,7 +101,8 @@ Answered apply_note_comparison(Txn& txn, const proto::NoteComparison& command) {
         link->set_differences(std::max(link->differences(), command.differences()));
         link->clear_mendable();
     } else {
-        // It may have begun before another one that has ended: then doubts come back.
+        // This comparison may have begun before another one that has already ended. The doubts that
+        // the other one cleared then come back.
         link->set_doubts_cleared(std::min(command.doubts(), link->doubts()));
         link->set_differences(command.differences());
         link->set_mendable(command.mendable());

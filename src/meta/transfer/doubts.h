@@ -1,5 +1,8 @@
-// Whether a link that owes nothing is up to date. Deleting a version never follows, so the remote
-// may serve another object afterwards. Only a comparison tells. Private to apply.
+// Tracks whether a replication link (from a bucket here to a bucket in a remote store) may have
+// diverged although nothing is pending on it. The permanent deletion of a version is never
+// replicated, so afterwards the remote may serve a different object for that key. Apply counts such
+// an event as a "doubt" of the link, and only a full comparison of the two buckets clears it.
+// Private to apply.
 #pragma once
 
 #include <optional>
@@ -11,12 +14,13 @@
 
 namespace hamster::meta {
 
-// The newest version of a key is about to go, in a bucket that has_replication. A second site is
-// owed `next` instead of getting a doubt, if it follows what is current.
+// Called before `gone`, the newest version of a key, is deleted in a bucket that has_replication.
+// Adds a doubt to each link that may diverge. If the link leads to a second site that tracks which
+// version is current, `next` is queued for it instead.
 Result<void> doubt_links(Txn& txn, const BucketId& bucket, const std::string& key,
                          const proto::Version& gone, const std::optional<proto::Version>& next);
 
-// All versions are owed again. What that does not mend remains a difference.
+// Records that all versions are queued again. The differences that this cannot repair stay counted.
 void note_mending(const Txn& txn, proto::Link* link);
 
 Answered apply_note_comparison(Txn& txn, const proto::NoteComparison& command);

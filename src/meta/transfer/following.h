@@ -1,5 +1,8 @@
-// Applies the commands by which a second site follows settings and identities, and counts the
-// changes of these at either site (docs/formats/description.md). Private to apply.
+// Applies the commands that replicate settings and identities from the first site, which takes
+// writes, to the second, its read-only replica. The first site sends them as a "description", a set
+// of items with digests. The second stores it, and a background job then makes the local changes.
+// At both sites a revision number counts the changes of settings and identities. Private to apply.
+// Format: docs/formats/description.md.
 #pragma once
 
 #include <string_view>
@@ -11,12 +14,13 @@ namespace hamster::meta {
 Answered apply_hear_description(Txn& txn, const proto::HearDescription& command);
 Answered apply_note_following(Txn& txn, const proto::NoteFollowing& command);
 
-// Before each command. Refuses one whose `follows_at` is not the revision any more.
+// Called before each command, to advance the revision if necessary. Refuses a command that was
+// planned at another revision (`follows_at`) than the present one.
 Answered count_revision(Txn& txn, const proto::Command& command);
-// A second site then takes what it could not store before.
+// Called when the format level rises: a second site then accepts what it could not store before.
 Result<void> count_new_level(Txn& txn);
 
-// As in meta/view/following.h.
+// Whether this is a second site, and the bucket or identity `id` is replicated from the first.
 Result<bool> is_followed(const Txn& txn, std::string_view id);
 
 }  // namespace hamster::meta

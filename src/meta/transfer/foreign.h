@@ -1,7 +1,9 @@
-// Adds versions from other stores, and lets their tags and locks follow. Private to apply.
+// Stores foreign versions: object versions that were created in another store and arrive by import
+// or replication, keeping their id and date (schema/origin.h). Also applies later changes of their
+// tags and object locks. Private to apply.
 //
-// Such a version never replaces one that has an id, nor one that a client has written here. Only an
-// import replaces a null version, which came from elsewhere too.
+// A foreign version never replaces a version that has an id, nor one that a client has written
+// here. Only an import replaces a null version, and only one that is foreign too.
 #pragma once
 
 #include <string>
@@ -11,24 +13,27 @@
 
 namespace hamster::meta {
 
-// All of them outlive the call. The caller puts the counters.
+// The key that a foreign version is added to. All referenced objects outlive the call, and the
+// caller stores the counters.
 struct ForeignKey {
     const BucketId& bucket;
     const std::string& key;
     proto::BucketCounters& counters;
     KeyVersions& versions;  // loaded
 };
-// Its blobs have been taken. Answers as a PUT does, or refuses.
+// Adds a version whose blob references were already taken. Returns the answer of a PUT, or a
+// refusal.
 Answered add_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
                      const proto::Foreign& foreign);
 
 Answered apply_follow_foreign(Txn& txn, const proto::FollowForeign& command);
 
-// The second halves of these two, for what is well formed and welcome.
-// `is_accepted`: as in from_site.h.
+// place_foreign() and follow_version() are the second halves of the two functions above, for
+// commands that are already validated and permitted. `is_accepted`: the operator has consented to
+// this very change (from_site.h).
 Answered place_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
                        const proto::Foreign& foreign, bool is_accepted);
-// What may get weaker.
+// Which tags and locks of the local version the sender may change or weaken.
 struct Followable {
     proto::Replicas terms;
     News news;
@@ -36,10 +41,11 @@ struct Followable {
 Answered follow_version(Txn& txn, const BucketId& bucket, const proto::FollowForeign& command,
                         proto::Version here, const Followable& followable);
 
-// The place of the version that another store calls `name`; nullopt: it is not here.
+// Returns the sort position, among the versions of the key, of the version that the other store
+// calls `name`; nullopt if it is not here.
 Result<std::optional<VersionId>> place_of_neighbour(const Txn& txn, const ForeignKey& at,
                                                     const std::string& name);
-// `place`, or the nearest free one below it; nullopt: there is no room.
+// Returns the position `place`, or the nearest free one below it; nullopt if none is free.
 Result<std::optional<VersionId>> first_free_place(const Txn& txn, const ForeignKey& at,
                                                   VersionId place);
 

@@ -1,20 +1,23 @@
-// What a second site does with a version of the first, beyond what it does with any replica: it
-// takes owner and ACL, notes that both sites have it, and lets harmful changes wait. Private to
-// apply.
+// Applies a version that the first site of a pairing, which takes writes, has sent to the second,
+// its read-only replica. In addition to ordinary replication (foreign.h), the second site takes
+// over the owner and the ACL, and marks the version as present at both sites. A change that could
+// unlock, expire or publish the version is withheld until the operator consents (withheld.h).
+// Private to apply.
 #pragma once
 
 #include "meta/transfer/foreign.h"
 
 namespace hamster::meta {
 
-// `is_accepted`: the operator has consented to this very change.
+// In all functions, `is_accepted` means that the operator has consented to this very change.
 
-// Completes a new version. False: it is a marker, and waits.
+// Fills in the owner, ACL and pairing of a new version. Returns false if it is a delete marker that
+// must wait for consent.
 Result<bool> admit_from_site(Txn& txn, const ForeignKey& at, const proto::Foreign& foreign,
                              bool is_accepted, proto::Version* version);
 Answered follow_from_site(Txn& txn, const BucketId& bucket, proto::FollowForeign change,
                           proto::Version here, bool is_accepted);
-// Judges it again. After a refusal, the row is of no use any more.
+// Evaluates a withheld change again. After a refusal, the caller can drop its row.
 Answered retry_withheld(Txn& txn, const BucketId& bucket, const proto::Withheld& row,
                         bool is_accepted);
 

@@ -28,7 +28,8 @@ Result<std::uint32_t> kinds_waiting(const Txn& txn, const std::string& row) {
     return waiting ? waiting->kinds() : 0U;
 }
 
-// No allowance covers what the sender may only have forgotten. No consent shortens COMPLIANCE.
+// An allowance (the operator's standing consent) does not cover an unlock that may only be a change
+// that the sender has lost. A COMPLIANCE retention is never shortened, even with consent.
 bool unlock_waits(const Txn& txn, const proto::Version& here, const proto::FollowForeign& change,
                   bool is_allowed) {
     if (base::planted(base::Bug::kUnlockFollows)) return false;

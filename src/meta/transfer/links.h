@@ -1,5 +1,7 @@
-// Makes and removes the links that the replication rules of a bucket name, sweeps a bucket for
-// them, and notes what has arrived. Private to apply.
+// Applies the commands that manage replication links. A link connects a bucket here with one bucket
+// of a remote store, and exists while a replication rule names both. These functions create and
+// remove links, scan ("sweep") a bucket for the versions that a link must send, and record which
+// versions have arrived. The queue of each link is in owed.h. Private to apply.
 #pragma once
 
 #include "meta/apply/apply_parts.h"
@@ -7,19 +9,21 @@
 
 namespace hamster::meta {
 
-inline constexpr std::uint64_t kLinksOfEntry = 32;  // numbers that one log entry can give
+// How many link numbers one log entry can allocate.
+inline constexpr std::uint64_t kLinksOfEntry = 32;
 
-// Puts or removes the rules of clients. If they have changed, each of their links begins a sweep.
+// Stores or removes the replication rules that clients set. If they have changed, each of their
+// links begins a sweep.
 Answered put_replication(Txn& txn, const BucketId& bucket, const proto::PutBucketSetting& command);
-// They go with the bucket.
+// Removes the links of a bucket that is being deleted.
 Result<void> erase_links(Txn& txn, const BucketId& bucket);
 
 Answered apply_sweep_link(Txn& txn, const proto::SweepLink& command);
 Answered apply_settle_copies(Txn& txn, const proto::SettleCopies& command);
 
-// With what it owes.
+// Removes a link together with its pending versions.
 void erase_link(Txn& txn, std::uint64_t link);
-// Without rules the setting goes.
+// Stores the replication setting, or removes it if there are no rules.
 void store_replication(Txn& txn, const BucketId& bucket, BucketRows rows, proto::Replication rules);
 
 // site_links.cc

@@ -37,7 +37,7 @@ bool has_recovered_since(const proto::Version& here, const proto::Foreign& forei
 }
 
 News news_of(const proto::Version& here, const proto::Foreign& foreign) {
-    // A sender that has told dates and tells none has gone back to an older release.
+    // A sender that used to report change dates and now reports none was downgraded.
     const proto::ChangeDates told = dates_told(here, foreign);
     const proto::ChangeDates& has = foreign.changed();
     // Changes below level 13 have no date. A recovery may have lost one.
@@ -58,7 +58,7 @@ void note_news(const proto::Foreign& foreign, const proto::Retention& retention,
     const proto::ChangeDates& has = foreign.changed();
     told.set_tags_ms(std::max(told.tags_ms(), has.tags_ms()));
     told.set_hold_ms(std::max(told.hold_ms(), has.hold_ms()));
-    // A shorter one may wait for consent. It must still count as news then.
+    // A shorter retention may be waiting for consent, and must still count as up to date then.
     if (retention.until_ms() >= here->retention().until_ms()) {
         told.set_retention_ms(std::max(told.retention_ms(), has.retention_ms()));
     }

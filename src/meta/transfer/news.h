@@ -1,5 +1,7 @@
-// Whether what a sender says of a version is newer than what it has said before. A request can be
-// late, and a sender can go back to older metadata. Neither may undo a tag or a lock here. Pure.
+// Decides whether what a replication sender reports about a version (tags, legal hold, retention)
+// is newer than what it has reported before. A request can arrive late, and a sender can be rolled
+// back to older metadata. Neither may undo a tag or a lock at the receiver. In all functions,
+// `here` is the local version and `foreign` is the sender's report. Pure.
 #pragma once
 
 #include <string>
@@ -8,25 +10,25 @@
 
 namespace hamster::meta {
 
-// Whether the same sender has read the version later, and has told of that already.
+// Whether a later report of the same sender has been applied already.
 bool is_outdated(const proto::Version& here, const proto::Foreign& foreign);
-// Whether the sender may have gone back to older metadata, and lower stamps, since it told of
-// `here`.
+// Whether the sender may have been rolled back to older metadata, and so to lower timestamps, since
+// it last reported on `here`.
 bool is_of_other_timeline(const proto::Version& here, const proto::Foreign& foreign);
 
-// False: the sender may have forgotten a change of it.
+// Which parts of a report are up to date. False: the sender may have lost a change of that part.
 struct News {
     bool has_tags = true;
     bool has_hold = true;
-    bool has_retention = true;  // about one that is shorter than here
+    bool has_retention = true;  // matters only if it is shorter than the local one
 };
 News news_of(const proto::Version& here, const proto::Foreign& foreign);
 
-// Remembers the sender and its dates. `retention`: the one that it has.
+// Records the sender and its change dates in `here`. `retention` is the sender's.
 void note_news(const proto::Foreign& foreign, const proto::Retention& retention,
                proto::Version* here);
 
-// Whether the sender went back to older metadata since it last told of the version.
+// Whether the sender was rolled back to older metadata since it last reported on the version.
 bool has_recovered_since(const proto::Version& here, const proto::Foreign& foreign);
 
 }  // namespace hamster::meta

@@ -1,8 +1,11 @@
-// What replication owes: for each link, the versions that its remote lacks (docs/adr/0053). A row
-// is written in the batch of the change, like its record in the feed. But it stays until the
-// version has arrived or is gone, so no outage leaves a gap. Private to apply.
+// The durable queue of pending replication. For each link (from a bucket here to a bucket in a
+// remote store), it lists the versions that the remote lacks or has in an older state
+// (docs/adr/0053). A row is written in the same batch as the change itself. Unlike a record of the
+// change feed, it stays until the version has arrived or is deleted, so no outage leaves a gap.
+// Private to apply.
 //
-// Every Owed row has one Turn row, and is counted in its Link.
+// Invariant: every pending version (an `Owed` row) has one `Turn` row, which is its position in the
+// queue, and is counted in its `Link` row.
 #pragma once
 
 #include <string>
@@ -12,38 +15,40 @@
 
 namespace hamster::meta {
 
-// Of a bucket that has_replication. kContradiction: there are none.
+// Returns the rules of a bucket that has_replication. kContradiction if there are none.
 Result<proto::Replication> load_replication(const Txn& txn, const BucketId& bucket);
 
-// These four for buckets that has_replication. Rows that cannot be read keep nobody from writing.
+// The next four are for buckets that has_replication. An unreadable row never blocks a client's
+// write. This one queues a new version on each link that wants it.
 Result<void> owe_new(Txn& txn, const BucketId& bucket, const std::string& key,
                      const proto::Version& version);
-// Its tags or locks have changed. The caller puts the version.
+// Queues a version whose tags or locks have changed. The caller stores the version.
 Result<void> owe_change(Txn& txn, const BucketId& bucket, const std::string& key,
                         proto::Version* version);
-// A change that only a second site is told of: of its ACL, or of a replica.
+// Queues a change that only a second site receives: that of an ACL, or of a version that is itself
+// a replica.
 Result<void> owe_to_site(Txn& txn, const BucketId& bucket, const std::string& key,
                          const proto::Version& version);
-// The version goes.
+// Removes a version that is being deleted from the queues.
 Result<void> forget_owed(Txn& txn, const BucketId& bucket, const std::string& key,
                          const proto::Version& version);
 
-// These two for lifecycle rules, which wait.
+// Lifecycle rules use the next two, because they must not expire a version that is pending.
 Result<bool> is_still_owed(const Txn& txn, const BucketId& bucket, const std::string& key,
                            const proto::Version& version);
-// Then it is not known yet what is owed.
+// While a link is still scanning the bucket, it is not known yet which versions are pending.
 Result<bool> is_being_swept(const Txn& txn, const BucketId& bucket,
                             const proto::BucketCounters& counters);
 
-// The rows of one link. The caller puts the link.
+// Changes the queue of one link. The caller stores the link.
 class OwedRows {
   public:
-    // Both outlive it.
+    // Both arguments must outlive this object.
     OwedRows(Txn* txn, proto::Link* link) : txn_(txn), link_(link) {}
 
-    // The version is to be sent, or sent once more.
+    // Queues the version to be sent, or to be sent again.
     Result<void> owe(const std::string& key, const proto::Version& version);
-    // It takes the last turn in its lane.
+    // Puts the entry at the end of its queue: that of the waiting or that of the failed versions.
     void put(const std::string& key, const std::string& place, proto::Owed owed);
     Result<void> erase(const std::string& key, const std::string& place, const proto::Owed& owed);
 

@@ -1,4 +1,6 @@
-// Applies the commands that add, change and remove remotes. Private to apply.
+// Applies the commands that add, change and remove remotes. A remote is another S3 store that is
+// registered here under a name, with its address and a key pair, as a destination of replication. A
+// remote that a replication link uses cannot be removed. Private to apply.
 #pragma once
 
 #include <optional>
@@ -7,7 +9,7 @@
 
 namespace hamster::meta {
 
-// Whether it can be stored, whatever its name is.
+// Validates all fields but the name. Returns the refusal, or nullopt if the remote can be stored.
 Result<std::optional<proto::Answer>> judge_remote(const Txn& txn, const proto::Remote& remote);
 
 Answered apply_put_remote(Txn& txn, const proto::PutRemote& command);

@@ -1,5 +1,7 @@
-// Applies the commands that change the role of this site, and that note what it has heard of the
-// other one. Private to apply.
+// Applies the commands of a site pairing: two clusters, of which the first takes writes and the
+// second is its read-only replica. The commands change this cluster's role (the row `Site`), and
+// record the latest status received from the other cluster (the row `SiteNews`). Private to apply.
+// Format: docs/formats/sites.md.
 #pragma once
 
 #include <optional>
@@ -10,7 +12,7 @@
 namespace hamster::meta {
 
 // site.cc
-// ALONE without a row, so also below level 13.
+// Returns the role ALONE if there is no row, which is always so below format level 13.
 Result<proto::Site> load_site(const Txn& txn);
 Answered apply_change_site(Txn& txn, const proto::ChangeSite& command);
 
@@ -18,7 +20,8 @@ Answered apply_change_site(Txn& txn, const proto::ChangeSite& command);
 bool may_change_description(const proto::Command& command);
 Result<proto::SiteNews> load_site_news(const Txn& txn);
 Answered apply_note_site(Txn& txn, const proto::NoteSite& command);
-// Before every command. It reads a row only if that may change settings or identities.
+// Called before every command. Returns a refusal if this site's role forbids it. Reads a row only
+// if the command may change settings or identities.
 Result<std::optional<proto::Answer>> judge_change_by_role(Txn& txn, const proto::Command& command);
 
 }  // namespace hamster::meta

@@ -17,7 +17,7 @@ constexpr std::uint64_t kDaysAgainstFloods = 30;
 
 }  // namespace
 
-// The days of what only this site has never begin.
+// For a version that only this site has, the days never begin to count.
 std::uint64_t SiteExpiry::here_since_ms(const proto::Version& version) const {
     if (pairing_ != 0 && version.pairing() != pairing_) return UINT64_MAX;
     return dates_->date_of(std::max(made_stamp_of(version), version.arrived_ms()));
@@ -30,7 +30,8 @@ bool SiteExpiry::are_over(std::uint64_t since_ms, std::uint64_t days) const {
 
 bool SiteExpiry::keeps_newest(const proto::Version& version,
                               const proto::Lifecycle::Rule& rule) const {
-    // Only the first site hides objects: it may have dropped the rule while it was cut off.
+    // Only the first site expires current objects: it may have dropped the rule while it was
+    // disconnected.
     if (!version.delete_marker()) return pairing_ != 0;
     const std::uint64_t since_ms = std::max(here_since_ms(version), rule.date_ms());
     return pairing_ != 0 && !are_over(since_ms, rule.days() + kDaysBehindFirstSite);

@@ -1,6 +1,7 @@
-// What lifecycle rules may end in the buckets that a second site keeps for the first. Days count
-// from the arrival, so that no false date and no flood of versions ends anything early. What only
-// this site has stays. Pure; private to apply.
+// Restricts lifecycle expiration at a second site, the read-only replica of another cluster (the
+// first site). Days count from a version's arrival here, so that neither a false date nor a flood
+// of new versions from the first site expires anything early. Versions that only this site has
+// never expire. Pure; private to apply.
 #pragma once
 
 #include <cstdint>
@@ -12,20 +13,22 @@
 
 namespace hamster::meta {
 
-// For one look at one key. It is asked only about versions that the rules would end elsewhere.
+// One object serves one lifecycle check of one key. It is consulted only about versions that the
+// rules would expire in an ordinary bucket.
 class SiteExpiry {
   public:
-    // `rules` and `dates` outlive it. `pairing`: 0 for any other bucket. There it only keeps what a
-    // first site has once sent from floods: a promotion must not end that.
+    // `rules` and `dates` must outlive it. `pairing` is 0 for a bucket that is not kept for a first
+    // site. Even there, versions that a first site once sent stay protected from floods, because a
+    // promotion of this site must not end that protection.
     SiteExpiry(const proto::Lifecycle* rules, std::uint64_t pairing, std::uint64_t now_ms,
                const DateMap* dates)
         : rules_(rules), pairing_(pairing), now_ms_(now_ms), dates_(dates) {}
 
     [[nodiscard]] bool keeps_newest(const proto::Version& version,
                                     const proto::Lifecycle::Rule& rule) const;
-    // The next older version of the key.
+    // Feeds in the next version of the key, from the newest to the oldest.
     void pass(const proto::Version& version);
-    // Of the one that was passed last.
+    // Whether the version last given to pass() must stay.
     [[nodiscard]] bool keeps_noncurrent(const proto::Lifecycle::Rule& rule) const;
 
   private:
@@ -37,7 +40,7 @@ class SiteExpiry {
     std::uint64_t now_ms_;
     const DateMap* dates_;
     std::vector<std::uint64_t> passed_;  // here_since_ms() of each, the newest first
-    bool is_from_site_ = false;          // the last of them
+    bool is_from_site_ = false;          // whether the last of them came from a first site
 };
 
 }  // namespace hamster::meta

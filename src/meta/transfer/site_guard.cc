@@ -16,8 +16,8 @@ namespace {
 using proto::Answer;
 using proto::Command;
 
-// The id of the bucket that it changes; empty for an import. nullopt: every site may do it. Expire
-// and StepRestore look at the role themselves.
+// Returns the id of the bucket that the command changes; empty for an import. nullopt: the command
+// is allowed in every role. Expire and StepRestore check the role themselves.
 std::optional<std::string_view> bucket_changed_by(const Command& command) {
     switch (command.body_case()) {
         case Command::kCreateBucket:
@@ -64,7 +64,7 @@ std::optional<std::string_view> bucket_changed_by(const Command& command) {
     }
 }
 
-// The mark of the pairing in whose name it comes; 0: none.
+// Returns the hashed id of the pairing on whose behalf the command comes; 0 if none.
 std::uint64_t pairing_of(const proto::Site& site, const Command& command) {
     const std::string& user = command.caller().user_id();
     if (is_user_of_any_pairing(site, user)) return mark_of_pairing(user);
@@ -73,7 +73,7 @@ std::uint64_t pairing_of(const proto::Site& site, const Command& command) {
            command.follow_foreign().foreign().site().pairing();
 }
 
-// What leaves this site is its own affair.
+// Each site decides for itself about its read auditing and its outgoing replication.
 bool is_of_own_admins(const Command& command) {
     const std::uint32_t kind = command.put_bucket_setting().kind();
     return kind == proto::BucketSetting::kAuditReads || kind == proto::BucketSetting::kReplication;

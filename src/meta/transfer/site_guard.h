@@ -1,5 +1,7 @@
-// Keeps a read-only site as it is, and the replicas of a former first site out. It decides in the
-// order of the log: a write lies before the change of the role, or is refused. Private to apply.
+// Rejects writes at a site that is read-only: the replica (second site) of a pairing, or a first
+// site that has stepped down. Also rejects replicas that a former first site still sends. The check
+// runs in apply, and so in log order: a write either precedes the change of the role, or is
+// refused. Private to apply.
 #pragma once
 
 #include <optional>
@@ -8,7 +10,8 @@
 
 namespace hamster::meta {
 
-// Before every command. It reads no row for one that changes no bucket.
+// Called before every command. Returns the refusal, or nullopt. Reads no row for a command that
+// changes no bucket.
 Result<std::optional<proto::Answer>> judge_at_site(const Txn& txn, const proto::Command& command);
 
 }  // namespace hamster::meta

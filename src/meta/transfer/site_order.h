@@ -1,6 +1,7 @@
-// Keeps the versions of a key at a second site in the order of the first site, with the first
-// site's current version on top (docs/adr/0114). Versions only move up, and none is removed.
-// Private to apply.
+// Keeps the versions of a key at the second site (the read-only replica) in the order that they
+// have at the first site (which takes writes), with the first site's current version as the newest
+// (docs/adr/0114). Versions only ever move up, towards the newest, and none is removed. Private to
+// apply.
 #pragma once
 
 #include "meta/schema/origin.h"
@@ -8,8 +9,8 @@
 
 namespace hamster::meta {
 
-// Corrects the wished place of a new version from the first site. Its current version goes on top,
-// and a message that was overtaken does not cover that version.
+// Adjusts the requested sort position of a new version from the first site. The version that is
+// current there goes on top, and a delayed message does not put another version above it.
 Result<PlaceWish> keep_current_on_top(const Txn& txn, const ForeignKey& at,
                                       const proto::Foreign& foreign, PlaceWish wish);
 

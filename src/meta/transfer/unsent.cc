@@ -11,7 +11,7 @@ namespace hamster::meta {
 
 namespace {
 
-// They share one row. With more, everything counts as changed.
+// The list is stored in one row. When it overflows, everything counts as changed.
 constexpr int kMaxUnsentChanges = 1000;
 
 // Empty: the command takes no access away, or only from a temporary key.

@@ -1,6 +1,7 @@
-// A site that is or was the first remembers which identities and buckets it has changed, until the
-// second site has taken that. If that one is promoted before, its older state must not undo these
-// changes (docs/adr/0070). Private to apply.
+// Tracks the changes of identities and buckets that the second site (the read-only replica) has not
+// applied yet. A site that is or was the first, which takes writes, lists the id of each changed
+// item until the second has caught up. If the second is promoted before that, the list keeps its
+// older state from undoing these changes, such as a revoked key (docs/adr/0070). Private to apply.
 #pragma once
 
 #include <cstdint>
@@ -9,9 +10,10 @@
 
 namespace hamster::meta {
 
-// Before the command is applied, and before the revision grows for it.
+// Lists the item that `command` changes. Called before the command is applied, and before the
+// revision is advanced for it.
 Result<void> note_unsent(Txn& txn, const proto::Site& site, const proto::Command& command);
-// The second site has taken all changes up to this revision.
+// Drops the entries up to `revision`, which the second site has applied.
 Result<void> forget_followed_changes(Txn& txn, std::uint64_t revision);
 
 }  // namespace hamster::meta

@@ -45,7 +45,8 @@ void count_out(const Withheld& row, SiteBucket* state) {
     if (!row.is_refused() && state->waiting() > 0) state->set_waiting(state->waiting() - 1);
 }
 
-// What these kinds of the change ask for. A decision holds while it stays the same.
+// Serializes what these kinds of the change request. The operator's decision holds as long as that
+// stays the same.
 std::string wish_of(const proto::FollowForeign& change, std::uint32_t kinds) {
     proto::FollowForeign wish;
     proto::FromSite& site = *wish.mutable_foreign()->mutable_site();
@@ -91,7 +92,7 @@ Result<void> review_row(Txn& txn, const BucketId& bucket, const SiteBucket& stat
     return forget_withheld(txn, bucket, at);  // its version or its bucket has gone
 }
 
-// Gives the last row that it has judged; empty: it has come to the end.
+// Evaluates one batch of withheld changes again. Returns its last row; empty at the end.
 Result<std::string> review_some(Txn& txn, const BucketId& bucket, const SiteBucket& state) {
     const std::string all = withheld_of_bucket(bucket);
     const std::string from = state.reviewed_to().starts_with(all) ? state.reviewed_to() : all;

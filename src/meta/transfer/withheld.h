@@ -1,5 +1,8 @@
-// The changes of versions that wait at a second site for its consent. Each has a Withheld row, and
-// is counted in the SiteBucket of its bucket. Private to apply.
+// Replicated changes that wait for the operator's consent. A second site (the read-only replica of
+// a pairing) does not trust the first site with changes that could unlock, expire or publish a
+// version. It stores such a change in a `Withheld` row, and counts it in the bucket's `SiteBucket`
+// row. In all functions, `kinds` is a mask of the kWithheld bits (schema/site_versions.h). Private
+// to apply.
 #pragma once
 
 #include <cstdint>
@@ -11,32 +14,34 @@
 namespace hamster::meta {
 
 // withheld.cc
-// As it counts in consent_pairing(). An empty one if there is no row.
+// Returns the bucket's row as it applies to consent_pairing(); an empty one if there is no row.
 Result<proto::SiteBucket> load_site_bucket(const Txn& txn, const BucketId& bucket);
-// These `kinds` of the change wait, instead of what waited for its version before. 0: nothing does.
+// Withholds these `kinds` of the change, replacing what was withheld for its version before. With
+// 0, nothing stays withheld.
 Result<void> withhold(Txn& txn, const BucketId& bucket, const proto::FollowForeign& change,
                       std::uint32_t kinds);
 Result<void> forget_withheld(Txn& txn, const BucketId& bucket, const std::string& row);
-// After a promotion, this `kind` of change of the version replaces what has waited for it.
+// After a promotion, a local change of this `kind` supersedes the same part of a withheld change.
 Result<void> overtake_withheld(Txn& txn, const BucketId& bucket, const std::string& key,
                                const proto::Version& version, proto::FeedRecord::Kind kind);
-// The settings of the bucket have changed, or it has gone: what waits is judged again.
+// Schedules the withheld changes to be evaluated again, because the bucket's settings have changed
+// or the bucket was deleted.
 Result<void> review_withheld(Txn& txn, const BucketId& bucket);
 Answered apply_steer_site_bucket(Txn& txn, const proto::SteerSiteBucket& command);
 
 // harms.cc
-// The kinds of a first site's change that must wait.
+// Returns the kinds of a first site's change that need consent. `here` is the local version.
 Result<std::uint32_t> harms_of(const Txn& txn, const BucketId& bucket, const proto::Version& here,
                                const proto::FollowForeign& change);
-// Further ones at an old first site, whose last tags and ACL the promoted one may never have got.
-// `here`: before it is marked as shared.
+// Returns further kinds at a former first site: the promoted site may never have received its last
+// tags and ACL, and would undo them. `here` must not be marked yet as present at both sites.
 Result<std::uint32_t> harms_to_own_changes(const Txn& txn, const BucketId& bucket,
                                            const proto::Version& here,
                                            const proto::FollowForeign& change);
-// The same of a marker that is not here.
+// Like harms_of(), for a delete marker that is not stored here yet.
 Result<std::uint32_t> harms_of_marker(const Txn& txn, const BucketId& bucket,
                                       const proto::FollowForeign& change);
-// Without the grants that are not `here`, as far as these `kinds` wait.
+// Returns `wanted` without the new grants that these `kinds` withhold.
 proto::Acl harmless_acl(const proto::Acl& here, const proto::Acl& wanted, std::uint32_t kinds);
 
 }  // namespace hamster::meta

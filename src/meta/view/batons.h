@@ -1,5 +1,7 @@
-// The rows of batons, by which a receiver of replicas tells its sender from a clone of it.
-// docs/formats/replicas.md.
+// Reads fencing tokens (`Baton` in the schema), and builds the commands that replace them. The
+// sender and the receiver of replication advance a shared token together. A clone of the sender,
+// such as a restored backup that runs beside the original, falls out of step, and the receiver
+// refuses it. Each token is a row of the metadata. Protocol: docs/formats/replicas.md.
 #pragma once
 
 #include <cstddef>
@@ -13,22 +15,25 @@
 
 namespace hamster::meta {
 
-// The kinds, with which names begin.
+// The name of a token begins with its kind.
 inline constexpr std::string_view kBatonSent = "s";
 inline constexpr std::string_view kBatonReceived = "r";
-inline constexpr std::string_view kBatonOfMove = "m";  // a whole name; each move gives a new value
-inline constexpr std::size_t kMaxBatons = 1024;        // of one kind
-// A refusal that goes on is noted again after this time.
+// This one is a whole name. Its token gets a new value each time that this cluster continues from a
+// copy of its files (a "move").
+inline constexpr std::string_view kBatonOfMove = "m";
+inline constexpr std::size_t kMaxBatons = 1024;  // of one kind
+// A refusal that persists is recorded again after this time.
 inline constexpr std::uint64_t kBatonRefusalEveryMs = 60'000;
 
-// `cluster`: the other one. `user`: who sends, at the receiver.
+// `cluster` is the id of the other cluster, and `user` the sender's user at the receiver.
 std::string baton_name(std::string_view kind, std::string_view cluster, std::string_view user);
 std::string baton_row(std::string_view name);
-// Empty: there is none.
+// Returns an empty message if there is no such token.
 Result<proto::Baton> baton_named(const View& view, std::string_view name);
 Result<std::vector<proto::Baton>> batons_of_kind(const View& view, std::string_view kind);
 proto::Command put_baton(std::string_view name, proto::Baton next, const proto::Baton& instead_of);
-// Gives the baton of a move a new value. A refusal means that somebody else has just done the same.
+// Returns the command that gives kBatonOfMove a new value. If apply refuses it, somebody else has
+// just done the same.
 Result<proto::Command> put_baton_of_move(const View& view, std::uint64_t random);
 
 }  // namespace hamster::meta

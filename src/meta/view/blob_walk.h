@@ -1,4 +1,6 @@
-// Reads the rows of live blobs in their order, across partitions. Any thread.
+// Pages through the metadata rows of live blobs in key order: by partition, then by id. A blob is
+// the stored bytes of one object or part, and is live while something refers to it. Background work
+// such as repair uses these scans. They only read a view, and may run on any thread.
 #pragma once
 
 #include <cstddef>
@@ -17,14 +19,14 @@ namespace hamster::meta {
 // The id in the key of a blob's row. Nullopt: it has none, or it is in the wrong partition.
 std::optional<base::BlobId> blob_of_row(std::string_view row);
 
-// Up to `limit` blobs of the partitions [first, end), behind the blob `after`. Fewer: there are no
-// others. A row that does not parse is left out.
+// Returns up to `limit` blobs of the partitions [first, end), starting after the blob `after`.
+// Fewer mean that the end is reached. A row that does not parse is left out.
 Result<std::vector<BlobEntry>> blobs_between(const View& view, std::uint16_t first,
                                              std::uint16_t end, std::optional<base::BlobId> after,
                                              std::size_t limit);
 
-// Up to `limit` ids of one partition, behind `after`, from a table whose keys are like those of
-// blobs. Fewer: there are no others.
+// Returns up to `limit` ids of one partition, starting after `after`, from a table whose keys have
+// the same form as those of blobs. Fewer mean that the end is reached.
 Result<std::vector<base::BlobId>> ids_in(const View& view, Table table, std::uint16_t partition,
                                          std::optional<base::BlobId> after, std::size_t limit);
 // As View::blobs_of(), but only those with missing slots.

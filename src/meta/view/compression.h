@@ -1,4 +1,5 @@
-// Which new bodies are to be compressed, and what that choice is called. Any thread.
+// Looks up the compression mode for new object bodies in a bucket, and converts modes to and from
+// the names that operators use. Any thread.
 #pragma once
 
 #include <optional>

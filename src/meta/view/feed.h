@@ -1,7 +1,9 @@
-// Reads the records of the feed. Sequences rise by one, except that they leap after a recovery, so
-// that no number is ever used for two records. Any thread. Format: docs/formats/feed.md.
+// Reads the change feed: the ordered, hash-chained records of all changes in the cluster, from
+// which the audit log and webhooks are served. Sequence numbers rise by one, except that they jump
+// ahead after a recovery, so that no number is ever used for two records. Any thread. Format:
+// docs/formats/feed.md.
 //
-// A row that cannot be read is a kContradiction; other errors are those of the store.
+// A row that cannot be parsed gives kContradiction; other errors are those of the store.
 #pragma once
 
 #include <cstdint>
@@ -19,29 +21,29 @@ namespace hamster::meta {
 
 struct FeedEntry {
     proto::FeedRecord record;
-    proto::FeedRow row;  // the record as it is hashed, and its chain
+    proto::FeedRow row;  // the record as it is hashed, and its hash in the chain
 };
 
-// nullopt: the cluster is below the level of the feed.
+// Returns nullopt if the cluster's format level is too low to have a feed.
 Result<std::optional<proto::FeedHead>> feed_head(const View& view);
 // nullopt: the feed has no such record.
 Result<std::optional<FeedEntry>> feed_entry(const View& view, std::uint64_t sequence);
 
-// Steps through the records. After an error of a row it goes on behind that row.
+// Iterates over the records. After an unreadable row it continues with the next one.
 class FeedWalk {
   public:
     enum class Order : std::uint8_t { kOldestFirst, kNewestFirst };
-    // It stands at `from`, or at the next record in its order. `view` outlives it.
-    // `skims`: as kv::Snapshot::skim_below().
+    // Starts at the sequence `from`, or at the next record in `order`. `view` must outlive it.
+    // `skims` selects the cheaper, less verified scan of kv::Snapshot::skim_below().
     FeedWalk(const View& view, std::uint64_t from, Order order = Order::kOldestFirst,
              bool skims = false);
 
-    // Of the record where it stands; nullopt: at the end.
+    // Returns the sequence of the current record; nullopt at the end.
     [[nodiscard]] Result<std::optional<std::uint64_t>> sequence() const;
     // False only if no field of that record has this text in it. Much cheaper than next().
     [[nodiscard]] bool may_have(std::string_view text) const;
     void skip();
-    // That record, and it steps on. nullopt: at the end.
+    // Returns the current record and advances; nullopt at the end.
     Result<std::optional<FeedEntry>> next();
 
   private:
@@ -49,8 +51,8 @@ class FeedWalk {
     Order order_;
 };
 
-// The last record of which `is_early` holds. It must hold of all records before that one, too.
-// About fifty reads at most.
+// Binary search for the last record for which `is_early` is true. It must be true for all records
+// before that one, too. About fifty reads at most.
 Result<std::optional<FeedEntry>> last_entry_where(
     const View& view, const proto::FeedHead& head,
     const std::function<bool(const FeedEntry&)>& is_early);
@@ -58,7 +60,7 @@ Result<std::optional<FeedEntry>> last_entry_where(
 Result<std::uint64_t> first_sequence_since(const View& view, const proto::FeedHead& head,
                                            std::uint64_t time_ms);
 
-// What the feed was like before the first record that it has at `sequence` or later.
+// The feed's hash and byte count just before its first record at `sequence` or later.
 struct FeedMark {
     std::string chain;
     std::uint64_t bytes_so_far = 0;
@@ -68,22 +70,23 @@ Result<FeedMark> mark_before(const View& view, const proto::FeedHead& head, std:
 std::uint64_t records_between(const proto::Recoveries& recoveries, std::uint64_t from,
                               std::uint64_t to);
 
-// What a reader must be told who has seen all records before the sequence `from`.
+// What a reader that resumes at the sequence `from` must be told.
 struct FeedPosition {
-    // It has seen changes that this recovery has undone.
+    // Set if the reader has seen changes that this recovery has undone.
     std::optional<proto::Recovery> undone_by;
-    std::uint64_t missed = 0;  // records that have left the feed, and that it has not seen
-    bool is_ahead = false;     // this feed has not come so far
-    std::uint64_t next = 0;    // where it goes on; not ahead of the feed
+    std::uint64_t missed = 0;  // records that were trimmed before the reader saw them
+    bool is_ahead = false;     // the feed has not reached `from` yet
+    std::uint64_t next = 0;    // where to resume; never beyond the feed's end
 };
-// `from` 0: it wants all that is there, and has missed nothing.
+// With `from` 0, the reader wants all records that exist, and has missed nothing.
 Result<FeedPosition> feed_position(const View& view, const proto::FeedHead& head,
                                    std::uint64_t from);
 
 // Whether TrimFeed may find something to drop, at this cluster time.
 Result<bool> is_trim_due(const View& view, std::uint64_t stamp_ms);
 
-// The recoveries and the moves at which the feed has left sequences out, oldest first.
+// Returns the events at which the sequence jumped ahead, oldest first: recoveries, and starts from
+// a copy of the cluster's files.
 std::vector<proto::Recovery> feed_leaps(const proto::Recoveries& recoveries);
 
 }  // namespace hamster::meta

@@ -1,4 +1,6 @@
-// Queries about the targets of the feed: the webhooks and the audit export. Any thread.
+// Queries about the consumers ("targets") of the change feed, which are the webhooks and the audit
+// export: their configuration, their cursors, the events queued for them, and how far they lag
+// behind. They only read a view, and may run on any thread.
 #pragma once
 
 #include <cstddef>
@@ -21,15 +23,16 @@ struct QueuedDelivery {
     std::uint64_t sequence = 0;  // of its record, which the same view has
     proto::Delivery delivery;
 };
-// Those of a webhook behind the sequence `after`, in order.
+// Returns the events queued for a webhook after the sequence `after`, in order.
 Result<std::vector<QueuedDelivery>> deliveries(const View& view, std::string_view webhook,
                                                std::uint64_t after, std::size_t limit);
 
-// What a target still waits for. A few reads.
+// What a target has not consumed yet. Computing it takes a few reads.
 struct FeedBacklog {
     std::uint64_t records = 0;
     std::uint64_t oldest_ms = 0;  // time of the first of them; 0: there is none
-    // Of the feed, from that record on. When this reaches FeedLimits::bytes, the record is lost.
+    // The size of the feed from that record on. When it reaches FeedLimits::bytes, the record is
+    // trimmed and so lost to the target.
     std::uint64_t feed_bytes = 0;
 };
 Result<FeedBacklog> feed_backlog(const View& view, const proto::FeedTarget& target,

@@ -1,5 +1,6 @@
-// A forced delete asks for all versions of a key to go, and all keys in the folder of that name. It
-// is done only where the plain delete has this effect. Any thread; reads at most four rows.
+// Evaluates a forced delete: a DeleteObject that asks to remove all versions of a key, and all keys
+// in the folder of that name. Hamster carries it out only where an ordinary delete has exactly this
+// effect, and refuses it otherwise. Any thread; reads at most four rows.
 #pragma once
 
 #include <cstdint>
@@ -17,10 +18,11 @@ inline constexpr std::string_view kForcedDeleteLeavesSome = "forced";
 
 enum class ForcedDelete : std::uint8_t { kFindsNothing, kTakesAll, kLeavesSome };
 
-// The name of the version that the plain delete removes; nullopt: it leaves a marker.
+// Returns the id, as clients name it, of the version that the ordinary delete removes; nullopt if
+// it creates a delete marker instead.
 std::optional<VersionId> name_removed_by(const proto::DeleteObject& command,
                                          proto::Versioning versioning);
-// `taken`: the version of that name, if there is one.
+// `taken` is the version with that id, if it exists.
 Result<ForcedDelete> judge_forced_delete(const View& view, const BucketId& bucket,
                                          const std::string& key,
                                          const std::optional<proto::Version>& taken);

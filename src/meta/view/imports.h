@@ -1,4 +1,6 @@
-// Queries about imports and their reports. Any thread.
+// Queries about imports, the jobs that copy buckets from another S3 store, and about their reports.
+// A report has one entry for each bucket, and a list of findings. Imports are identified by number.
+// The queries only read a view, and may run on any thread.
 #pragma once
 
 #include <cstdint>
@@ -14,12 +16,12 @@ namespace hamster::meta {
 // The newest first. Only that one can be running.
 Result<std::vector<proto::Import>> imports(const View& view, std::size_t limit);
 Result<std::optional<proto::Import>> import_job(const View& view, std::uint64_t number);
-// In name order, behind `after`.
+// In name order, starting after `after`.
 Result<std::vector<proto::ImportBucket>> import_buckets(const View& view, std::uint64_t number,
                                                         std::string_view after, std::size_t limit);
 Result<std::optional<proto::ImportBucket>> import_bucket(const View& view, std::uint64_t number,
                                                          std::string_view name);
-// From the position `first` on. They count from 0.
+// Returns lines of the report, from the zero-based position `first` on.
 Result<std::vector<proto::Finding>> findings(const View& view, std::uint64_t number,
                                              std::uint64_t first, std::size_t limit);
 

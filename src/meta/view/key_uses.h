@@ -1,4 +1,7 @@
-// What it means that a lasting key has no last use.
+// Interprets a long-term access key that has no recorded last use. Such a key was not necessarily
+// never used: tracking may have begun after it was created, a recovery may have lost uses, or the
+// key may be in use at the other site of a pairing. This tells since when a key is known to be
+// unused.
 #pragma once
 
 #include <algorithm>
@@ -9,11 +12,11 @@
 namespace hamster::meta {
 
 struct UseRecord {
-    std::uint64_t since_ms = 0;   // uses are noted without a gap since then; 0: they are not noted
-    bool has_other_site = false;  // now or earlier: uses there are not known here
+    std::uint64_t since_ms = 0;   // uses are recorded without a gap since then; 0: not at all
+    bool has_other_site = false;  // is or was paired: uses at the other site are unknown here
     DateMap dates = {};
 
-    // 0: it has a last use, or nothing is known.
+    // Returns the date since which the key is unused; 0 if it has a last use, or nothing is known.
     [[nodiscard]] std::uint64_t unused_since_ms(const proto::Credential& key) const {
         return since_ms == 0 || key.use().last_ms() != 0
                    ? 0

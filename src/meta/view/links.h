@@ -1,4 +1,6 @@
-// Queries about replication: remotes, links, and what they owe. Any thread.
+// Queries about bucket replication. A remote is another S3 store that is registered here. A link
+// connects a local bucket with one bucket of a remote, and has a queue of the versions that are
+// pending for it (`Owed` in the schema). The queries only read a view, and may run on any thread.
 #pragma once
 
 #include <cstdint>
@@ -12,16 +14,18 @@
 
 namespace hamster::meta {
 
-// In name order, without the source of an import and the second site.
+// In name order. Leaves out the two internal remotes: the source of an import, and the second site.
 Result<std::vector<proto::Remote>> remotes(const View& view);
 Result<std::optional<proto::Remote>> remote_named(const View& view, std::string_view name);
 
 // Of all buckets, oldest first.
 Result<std::vector<proto::Link>> all_links(const View& view);
 Result<std::optional<proto::Link>> link_numbered(const View& view, std::uint64_t number);
-// Since its last whole comparison, something has happened here that cannot follow.
+// Whether something that cannot be replicated has happened here since the link's last full
+// comparison, so that the two buckets may differ.
 bool is_in_doubt(const View& view, const proto::Link& link);
 
+// A pending version. `place` is its sort position among the versions of its key.
 struct OwedEntry {
     std::string key;
     std::string place;
@@ -29,13 +33,15 @@ struct OwedEntry {
     // For View::version().
     [[nodiscard]] VersionId id() const;
 };
-// In the order of their turns, behind the ticket `after`.
+// Returns the entries of the waiting or of the failed queue in order, starting after the queue
+// position `after`.
 Result<std::vector<OwedEntry>> owed_in_turn(const View& view, const proto::Link& link, Lane lane,
                                             std::uint64_t after, std::size_t limit);
-// Of one key, in both lanes, the oldest version first.
+// Returns the entries of one key from both queues, the oldest version first.
 Result<std::vector<OwedEntry>> owed_of_key(const View& view, std::uint64_t link,
                                            std::string_view key, std::size_t limit);
-// When the first one that waits began to; 0: none does. Those that have failed do not count.
+// Returns since when the first waiting version has waited; 0 if none does. Failed versions do not
+// count.
 Result<std::uint64_t> waiting_since_ms(const View& view, const proto::Link& link);
 
 // As x-amz-replication-status says it; kNone: there is no such header.

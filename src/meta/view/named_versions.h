@@ -1,4 +1,6 @@
-// Finds a version by what clients call it (meta/schema/origin.h). Any thread.
+// Finds an object version by the id that clients know. For a version that was imported or
+// replicated from another store, this id (its "name") differs from the internal id under which its
+// row is stored, and an index row maps the one to the other (meta/schema/origin.h). Any thread.
 #pragma once
 
 #include <optional>
@@ -8,10 +10,10 @@
 
 namespace hamster::meta {
 
-// The place of a version from elsewhere is no name: it finds nothing.
+// The internal id of a version from another store is not a valid `name`, and finds nothing.
 Result<std::optional<proto::Version>> named_version(const View& view, const BucketId& bucket,
                                                     std::string_view key, const VersionId& name);
-// The id of the version from elsewhere that has this name; nullopt: there is none.
+// Returns the internal id of the version from another store that has this name; nullopt if none.
 Result<std::optional<VersionId>> id_of_foreign(const View& view, const BucketId& bucket,
                                                std::string_view key, const VersionId& name);
 

@@ -1,6 +1,7 @@
-// A version for those who need few of its parts, or none. The row of an object with 10,000 parts
-// has up to a megabyte: it is read where it lies, and only the parts that are asked for are parsed
-// (docs/adr/0097). Not for apply. Any thread.
+// Reads an object version without parsing all of its parts. The row of a multipart object with
+// 10,000 parts has up to a megabyte, and most requests need few of the parts, or none. So the row
+// is read in place, and only the requested parts are parsed (docs/adr/0097). Not to be used by
+// apply, the Raft state machine. Any thread.
 #pragma once
 
 #include <cstdint>
@@ -13,26 +14,28 @@
 
 namespace hamster::meta {
 
-// Parts that follow each other.
+// Consecutive parts of an object.
 struct PartSpan {
     std::vector<proto::Part> parts;
     std::uint64_t offset = 0;  // of the first one in the object
 };
 
-// It may hold memory of the store: do not keep it across a long wait.
+// An outline may pin memory of the store: do not keep it across a long wait.
 class VersionOutline {
   public:
     VersionOutline() = default;
     explicit VersionOutline(proto::Version whole) : head_(std::move(whole)) {}
-    // `value` is that of `row` in `rows`, and outlives it. nullopt: that is no version.
+    // `value` is the value of `row` in `rows`, and must outlive the outline. Returns nullopt if it
+    // is not a version.
     static std::optional<VersionOutline> parse(const kv::Snapshot& rows, std::string_view row,
                                                std::string_view value);
-    // The version that clients call so (named_versions.h), or else the newest; nullopt: none.
+    // Finds the version with the client-visible id `name` (named_versions.h), or the newest if no
+    // name is given. Returns nullopt if there is none.
     static Result<std::optional<VersionOutline>> find(const View& view, const BucketId& bucket,
                                                       std::string_view key,
                                                       const std::optional<VersionId>& name);
 
-    // All of the version, but the parts behind the first one may be missing.
+    // All fields of the version, except that the parts after the first one may be missing.
     [[nodiscard]] const proto::Version& head() const { return head_; }
     proto::Version take_head() && { return std::move(head_); }
     Result<proto::Version> take_whole() &&;
@@ -42,7 +45,7 @@ class VersionOutline {
     }
     // At most `count`, from the one with this index on.
     [[nodiscard]] Result<PartSpan> parts_from(std::size_t index, std::size_t count) const;
-    // Those that have these bytes of the object.
+    // Returns the parts that cover this byte range of the object.
     [[nodiscard]] Result<PartSpan> parts_with(std::uint64_t offset, std::uint64_t length) const;
 
   private:

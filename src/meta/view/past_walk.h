@@ -1,6 +1,7 @@
-// Steps through the keys of a bucket, deleted ones included, and tells what each was at some time.
-// A key costs a few reads, however many versions it has. Only in a bucket in which a second site
-// has moved versions are all later ones read. Any thread.
+// Iterates over the keys of a bucket, deleted ones included, and tells which version of each was
+// current at a given time. Point-in-time restores use it. A key costs a few reads, however many
+// versions it has. The exception is a bucket in which a second site (a read-only replica cluster)
+// has reordered versions: there all later versions are read. Any thread.
 #pragma once
 
 #include <cstddef>
@@ -17,7 +18,7 @@
 
 namespace hamster::meta {
 
-// So many delete markers in a row are passed in search of the version below them.
+// At most this many consecutive delete markers are skipped in search of the version below them.
 inline constexpr std::size_t kMostMarkersPassed = 1000;
 
 struct KeyAtTime {
@@ -28,16 +29,17 @@ struct KeyAtTime {
 
 class PastWalk {
   public:
-    // It stands at the first key that begins with `prefix`, and sees no others. `view` outlives it.
+    // Starts at the first key that begins with `prefix`, and sees only such keys. `view` must
+    // outlive it.
     PastWalk(const View* view, const BucketId& bucket, std::string_view prefix);
 
     // Both go forward only.
     void skip_key(std::string_view key);
     void skip_prefix(std::string_view prefix);
-    // Where it stands; nullopt: at the end.
+    // Returns the current key; nullopt at the end.
     [[nodiscard]] Result<std::optional<std::string>> key();
-    // Of the key() where it stands; then it goes to the next. Without `below_marker`, a deleted key
-    // has no `data`. A version that was removed for good has left no trace.
+    // Returns the state of the current key() at `at_ms`, and advances. Without `below_marker`, a
+    // deleted key has no `data`. A permanently deleted version has left no trace.
     Result<KeyAtTime> take(const std::string& key, std::uint64_t at_ms, bool below_marker);
 
     // Grows with each row that is read, and more with a large one.
@@ -45,8 +47,8 @@ class PastWalk {
 
   private:
     Result<proto::Version> parse(std::string_view value);
-    // By their places at that time: the versions that the order of the rows does not show there.
-    // These are the null version, and those that were moved up later.
+    // The versions whose rows are not where they belonged at that time, by their sort position
+    // then: the null version, and those that were moved up later.
     using Displaced = std::map<std::string, proto::Version, std::greater<>>;
     Result<Displaced> displaced_at(const std::string& key, std::uint64_t stamp_ms);
     void go_to(const std::string& row);

@@ -1,4 +1,6 @@
-// Queries about what this cluster is to another one. Each reads one row. Any thread.
+// Reads this cluster's role in a site pairing (two clusters, of which the first takes writes and
+// the second is its read-only replica), and the frequently changing status of that pairing
+// (`SiteNews` in the schema). Each query reads one row. Any thread.
 #pragma once
 
 #include "meta/schema/site.h"
@@ -6,7 +8,7 @@
 
 namespace hamster::meta {
 
-// ALONE without a row.
+// Returns the role ALONE if there is no row.
 Result<proto::Site> site_of(const View& view);
 Result<proto::SiteNews> site_news_of(const View& view);
 

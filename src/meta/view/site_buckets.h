@@ -1,5 +1,7 @@
-// Queries about the versions of a second site: the changes that wait for its consent, and what only
-// it has. At any other site there is nothing. Any thread.
+// Queries for a second site, the read-only replica of another cluster (the first site). They list
+// the replicated changes that are withheld until the operator consents, because they could unlock,
+// expire or publish a version, and the versions that only this site has. At any other site the
+// results are empty. Any thread.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +13,9 @@
 
 namespace hamster::meta {
 
-// Also those of former pairings.
+// Returns the consent state of the buckets, including that of former pairings.
 Result<std::vector<proto::SiteBucket>> site_buckets(const View& view);
+// Returns the kinds of changes to which the operator has consented in advance for this bucket.
 Result<proto::Allowance> allowance_of(const View& view, const BucketId& bucket);
 
 // Buckets in which changes wait, and in which some were refused. It reads one row for each.
@@ -22,18 +25,23 @@ struct WithheldCounts {
 };
 Result<WithheldCounts> withheld_counts(const View& view);
 
-// All changes in one bucket that wait, or all that were refused. They are decided together.
+// All changes in one bucket that wait, or all that were refused. The operator decides on them
+// together.
 struct WithheldChanges {
-    proto::Difference shown;  // as the differences of settings are; ACCEPTED while that is done
+    // Presented like a difference in settings. Its state is ACCEPTED while the changes are being
+    // applied.
+    proto::Difference shown;
     proto::SiteBucket state;
 };
-// Not for a loop.
+// It scans, so do not call it on an event loop.
 Result<std::vector<WithheldChanges>> withheld_changes(const View& view);
-// It is refused with SETTING_CHANGED if others have come meanwhile.
+// Returns the command for the decision. Apply refuses it with SETTING_CHANGED if more changes have
+// arrived meanwhile.
 proto::Command plan_withheld_decision(const WithheldChanges& changes, bool accepts);
 
-// The buckets with versions that the first site has not shown in this pairing, in name order. Until
-// it has sent all that it owes, they are too many. It reads all buckets: not for a loop.
+// A bucket with versions that the first site has not sent or offered in this pairing. The counts
+// are too high until the first site has sent all that is pending. site_surplus() returns them in
+// name order. It reads all buckets, so do not call it on an event loop.
 struct BucketSurplus {
     std::string bucket;
     BucketId id;

@@ -1,5 +1,6 @@
-// How the links of a first site stand, and what is to be done about them. Both read all buckets and
-// links: not for a loop.
+// Inspects the replication links by which a first site (which takes writes) sends each bucket to
+// its second site (its read-only replica), and plans the commands that keep them in line with the
+// pairing. Both functions read all buckets and links, so do not call them on an event loop.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +13,12 @@
 
 namespace hamster::meta {
 
-// In every role: the commands that make and remove links, and that review what waits for consent.
-// Propose them, and ask again until there are none. A cluster that was never paired reads one row.
+// Returns the commands that create and remove links, and that re-evaluate changes waiting for
+// consent. Valid in every role. Propose them, and call again until there are none. A cluster that
+// was never paired reads one row.
 Result<std::vector<proto::Command>> site_upkeep(const View& view);
 
-// Without the buckets that are left out.
+// Buckets that are excluded from the pairing are not counted.
 struct SiteLinks {
     std::vector<proto::Link> links;        // of this pairing
     std::uint64_t unlinked = 0;            // buckets with versioning that have none yet

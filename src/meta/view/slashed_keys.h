@@ -1,5 +1,7 @@
-// While the setting drop-first-slash is on, no stored key begins with a slash: no request could
-// name it (docs/adr/0083). Apply keeps this true from both sides. Any thread.
+// Guards the cluster setting drop-first-slash, which strips a leading slash from the object key of
+// each request. While it is on, no stored key may begin with a slash, because no request could name
+// it (docs/adr/0083). So apply refuses to store such a key, and refuses to switch the setting on
+// while one exists. Any thread.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,6 @@
-// Finds temporary keys by the lasting key that they came from. It reads all that have not ended:
-// not for a loop.
+// Finds the temporary access keys (from STS) that were issued with a given long-term access key.
+// There is no index for this: it scans all temporary keys that have not expired, so do not call it
+// on an event loop.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +13,7 @@
 
 namespace hamster::meta {
 
-// Their ids, if they end at `from_ms` or later. Those of root are left out.
+// Returns the ids of those that expire at `from_ms` or later. Those of root are left out.
 Result<std::vector<std::string>> temporary_keys_from(const View& view, std::string_view parent_key,
                                                      std::uint64_t from_ms);
 

@@ -1,4 +1,5 @@
-// Queries about usage and quotas. They read counters, and never a version. Any thread.
+// Queries about the storage usage (objects and bytes) and the quotas of buckets and of their
+// owners. They read counters that apply maintains, and never scan object versions. Any thread.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +16,8 @@
 
 namespace hamster::meta {
 
-// It lacks buckets while usage_progress() is at the stage BUCKETS.
+// The result is incomplete while the initial count is still at the stage BUCKETS
+// (usage_progress()).
 Result<proto::Usage> usage_of_owner(const View& view, const UserId& owner);
 struct OwnerUsage {
     UserId owner;
@@ -24,11 +26,12 @@ struct OwnerUsage {
 // Those with a bucket or a quota, in id order.
 Result<std::vector<OwnerUsage>> usage_of_owners(const View& view, std::optional<UserId> after,
                                                 std::size_t limit);
-// Every bucket, in id order. Not for a loop.
+// Visits every bucket, in id order. Do not call it on an event loop.
 Result<void> visit_usage(const View& view,
                          const std::function<void(const BucketId&, const proto::Usage&)>& visit);
 Result<proto::UsageProgress> usage_progress(const View& view);
-// Whether CountUsage has something to do, when locks end by this time.
+// Whether the command CountUsage has work to do. `lock_ms` is the present time of the clock by
+// which object locks expire.
 Result<bool> is_usage_due(const View& view, std::uint64_t lock_ms);
 
 // Empty if there is none.
@@ -36,7 +39,7 @@ Result<proto::Quota> quota_of(const View& view, const BucketId& bucket);
 Result<proto::Quota> quota_of(const View& view, const UserId& user);
 Result<bool> has_any_quota(const View& view);
 struct QuotaEntry {
-    std::string place;  // to go on behind it
+    std::string place;  // the cursor from which a listing continues
     QuotaOf of = QuotaOf::kBucket;
     std::string name;
     proto::Quota quota;

@@ -1,7 +1,7 @@
-// Steps through the versions of a bucket in listing order: keys ascending, the versions of a key
-// newest first. The null version, whose row is the last of its key, is put where its time says.
-// A row that cannot be read is a kContradiction; other errors are those of the store. Private to
-// views and apply.
+// Iterates over the object versions of a bucket in listing order: keys ascending, the versions of a
+// key newest first. The null version is always stored as the last row of its key, so the iterator
+// merges it in where it belongs by time. A row that cannot be parsed gives kContradiction; other
+// errors are those of the store. Private to views and apply.
 #pragma once
 
 #include <memory>
@@ -18,7 +18,7 @@ namespace hamster::meta {
 
 class VersionWalk {
   public:
-    // `snapshot` outlives it. It sees no row behind the keys with `prefix`. `only_heads`: as in
+    // `snapshot` must outlive it. It sees no row after the keys with `prefix`. `only_heads`: as in
     // ListQuery.
     VersionWalk(const kv::Snapshot& snapshot, const BucketId& bucket, std::string_view prefix = {},
                 bool only_heads = false)
@@ -28,20 +28,20 @@ class VersionWalk {
           it_(snapshot.iterate_below(
               after_prefix(versions_of_bucket(bucket) + escape_prefix(prefix)))) {}
 
-    // The next entry in front of the row `end`; nullopt: there is none. Begins where rows() stands,
-    // or where resume() went.
+    // Returns the next entry before the row `end`; nullopt if there is none. Begins at the position
+    // of rows(), or where resume() went.
     Result<std::optional<VersionEntry>> next(std::string_view end);
-    // Goes on inside `key`, behind its version `after`, which need not be there.
+    // Continues within `key`, after its version `after`, which need not exist.
     Result<void> resume(const std::string& key, const VersionId& after);
-    // The same behind a marker_of(), for readers who change the key between two pages: an entry is
-    // the latest if nothing is left in front of it, and without the null version that the marker
-    // names, the key begins anew.
+    // Like resume(), after a marker_of(), for clients that change the key between two pages. An
+    // entry is the latest if no newer one is left. If the marker names a null version that is gone,
+    // the key is listed again from its start.
     Result<void> resume_listing(const std::string& key, const VersionId& marker);
 
-    // Goes on behind all versions of the key; empty: of the one where the walk stands.
+    // Skips all versions of `key`, or of the current key if `key` is empty.
     void skip_key(std::string_view key);
 
-    // The steps of next(), for who leaves something out.
+    // The single steps of next(), for callers that skip rows.
     kv::Iterator& rows() { return *it_; }
     [[nodiscard]] const std::string& key() const { return key_; }
     // The row's key is another one than that of the entry before.

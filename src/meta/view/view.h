@@ -1,5 +1,10 @@
-// Typed queries over one snapshot of the metadata. All queries of one view see the same rows. Reads
-// only; any thread; cheap to copy.
+// Typed queries over one snapshot of the metadata: buckets, object versions, uploads, blobs, users
+// and cluster members. All queries of one view see the same state. Callers get a view from
+// meta::Group. It is read-only, cheap to copy, and usable on any thread. A query fails if the store
+// does, or if a row cannot be parsed.
+//
+// A blob holds the bytes of one object or part. It is live while something refers to it, and
+// garbage afterwards. The "level" is the format level: what all nodes of the cluster can read.
 #pragma once
 
 #include <cstdint>
@@ -30,11 +35,11 @@ struct VersionEntry {
     proto::Version version;
     bool is_latest = false;
 };
-// Where a listing goes on behind the entry, also when its version has gone by then: the version's
-// id. That of the null version says nothing about its place, so below other versions it is its
-// `order`.
+// Returns the marker with which a listing continues after the entry, even if its version is deleted
+// by then. That is the version's id. The id of the null version says nothing about its position, so
+// below other versions its `order` is used.
 VersionId marker_of(const VersionEntry& entry);
-// Where a version stands among the others of its key: a later one has a larger place.
+// Returns the sort position of a version among those of its key: a later one has a larger position.
 inline const std::string& place_of(const proto::Version& version) {
     const auto id = VersionId::from_bytes(version.version_id());
     return id && !id->is_zero() ? version.version_id() : version.order();
@@ -80,13 +85,13 @@ class CurrentVisitor {
     virtual void on_prefix(std::string_view prefix) = 0;
 };
 
-// Also of a user that IAM has never touched.
+// Returns the user as an IAM entity, even if IAM has never touched it.
 proto::Entity entity_of(const proto::User& user);
 
 class View {
   public:
     explicit View(std::shared_ptr<const kv::Snapshot> snapshot) : snapshot_(std::move(snapshot)) {}
-    // All of it, for who compares replicas.
+    // The raw rows, for example to compare replicas.
     [[nodiscard]] const kv::Snapshot& rows() const { return *snapshot_; }
 
     [[nodiscard]] Result<std::optional<proto::Bucket>> bucket(std::string_view name) const;
@@ -134,7 +139,7 @@ class View {
                                                          std::uint32_t after,
                                                          std::size_t limit) const;
 
-    // The live blob whose shards bear this id; for the id that a part names see find_blob().
+    // The live blob whose shards are stored under this id. For the id in a part, see find_blob().
     [[nodiscard]] Result<std::optional<proto::Blob>> blob(const base::BlobId& id) const;
     // The live blob that parts call `named`, also after it was re-encoded under another id.
     [[nodiscard]] Result<std::optional<BlobEntry>> find_blob(const BlobId& named) const;
@@ -142,22 +147,22 @@ class View {
     [[nodiscard]] Result<std::vector<BlobEntry>> blobs_of(std::uint16_t partition,
                                                           std::optional<BlobId> after,
                                                           std::size_t limit) const;
-    // Live blobs with a missing slot in id order, after `after`. Rows that cannot be read are left
-    // out: who repairs or collects must get past them.
+    // Live blobs with a missing shard in id order, after `after`. Rows that cannot be read are left
+    // out, because repair and garbage collection must get past them.
     [[nodiscard]] Result<std::vector<BlobEntry>> degraded(std::optional<BlobId> after,
                                                           std::size_t limit) const;
-    // The same of live blobs that are to be widened.
+    // Likewise, live blobs that are to be re-encoded with more shards.
     [[nodiscard]] Result<std::vector<BlobEntry>> narrowed(std::optional<BlobId> after,
                                                           std::size_t limit) const;
-    // The same of live blobs whose loss is accepted.
+    // Likewise, live blobs whose loss the operator has accepted.
     [[nodiscard]] Result<std::vector<BlobEntry>> lost_blobs(std::optional<BlobId> after,
                                                             std::size_t limit) const;
     // What was done about a version that was lost; nullopt: nothing.
     [[nodiscard]] Result<std::optional<proto::Loss>> loss(const BucketId& bucket,
                                                           std::string_view key,
                                                           const VersionId& id) const;
-    // The same of all versions of a bucket, or of all buckets that there ever were, behind the
-    // `place` of another one.
+    // losses() lists these for one bucket, or for all buckets that ever existed. `after` is the
+    // `place` of the last entry of the previous page.
     struct LossEntry {
         std::string place;
         proto::Loss loss;
@@ -165,13 +170,14 @@ class View {
     [[nodiscard]] Result<std::vector<LossEntry>> losses(std::optional<BucketId> bucket,
                                                         const std::string& after,
                                                         std::size_t limit) const;
-    // What geometries blobs have, by k and m. Empty before the layout has a row: nobody counts yet.
-    // Whether all blobs are counted by geometry; else geometries() knows of none.
+    // Whether all blobs are counted by geometry (k data and m parity shards). Until they are, which
+    // is when the layout has a row, geometries() is empty.
     [[nodiscard]] Result<bool> counts_blobs() const;
     [[nodiscard]] Result<std::vector<GeometryEntry>> geometries() const;
     // Never absent: first_layout() without a row.
     [[nodiscard]] Result<proto::Layout> layout() const;
-    // first_places() without a row: the founder, or zeros when there is none yet. partition < 4096.
+    // The disks of a partition (< 4096). Without a row it is first_places(): the node that founded
+    // the cluster, or zeros if there is none yet.
     [[nodiscard]] Result<PartitionPlaces> places(std::uint16_t partition) const;
     // The same of the partitions from `first` to before `end`, at a fraction of the cost.
     [[nodiscard]] std::vector<Result<PartitionPlaces>> places_of(std::uint16_t first,
@@ -188,20 +194,21 @@ class View {
     [[nodiscard]] Result<std::vector<GarbageEntry>> old_garbage(
         std::uint16_t partition, std::uint64_t before_ms, const std::optional<GarbageEntry>& after,
         std::size_t limit) const;
-    // When something is to be looked at next because it may have expired; nullopt: nothing is.
+    // When the next lifecycle check is due; nullopt if none is scheduled.
     [[nodiscard]] Result<std::optional<std::uint64_t>> next_due() const;
-    // True when the blob whose shards bear this id has a row, as live or as garbage. The name of
-    // a blob that was re-encoded is no such id any more.
+    // True if the blob whose shards are stored under this id has a row, as live or as garbage. The
+    // original id of a blob that was re-encoded does not count.
     [[nodiscard]] Result<bool> knows_blob(const base::BlobId& id) const;
 
     [[nodiscard]] Result<std::optional<proto::Credential>> credential(
         std::string_view access_key_id) const;
-    // Temporary keys of a caller (empty: of all) that have not ended by then, or only just.
+    // Counts the temporary keys of a caller (empty: of all) that have not expired by `now_ms`, or
+    // only just.
     [[nodiscard]] Result<std::uint64_t> sessions_of(std::string_view caller,
                                                     std::uint64_t now_ms) const;
     // All but the temporary ones, in id order.
     [[nodiscard]] Result<std::vector<proto::Credential>> lasting_credentials() const;
-    // The same of one user. It reads those of all users: not for a loop.
+    // The same of one user. It reads those of all users, so do not call it on an event loop.
     [[nodiscard]] Result<std::vector<proto::Credential>> credentials_of(base::UserId user) const;
     [[nodiscard]] Result<std::optional<proto::User>> user(const base::UserId& id) const;
     [[nodiscard]] Result<std::optional<proto::User>> user_by_name(std::string_view name) const;
@@ -214,9 +221,10 @@ class View {
     [[nodiscard]] Result<std::optional<proto::Entity>> entity_by_id(std::string_view id) const;
     [[nodiscard]] Result<std::vector<proto::Entity>> entities(proto::Entity::Kind kind) const;
     [[nodiscard]] Result<std::size_t> count_entities(proto::Entity::Kind kind) const;
-    // For ChangeAccess.
+    // The revision of users, keys and policies, which the command ChangeAccess must name.
     [[nodiscard]] Result<std::string> access_revision() const;
-    // What seals the keys of bodies. In name order; the cluster's own one has none and is first.
+    // The keys that wrap the data keys of objects, in name order. The cluster's own key has no
+    // name, and is first.
     [[nodiscard]] Result<std::vector<proto::MasterKey>> master_keys() const;
     [[nodiscard]] Result<std::optional<proto::MasterKey>> master_key(std::string_view name) const;
     // Whether all bodies are encrypted; nullopt: nobody has decided yet.
@@ -235,22 +243,24 @@ class View {
         proto::RemovedNode node;
     };
     [[nodiscard]] Result<std::vector<RemovedEntry>> removed_nodes() const;
-    // Blobs whose holder is the node, live and garbage; 0 of any node before the trust is founded.
+    // Counts the blobs, live and garbage, whose only shard is on this node, outside the layout. 0
+    // for any node until the cluster has its CA (the row `Trust`).
     [[nodiscard]] Result<std::uint64_t> blobs_held(const NodeId& id) const;
     // In id order; at most kMaxTokens, expired and used ones among them.
     [[nodiscard]] Result<std::vector<proto::JoinToken>> tokens() const;
     [[nodiscard]] Result<std::optional<proto::JoinToken>> token(const TokenId& id) const;
     [[nodiscard]] Result<std::optional<proto::Trust>> trust() const;
-    // The one that seals what is new; without a row the first one, which has no mark.
+    // The cluster secret under which new secrets are encrypted. Without a row it is the first one,
+    // which has no mark.
     [[nodiscard]] Result<proto::ClusterSecret> cluster_secret() const;
-    // What is being replaced.
+    // The rotation of the cluster secret or of the CA that is under way.
     [[nodiscard]] Result<std::optional<proto::Rotation>> rotation() const;
     // A secret that is still sealed under another cluster secret, and what it is sealed for.
     struct OldSecret {
         std::string sealed;
         std::string context;
     };
-    // Of the next rows that ResealSecrets will pass: all of a row, or nothing.
+    // Those in the next rows that ResealSecrets will process: all secrets of a row, or none.
     [[nodiscard]] Result<std::vector<OldSecret>> old_secrets(const proto::Rotation& rotation) const;
     // Who takes part in consensus; nullopt until the group has written it.
     [[nodiscard]] Result<std::optional<proto::Membership>> membership() const;
@@ -264,7 +274,7 @@ class View {
     [[nodiscard]] Result<Times> times() const;
     // The date of a stamp, to show it. If the row of times cannot be read, it is the stamp itself.
     [[nodiscard]] std::uint64_t shown_date(std::uint64_t stamp_ms) const;
-    // Who got past governance mode in the bucket.
+    // A user who has bypassed GOVERNANCE retention in the bucket.
     struct BypassEntry {
         base::UserId by;
         proto::Bypass bypass;
@@ -274,11 +284,11 @@ class View {
     [[nodiscard]] Result<std::vector<proto::BucketRelease>> releases(const BucketId& bucket) const;
     // Without `newest`: the cluster knows of no backup of its metadata.
     [[nodiscard]] Result<proto::BackupState> backup_state() const;
-    // What the cluster is at; kFirstLevel and no release without a row.
+    // The cluster's format level; kFirstLevel and no release without a row.
     [[nodiscard]] Result<proto::Level> level() const;
     // Each time that the metadata went back to an older state, or may have.
     [[nodiscard]] Result<proto::Recoveries> recoveries() const;
-    // Rows that do not fit each other, as commands met them: how often so far, and the last time.
+    // Inconsistencies between rows that apply has met: how many so far, and the last one.
     struct Contradictions {
         std::uint64_t count = 0;
         proto::Contradiction last;

@@ -1,4 +1,5 @@
-// Reading rows of a snapshot. Private to the view. kCorrupt when a row does not parse.
+// Helpers with which the queries in view/ read and parse rows (key-value pairs) of a snapshot of
+// the metadata: one row, or a range. A row that does not parse gives kCorrupt. Private to the view.
 #pragma once
 
 #include <optional>
@@ -40,9 +41,9 @@ Result<void> each(const kv::Snapshot& snapshot, std::string_view from, std::stri
     return it->status();
 }
 
-// For loops that must get past a row that cannot be read: such rows are left out, and do not count.
-// `read(row, value)` answers an entry; kCorrupt: it is such a row. So nothing may be deleted
-// because it is not among them.
+// For background work that must get past an unreadable row: such rows are left out, and do not
+// count towards `limit`. `read(row, value)` returns an entry, or kCorrupt for such a row. The
+// result may thus be incomplete, so never delete anything because it is absent from it.
 template <class Entry, class Read>
 Result<std::vector<Entry>> load_readable(const kv::Snapshot& snapshot, std::string_view from,
                                          std::string_view to, std::size_t limit, Read read) {
