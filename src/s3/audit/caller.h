@@ -1,5 +1,7 @@
-// Who asks, as commands and records name it. Of a request it takes only values that are listed by
-// name: so no signature, token or key reaches the feed. Pure.
+// Builds the proto::Caller that says who sent a request: user, access key, client address and
+// operation. Metadata commands carry it, and so it reaches the change feed, which is the audit log.
+// Only values that are listed by name are copied from a request, so no signature, token or secret
+// key gets there. The functions do no I/O.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -21,12 +23,13 @@ struct Changer {
     std::string_view via;  // the API
 };
 
-// A JSON object in UTF-8 of at most `most` bytes; empty if it has no members. Earlier members come
-// first: a text that does not fit is cut, anything else is left out, and "is_cut" says so.
+// Serializes `details` as a JSON object in UTF-8 of at most `most` bytes; empty if it has no
+// members. Earlier members have priority. A string that does not fit is truncated, any other value
+// is left out, and "is_cut" says so.
 std::string details_text(const boost::json::object& details,
                          std::size_t most = meta::kMaxRecordTextBytes);
 
-// Of a request of which nothing is verified: it names no user.
+// Returns the caller of an unauthenticated request. It names no user.
 proto::Caller stranger_at(const RequestHead& head, std::string_view request_id,
                           const Settings& settings);
 // `details` must hold no secret. The person behind a role is added to them.
@@ -36,7 +39,7 @@ proto::Caller caller_of(std::string_view operation, const Changer& by, const Set
 proto::Caller caller_of(const Context& context, const VerifiedRequest& request,
                         const boost::json::object& more = {});
 
-// The headers that say what a bucket is to become.
+// Returns the headers that set a bucket's ACL, ownership or Object Lock.
 boost::json::object headers_of_change(const RequestHead& head);
 
 }  // namespace hamster::s3

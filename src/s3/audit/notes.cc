@@ -41,7 +41,7 @@ proto::FeedRecord record_about(proto::FeedRecord::Kind kind, const proto::Caller
     if (!about.subject.empty()) record.mutable_subject()->assign(about.subject);
     if (error_code.empty()) return record;
     record.mutable_error()->assign(error_code);
-    // Nobody can take a link out of a locked file again.
+    // Redact credentials: a presigned URL cannot be removed from a locked audit file again.
     for (std::string* text :
          {record.mutable_bucket(), record.mutable_key(), record.mutable_subject()})
         *text = base::without_credentials(*text);
@@ -66,7 +66,7 @@ void note_refusal(const Context& context, const VerifiedRequest& request, const 
     const std::string_view code = row_of(error.code).name;
     if (!is_audited(context) || !is_refusal(code)) return;
     boost::json::object details;
-    // So a lock is told from a missing right, which has no message.
+    // The message distinguishes Object Lock from a missing permission, which has none.
     if (code == row_of(ErrorCode::kAccessDenied).name && !error.message.empty()) {
         details["reason"] = base::without_credentials(error.message.substr(0, kMostOfNotedText));
     }

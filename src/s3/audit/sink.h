@@ -1,5 +1,6 @@
-// Where the entrances of a node leave records of what changes nothing, and so is not in the feed:
-// refused requests, sign-ins and reads. Any loop.
+// The interface through which a node's endpoints (S3, IAM, the console) record events that change
+// no metadata, and so are not in the change feed: denied requests, sign-ins and reads. notes.h
+// builds the records. May be called on any I/O loop.
 #pragma once
 
 #include <atomic>
@@ -9,9 +10,9 @@
 
 namespace hamster::s3 {
 
-// How far the sender of a request is known.
+// How well the sender of a request is authenticated.
 enum class Standing : std::uint8_t {
-    kStranger,  // no signature, or one that is not good
+    kStranger,  // no signature, or an invalid one
     kLink,      // a presigned URL or form, which anybody may have got
     kUser,
 };
@@ -21,7 +22,7 @@ class AuditSink {
     virtual ~AuditSink() = default;
     // While it is off, nobody needs to make a record.
     [[nodiscard]] bool is_on() const { return is_on_.load(std::memory_order_relaxed); }
-    // A record of the kind REFUSED, SIGN_IN or READ. It gets its time here. Never waits.
+    // Takes a record of the kind REFUSED, SIGN_IN or READ, and sets its time. Never blocks.
     virtual void note(Standing standing, proto::FeedRecord record) = 0;
 
   protected:

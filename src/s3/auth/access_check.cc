@@ -37,7 +37,7 @@ bool AccessCheck::allows(std::string_view permission, std::string_view resource)
         (!is_reserved &&
          (rules_.is_owner || (rules_.acls != nullptr && rules_.acls->allow(permission))));
     if (!is_granted) return false;
-    // That counts like a policy of the caller: a session may still be narrower.
+    // Ownership or an ACL counts like an identity policy, so a session policy can still narrow it.
     static const access::Attached granted{&allow_all(), "ownbuckets"};
     asked_.identity_policies = {&granted, 1};
     decision_ = access::judge(asked_);

@@ -1,6 +1,7 @@
-// Decides whether one caller has one permission on one resource. A Deny in a policy wins; without
-// one, a policy, ownership or an ACL must allow it. Requests and `hamster policy test` both use
-// this class, so they cannot disagree.
+// Decides whether one caller has one permission on one resource. An explicit Deny in a policy wins;
+// without one, a policy, ownership or an ACL must allow it. The authorizer and `hamster policy
+// test` both use this class, so they cannot disagree. It keeps its last decision, in order to
+// explain it.
 #pragma once
 
 #include <string>
@@ -13,21 +14,21 @@ namespace hamster::s3 {
 
 class StoredAcls;
 
-// Owners keep the policy of their bucket in reach, so that nobody is locked out for good.
-// https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutBucketPolicy.html
+// A bucket policy does not restrict the owner's access to that policy itself, so nobody is locked
+// out for good. https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutBucketPolicy.html
 inline bool is_about_policy(std::string_view permission) {
     return permission.ends_with("BucketPolicy");
 }
 
-// Replication sends data away with the administrator's key. So neither owning a bucket gives this
-// permission, nor the bucket's policy, which the owner writes.
+// Replication sends data to another store with the administrator's credentials. So this permission
+// comes neither from owning the bucket nor from the bucket policy, which the owner writes.
 inline bool needs_identity_policy(std::string_view permission) {
     return permission == "s3:PutReplicationConfiguration";
 }
 
 class AccessCheck {
   public:
-    // Everything outlives it. What is null allows nothing.
+    // What is pointed to must outlive the check. A null pointer allows nothing.
     struct Rules {
         const access::Policy* policy = nullptr;  // of the bucket, or the trust policy of the role
         const StoredAcls* acls = nullptr;
@@ -37,11 +38,11 @@ class AccessCheck {
     AccessCheck(const Rights* who, const access::Facts* facts, Rules rules)
         : who_(who), facts_(facts), rules_(rules) {}
 
-    // Both texts must be there as long as reason() may be asked.
+    // Both strings must stay valid for as long as reason() may be called.
     [[nodiscard]] bool allows(std::string_view permission, std::string_view resource);
     // Whether a statement with Deny applies. It does not matter whether anything allows it.
     [[nodiscard]] bool denies(std::string_view permission, std::string_view resource);
-    // Of the last answer, in a sentence.
+    // Explains the last decision in a sentence.
     [[nodiscard]] std::string reason() const { return access::explain(asked_, decision_); }
     [[nodiscard]] const access::Decision& decision() const { return decision_; }
     [[nodiscard]] const access::Question& asked() const { return asked_; }

@@ -1,6 +1,7 @@
 // Evaluates access control lists (ACLs): which grant gives which permission. ACLs count only in
-// buckets whose ownership controls enable them. Pure.
-// https://docs.aws.amazon.com/AmazonS3/latest/userguide/acl-overview.html
+// buckets whose ownership controls enable them. The functions do no I/O; stored_acls.h reads the
+// ACLs from the metadata.
+//   https://docs.aws.amazon.com/AmazonS3/latest/userguide/acl-overview.html
 #pragma once
 
 #include <string_view>
@@ -10,11 +11,12 @@
 
 namespace hamster::s3 {
 
-// The one that an ACL must grant for `permission`, as policies call it. NOTHING: no ACL gives it.
+// Returns the ACL permission that gives the policy action `permission`, or NOTHING if no ACL can
+// give it.
 proto::Acl::Permission needed_in_bucket_acl(std::string_view permission);
 proto::Acl::Permission needed_in_object_acl(std::string_view permission);
 
-// `ignores_public`: grants to everybody and to all who sign do not count.
+// With `ignores_public`, grants to AllUsers and AuthenticatedUsers do not count.
 bool grants(const proto::Acl& acl, const Identity& who, proto::Acl::Permission needed,
             bool ignores_public);
 

@@ -1,5 +1,6 @@
-// Parses the fields of a version 4 signature, from the Authorization header or from the query of a
-// presigned URL. It verifies nothing. Pure.
+// Parses the fields of an AWS Signature Version 4, from the Authorization header or from the query
+// of a presigned URL. It checks only the syntax, so nothing in the result can be trusted until the
+// authenticator has verified the signature. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +14,7 @@
 
 namespace hamster::s3 {
 
-// One SigV4 signature and what it claims. Its views lie in the text that was parsed.
+// The unverified fields of one signature. Its string views point into the parsed text.
 struct Claim {
     std::string_view access_key_id;
     Scope scope;
@@ -28,12 +29,13 @@ struct Claim {
 // yyyymmddThhmmssZ: URLs and forms sign their date as it stands, so it has this one form.
 bool is_amz_date(std::string_view text);
 
-// access-key/yyyymmdd/region/service/aws4_request. The code of the error is the caller's to choose.
+// Parses access-key/yyyymmdd/region/service/aws4_request. Returns false if it is malformed; the
+// caller chooses the error code.
 bool parse_credential(std::string_view text, Claim& claim);
 
 // InvalidRequest for other algorithms, AuthorizationHeaderMalformed for a broken V4.
 S3Result<Claim> parse_authorization(std::string_view value);
-// AuthorizationQueryParametersError.
+// Fails with AuthorizationQueryParametersError.
 S3Result<Claim> parse_presigned(const RequestHead& head);
 
 // True when the query carries any SigV4 parameter.

@@ -35,14 +35,15 @@ std::string mark_of_secret(std::string_view secret) {
     return crypto::sha256(base::as_bytes(text));
 }
 
-// It changes with the secret, and with each stop of the key or its user.
+// Changes with the secret, and whenever the key or its user is disabled, which ends the session.
 std::string mark_of_session(const Credential& key) {
     const std::uint64_t stop_mark = rights_of(key.identity).stop_mark;
     return mark_of_secret(stop_mark == 0 ? key.secret
                                          : key.secret + "\n" + std::to_string(stop_mark));
 }
 
-// The link of a temporary key ends with that key, whatever its date is.
+// Rejects a presigned URL or form that was signed before its key or user was disabled. One from a
+// temporary key ends with that key, whatever its date is.
 S3Result<> check_not_stopped(const Identity& signer, const Signing& signing) {
     if (!signing.is_link() || !signing.signed_ms) return {};
     const Rights& rights = rights_of(signer);
@@ -52,9 +53,8 @@ S3Result<> check_not_stopped(const Identity& signer, const Signing& signing) {
                   "This link has ended, because its key or user was disabled. Ask for a new one.");
 }
 
-// Version 2 says only when a link ends. Clients make them for an hour unless they are told
-// otherwise, and none lasts longer than a week, so its date is estimated by these two
-// (docs/adr/0073).
+// A Version 2 URL has only an expiry time. Clients sign for an hour by default, and none lasts
+// longer than a week, so its signing time is estimated from these two (docs/adr/0073).
 S3Result<> check_not_stopped_v2(const Identity& signer, std::uint64_t expires_ms,
                                 std::uint64_t now_ms) {
     constexpr std::uint64_t kUsualLifeMs = 3'600'000;
@@ -73,8 +73,8 @@ WantedScope scope_of_s3(const Settings& settings) {
     return {true, settings.region};
 }
 
-// An unknown key has an empty secret and no credential: it is judged like any other, so that timing
-// tells no more than the answer does.
+// An unknown key has an empty secret and no credential. It is verified like any other, so that
+// timing reveals no more than the response does.
 struct KeyInUse {
     Credential* credential = nullptr;
     std::string_view id = {};
@@ -95,7 +95,7 @@ S3Result<KeyInUse> key_in_use(Result<std::optional<Credential>>& found, std::str
     return KeyInUse{&*key, id, key->secret};
 }
 
-// The one place that says whether a signature is somebody's.
+// The only place that turns a signature into an identity.
 S3Result<Identity> identity_if_signed(const KeyInUse& key, bool matches,
                                       std::string_view access_key_id) {
     if (key.credential != nullptr && matches) [[likely]]
@@ -213,7 +213,7 @@ S3Result<std::string> key_of_form(const FormFields& fields) {
 
 }  // namespace
 
-// Nobody signed: what such a request may do is up to the bucket.
+// An unsigned request is anonymous: the bucket's policy and ACLs decide what it may do.
 S3Result<> Authenticator::accept_anonymous(RequestHead& head, Proof& proof) {
     TRY(hoist_params(head, nullptr));
     const bool overrides = std::ranges::any_of(
@@ -343,7 +343,8 @@ S3Result<> Authenticator::complete(RequestHead& head, Address& address, Proof& p
 
 runtime::Task<S3Result<VerifiedSession>> Authenticator::verify_head(RequestHead* head) {
     CO_TRY(has_signature(*head));
-    // No links: programs make them for strangers, with a bucket and key that those have chosen.
+    // Presigned URLs are rejected: applications create them for third parties, with a bucket and
+    // key that those choose.
     if (!head->header("authorization") || is_version_2(*head)) {
         co_return refuse(ErrorCode::kAccessDenied,
                          "Access Denied. Sign with version 4, in the header Authorization.");

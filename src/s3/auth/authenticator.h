@@ -1,6 +1,8 @@
-// The authenticator: it checks the signature of a request and makes a VerifiedRequest, or refuses.
-// Every way to sign (header, presigned URL, POST form; version 4 or 2) is checked here, and so
-// is the key behind a session of the console. No other code can make a VerifiedRequest.
+// The authenticator checks the signature of a request and returns a VerifiedRequest, or rejects it.
+// Every way to sign (header, presigned URL, POST form; Signature Version 4 or 2) is checked here,
+// and so is the access key behind a console session. An unsigned request is verified as anonymous.
+// No other code can create a VerifiedRequest. What the caller may do is decided later, by the
+// authorizer (authorize.h).
 #pragma once
 
 #include <cstdint>
@@ -27,8 +29,8 @@ namespace hamster::s3 {
 struct Credential {
     std::string secret;
     Identity identity;
-    std::string token = {};  // that must come with a temporary key
-    bool has_ended = false;  // a temporary key; all else is empty
+    std::string token = {};  // the session token of a temporary key
+    bool has_ended = false;  // an expired temporary key; all else is empty
 };
 
 // Where access keys are looked up. Used on the loop of its authenticator.
@@ -37,8 +39,8 @@ class CredentialSource {
     virtual ~CredentialSource() = default;
     // nullopt: no such key, or its user is disabled.
     virtual runtime::Task<Result<std::optional<Credential>>> find(std::string access_key_id) = 0;
-    // A request to `service` has proved that it has the key of `who`. The request awaits the
-    // answer, if there is one.
+    // Called when a request to `service` has been authenticated as `who`. The request awaits the
+    // returned task, if there is one.
     [[nodiscard]] virtual std::optional<runtime::Task<void>> note_use(
         const Identity& /*who*/, std::string_view /*service*/) {
         return std::nullopt;
@@ -50,17 +52,18 @@ struct Authenticated {
     PayloadPlan payload;
 };
 
-// The key that a session of the console stands for. It must come back unchanged: sealed.
+// Identifies the access key behind a console session. The caller must protect it against tampering
+// while the browser holds it.
 struct SessionClaim {
     std::string access_key_id;
-    std::string mark;  // of the secret at that time
+    std::string mark;  // a hash of the secret at sign-in
 };
 
-// The key of a session, as it is now. Immutable. Made by the authenticator only.
+// The current state of a session's access key. Immutable. Only the authenticator creates it.
 class VerifiedSession {
   public:
     [[nodiscard]] const Identity& identity() const { return key_.identity; }
-    // To sign links with. It must not reach the browser.
+    // For signing presigned URLs. It must not reach the browser.
     [[nodiscard]] const Credential& key() const { return key_; }
 
   private:
@@ -75,8 +78,9 @@ class Authenticator {
     Authenticator(runtime::World* world, const Settings* settings, CredentialSource* credentials)
         : world_(world), settings_(settings), credentials_(credentials) {}
 
-    // Signature, route and headers, in this order. `address` is what parse_address() made of the
-    // head. What both hold is moved into the result; all three must outlive the task.
+    // Checks the signature, the route and the headers, in this order. `address` comes from
+    // parse_address(). The contents of `head` and `address` are moved into the result. All three
+    // arguments must outlive the task.
     runtime::Task<S3Result<std::unique_ptr<Authenticated>>> verify(RequestHead* head,
                                                                    Address* address,
                                                                    std::string_view request_id);
@@ -91,19 +95,22 @@ class Authenticator {
     // A signed request to the admin API, whose whole body has been read. The body is no form.
     runtime::Task<S3Result<VerifiedQuery>> verify_call(RequestHead head, std::string body,
                                                        std::string request_id);
-    // The head of a request to MinIO's admin API: version 4, in its header, for any region. The
-    // caller must hold the body against x-amz-content-sha256. `head` outlives the task.
+    // Verifies the head of a request to MinIO's admin API: Version 4, in the Authorization header,
+    // for any region. The caller must check the body against x-amz-content-sha256. `head` must
+    // outlive the task.
     runtime::Task<S3Result<VerifiedSession>> verify_head(RequestHead* head);
 
-    // Whether the key behind a long request could still sign one. `signer` outlives the task.
+    // Whether the key that signed a long-running request is still valid. `signer` must outlive the
+    // task.
     runtime::Task<Result<bool>> still_holds(const Identity* signer);
 
-    // Somebody has typed a key pair. `token`: of a temporary key, else empty. All mistakes but an
-    // ended key are InvalidAccessKeyId. It has a detail only if the key exists: that is for the
-    // audit log, and must not reach the sender.
+    // Verifies a key pair that was typed at sign-in. `token` is the session token of a temporary
+    // key, or empty. Every mistake but an expired key gives InvalidAccessKeyId. That error has a
+    // detail only if the key exists: the detail is for the audit log, and must not reach the
+    // client.
     runtime::Task<S3Result<SessionClaim>> verify_secret(std::string access_key_id,
                                                         std::string secret, std::string token);
-    // InvalidAccessKeyId: the key has gone or ended, or has another secret.
+    // Fails with InvalidAccessKeyId if the key is gone, has expired or has another secret.
     runtime::Task<S3Result<VerifiedSession>> verify_session(SessionClaim claim);
     // As verify() and verify_query(), for a request of a session. It needs no signature.
     [[nodiscard]] S3Result<Authenticated> verify_in(const VerifiedSession& session,
@@ -120,7 +127,7 @@ class Authenticator {
         ChunkSeed seed = {};        // version 4 only; more than its scope only for a body in chunks
         Credential* key = nullptr;  // set by verify_head(), to get the secret and the token
     };
-    // Moves what the first three hold into `out`.
+    // Routes the request, and moves the contents of the first three arguments into `out`.
     static S3Result<> complete(RequestHead& head, Address& address, Proof& proof,
                                std::string_view request_id, Authenticated& out);
     // These three fill `proof`. `query_body`: of a request to IAM or STS.

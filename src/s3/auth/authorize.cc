@@ -51,7 +51,7 @@ bool allows_all_of(AccessCheck& check, const VerifiedRequest& request, const Que
                                [&](std::string_view more) { return check.allows(more, resource); });
 }
 
-// Whatever policies and ACLs say, as in AWS.
+// Anonymous callers may not do these, whatever policies and ACLs say, as in AWS.
 S3Result<> check_anonymous(const Identity& who, const Operation& operation) {
     if (!who.is_anonymous()) return {};
     if (operation == kCreateMultipartUpload) {
@@ -72,7 +72,7 @@ std::string_view words_on_acls(const proto::Bucket& bucket, const BucketRules& r
     return "No ACL that counts grants it: Block Public Access ignores public ACLs here.";
 }
 
-// The answer to If-Match tells whether the object has that ETag: this is a way to read it.
+// The response to If-Match reveals whether the object has that ETag, so it needs read permission.
 bool compares_etag(const RequestFacts& facts, const Operation& operation) {
     if (!operation.has(ConditionKeys::kIfMatch)) return false;
     const auto etag = facts.find("s3:if-match");
@@ -308,7 +308,7 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
     const bool owns = rights.has_all || (rules.is_owner && !is_reserved);
     const bool has_policies = rights.has_policies() || bucket.has_policy();
     if (owns && !has_policies) return std::move(bucket);
-    // Each key is a question of its own.
+    // The handler authorizes each key separately.
     if (*question.operation == kDeleteObjects) return std::move(bucket);
     const auto denied = [&](std::string_view reason) {
         if (question.is_optional) return refuse(ErrorCode::kAccessDenied);

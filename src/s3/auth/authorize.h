@@ -1,6 +1,7 @@
 // The authorizer: every request to S3, IAM, STS and the admin API is allowed or denied here. A
 // caller may do what a policy or an ACL allows, and may use its own buckets, unless a policy denies
-// it. What cannot be decided is denied.
+// it. What cannot be evaluated is denied. The functions that take a view of the metadata also
+// confirm in it that the caller's key is still valid. Call them on the I/O loop of `context`.
 #pragma once
 
 #include <cstdint>
@@ -20,20 +21,21 @@
 
 namespace hamster::s3 {
 
-// Looks the bucket up: NoSuchBucket, AccessDenied.
+// Authorizes an operation on a bucket or object, and returns the bucket's row. Fails with
+// NoSuchBucket or AccessDenied.
 S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
                                   const VerifiedRequest& request, const Question& question);
 
-// Of operations about no bucket that exists: ListBuckets and CreateBucket. Whether who asks sees
-// the buckets of others, too. `sent`: as in Question.
+// Authorizes ListBuckets and CreateBucket, which concern no existing bucket. Returns whether the
+// caller may also see the buckets of others. `sent` is as in Question.
 S3Result<bool> authorize_service(Context* context, const meta::View& view,
                                  const VerifiedRequest& request, const SentFacts* sent = nullptr);
 
-// A question about a bucket that has gone, by the policies of the caller alone.
+// Authorizes an operation on a deleted bucket, by the caller's own policies alone.
 S3Result<> authorize_without_bucket(Context* context, const meta::View& view,
                                     const VerifiedRequest& request, const Question& question);
 
-// A request uses a named key for an object.
+// A request's use of a named encryption key (SSE-KMS) for an object.
 struct KeyQuestion {
     std::string_view permission;  // kms:Decrypt, kms:GenerateDataKey
     std::string key_arn;
@@ -44,7 +46,7 @@ struct KeyQuestion {
 S3Result<> authorize_key(Context* context, const meta::View& view, const VerifiedRequest& request,
                          const KeyQuestion& question);
 
-// Of IAM and STS.
+// An IAM or STS action to authorize.
 struct QueryQuestion {
     std::string permission;
     std::string resource;
@@ -53,34 +55,38 @@ struct QueryQuestion {
     bool is_own =
         false;  // it needs no Allow; a Deny holds, and so do the limits of key and session
 };
-// `who`: from confirm_key(), or whom a token of a provider names. AccessDenied.
+// `who` comes from confirm_key(), or from an OIDC provider's token. Fails with AccessDenied.
 S3Result<> authorize_query(Context* context, const VerifiedQuery& query, const Rights& who,
                            const QueryQuestion& question);
 
-// Of the admin API. `who`: from confirm_key(). `level`: of the cluster; root needs none.
-// AccessDenied, with a message that names the action.
+// Authorizes an action of the admin API. `who` comes from confirm_key(). `level` is the cluster's
+// format level, which does not matter for root. Fails with AccessDenied and a message that names
+// the action.
 S3Result<> authorize_admin(Context* context, const VerifiedQuery& query, const Rights& who,
                            std::uint32_t level, std::string_view action);
-// Of an admin operation that does to a bucket what S3 does with `permission`. AccessDenied.
+// Authorizes an admin operation that does to a bucket what S3 does with `permission`. Fails with
+// AccessDenied.
 S3Result<> authorize_in_bucket(Context* context, const meta::View& view, const VerifiedQuery& query,
                                const proto::Bucket& bucket, std::string_view permission);
-// All that authorize_admin() would allow for this request.
+// Returns all actions that authorize_admin() would allow for this request.
 std::vector<std::string> admin_actions_of(Context* context, const VerifiedQuery& query,
                                           const Rights& who, std::uint32_t level);
 // Why the policies of `who` do not count for admin actions. Empty: they do.
 std::string why_no_admin_actions(const Rights& who, std::uint32_t level);
 
-// A node knows keys from what it has applied, which may be behind. This is who signed according to
-// a linearizable view: `signer` itself, or `*fresh`. InvalidAccessKeyId.
+// The authenticator reads keys from this node's copy of the metadata, which may be stale. This
+// returns the signer according to the linearizable `view`: `signer` itself if nothing has changed,
+// otherwise `*fresh`. Fails with InvalidAccessKeyId.
 S3Result<const Identity*> confirm_key(Context* context, const meta::View& view,
                                       const Identity& signer, Identity* fresh);
 
-// What a bucket says about a caller, ACLs aside.
+// The settings of a bucket that decide a caller's access, apart from its ACLs.
 struct BucketRules {
     std::shared_ptr<const ParsedPolicy> policy;
     bool is_owner = false;
     bool ignores_public_acls = false;
-    // At a second site, ACLs come from the first one, and give this site's own users nothing.
+    // At a second site (a read-only replica), ACLs are replicated from the first site, and give
+    // this site's own users nothing.
     bool ignores_acls = false;
     bool drops_first_slash = false;
     std::string_view refusal;  // not empty: nothing is allowed, for this reason
@@ -91,7 +97,7 @@ struct BucketRules {
 S3Result<BucketRules> rules_of(PolicyCache* cache, const meta::View& view,
                                const proto::Bucket& bucket, const Identity& who);
 
-// What a bucket blocks of public access.
+// Returns the effective Block Public Access settings of a bucket.
 S3Result<proto::PublicAccess> public_access_of(const meta::View& view,
                                                const base::BucketId& bucket);
 

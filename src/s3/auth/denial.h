@@ -1,5 +1,5 @@
-// Makes the AccessDenied of the authorizer. The client does not learn why. The access log and the
-// trace do, and the words are made only while one of them is on.
+// Builds the authorizer's AccessDenied errors. The client is not told the reason. It goes to the
+// access log and to the request trace, and its text is formatted only while one of those is on.
 #pragma once
 
 #include <string_view>
@@ -9,7 +9,7 @@
 
 namespace hamster::s3 {
 
-// Decided before any statement was looked at.
+// A denial that was decided before any policy statement was evaluated.
 struct PlainDenial {
     std::string_view action;
     std::string_view resource;
@@ -19,7 +19,8 @@ inline constexpr std::string_view kBucketOfAnother = "the bucket is somebody els
 
 [[gnu::cold]] std::unexpected<S3Error> deny(const Context& context, std::string_view request_id,
                                             const PlainDenial& denial);
-// `check` has just said no. `of_acls`: a sentence for the case that nothing allows it.
+// For a `check` that has just denied. `of_acls` is a sentence about ACLs, appended if no statement
+// applied.
 [[gnu::cold]] std::unexpected<S3Error> deny(const Context& context, std::string_view request_id,
                                             const AccessCheck& check,
                                             std::string_view of_acls = {});

@@ -1,5 +1,7 @@
-// The answer of `hamster policy test`: whether a user may do an action, and which statement decides
-// it. It judges policies with the same code as the authorizer, and changes nothing.
+// The policy simulator behind `hamster policy test`: it reports whether a user may do an action,
+// and which statement decides that. It can also test a *draft*, a policy document that is not
+// stored. It evaluates policies with the same code as the authorizer (access_check.h), and changes
+// nothing.
 #pragma once
 
 #include <cstdint>
@@ -16,25 +18,27 @@ struct AccessQuestion {
     std::string user;      // a name, `root` or `anonymous`
     std::string action;    // s3:GetObject
     std::string resource;  // bucket or bucket/key; an ARN is fine, too; an admin action has none
-    SentFacts facts;       // what conditions see of the request
-    // In place of the policy of the bucket. Empty: it has none.
+    SentFacts facts;       // condition keys and their values
+    // A policy to use instead of the bucket's. An empty string means no policy.
     std::optional<std::string> draft = {};
     bool is_anonymous = false;  // even if a user has this name
-    // For who may not know them: the policies, tags and state of the user; the tags of the object.
+    // For a caller who may not see them, leave out the user's policies, tags and state, or the
+    // object's tags.
     bool hides_user = false;
     bool hides_tags = false;
 };
 struct AccessAnswer {
     bool allowed = false;
     std::string why;
-    bool is_undecided = false;  // what is hidden of the user may allow it
-    // Of the policy of the bucket, or of the draft, from 1. 0: none of its statements decides.
+    bool is_undecided = false;  // the user's hidden policies may allow it
+    // The deciding statement of the bucket policy or draft, counted from 1; 0 if none of them
+    // decides.
     std::uint32_t statement = 0;
     std::uint32_t line = 0;
 };
 
-// As authorize() decides, but without ACLs. kNotFound:
-// there is no such user or bucket.
+// Decides as authorize() does, but without ACLs. Fails with kNotFound if the user or bucket does
+// not exist.
 Result<AccessAnswer> explain_access(const meta::View& view, const AccessQuestion& question,
                                     std::uint64_t now_ms);
 // As if the draft were the only policy of a user, and nothing else counted. The resource may be

@@ -1,7 +1,8 @@
-// The table of S3's condition keys: the group of each key, and where its value comes from. The
-// value is always the one that the operation acts on. An operation has only the groups that its row
-// in the table of operations lists, whatever its request contains. Pure.
-// https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazons3.html
+// The table of S3's policy condition keys (their values are called *facts*): the group of each key,
+// and where its value comes from. The value is always the one that the operation acts on. An
+// operation has only the groups that its row in the table of operations lists, whatever its request
+// contains. The table is constant; request_facts.h reads it.
+//   https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazons3.html
 #pragma once
 
 #include <cstdint>
@@ -16,8 +17,9 @@ enum class ConditionKeys : std::uint32_t {
     kNoKeys = 0,
     kPrefix = 1U << 0,  // and the delimiter
     kMaxKeys = 1U << 1,
-    kMissingKeyPrefix = 1U << 2,  // a read of a missing key is also judged as a listing of that key
-    kVersionId = 1U << 3,         // only with this group is ?versionId= part of the question
+    // a read of a missing key is also authorized as a listing of that key
+    kMissingKeyPrefix = 1U << 2,
+    kVersionId = 1U << 3,  // only with this group does ?versionId= affect authorization
     kExistingTags = 1U << 4,
     kObjectHeaders = 1U << 5,  // storage class, redirect, encryption and locks of a new object
     kTagsInHeader = 1U << 6,
@@ -29,7 +31,7 @@ enum class ConditionKeys : std::uint32_t {
     kMetadataDirective = 1U << 12,
     kObjectCreation = 1U << 13,
     kIfMatch = 1U << 14,
-    kIfMatchInBody = 1U << 15,  // each key of DeleteObjects is judged as a DeleteObject
+    kIfMatchInBody = 1U << 15,  // each key of DeleteObjects is authorized as a DeleteObject
     kIfNoneMatch = 1U << 16,
     kRetentionInBody = 1U << 17,
     kLegalHoldInBody = 1U << 18,

@@ -1,5 +1,6 @@
-// The plan for verifying the body of a request: its signed hash or signed chunks, its trailers and
-// its length. The authenticator makes the plan from the head; BodyVerifier carries it out. Pure.
+// Describes how the body of a request must be verified: by its signed hash or its signed chunks,
+// its trailers and its length. The authenticator derives this PayloadPlan from the head, before the
+// body arrives; BodyVerifier and the aws-chunked decoder carry it out. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +30,7 @@ inline bool has_trailer(PayloadMode mode) {
     return mode == PayloadMode::kSignedTrailer || mode == PayloadMode::kUnsignedTrailer;
 }
 
-// What signed chunks chain from.
+// The request's own signature and signing key, from which the chain of chunk signatures starts.
 struct ChunkSeed {
     std::string signature;
     std::string key;  // signing key
@@ -50,8 +51,8 @@ struct PayloadPlan {
 // InvalidArgument when the value of x-amz-content-sha256 is none of S3's.
 S3Result<PayloadMode> parse_payload_mode(std::string_view content_sha256);
 
-// Mode, trailers and decoded length of a request whose head has been verified. `content_sha256` is
-// the payload line of its canonical request. The seed is the caller's.
+// Returns the mode, trailers and decoded length of a request whose head has been verified.
+// `content_sha256` is the payload line of its canonical request. The caller fills in `seed`.
 S3Result<PayloadPlan> plan_payload(const RequestHead& head, std::string_view content_sha256);
 
 // A body has no meaning with GET, HEAD and DELETE (RFC 9110 section 9.3). Some HTTP libraries send

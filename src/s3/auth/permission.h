@@ -36,9 +36,10 @@ MorePermissions more_for_attributes;  // to read the object itself
 MorePermissions more_for_bypass;      // to bypass governance mode, if the request asks to
 MorePermissions more_for_delete;      // the same, but only if a version is named
 
-// A permission that the question does not need, but whose Deny refuses it. Empty: there is none.
-// An object without a version id is also the version `null`, so both names count for it. Who
-// listens to all buckets listens to each.
+// Returns a second permission that the request does not need, but whose explicit Deny rejects it;
+// empty if there is none. An object without a version id is also the version `null`, so the
+// permissions for objects and for versions both count. Likewise, listening to the events of all
+// buckets includes listening to each.
 std::string_view alias_permission_of(const Question& question, const proto::Bucket& bucket);
 
 }  // namespace hamster::s3

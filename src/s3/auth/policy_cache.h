@@ -1,5 +1,6 @@
-// A cache of parsed policies, one per I/O loop. The key is the whole text of the policy, so an
-// entry is never out of date.
+// Caches parsed policies, so that a request need not parse JSON to be authorized. The key is the
+// whole text of the policy, so an entry is never stale. The cache is emptied when it is full. Each
+// I/O loop has its own; it is not thread-safe.
 #pragma once
 
 #include <memory>
@@ -17,7 +18,7 @@ struct ParsedPolicy {
 
 class PolicyCache {
   public:
-    // Null: this release cannot read the document.
+    // Parses the document on a miss. Returns null if this release cannot parse it.
     std::shared_ptr<const ParsedPolicy> find(const std::string& document, access::PolicyKind kind);
 
   private:

@@ -1,5 +1,7 @@
-// Checks a browser's POST form against its policy, a signed list of conditions ("Creating a POST
-// policy" of the S3 API reference). A form that breaks one condition is refused. Pure.
+// Checks a browser's POST upload against its POST policy, a signed list of conditions ("Creating a
+// POST policy" of the S3 API reference). A form that breaks a condition is rejected. The
+// authenticator verifies the policy's signature first. The size of the file is not known yet, so
+// its limits are returned, to be enforced while the body is read. No I/O.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
-// The names (ARNs and unique ids) by which policies refer to users, groups and roles. All of them
-// belong to one account, whose number is the same in every cluster.
+// Builds and resolves the names (ARNs and unique ids) by which policies refer to IAM *entities*:
+// users, groups, roles, managed policies and OIDC providers. All of them belong to one AWS account,
+// whose number is the same in every cluster.
 #pragma once
 
 #include <optional>
@@ -14,21 +15,22 @@ namespace hamster::s3 {
 inline constexpr std::string_view kAccount = "000000000000";
 
 std::string arn_of(const proto::Entity& entity);
-// AIDA..., AROA...: another one when the name is used again.
+// Returns an id like AIDA... or AROA..., which differs if a deleted entity's name is reused.
 std::string unique_id_of(const proto::Entity& entity);
-// Of those that are stored.
+// Finds only stored entities, not built-in policies.
 Result<std::optional<proto::Entity>> entity_by_arn(const meta::View& view, proto::Entity::Kind kind,
                                                    std::string_view arn);
 
-// AWS takes only policies whose principals exist. Empty: they do; else a sentence about the first
-// one that does not.
+// AWS accepts only policies whose principals exist. Returns an error message about the first one
+// that does not, or an empty string.
 Result<std::string> unknown_principal(const meta::View& view, const access::Policy& policy);
 
-// The name of a role. A provider stands for the role of tokens that have none, under a name that no
-// role can have: oidc:HOST:PATH.
+// Returns the name of a role. For a session from an OIDC token without a role, the provider acts as
+// the role, under a name that no role can have: oidc:HOST:PATH.
 std::string name_as_role(const proto::Entity& entity);
 bool has_token_rule(const proto::Entity& provider, const proto::TokenRule& rule);
-// For KeySession.stop_mark of the sessions that the rule gives.
+// Returns the revocation count that the rule's sessions must have in KeySession.stop_mark to be
+// valid.
 std::uint64_t stops_of_rule(const proto::Entity& provider, const proto::TokenRule& rule);
 
 }  // namespace hamster::s3

@@ -26,7 +26,7 @@ std::optional<RequestHead> find_head_as_signed(
     const RequestHead& head, SignedHeaders names,
     const std::function<bool(const RequestHead&)>& is_signed);
 
-// Makes a SignatureDoesNotMatch name the signed headers that have not arrived, if there are any.
+// Adds the signed headers that did not arrive, if any, to a SignatureDoesNotMatch error.
 void name_missing_headers(const RequestHead& head, SignedHeaders names, S3Error* error);
 
 }  // namespace hamster::s3

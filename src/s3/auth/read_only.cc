@@ -13,17 +13,17 @@ namespace hamster::s3 {
 
 namespace {
 
-// A hold or a policy may stand in the way.
+// The operations needed for deleting. A legal hold or a bucket policy may have to be removed first.
 constexpr std::array<std::string_view, 6> kServeDeleting{
     "DeleteObject",         "DeleteObjects",      "DeleteBucket",
     "AbortMultipartUpload", "PutObjectLegalHold", "DeleteBucketPolicy"};
 
-// The operations for replicas ask who sends them.
+// The operations for replicas check their sender themselves.
 bool is_change_by_client(const Route& route) {
     return route.method != "GET" && route.method != "HEAD" && route.subresource != "replica";
 }
 
-// Empty: it may.
+// Returns an empty string if the change is allowed.
 Result<std::string> why_not_writable(const meta::View& view, const Identity& who,
                                      const Question& question) {
     TRY_ASSIGN(const proto::Site site, meta::site_of(view));

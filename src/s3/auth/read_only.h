@@ -1,5 +1,6 @@
-// The part of the authorizer that refuses changes at a read-only site, to root too, and before a
-// body is stored. Apply refuses them again (meta/transfer/site_guard.h).
+// The part of the authorizer that rejects changes at a read-only site, such as the replica (second
+// site) of another cluster. It applies to root too, and runs before a body is stored. The
+// metadata's state machine checks again when it applies the command (meta/transfer/site_guard.h).
 #pragma once
 
 #include "meta/view/view.h"
@@ -8,7 +9,7 @@
 
 namespace hamster::s3 {
 
-// It reads no row for an operation that changes nothing.
+// Fails with kSiteReadOnly. Reads no metadata for an operation that changes nothing.
 S3Result<> check_writable(const meta::View& view, const Identity& who, const Question& question);
 
 }  // namespace hamster::s3

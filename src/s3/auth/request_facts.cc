@@ -28,7 +28,7 @@ namespace {
 using Texts = std::vector<std::string>;
 
 constexpr std::uint64_t kDayMs = 24ULL * 60 * 60 * 1000;
-// No number: a condition on it allows nothing, and a Deny applies.
+// Not a number, so an Allow with a condition on it does not apply, and a Deny does.
 constexpr std::string_view kUnknownAge = "unknown";
 
 std::string truth(bool value) { return value ? "true" : "false"; }
@@ -241,7 +241,7 @@ RequestFacts::Values RequestFacts::from(const FactSource& source, std::string_vi
     }
 }
 
-// A name has several spellings, and none of them may get round a Deny.
+// A version id has several spellings. It is normalized, so that none of them evades a Deny.
 std::string RequestFacts::version_as_shown(const base::VersionId& name) const {
     if (about_.view != nullptr) {
         const auto found =

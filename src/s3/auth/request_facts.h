@@ -1,6 +1,7 @@
-// The values of condition keys for one request, under AWS's names. A value is computed when a
-// policy first asks for it. If it cannot be read, the request fails. s3/auth/fact_sources.h says
-// where each value comes from.
+// Gives the policy evaluator the values of condition keys (*facts*), such as aws:SourceIp or
+// s3:prefix, for one request. A value is computed when a policy first needs it, and then cached. If
+// one cannot be read from the metadata, the request must fail: check failure() after evaluating.
+// s3/auth/fact_sources.h says where each value comes from.
 #pragma once
 
 #include <cstdint>
@@ -24,13 +25,13 @@ namespace hamster::s3 {
 
 class RequestFacts final : public access::Facts {
   public:
-    // Everything outlives it.
+    // What is pointed to must outlive the RequestFacts.
     struct About {
         const RequestHead* head;
         const Rights* who;
         const Settings* settings;
         std::uint64_t now_ms;
-        const SentFacts* given = nullptr;  // these count before all others
+        const SentFacts* given = nullptr;  // these take precedence over all other values
         // These two are null unless the question is one of S3.
         const VerifiedRequest* request = nullptr;
         const Question* question = nullptr;
@@ -42,7 +43,7 @@ class RequestFacts final : public access::Facts {
     [[nodiscard]] std::span<const std::string_view> find(std::string_view key) const override;
     // The keys that were asked for and have no value.
     [[nodiscard]] std::vector<std::string> absent() const;
-    // A value could not be read: no decision may count that was made without it.
+    // Set if a value could not be read. A decision that was made without it must be discarded.
     [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
 
   private:
@@ -67,7 +68,8 @@ class RequestFacts final : public access::Facts {
 
 using TagList = google::protobuf::RepeatedPtrField<proto::Pair>;
 
-// What the parts of an upload and its completion will be judged by. `request` begins it.
+// Records the condition keys of a CreateMultipartUpload request. The upload's parts and its
+// completion are authorized with them.
 proto::UploadStart upload_start(const VerifiedRequest& request, const TagList& tags,
                                 std::uint64_t now_ms);
 

@@ -29,7 +29,7 @@ Rights rights_of_root() {
     return rights;
 }
 
-// Of the provider whose token began it; true if none did.
+// Whether the OIDC provider whose token began the session still exists; true if no token did.
 Result<bool> has_its_provider(const meta::View& view, const proto::KeySession& session) {
     if (!session.provider_id().empty()) {
         TRY_ASSIGN(const auto provider, view.entity_by_id(session.provider_id()));
@@ -55,7 +55,8 @@ Result<std::optional<proto::Entity>> policy_of_session(const meta::View& view,
     return policy;
 }
 
-// Of a token without a role: whether its rule and its policies have been there ever since.
+// For a session from a token without a role: whether its rule and its policies have existed ever
+// since.
 Result<bool> is_still_given(const meta::View& view, const proto::Entity& provider,
                             const proto::KeySession& session) {
     if (!provider.is_approved() || !has_token_rule(provider, session.given_by()) ||
@@ -116,7 +117,7 @@ Result<Chain> whole_chain(const meta::View& view, proto::KeySession session) {
 }
 
 std::string_view why_it_lacks_admin_actions(const proto::KeySession& session, const Chain& chain) {
-    // As with IAM: it could make itself a lasting key.
+    // As with IAM actions: a temporary key could otherwise create a long-term key for itself.
     if (session.kind() != proto::KeySession::ROLE) {
         return "of temporary keys, only those of roles have admin actions";
     }
@@ -128,8 +129,8 @@ std::string_view why_it_lacks_admin_actions(const proto::KeySession& session, co
     return {};
 }
 
-// A second site that pairs anew has the marks of the pairing before, until the first site has
-// described itself. It may never do that.
+// Whether `id` is replicated from the first site. A second site that is paired anew keeps the marks
+// of the previous pairing until the first site has sent its state, which may never happen.
 Result<bool> is_of_first_site(const meta::View& view, std::string_view id) {
     TRY_ASSIGN(const proto::Site site, meta::site_of(view));
     if (!meta::is_second_site(site)) return false;
@@ -194,7 +195,8 @@ class RightsReader {
     }
 
   private:
-    // False: it is a temporary key from before the last stop.
+    // Returns false for a temporary key that was issued before its user or parent key was last
+    // disabled.
     bool read_stops(const proto::User& user, const proto::Credential& lasting,
                     const proto::Credential& key) {
         rights_.lasting_created_ms = lasting.created_ms();

@@ -1,6 +1,9 @@
-// The rights of an access key: the user or role behind it, and all policies that apply to it. They
-// are read from the metadata once, never change, and are valid until any user, key or entity
-// changes.
+// Resolves an access key to its Rights: the user or role behind it, and all policies that apply to
+// it. Rights are read from the metadata once and are immutable. They stay valid until any user, key
+// or IAM entity changes (Context::generation).
+//
+// With two sites, the first takes writes and the second is its read-only replica. The second has
+// both replicated and local users, roles and buckets, and this file keeps the two kinds apart.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +26,7 @@ using SentFacts = std::vector<std::pair<std::string, std::string>>;
 
 class PolicyList {
   public:
-    // Null stands for one that denies everything.
+    // A null `parsed` stands for a policy that denies everything.
     void add(std::string name, std::shared_ptr<const ParsedPolicy> parsed);
     [[nodiscard]] std::span<const access::Attached> all() const { return attached_; }
 
@@ -45,54 +48,59 @@ struct Rights {
     PolicyList of_identity;
     PolicyList of_session;
     PolicyList of_key;
-    bool has_all = false;          // root, and whom root has federated
-    bool has_own_buckets = false;  // it may make buckets, and do everything with those
+    bool has_all = false;          // root, and users that root has federated
+    bool has_own_buckets = false;  // may create buckets, and do everything with those
     SentFacts facts;
 
     base::UserId person;  // the user behind it, also behind a role; zero: none is
-    // Of a role: who has assumed the first one of its chain. A user's name, or PROVIDER:SUBJECT.
+    // For a role: who assumed the first role of its chain, as a user name or PROVIDER:SUBJECT.
     std::string person_of_role;
     std::uint64_t created_ms = 0;  // of the key
     std::uint64_t issued_ms = 0;   // of a temporary key, by the clocks
     std::uint64_t expires_ms = 0;  // 0: never
-    // When its user or lasting key was last switched off or on; 0: never. Older links have ended.
+    // When its user or long-term key was last disabled or enabled; 0: never. Presigned URLs from
+    // before that are invalid.
     std::uint64_t stopped_ms = 0;
-    bool may_have_ended_links = false;     // its secret is older than that
-    std::uint64_t stop_mark = 0;           // as in proto::KeySession
-    std::uint64_t lasting_created_ms = 0;  // of the key, or of `parent_key`
+    bool may_have_ended_links = false;     // its secret is older than `stopped_ms`
+    std::uint64_t stop_mark = 0;           // changes with each disabling; see proto::KeySession
+    std::uint64_t lasting_created_ms = 0;  // of the long-term key: this one, or `parent_key`
     bool is_temporary = false;
-    // It comes from the first site, and this is the second: it reaches only what follows, too.
+    // This is the second site, and the identity is replicated from the first. It can access only
+    // what is replicated too.
     bool is_followed = false;
     std::string parent_key;  // as in proto::KeySession
     std::size_t chain = 0;   // temporary keys that lead to it, its own included
-    // Not empty: it has no admin actions, whatever its policies say, for this reason. A literal.
+    // If not empty, the reason why it has no admin actions, whatever its policies say. Points to a
+    // string literal.
     std::string_view lacks_admin_actions;
 
     [[nodiscard]] access::Caller caller() const;
     [[nodiscard]] bool has_policies() const;
-    // For rights that were read under one id: that of a revoked key can be chosen again. A key that
-    // was switched off in between counts as another one.
+    // Compares two Rights that were read for the same access key id, since the id of a revoked key
+    // can be reused. A key that was disabled in between counts as another key.
     [[nodiscard]] bool is_of_same_key(const Rights& other) const {
         return person == other.person && created_ms == other.created_ms &&
                stop_mark == other.stop_mark;
     }
 };
 
-// Also of root and of who does not sign, which have none in their Identity.
+// Works for root and for anonymous callers too, whose Identity has no `rights`.
 const Rights& rights_of(const Identity& identity);
 
-// `who` comes from the first site, and the bucket or role with this id is the second site's own.
+// Whether `who` is replicated from the first site, and the bucket or role `id` is local to the
+// second.
 Result<bool> is_hidden_from(const Rights& who, const meta::View& view, std::string_view id);
 
-// `who` is one of the second site's own, and the bucket with this id follows the first site.
+// Whether `who` is local to the second site, and the bucket `id` is replicated from the first.
 Result<bool> is_stranger_to(const Identity& who, const meta::View& view, std::string_view id);
 
-// Temporary keys in a row, each asked for by the one before. A look-up reads all of them.
+// The longest chain of temporary keys, each requested with the one before. A look-up reads all of
+// them.
 inline constexpr std::size_t kMaxChain = 16;
 
-// nullopt: it may not be used, because it is inactive, or something that it stands for or came from
-// is disabled or gone. Whether it has ended, and what became of root's keys, is for the caller to
-// judge.
+// Returns nullopt if the key may not be used: it is inactive, or something that it stands for or
+// was derived from is disabled or deleted. The caller must check whether it has expired, and
+// whether root's keys have changed.
 Result<std::optional<Identity>> identity_of_key(PolicyCache* cache, const meta::View& view,
                                                 const proto::Credential& key);
 

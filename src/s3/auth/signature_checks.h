@@ -1,6 +1,6 @@
 // The checks of a signature that need no secret key: the request has at most one, its region and
-// time are right, and it covers all headers that it must. They run before the key is looked up.
-// Pure.
+// time are right, and it covers all headers that it must. The authenticator runs them before it
+// looks the key up. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,8 @@ namespace hamster::s3 {
 
 inline constexpr std::uint64_t kMaxSkewMs = 15 * 60 * 1000;  // S3
 
-// Whether somebody signed it, in whatever way. InvalidArgument for more than one way.
+// Whether the request is signed in any way. Fails with InvalidArgument if it is signed in more than
+// one.
 S3Result<bool> has_signature(const RequestHead& head);
 // True when that is signature version 2.
 bool is_version_2(const RequestHead& head);

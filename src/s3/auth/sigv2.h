@@ -13,6 +13,7 @@
 
 namespace hamster::s3 {
 
+// The unverified fields of one signature.
 struct ClaimV2 {
     std::string access_key_id;
     std::string signature;  // base64
@@ -37,9 +38,9 @@ S3Result<ClaimV2> parse_authorization_v2(const RequestHead& head);
 // names, or empty.
 std::vector<std::string> strings_to_sign_v2(const RequestHead& head, const ClaimV2& claim,
                                             std::string_view host_bucket);
-// What is answered where version 2 is switched off.
+// Returns the error for a node on which Version 2 is disabled.
 std::unexpected<S3Error> refuse_v2();
-// False: anybody could add the sub-resource to a URL that was signed without it.
+// Whether Version 2 signs this sub-resource. If not, anybody could add it to a signed URL.
 bool covers_v2(std::string_view subresource);
 
 std::string sign_v2(std::string_view secret, std::string_view text);

@@ -38,7 +38,7 @@ struct Scope {
 // 32 bytes.
 std::string signing_key(std::string_view secret, const Scope& scope);
 
-// For many signatures: each costs half of what sign() does.
+// A derived key that is prepared for many signatures: each costs half as much as sign().
 class SigningKey {
   public:
     SigningKey(std::string_view secret, const Scope& scope);
@@ -50,7 +50,7 @@ class SigningKey {
     crypto::HmacKey hmac_;
 };
 
-// Keys last used, bounded; deriving one costs four HMACs.
+// A bounded LRU cache of signing keys; deriving one costs four HMACs.
 class SigningKeyCache {
   public:
     explicit SigningKeyCache(std::size_t limit = 1024) : limit_(limit) {}
@@ -73,7 +73,7 @@ class SigningKeyCache {
 // Each escape of the path decoded and encoded again: the canonical form of S3, where nothing is
 // normalised and "%2F" stays apart from "/".
 std::string canonical_path(std::string_view raw_path);
-// Of the values of a key that is repeated. AWS sorts them.
+// How to order the values of a repeated query key. AWS sorts them.
 enum class ValueOrder : std::uint8_t { kSorted, kAsSent };
 // Sorted; X-Amz-Signature left out.
 std::string canonical_query(const std::vector<QueryParam>& query,

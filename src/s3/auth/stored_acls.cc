@@ -10,7 +10,7 @@
 namespace hamster::s3 {
 
 bool StoredAcls::allow(std::string_view permission) const {
-    // Who may put an object there may say what it is like.
+    // Whoever may create an object may also set its ACL and tags.
     const bool makes_object =
         about_.question->operation->has(Traits::kDescribesObject) &&
         (permission == "s3:PutObjectAcl" || permission == "s3:PutObjectTagging");

@@ -1,5 +1,6 @@
-// Reads the ACLs of the bucket and object that a request names, and says whether they grant a
-// permission. An ACL that cannot be read grants nothing.
+// Reads from the metadata the ACLs of the bucket and object that a request names, and reports
+// whether they grant a permission. AccessCheck consults it when no policy statement decides. An ACL
+// that cannot be read grants nothing.
 #pragma once
 
 #include <string_view>
@@ -12,7 +13,7 @@ namespace hamster::s3 {
 
 class StoredAcls {
   public:
-    // Everything outlives it.
+    // What is pointed to must outlive the StoredAcls.
     struct About {
         const meta::View* view;
         const VerifiedRequest* request;
@@ -22,7 +23,7 @@ class StoredAcls {
     };
     explicit StoredAcls(const About& about) : about_(about) {}
 
-    // What cannot be read allows nothing. `permission` is what policies call it.
+    // `permission` is a policy action, such as s3:GetObject.
     [[nodiscard]] bool allow(std::string_view permission) const;
 
   private:

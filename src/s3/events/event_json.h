@@ -1,7 +1,8 @@
-// The JSON that tells a receiver of one change, as AWS writes it or as MinIO does. All that says
-// what happened comes from the record of the feed. What describes the bucket and the object comes
-// from the facts that were kept with it. Without them, a view gives what is still there.
-// Any thread. Format: docs/reference/events.md.
+// Renders the JSON of an event notification, for webhooks and listeners, in AWS's or MinIO's format
+// (the *dialect*). What happened comes from a record of the change feed. The description of the
+// bucket and the object comes from the EventFacts that were saved with the record, or, without
+// them, from what a view of the metadata still has. May be called on any thread. Format:
+// docs/reference/events.md.
 #pragma once
 
 #include <cstdint>
@@ -14,27 +15,28 @@
 
 namespace hamster::s3::events {
 
-// What it points to outlives it.
+// What is pointed to must outlive the Event.
 struct Event {
     const proto::FeedRecord* record = nullptr;
     proto::EventType type = proto::EVENT_NONE;
-    std::string_view rule = {};    // its id
+    std::string_view rule = {};    // the id of the matching rule
     std::string_view region = {};  // Settings::region
     bool shows_headers = true;     // MinIO's contentType and userMetadata
     const proto::EventFacts* facts = nullptr;
 };
 
-// False: the delivery is done without a request. MinIO has no test event, and programs that were
-// written for it would fail on one.
+// If false, the event counts as delivered without a request. MinIO has no test event, and programs
+// that were written for it would fail on one.
 bool is_sent(proto::EventType type, Dialect dialect);
-// The body of the request to a webhook (application/json). A few reads.
+// Returns the body of the request to a webhook (application/json). May read a few rows of the
+// metadata.
 std::string webhook_body(const meta::View& view, const Event& event, Dialect dialect);
 // The body that tests a webhook. It has no record.
 std::string test_body(std::string_view bucket, std::uint64_t time_ms, std::string_view request_id,
                       Dialect dialect);
 
-// One line of the answer to a listener, with its end. The record may also be of a bucket that was
-// made or deleted: then the type is EVENT_NONE.
+// Returns one line of the response to a listener, with its newline. The record may also be of a
+// bucket that was created or deleted; then the type is EVENT_NONE.
 std::string listener_line(const meta::View& view, const Event& event);
 
 }  // namespace hamster::s3::events

@@ -1,5 +1,7 @@
-// The names of events: those that a rule or a listener may ask for, and those that an event gets.
-// AWS and MinIO mean different things by some of them. Pure.
+// Converts between event types and the names of S3 event notifications, such as
+// s3:ObjectCreated:Put. Rules and listeners select events by these names, and each event that is
+// sent has one. AWS and MinIO mean different things by some names, so the functions take a
+// *dialect*. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -16,13 +18,14 @@ using Dialect = proto::Webhook::Dialect;
 inline constexpr std::string_view kBucketCreated = "s3:BucketCreated:*";
 inline constexpr std::string_view kBucketRemoved = "s3:BucketRemoved:*";
 
-// What a name asks for, as in Notifications.Rule.types. 0: AWS or MinIO has the name, but Hamster
-// has no such event. nullopt: neither has it.
+// Returns the bit mask of the types that a name selects, as in Notifications.Rule.types. It is 0 if
+// AWS or MinIO has the name but Hamster has no such event, and nullopt if the name is unknown.
 std::optional<std::uint64_t> types_named(std::string_view name, Dialect dialect);
 // Why a name has no types, as a sentence for the client.
 std::string_view why_never_sent(std::string_view name);
 
-// With "s3:" before it. Empty of EVENT_NONE, and of what this release does not know.
+// Returns the name, with its prefix "s3:". Empty for EVENT_NONE, and for types that this release
+// does not know.
 std::string_view name_of_event(proto::EventType type, Dialect dialect);
 
 }  // namespace hamster::s3::events

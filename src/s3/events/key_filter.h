@@ -1,6 +1,6 @@
-// The prefix and the suffix of a rule or a listener. AWS wants them form-encoded; MinIO takes them
-// as they are, with * for any text. So each may have a second reading, and a key matches if either
-// one does (meta::matches). Pure.
+// The prefix and suffix filters on object keys in a notification rule or an event listener. AWS
+// expects them form-encoded; MinIO takes them literally, with * as a wildcard. So each filter may
+// be stored in two interpretations, and a key matches if either one does (meta::matches). No I/O.
 #pragma once
 
 #include <string_view>
@@ -10,7 +10,8 @@
 
 namespace hamster::s3::events {
 
-// Both: InvalidArgument if it is longer than a key, or has a * that no reading can serve.
+// Both fail with InvalidArgument if the text is longer than a key, or has a * anywhere but at the
+// end of a prefix or the start of a suffix.
 S3Result<> set_prefix(std::string_view text, proto::Notifications::Rule* rule);
 S3Result<> set_suffix(std::string_view text, proto::Notifications::Rule* rule);
 

@@ -1,5 +1,6 @@
-// What a listener may hear, according to one view. It hears of a key only if it could list it.
-// An error is the end of the listener: only a refusal is a reason to leave an event out.
+// Decides which events a listener (a client such as `mc watch`, see listening.h) may receive,
+// according to one view of the metadata. It gets the events of a key only if it could list that
+// key. An error must end the listener's stream: only a denial is a reason to skip an event.
 #pragma once
 
 #include <string_view>
@@ -9,20 +10,20 @@
 
 namespace hamster::s3::events {
 
-// What it points to outlives it.
+// What is pointed to must outlive this struct.
 struct ListenerRights {
     Context* context;
     const meta::View* view;
     const VerifiedRequest* request;
-    // Of a bucket that has gone. Nobody knows any more which keys that policy hid.
+    // Matters for a deleted bucket, where it is no longer known which keys its policy hid.
     bool may_have_had_policy = true;
 
-    // To the bucket that the request names, or to all.
+    // Whether the caller may listen to the bucket that the request names, or to all buckets.
     [[nodiscard]] Result<bool> may_listen() const;
     // False if no listing of the request's bucket is allowed, whatever its prefix.
     [[nodiscard]] Result<bool> may_list_some() const;
     [[nodiscard]] Result<bool> hears_of(const proto::FeedRecord& record) const;
-    // Whether a HEAD of the record's own version would be answered.
+    // Whether the caller may HEAD the version that the record is about.
     [[nodiscard]] Result<bool> may_read(const proto::FeedRecord& record) const;
 };
 

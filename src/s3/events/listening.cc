@@ -22,7 +22,7 @@ namespace hamster::s3::events {
 
 namespace {
 
-// One look reads and renders no more, so that the other requests of the loop get their turn.
+// The limits of one poll, so that the loop's other requests get their turn.
 constexpr int kRecordsPerLook = 500;
 constexpr std::size_t kBytesPerLook = 64 * 1024;
 constexpr std::uint64_t kLongestPingS = 60;
@@ -73,7 +73,8 @@ S3Result<Wishes> wishes_of(const VerifiedRequest& request) {
     return wishes;
 }
 
-// Else it would wait for ever, and take the silence for an answer.
+// Rejects a listener that could receive nothing. It would wait forever, and assume that nothing
+// happens.
 S3Result<> refuse_deaf_listener(Context* context, const meta::View& view,
                                 const VerifiedRequest& request) {
     const auto lists = ListenerRights{context, &view, &request}.may_list_some();
@@ -162,7 +163,7 @@ class Listener final : public EndlessBody {
             const ListenerRights rights{context_, &view, &request_, may_have_policy_};
             TRY_ASSIGN(const bool hears, rights.hears_of(record));
             if (!hears) continue;
-            // Who may only list must not learn what a HEAD would tell.
+            // A caller who may only list must not learn what a HEAD would reveal.
             TRY_ASSIGN(const bool shows_headers, rights.may_read(record));
             piece.text += listener_line(view, {.record = &record,
                                                .type = meta::event_type_of(record),
@@ -188,7 +189,8 @@ class Listener final : public EndlessBody {
 
 runtime::Task<S3Result<Reply>> listen(Context* context, const VerifiedRequest* request,
                                       RequestBody*) {
-    // A link would outlive its end, and events name users and their addresses.
+    // The stream would outlive the expiry of a presigned URL, and events name users and their
+    // addresses.
     if (request->signing().place == Signing::Place::kQuery || request->identity().is_anonymous()) {
         co_return refuse(ErrorCode::kAccessDenied,
                          "A request for events needs a signature in the Authorization header.");

@@ -1,15 +1,16 @@
-// MinIO's listening request: an answer without end, with one line for each event since the request.
-// It follows the feed as this node has applied it, and holds only a sequence between two looks.
+// The handler of MinIO's ListenBucketNotification, which `mc watch` uses: an endless response with
+// one line for each event since the request. It polls the change feed as this node has applied it,
+// and keeps only a sequence number between two polls.
 //
-// Invariants: no event is left out while the answer goes on; and an event is sent only if the
-// caller may hear of it according to the view that it was read from.
+// Invariants: no event is skipped while the response goes on; and an event is sent only if the
+// caller is authorized for it in the view from which it was read.
 #pragma once
 
 #include "s3/front/context.h"
 
 namespace hamster::s3::events {
 
-// Of one bucket, or of all buckets if the request names none.
+// Listens to one bucket, or to all buckets if the request names none.
 runtime::Task<S3Result<Reply>> listen(Context* context, const VerifiedRequest* request,
                                       RequestBody* body);
 

@@ -1,6 +1,6 @@
-// The notification rules of a bucket, from and to the XML of S3, with AWS's checks. What was
-// written is read back as it was, so that tools see no drift. No rule is taken that can never fire.
-// Pure.
+// Converts the event notification rules of a bucket from and to S3's XML, with AWS's validation.
+// What was written is read back unchanged, so that provisioning tools see no drift. A rule that can
+// never fire is rejected. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -17,10 +17,11 @@ namespace hamster::s3::events {
 S3Result<proto::Notifications> parse_rules(std::string_view body);
 std::string render_rules(const proto::Notifications& rules);
 
-// Of all its `events`. InvalidArgument if one is unknown.
+// Returns the bit mask of the types that the rule's `events` select. Fails with InvalidArgument if
+// one is unknown.
 S3Result<std::uint64_t> types_of(const proto::Notifications::Rule& rule, Dialect dialect);
 
-// For a rule that has events, but no types.
+// The error for a rule that names only events that Hamster never sends.
 std::unexpected<S3Error> refuse_never_sent(const proto::Notifications::Rule& rule);
 // `similar`: a webhook whose name differs only in case.
 std::unexpected<S3Error> refuse_unknown_webhook(std::string_view name,

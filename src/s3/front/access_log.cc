@@ -118,7 +118,8 @@ base::LogRecord AccessEntry::record_of(const DeletedKey& deleted) const {
 
 std::vector<base::LogRecord> AccessEntry::records(const Operation* operation,
                                                   const Ending& ending) const {
-    // A link that was damaged on its way counts as unsigned, or fails. Other keys stay as they are.
+    // A mangled presigned URL counts as unsigned, or fails, and may have its credentials in the
+    // path. So only such requests are redacted.
     if (ending.status < 400 && !access_key_id_.empty() && access_key_id_ != "-")
         return records_as_sent(operation, ending);
     AccessEntry safe = *this;

@@ -1,6 +1,7 @@
-// What the access log says about one request (docs/reference/logs.md). A session makes an entry
-// only while that log is on. Of the query and the headers, it takes a few values by name: so no
-// signature, token or key reaches the log. One loop.
+// Builds the access log's record of one request (docs/reference/logs.md). A Session creates an
+// entry only while the access log is on, and fills it in as the request is parsed, authenticated
+// and served. Only a few query parameters and headers are copied, by name, so no signature, token
+// or secret key reaches the log. An entry is used on one I/O loop.
 #pragma once
 
 #include <cstdint>
@@ -25,12 +26,14 @@ class AccessEntry {
     // `peer`: the other end of the connection, with its port.
     AccessEntry(std::string peer, std::string request_id);
 
-    // Each adds what is known by then. A request that is refused early skips the later ones.
+    // Each note_*() call adds what is known at that stage. A request that is rejected early skips
+    // the later calls.
     void note_head(const RequestHead& head, std::span<const access::AddressRange> proxies);
     void note_address(const Address& address);
     void note_request(const VerifiedRequest& request);
     void note_query(const VerifiedQuery& query, const QueryName& name);
-    void note_visit(const Identity& who, std::string name);  // work of a door
+    // For work that an endpoint does itself (door.h).
+    void note_visit(const Identity& who, std::string name);
     void note_website() { via_ = "website"; }
     void note_reply(const Reply& reply);
 
@@ -54,7 +57,7 @@ class AccessEntry {
     std::string path_;  // as sent
     std::string access_key_id_;
     std::string user_;
-    std::string what_;  // as the message has it, once the signature is checked
+    std::string what_;  // the resource, as the log message shows it; set after authentication
     std::string bucket_;
     std::string key_;
     std::string asked_version_;

@@ -1,5 +1,6 @@
-// Finds the bucket and key that a request names, in its host and path. They are parsed only here,
-// so the signature, the authorizer and the storage all see the same values. Pure.
+// Finds the bucket and key that a request names in its Host header and path, in path style or
+// virtual-hosted style. They are parsed only here, so the signature check, the authorizer and the
+// storage all see the same values. The functions do no I/O.
 #pragma once
 
 #include <string>
@@ -16,13 +17,13 @@ struct Address {
     Level level = Level::kService;
     std::string bucket;
     std::string key;
-    bool is_in_host = false;  // the bucket is
+    bool is_in_host = false;  // the bucket came from the Host header
 };
 
-// Path style, or virtual-hosted style when Host ends with `domain` (if not empty) or with
-// localhost, where SDKs do so by themselves. `public_host` is that of the store's public URL: it
-// never names a bucket, whatever it ends with. Percent escapes are decoded once; nothing is
-// normalised. InvalidURI, InvalidBucketName, KeyTooLongError.
+// Uses virtual-hosted style when Host ends with `domain` (if not empty) or with localhost, where
+// SDKs choose that style by themselves; otherwise path style. `public_host` is the host of the
+// store's public URL: it never names a bucket, whatever it ends with. Percent escapes are decoded
+// once; nothing is normalised. Fails with InvalidURI, InvalidBucketName or KeyTooLongError.
 S3Result<Address> parse_address(const RequestHead& head, std::string_view domain,
                                 std::string_view public_host = {});
 
@@ -30,19 +31,21 @@ S3Result<Address> parse_address(const RequestHead& head, std::string_view domain
 std::string bucket_of_host(const RequestHead& head, std::string_view domain,
                            std::string_view public_host);
 
-// What load balancers ask, which have no keys: whether this node is ready. No bucket is called `-`,
-// so a signed request cannot mean it.
+// The readiness probe for load balancers, which have no credentials. No bucket can be called `-`,
+// so the path cannot collide with an S3 request.
 inline constexpr std::string_view kReadyPath = "/-/ready";
-// GET or HEAD of it. Where Host names a bucket the path is that of an object.
+// Whether the request is a GET or HEAD of kReadyPath. If Host names a bucket, the path is an object
+// key instead.
 bool is_ready_check(const RequestHead& head, std::string_view domain,
                     std::string_view public_host = {});
 
-// What follows the bucket in host names, s3.example.com, out of what people write: an address with
-// scheme and port, *.S3.example.com, a dot at its end.
+// Normalizes a configured domain to the part that follows the bucket in host names, such as
+// s3.example.com. Accepts a URL with scheme and port, a wildcard (*.S3.example.com) and a trailing
+// dot.
 std::string domain_of(std::string_view text);
-// The same for each of a list with commas. Wherever a `domain` is taken, it may be such a list.
+// Applies domain_of() to a comma-separated list. Every `domain` parameter may be such a list.
 std::string domains_of(std::string_view list);
-// The longest of `domains` that is `host`, or its end; else localhost.
+// Returns the longest of `domains` that is `host` or a parent domain of it; otherwise localhost.
 std::string_view domain_above(std::string_view host, std::string_view domains);
 
 // A key as S3 takes it: 1..1024 bytes of UTF-8.

@@ -16,7 +16,8 @@ namespace {
 
 using TicketState = limit::Ticket::State;
 
-// A client that closes its side sooner is one that does so after each request, and still listens.
+// A client that half-closes sooner than this does so after every request, and still reads the
+// response.
 constexpr limit::Us kShortestClientTimeout = limit::kSecond / 2;
 
 // The SDKs of AWS send `amz-sdk-request: attempt=2; max=3`.
@@ -156,7 +157,8 @@ runtime::Task<S3Result<>> Admission::wait() {
         has_waited = co_await sleep_for_rate(*at);
     }
     auto entered = co_await wait_to_be_let_in();
-    // Its client may have repeated it at another node, and gone on. To write now would undo that.
+    // A client that timed out may have retried at another node and written again since. Executing
+    // this request now would undo that.
     if (room_->world().clock.now().us - began >= kShortestClientTimeout) {
         const bool is_gone = co_await runtime::has_ended(client_);
         if (is_gone) co_return refuse(ErrorCode::kSlowDown);
@@ -170,7 +172,7 @@ void Admission::leave() {
     room_->limits().with_limiter([&](limit::Limiter& limiter) { limiter.leave(&ticket_, moment); });
 }
 
-// Within its grace, this takes no lock: the limiter looks at `away_from` when it needs a place.
+// Within the grace period this takes no lock: the limiter checks `away_from` when it needs a slot.
 void Admission::begin_client_wait() {
     if (!is_in_) return;
     client_wait_since_ = room_->world().clock.now().us;

@@ -1,6 +1,8 @@
-// How a request gets past the limits of its node (docs/adr/0032): it waits for its user's rate,
-// then for a place, or is refused with SlowDown. This comes after the signature, because the queue
-// is fair between users, and before the body. Once let in, it may only have to wait.
+// Admission control for one request (docs/adr/0032). The request first waits until its user's rate
+// limit allows it, then for a slot in the node's concurrency limiter, or it is rejected with
+// SlowDown. Admission comes after the signature check, because the queue is fair between users, and
+// before the body is read. An admitted request can be throttled, but is not rejected any more,
+// except when a read turns out to be large and is admitted anew.
 #pragma once
 
 #include <cstdint>
@@ -16,15 +18,17 @@
 
 namespace hamster::s3 {
 
-// A read or write of more is large. Bytes.
+// A read or write of more bytes than this is in a "large" class of the limiter.
 inline constexpr std::uint64_t kSmallRequestBytes = 128 * 1024;
-// What a large request moves in one turn. Bytes.
+// A large request gives up its slot and queues again after this many bytes (one turn).
 inline constexpr std::uint64_t kTurnBytes = 1024 * 1024;
 
-// A read counts as small until it has found its object.
+// Returns the limiter's class for a request. A read counts as small until the size of its object is
+// known.
 limit::Class class_of(const Operation& operation, const RequestHead& head);
 
-// Where the requests of one I/O loop wait. While any does, it gives the limiter its ticks.
+// Where the queued requests of one I/O loop wait for the limiter's decision. While any request
+// waits, it calls the limiter's tick() periodically.
 class WaitingRoom {
   public:
     WaitingRoom(const Context* context, NodeLimits* limits) : context_(context), limits_(limits) {}
@@ -33,14 +37,16 @@ class WaitingRoom {
     [[nodiscard]] runtime::World& world() const { return *context_->world; }
     [[nodiscard]] limit::Moment moment() const;
 
-    // Until the queued ticket is working or refused.
+    // Returns when the queued ticket has been admitted or rejected.
     runtime::Task<void> wait_for_place(NodeLimits::Ticket* ticket);
-    // As this node has applied it; nullopt: not known.
+    // Returns the user's rate limit from this node's copy of the metadata; nullopt if it cannot be
+    // read.
     [[nodiscard]] std::optional<limit::Rate> rate_of(const base::UserId& user) const;
-    // The connections are being cut: nobody waits for a rate any more.
+    // Wakes the requests that sleep for a rate limit. Called at shutdown, when the connections are
+    // closed.
     void end_sleeps() { cut_.request(); }
     [[nodiscard]] const runtime::Stop& cut() const { return cut_; }
-    // After the last request.
+    // Call after the last request has ended.
     runtime::Task<void> stop() { return gate_.close(); }
 
   private:
@@ -53,14 +59,17 @@ class WaitingRoom {
     runtime::Gate gate_;
 };
 
-// Of one request. Until it has been let in, its Pace does nothing.
+// The admission state of one request. It also throttles the request's transfers, as its Pace; those
+// methods do nothing until the request is admitted.
 class Admission final : public Pace {
   public:
     Admission(WaitingRoom* room, const runtime::Stream* client) : room_(room), client_(client) {}
 
-    // False: call wait() next. Most requests need not wait, and so need no coroutine.
+    // Tries to admit the request without waiting, which needs no coroutine. If it returns false,
+    // call wait().
     [[nodiscard]] bool try_enter(const Identity& who, const RequestHead& head, limit::Class work);
-    // SlowDown; also if the client has given up meanwhile.
+    // Fails with SlowDown if the request is rejected, or if the client has disconnected during the
+    // wait.
     runtime::Task<S3Result<>> wait();
     // Must be called when the reply has been sent, whatever became of the request.
     void leave();
@@ -77,7 +86,7 @@ class Admission final : public Pace {
   private:
     // Reads the user's rate anew, once a second at most. True: it has changed.
     bool follow_rate(limit::Us now);
-    // False: the rate has changed before that time.
+    // Returns false if the rate limit changed before `until`.
     runtime::Task<bool> sleep_for_rate(limit::Us until);
     [[nodiscard]] bool try_place();
     // False: refused.
@@ -90,16 +99,16 @@ class Admission final : public Pace {
     WaitingRoom* room_;
     const runtime::Stream* client_;
     NodeLimits::Ticket ticket_;
-    base::UserId person_;  // whose rate counts; zero: nobody's
+    base::UserId person_;  // the user whose rate limit applies; zero: none
     limit::Rate rate_;
-    limit::Us rate_read_at_ = 0;  // 0: with the request, and no time has been noted since
+    limit::Us rate_read_at_ = 0;  // 0: `rate_` came with the request and has no timestamp yet
     bool is_in_ = false;
     std::uint64_t turn_bytes_ = 0;
     limit::Us client_wait_since_ = 0;
     std::optional<limit::Us> rate_allows_at_;  // nullopt: it need not wait for its rate
 };
 
-// What tells a client when to try again. `status`: 503 or 429.
+// Sets the status (503 or 429) of a SlowDown response, and the headers that say when to retry.
 void describe_slow_down(Reply& reply, int status, runtime::Random& random);
 
 }  // namespace hamster::s3

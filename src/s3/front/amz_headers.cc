@@ -15,10 +15,10 @@ namespace {
 enum class Rule : std::uint8_t {
     kUsed,        // by the operations that have it
     kIgnored,     // there is nothing here that it could change
-    kAcl,         // by what has an ACL; elsewhere only the one that says nothing
-    kGrant,       // the same; elsewhere never
-    kEncryption,  // by what makes an object or a part; no answer could follow it elsewhere
-    kNotOffered,  // would have to be honoured
+    kAcl,         // used by operations with an ACL; others accept only a value without effect
+    kGrant,       // used by operations with an ACL; others reject it
+    kEncryption,  // used by operations that create an object or a part; others reject it
+    kNotOffered,  // not implemented, and must not be ignored
 };
 
 struct Row {
@@ -86,7 +86,7 @@ constexpr std::array kRows = {
     Row{"x-amz-write-offset-bytes", Rule::kNotOffered},
 };
 
-// What a header that we have not heard of must not be about.
+// An unknown header whose name contains one of these words is rejected.
 constexpr std::array<std::string_view, 10> kMeaningful = {
     "encryption", "lock", "hold", "retention", "retain", "acl", "grant", "-if-", "owner", "offset"};
 

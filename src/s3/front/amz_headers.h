@@ -1,6 +1,8 @@
-// Checks the x-amz- headers of a request. A header that could change the meaning of the request or
-// the protection of its object (encryption, locks, ACLs, conditions) is obeyed or refused. Any
-// other header is ignored, also an unknown one, unless it is MinIO's (s3/minio/extensions.h). Pure.
+// Checks the x-amz- headers of a request, so that none is ignored silently where that would do
+// harm. A header that could change the meaning of the request or the protection of its object
+// (encryption, locks, ACLs, conditions) is either honoured or rejected. Any other header is
+// ignored, even an unknown one, unless it is MinIO's (s3/minio/extensions.h). The functions do no
+// I/O.
 #pragma once
 
 #include "s3/front/request.h"
@@ -8,7 +10,7 @@
 
 namespace hamster::s3 {
 
-// Refuses a request with a header that `operation` would have to ignore and must not.
+// Rejects a request with such a header if `operation` does not implement it.
 S3Result<> check_headers(const RequestHead& head, const Operation& operation);
 
 // Whether it begins with x-amz-, and yet means nothing to S3. CDNs add such headers after the

@@ -1,6 +1,7 @@
-// The body of a request as a handler reads it: already decoded from aws-chunked. A read reports the
-// end (0 bytes) only after the length, chunk signatures, x-amz-content-sha256, Content-MD5 and
-// x-amz-checksum-* (header or trailer) have all been verified.
+// The interface through which an S3 handler reads the body of a request, already decoded from
+// aws-chunked. A read reports the end (0 bytes) only after the length, the chunk signatures,
+// x-amz-content-sha256, Content-MD5 and x-amz-checksum-* (header or trailer) have all been
+// verified. So a handler must read to the end before it commits anything.
 #pragma once
 
 #include <cstdint>
@@ -27,16 +28,17 @@ class RequestBody : public objects::BodySource {
     // Compute MD5 (the ETag); before the first read. Off for XML bodies without Content-MD5.
     virtual void want_md5() = 0;
 
-    // After read() answered 0:
+    // These two are valid after read() has returned 0.
     [[nodiscard]] virtual std::string md5() const = 0;  // 16 bytes
     // The checksum of want_checksum(), or the announced one; nullopt when neither.
     [[nodiscard]] virtual std::optional<proto::Checksum> checksum() const = 0;
 
-    // Why read() failed, as S3 puts it; nullopt while it has not, or when the failure was not the
-    // client's (use from_error then).
+    // Returns the S3 error for a failed read(). It is nullopt if no read has failed, or if the
+    // failure was not the client's (use from_error() then).
     [[nodiscard]] virtual const std::optional<S3Error>& failure() const = 0;
 
-    // Of this request, for handlers that move other bytes than the body's. Null: it has no limits.
+    // Returns the request's throttle, for handlers that transfer bytes other than the body's. Null:
+    // the request has no limits.
     [[nodiscard]] virtual Pace* pace() const = 0;
 };
 

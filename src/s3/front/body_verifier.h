@@ -1,5 +1,7 @@
 // The implementation of RequestBody. It computes digests while the handler reads, and reports the
-// end only if they match all that the client announced.
+// end of the body only if the length and the digests match what the client announced in headers and
+// trailers. The slow digests of a large body are computed on the thread pool (digest_lane.h). The
+// Session creates one verifier per request, on its I/O loop.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +28,8 @@ struct BodyExpectations {
     std::optional<std::uint64_t> length;
     std::uint64_t min_bytes = 0;  // forms: content-length-range
     std::uint64_t max_bytes = UINT64_MAX;
-    bool is_replica = false;  // a message comes first, and a part may come twice
+    // A replica from another Hamster: a message precedes the data, and a part may be sent twice.
+    bool is_replica = false;
     std::string content_md5;  // 16 bytes, or empty
     std::string sha256_hex;   // 64 digits, or empty
     proto::ChecksumAlgorithm algorithm = proto::CHECKSUM_NONE;
@@ -34,15 +37,16 @@ struct BodyExpectations {
     bool in_trailer = false;
 };
 
-// InvalidDigest, InvalidRequest. Checksums of the whole object in CompleteMultipartUpload are not
-// about the body and left to the operation.
+// Fails with InvalidDigest or InvalidRequest. The checksum headers of CompleteMultipartUpload
+// describe the whole object, not the body, and are left to that operation.
 S3Result<BodyExpectations> expectations_of(const RequestHead& head, const Operation& operation,
                                            const PayloadPlan& plan);
 
 class BodyVerifier final : public RequestBody, public objects::FixedLength {
   public:
-    // `source` (and `chunked`, the same or null, which has the trailers) must outlive it, and
-    // `batchers` too. Without them, all digests are computed on the loop.
+    // `source`, `chunked` and `batchers` must outlive the verifier. `chunked` is null, or the same
+    // object as `source`; it provides the trailers. If `batchers` is null, all digests are computed
+    // on the I/O loop.
     BodyVerifier(runtime::World* world, const DigestBatchers* batchers, ByteSource* source,
                  const AwsChunkedSource* chunked, BodyExpectations expected);
 

@@ -1,10 +1,11 @@
-// Requests and bytes by bucket, for the metrics of one node. There are kPlaces series. A bucket
-// gets a place when a reply proves that it exists; all other requests count under kOther.
+// Per-bucket metrics of one node: requests and bytes. To bound the number of time series, there are
+// kPlaces slots. A bucket gets a slot when a response proves that it exists; all other requests
+// count under kOther. All I/O loops share one BucketTraffic, and each counts through its own Tally.
 //
-// A place shows its series until the bucket has been idle for kIdle, or gone for kGone. Then it
-// rests for kRest: the series is hidden, and goes on with its old counts if the bucket is used
-// again. Only after that does another bucket get the place. So a series never goes down: it can
-// start from 0 again only after every scraper has seen it end.
+// A slot's series is exported until the bucket has been idle for kIdle, or deleted for kGone. Then
+// the series is hidden for kRest, and continues with its old counts if the bucket is used again.
+// Only after that can another bucket take the slot. So a counter never goes down: it can restart
+// from 0 only after every scraper has seen it end.
 #pragma once
 
 #include <array>
@@ -23,7 +24,7 @@
 
 namespace hamster::s3 {
 
-// What a reply says about its bucket.
+// What a response reveals about the existence of its bucket.
 enum class BucketIs : std::uint8_t { kNotKnown, kThere, kGone };
 
 class BucketTraffic {
@@ -33,14 +34,15 @@ class BucketTraffic {
     static constexpr std::chrono::seconds kIdle = std::chrono::hours(1);
     static constexpr std::chrono::seconds kGone = std::chrono::minutes(2);  // for a last scrape
     static constexpr std::chrono::seconds kRest = std::chrono::minutes(5);
-    // While all places are taken, a free one is looked for only so often.
+    // While all slots are taken, the search for a free one is repeated at this interval at most.
     static constexpr std::chrono::seconds kSearchPause{10};
 
-    // Both must outlive it, and `metrics` must not be asked after its end.
+    // Both arguments must outlive this object, and `metrics` must not be scraped after it is
+    // destroyed.
     BucketTraffic(base::Metrics* metrics, runtime::Clock* clock);
 
-    // How one loop counts. It has its own copy of the names, so it takes a lock or allocates only
-    // when a place gets a new bucket.
+    // The counting handle of one I/O loop. It caches the bucket names, so it locks or allocates
+    // only when a slot gets a new bucket.
     class Tally {
       public:
         explicit Tally(BucketTraffic* traffic) : traffic_(traffic) {}
@@ -48,7 +50,7 @@ class BucketTraffic {
                    std::uint64_t bytes_in, std::uint64_t bytes_out);
 
       private:
-        // kPlaces: it has none.
+        // Returns the bucket's slot, or kPlaces if it has none.
         std::size_t place_of(const std::string& bucket);
 
         BucketTraffic* traffic_;
@@ -63,7 +65,7 @@ class BucketTraffic {
         std::atomic<std::uint64_t> bytes_out{0};
         std::atomic<std::int64_t> shown_until_s{0};
     };
-    // kPlaces: none is free.
+    // Assigns a slot to the bucket. Returns kPlaces if none is free.
     std::size_t give_place(const std::string& bucket, std::int64_t now_s);
     base::Collector collector_of(std::atomic<std::uint64_t> Place::* count);
 
@@ -72,7 +74,7 @@ class BucketTraffic {
     std::atomic<std::uint64_t> edition_{0};  // grows with each change of `names_`
     std::atomic<std::int64_t> next_search_s_{INT64_MIN};
     std::mutex mutex_;                        // for `names_`
-    std::array<std::string, kPlaces> names_;  // empty: the place was never used
+    std::array<std::string, kPlaces> names_;  // empty: the slot was never used
 };
 
 }  // namespace hamster::s3

@@ -84,7 +84,7 @@ runtime::Task<S3Result<Reply>> run_bucket_change(Context* context, const Verifie
     if (auto record = change_record(request->operation().name, error_code, by, context)) {
         record->text("bucket", request->bucket());
         record->object("arguments", boost::json::serialize(headers_of_change(request->head())));
-        // One that was refused may be the wrong file, with a secret in it.
+        // A rejected document is not logged: it may be the wrong file, with a secret in it.
         if (reply) record->text("document", remembered.start());
         record->write();
     }

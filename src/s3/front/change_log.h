@@ -1,6 +1,7 @@
-// The log of changes, for requests that arrive at the address of S3: making and deleting buckets,
-// and all their settings. It is always on, so a stranger must not be able to fill it: a request
-// without a good signature gets a line only if it succeeds. Any loop.
+// Writes a log line for each administrative change that arrives at the S3 address: creating and
+// deleting buckets, and all their settings. This logging is always on, so an unauthenticated client
+// must not be able to flood it: an anonymous request gets a line only if it succeeds, and lines
+// about failures are rate-limited (refusal_budget.h). May be called on any I/O loop.
 #pragma once
 
 #include <optional>
@@ -12,8 +13,8 @@
 
 namespace hamster::s3 {
 
-// The start of the line: what was asked, by whom, and from where. `error_code` is empty after a
-// success. Nullopt: it gets no line.
+// Returns the common fields of the line: the operation, the caller and the client's address.
+// `error_code` is empty after a success. Returns nullopt if no line is to be written.
 std::optional<base::LogRecord> change_record(std::string_view operation,
                                              std::string_view error_code, const Changer& by,
                                              Context* context);

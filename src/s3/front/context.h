@@ -1,5 +1,6 @@
-// The parts of the node that a handler may use, and the type of a handler. There is one Context per
-// I/O loop. While requests run, only its caches change.
+// Context gives an S3 handler the parts of the node that it may use: metadata, object storage,
+// settings and metrics. Handler is the signature of every S3 operation. There is one Context per
+// I/O loop, and it owns nothing that it points to. While requests run, only its caches change.
 #pragma once
 
 #include <atomic>
@@ -27,16 +28,17 @@ class LostBytes;
 namespace hamster::s3 {
 
 struct Settings {
-    std::string region = "us-east-1";  // that answers name
+    std::string region = "us-east-1";  // the region that responses report
     bool takes_any_region = true;      // else clients must name `region`
-    std::string domain;  // virtual-hosted style under these names, between commas, and localhost
+    std::string domain;  // comma-separated domains for virtual-hosted style, besides localhost
     bool signature_v2 = true;
     bool access_log = false;
-    bool allows_plain_keys = false;  // encryption keys of clients over HTTP without TLS
-    // In lifecycle rules that are set here; 0: 24 h. Shorter for tests only.
+    bool allows_plain_keys = false;  // accept SSE-C keys over HTTP without TLS
+    // The length of a day in lifecycle rules that are set through this node; 0 means 24 h. Only
+    // tests shorten it.
     std::uint64_t lifecycle_day_ms = 0;
-    std::vector<access::AddressRange> proxies = {};  // whose X-Forwarded-For is believed
-    std::string console_url = {};                    // where browsers reach it; empty: not known
+    std::vector<access::AddressRange> proxies = {};  // whose X-Forwarded-For is trusted
+    std::string console_url = {};                    // the console's address; empty: unknown
     std::string website_domain = {};                 // as `domain`, for websites
     std::string public_host = {};  // of -public-url; requests to it are path style
 };
@@ -53,12 +55,14 @@ struct Context {
     const Settings* settings;
     base::Metrics* metrics;
     keys::KeyRing* keys = nullptr;  // of encrypted objects
-    // Whether clients get answers here; empty: they do. Answers at once, on any loop.
+    // Whether this node is ready to serve clients; if unset, it is. Does not block, and may be
+    // called on any loop.
     std::function<bool()> is_ready = {};
-    // Whether clients are turned away, because this node is not the one they mean; the same.
+    // Whether requests are rejected because another cluster expects its own node at this address.
+    // Called like `is_ready`.
     std::function<bool()> is_closed = {};
-    // Grows with every change of users, keys, entities and quotas, before a view can have it as
-    // acknowledged. Null: they never change.
+    // A counter that invalidates caches. It grows with every change of users, keys, IAM entities
+    // and quotas, before any view can show that change as acknowledged. Null: they never change.
     const std::atomic<std::uint64_t>* generation = nullptr;
     QueryService* queries = nullptr;  // IAM and STS; null: there are none
     PolicyCache policies = {};
@@ -67,11 +71,11 @@ struct Context {
     AuditSink* audit = nullptr;      // null: refusals and reads leave no records
     bool is_of_console = false;      // its requests come through the console's address
     reconcile::LostBytes* lost_bytes = nullptr;  // null only in tests
-    SiteService* site = nullptr;                 // answers a first site; null: nobody does
-    Trace* trace = nullptr;                      // null: nobody can watch
+    SiteService* site = nullptr;                 // handles messages from a first site; may be null
+    Trace* trace = nullptr;                      // null: requests cannot be traced
     bool is_of_website = false;  // its requests come through the listener for websites
 
-    // How a request to `api` has come, as records say it.
+    // Returns the `via` field of log and audit records for a request to `api`.
     [[nodiscard]] std::string_view via(std::string_view api) const {
         if (is_of_website) return "website";
         return is_of_console ? "console" : api;

@@ -1,5 +1,6 @@
-// Matches a browser's cross-origin request against the CORS rules of a bucket, and makes the
-// Access-Control-* headers. The first rule that matches decides. Pure.
+// Matches a browser's cross-origin request against the CORS rules of a bucket, and builds the
+// Access-Control-* headers. The first rule that matches decides. The functions do no I/O;
+// cross_origin.h loads the rules and calls them.
 #pragma once
 
 #include <string>
@@ -12,20 +13,22 @@
 
 namespace hamster::s3 {
 
-// What a browser asks; `origin` is empty when it is no cross-origin request.
+// The CORS fields of a request. `origin` is empty if it is not a cross-origin request.
 struct CorsQuestion {
     std::string origin;
     std::string method;                // of the request, or that a preflight asks for
     std::vector<std::string> headers;  // lower case
-    bool is_of_browser = false;        // it has an origin, or a cache may answer one with its reply
+    // It has an Origin, or comes from a browser, whose cache may reuse the response for a request
+    // that has one.
+    bool is_of_browser = false;
 };
 CorsQuestion cors_question(const RequestHead& head);
 
-// The first rule that lets it pass; null: none does.
+// Returns the first rule that allows the request, or null.
 const proto::Cors::Rule* find_rule(const proto::Cors& cors, const CorsQuestion& question);
 
-// Access-Control-* and Vary. `rule` may be null: then only that other origins may get another
-// answer.
+// Adds Access-Control-* and Vary. If `rule` is null, it adds only Vary, because other origins may
+// get another response.
 void add_cors_headers(std::vector<std::pair<std::string, std::string>>& headers,
                       const proto::Cors::Rule* rule, const CorsQuestion& question);
 

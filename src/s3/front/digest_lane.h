@@ -1,14 +1,15 @@
-// Computes the MD5 of large bodies on the thread pool, while the I/O loops read on; and their
-// SHA-256, where that comes with it. Several bodies at once cost little more than one
-// (crypto/lanes.h), so the bodies of all loops are hashed in batches.
+// Computes the MD5 of large request bodies on the thread pool while the I/O loops keep reading, and
+// their SHA-256 too if the hash kernel computes both. A SIMD kernel hashes several bodies at once,
+// one in each *lane*, for little more than the cost of one (crypto/lanes.h). So the bodies of all
+// loops are hashed in batches.
 //
-// Bytes wait for company. A body is *due* when its reader waits, when it has much waiting, or when
-// it is the only one. Then a batch runs at once, and fills its other lanes with what other bodies
-// have waiting. So a slow client holds up nobody. A reader waits for company only at the end of its
-// body, briefly, and only while it would otherwise queue for the disk. The bytes of a body are
-// hashed in order, by one batch at a time.
+// Data is buffered in order to fill batches. A body is *due* when its reader is blocked, when much
+// of it is buffered, or when it is the only one. Then a batch runs at once, and fills its other
+// lanes with what other bodies have buffered, so a slow client delays nobody. A reader waits for a
+// fuller batch only at the end of its body, briefly, and only while it would otherwise queue for
+// the disk. The bytes of a body are hashed in order, by one batch at a time.
 //
-// A slow digest that no kernel does can have a lane too. Its batches are of one body.
+// A slow digest without a SIMD kernel can use a DigestLane too. Its batches hold one body.
 #pragma once
 
 #include <cstddef>
@@ -26,8 +27,8 @@
 
 namespace hamster::s3 {
 
-// All bodies of a node that use one kernel. Any thread. It must be owned by a shared_ptr: its jobs
-// and lanes keep it alive.
+// Batches all bodies of a node that use one kernel. Thread-safe. It must be owned by a shared_ptr,
+// because its jobs and lanes keep it alive.
 class DigestBatcher : public std::enable_shared_from_this<DigestBatcher> {
   public:
     // A body can always have one piece waiting. It can have more, up to kMostBytes, while all
@@ -36,20 +37,21 @@ class DigestBatcher : public std::enable_shared_from_this<DigestBatcher> {
     static constexpr std::size_t kPieceBytes = 256 * 1024;
     static constexpr std::size_t kMostBytes = 10 * kPieceBytes;
     static constexpr std::size_t kSharedBytes = 64 * kPieceBytes;
-    // With so much waiting, a body is due. Bodies are read in bursts, as the disk takes them, and
-    // this must be more than a burst for them to meet.
+    // A body with this much buffered is due. Bodies are read in bursts, as the disk accepts them,
+    // so this must exceed a burst for several bodies to share a batch.
     static constexpr std::size_t kDueBytes = 8 * kPieceBytes;
-    // With so many bodies hashed and not yet stored, the next one is in no hurry.
+    // While this many bodies are hashed but not yet stored, the next one can wait for a fuller
+    // batch.
     static constexpr std::size_t kDiskQueue = 8;
     static constexpr runtime::Micros kLongestLinger = std::chrono::milliseconds(30);
 
-    // Null: each lane names its digest.
+    // If `kernel` is null, each DigestLane brings its own digest.
     explicit DigestBatcher(const crypto::LaneKernel* kernel)
         : kernel_(kernel), lanes_(kernel != nullptr ? kernel->lanes : 1) {}
 
     [[nodiscard]] bool does_sha256() const { return kernel_ != nullptr && kernel_->does_sha256; }
     [[nodiscard]] std::size_t open_bodies();
-    // Of all pieces that wait.
+    // Returns the memory of all buffered pieces.
     [[nodiscard]] std::size_t memory_bytes();
 
   private:
@@ -59,7 +61,7 @@ class DigestBatcher : public std::enable_shared_from_this<DigestBatcher> {
     enum class Wait : std::uint8_t { kNothing, kRoom, kEnd };
 
     std::shared_ptr<Body> open(runtime::World* world);
-    // True: the reader gets a signal when that has come.
+    // Returns true if the reader must wait. It is signalled when the condition `wait` holds.
     bool must_wait(Body& body, Wait wait);
     void add(const std::shared_ptr<Body>& body, base::Buffer piece);
     bool may_linger(const Body& body);
@@ -89,7 +91,7 @@ class DigestBatcher : public std::enable_shared_from_this<DigestBatcher> {
     std::size_t jobs_ = 0;  // on the pool, running or not
 };
 
-// Those of a node.
+// The batchers that all loops of a node share.
 struct DigestBatchers {
     std::shared_ptr<DigestBatcher> md5 =
         std::make_shared<DigestBatcher>(&crypto::lane_kernel(false));
@@ -98,8 +100,8 @@ struct DigestBatchers {
     std::shared_ptr<DigestBatcher> single = std::make_shared<DigestBatcher>(nullptr);
 };
 
-// One body. It copies what it is given, so callers may reuse their bytes at once, and may destroy
-// it in the middle of a body. One loop.
+// Hashes one body. It copies its input, so callers may reuse their buffers at once, and may destroy
+// it in the middle of a body. Used on one I/O loop.
 class DigestLane {
   public:
     DigestLane(runtime::World* world, std::shared_ptr<DigestBatcher> batcher);
@@ -112,7 +114,8 @@ class DigestLane {
 
     // Waits only while this body has no room for another piece.
     runtime::Task<void> update(base::Bytes bytes);
-    // Of all that was given. The last call. The lane should live until the body is stored.
+    // Returns the digests of all input, and must be the last call. Keep the lane until the body is
+    // stored: the batcher counts such lanes to estimate the disk's queue.
     runtime::Task<crypto::LaneDigests> finish();
     runtime::Task<crypto::Digest> finish_single();
 

@@ -1,6 +1,7 @@
-// A door puts another protocol in front of the S3 server: the console's, or MinIO's admin API. The
-// server keeps the connections, the limits and the logs. The door decides what each request is, and
-// may have it run as an operation of S3 or IAM, which only the authenticator can prepare.
+// An endpoint serves another protocol through the S3 server: the web console's, or MinIO's admin
+// API. The server still handles the connections, the limits and the logs. The endpoint decides what
+// each request means. It either does the work itself, or has the server run it as an S3 or IAM
+// operation, for which it needs a verified request from the Authenticator.
 #pragma once
 
 #include <cstddef>
@@ -14,16 +15,17 @@ namespace hamster::s3 {
 
 class TraceEntry;
 
-// One request at a door. At most one of perform(), ask() and enter() may be called.
+// What the server offers an endpoint for one request. At most one of perform(), ask() and enter()
+// may be called.
 class Visit {
   public:
     virtual ~Visit() = default;
-    // It outlives the connection.
+    // The authenticator outlives the connection.
     [[nodiscard]] virtual Authenticator& authenticator() const = 0;
     [[nodiscard]] virtual const std::string& request_id() const = 0;
-    // Null while nobody watches.
+    // Returns null while requests are not being traced.
     [[nodiscard]] virtual TraceEntry* traced() const { return nullptr; }
-    // All of the body. EntityTooLarge.
+    // Reads the whole body. Fails with EntityTooLarge beyond `limit` bytes.
     virtual runtime::Task<S3Result<std::string>> read_body(std::size_t limit) = 0;
 
     // Runs an operation of S3 with the body of the request. An error is a reply, too.
@@ -31,17 +33,18 @@ class Visit {
     // The same for IAM.
     virtual runtime::Task<Reply> ask(S3Result<VerifiedQuery> verified) = 0;
 
-    // What the door does by itself.
+    // Describes work that the endpoint does itself.
     struct Work {
         std::string name;                        // for the access log
-        std::optional<limit::Class> queue = {};  // none: it does not wait under overload
+        std::optional<limit::Class> queue = {};  // nullopt: it is not queued under overload
     };
-    // Before such work. The pointers outlive the task. SlowDown.
+    // Passes admission control before such work; fails with SlowDown. The pointers must outlive the
+    // task.
     virtual runtime::Task<S3Result<>> enter(const Identity* who, const RequestHead* head,
                                             Work work) = 0;
 };
 
-// One per I/O loop.
+// Implemented by the modules `console` and `mcadmin`. There is one instance per I/O loop.
 class Door {
   public:
     virtual ~Door() = default;

@@ -1,5 +1,6 @@
-// Finds the real address and protocol of a client behind a proxy. X-Forwarded-* headers count only
-// if a trusted proxy sent the request. Pure.
+// Finds the real address and protocol of a client behind a reverse proxy, for policy conditions and
+// logs. Any client can send X-Forwarded-* headers, so they count only if the request came from one
+// of `proxies`, the configured ranges of trusted addresses. The functions do no I/O.
 #pragma once
 
 #include <span>
@@ -12,15 +13,15 @@ namespace hamster::s3 {
 
 bool is_proxy(std::string_view address, std::span<const access::AddressRange> proxies);
 
-// The address of the client: the last one of X-Forwarded-For that is none of ours, if `proxies`
-// sent the request. Whoever else sends the header is not believed.
+// Returns the client's address. If a trusted proxy sent the request, that is the last address in
+// X-Forwarded-For that is not a trusted proxy itself.
 std::string_view source_of(const RequestHead& head, std::span<const access::AddressRange> proxies);
 
 // The same for logs. Empty unless a trusted proxy has named another client, by a real address.
 std::string_view forwarded_client(const RequestHead& head,
                                   std::span<const access::AddressRange> proxies);
 
-// Whether the client itself uses TLS: of proxies, X-Forwarded-Proto tells.
+// Whether the client uses TLS. Behind a trusted proxy, X-Forwarded-Proto reports that.
 bool is_encrypted(const RequestHead& head, std::span<const access::AddressRange> proxies);
 
 // "192.0.2.1:443" and "[2001:db8::1]:443" without the port.

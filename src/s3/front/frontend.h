@@ -1,5 +1,6 @@
-// The limits and timeouts of the S3 server, and the objects that all sessions of one I/O loop
-// share. The Server keeps them alive until its last session has ended.
+// ServerOptions holds the limits and timeouts of the S3 server. Frontend bundles the objects that
+// all sessions (client connections) of one I/O loop share. The Server keeps both alive until its
+// last session has ended.
 #pragma once
 
 #include <cstddef>
@@ -23,37 +24,42 @@ namespace hamster::s3 {
 class Door;
 
 struct ServerOptions {
-    // Of the whole node. Null: the server has its own, with the defaults.
+    // Shared by all loops of the node. If one is null, the server creates its own, with the
+    // defaults.
     std::shared_ptr<Places> places;
     std::shared_ptr<NodeLimits> limits;
     std::shared_ptr<Spread> spread;
     int shed_status = 503;    // of SlowDown; or 429
-    DigestBatchers batchers;  // copies of these options share them: the loops of a node
+    DigestBatchers batchers;  // shared between the node's loops, through copies of these options
 
     runtime::Micros idle = std::chrono::seconds(30);  // for the next request to begin
     runtime::Micros head = std::chrono::seconds(10);  // for its head to be complete, once begun
-    // For each kWritePiece to be taken; only so long when others need its memory.
+    // How long a client may take to accept each kWritePiece. `crowded_write` applies when the node
+    // is short of memory or busy.
     runtime::Micros write = std::chrono::minutes(10);
     runtime::Micros crowded_write = std::chrono::seconds(60);
     BodyDeadlines body;
-    // A refused body: how long it may pause, and how long it may come in all.
+    // For discarding the body of a rejected request: the longest pause, and the longest total time.
     runtime::Micros linger_pause = std::chrono::seconds(5);
     runtime::Micros linger = std::chrono::seconds(30);
 
     BucketTraffic* traffic = nullptr;  // of the whole node; null: nothing is counted by bucket
-    Door* door = nullptr;         // of this loop; it gets every request. Null: they are S3's own
+    Door* door = nullptr;         // this loop's; it gets every request. Null: they are S3 requests
     Door* minio_admin = nullptr;  // of this loop, for MinIO's admin API. Null: that is off
     // Whether the cluster can do without this node. Empty: it cannot.
     std::function<runtime::Task<bool>()> may_stop = {};
     bool serves_websites = false;  // instead of S3
 };
 
-inline constexpr std::size_t kWritePiece = 256 * 1024;      // bytes
-inline constexpr std::uint64_t kMaxDrainBytes = 64 * 1024;  // of an unread body, to keep on
-// Of a refused upload. That is more than the parts of common clients have.
+inline constexpr std::size_t kWritePiece = 256 * 1024;  // bytes
+// of an unread body, to keep the connection
+inline constexpr std::uint64_t kMaxDrainBytes = 64 * 1024;
+// How much of a rejected upload is discarded behind Traefik, which holds the response back until
+// the body is sent. It exceeds the part size of common clients.
 inline constexpr std::uint64_t kMaxDrainBehindTraefik = std::uint64_t{64} << 20U;
-// Of a refused body, read and dropped so that a client which sends all of it before it listens
-// (no Expect: 100-continue) gets the answer and not a reset. More than the parts SDKs cut.
+// How much of a rejected body is discarded before closing, so that a client that sends all of it
+// before it reads (no Expect: 100-continue) gets the response and not a TCP reset. It exceeds the
+// part size of SDKs.
 inline constexpr std::uint64_t kMaxLingerBytes = 64ULL << 20;
 
 struct Frontend {

@@ -1,5 +1,7 @@
-// The limiter and the rates of users (limit/) as all I/O loops of a node share them: under one
-// lock, with their metrics. A request that was queued is woken on its own loop. Any loop.
+// Shares the concurrency limiter and the per-user rate limits (module `limit`) between all I/O
+// loops of a node: it puts them under one mutex and exports their metrics. It also caps event
+// listeners, and bodies that are buffered before authentication. Thread-safe. A queued request is
+// woken on its own loop. Requests use it through Admission (admission.h).
 #pragma once
 
 #include <array>
@@ -19,13 +21,13 @@
 
 namespace hamster::s3 {
 
-// Each looks at the feed ten times a second, and holds a connection.
+// Each event listener polls the change feed ten times a second, and holds a connection.
 inline constexpr std::size_t kMostListeners = 500;
 inline constexpr std::size_t kMostListenersOfUser = 250;
 
 class NodeLimits {
   public:
-    // Every ticket that enters is one of these.
+    // Every ticket that is given to the limiter must be of this type.
     struct Ticket : limit::Ticket {
         runtime::World* loop = nullptr;
         std::optional<runtime::Event> decided;  // made by its loop when it has been queued
@@ -37,8 +39,9 @@ class NodeLimits {
         base::Histogram* queue_time;
     };
 
-    // Counts a request whose body is read before its signature, and so before admission: a form, or
-    // a call of IAM. Each can hold 256 KiB.
+    // Counts a request whose body is read before its signature is checked, and so before admission:
+    // a form upload, or an IAM call. Each can hold 256 KiB. The caller must reject the request
+    // unless fits().
     class EarlyBody {
       public:
         explicit EarlyBody(NodeLimits* limits)
@@ -69,7 +72,8 @@ class NodeLimits {
     // `metrics` must not be read after this is gone.
     NodeLimits(limit::Options options, base::Metrics* metrics, runtime::Clock* clock);
 
-    // Calls `use(limiter)` under the lock, and wakes the requests that this has decided.
+    // Calls `use(limiter)` under the lock, then wakes the queued requests that were admitted or
+    // rejected.
     template <class Use>
     void with_limiter(Use use) {
         std::vector<limit::Ticket*> decided;
@@ -90,17 +94,17 @@ class NodeLimits {
     [[nodiscard]] const Meters& meters(limit::Class work) const {
         return meters_[std::to_underlying(work)];
     }
-    // Half of the requests that the node takes are under way.
+    // Whether at least half of the node's maximum number of requests are admitted.
     [[nodiscard]] bool is_half_full() const {
         return admitted_.load(std::memory_order_relaxed) >= crowd_ / 2;
     }
-    // Null: the node or the user has too many.
+    // Returns null if the node or the user has too many listeners.
     std::unique_ptr<Listening> begin_listening(const Identity& who);
-    // The signal that background work follows.
+    // Background work slows down while this is true.
     [[nodiscard]] bool is_overloaded() const;
     // As Limiter::delays().
     limit::Delays delays(bool disturbs);
-    // For how long requests have been refused; 0: they are not.
+    // Returns for how many seconds the node has been shedding load; 0 if it is not.
     [[nodiscard]] std::uint64_t shedding_s() const;
 
   private:

@@ -31,7 +31,7 @@ enum class Traits : std::uint8_t {
     kTakesBody = 1U << 0,        // without it, a PUT or POST with a body is refused
     kUploadsData = 1U << 1,      // the whole body is object data, and may be aws-chunked
     kDescribesObject = 1U << 2,  // its headers set the metadata, ACL and locks of a new object
-    kContinuesUpload = 1U << 3,  // it is judged by the headers that CreateMultipartUpload had
+    kContinuesUpload = 1U << 3,  // authorized with the headers of CreateMultipartUpload
     kCommitsObject = 1U << 4,    // the object exists when it has succeeded
 };
 

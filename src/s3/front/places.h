@@ -1,11 +1,13 @@
-// The places for connections of a node, which all its I/O loops share. Nobody can take them all:
+// Limits the client connections of a node, so that no client can use them all up. Each connection
+// holds one slot. Slots are accounted to a *holder*: the client's address at first, and the user
+// once a request is signed. A connection is *spare* unless it is serving an authenticated request.
+// The last eighth of the slots is the *reserve*.
 //
-// - When none is free, a newcomer gets the place of a spare connection of whoever has most: of a
-//   user, or of an address until a request is signed. A connection is spare unless it serves a
-//   request whose signature was checked. So work is never cut.
-// - When only the reserve is free, who has more than a fair share loses keep-alive.
-// - When all places but the reserve work, who has more than a fair share begins no more work. The
-//   last ones are for nobody's work, so that a health check still gets in.
+// - When no slot is free, a new connection evicts a spare connection of the holder that has most. A
+//   running request is never interrupted.
+// - When only the reserve is free, a holder with more than its fair share loses keep-alive.
+// - When all slots but the reserve are serving requests, such a holder can start no more. The very
+//   last slots serve no authenticated request at all, so that a health check still gets in.
 //
 // Until the reserve is reached, a request takes no lock, except the first one of a connection.
 #pragma once
@@ -33,16 +35,16 @@ class Place;
 
 inline constexpr std::int64_t kMostConnections = 10'000;
 
-// Any loop.
+// Shared by all I/O loops of a node. Thread-safe.
 class Places : public std::enable_shared_from_this<Places> {
   public:
     Places(std::int64_t count, base::Metrics* metrics, bool is_of_console = false);
 
-    // For a new connection of the loop of `world`. The stream must live until the place is left.
-    // Null: every connection works.
+    // Takes a slot for a new connection on the loop of `world`. The stream must live until
+    // Place::leave(). Returns null if every connection is serving a request.
     std::shared_ptr<Place> enter(runtime::World* world, runtime::Stream* stream);
-    // Other loops have yet to close so many connections that their descriptors would run out:
-    // accepting must wait.
+    // Whether accepting must pause: so many evicted connections have yet to be closed by their
+    // loops that file descriptors could run out.
     [[nodiscard]] bool is_clearing() const { return closing_.load() > reserve_ / 4; }
 
   private:
@@ -54,12 +56,12 @@ class Places : public std::enable_shared_from_this<Places> {
         Queue places;
     };
     using Holders = std::map<Who, Holder>;
-    // Who has most comes first; then who came first.
+    // Orders holders by most connections first, then by arrival.
     using Rank = std::pair<std::int64_t, std::uint64_t>;
     static Rank rank_of(const Holder& holder);
 
     [[nodiscard]] bool is_crowded() const { return taken_.load() > count_ - reserve_; }
-    // These under the mutex.
+    // Call these with the mutex held.
     void add(std::shared_ptr<Place> place, Who who);
     void remove(Place* place);
     std::shared_ptr<Place> evict();
@@ -80,18 +82,18 @@ class Places : public std::enable_shared_from_this<Places> {
     std::uint64_t arrivals_ = 0;
 };
 
-// Of one connection. The loop of that connection.
+// The slot of one connection. Used on that connection's I/O loop.
 class Place {
   public:
     Place(Places* places, runtime::World* world, runtime::Stream* stream);
 
-    // The client has sent a request: other spare connections go before this one.
+    // Records a request, so that connections that have been idle for longer are evicted first.
     void note_request(runtime::Time now);
-    // It is known who has sent the request. SlowDown.
+    // Call once the caller is known; protects the connection from eviction. Fails with SlowDown.
     S3Result<> begin_work(const Identity& who);
-    // The reply is sent, whether work was begun or not.
+    // Call when the response is sent, whether or not begin_work() was called.
     void end_work(runtime::Time now);
-    // Once for each reply after which the connection could stay. True: it is to end.
+    // Call once for each response that would keep the connection open. True: close it instead.
     [[nodiscard]] bool loses_keep_alive();
     // Once, when the connection is over.
     void leave();
@@ -106,8 +108,8 @@ class Place {
     Places* const places_;
     const runtime::Executor executor_;
     runtime::Stream* stream_;  // null when it is left
-    // Since when it is spare, in microseconds, or one of the two above. Other loops change it only
-    // from spare to kEvicted, which is final.
+    // Since when the connection is spare, in microseconds; or kWorks or kEvicted. Other loops
+    // change it only from spare to kEvicted, which is final.
     std::atomic<std::int64_t> spare_since_;
     std::optional<base::UserId> user_;
     // Under the mutex; nullopt when it is evicted or left.

@@ -1,6 +1,6 @@
-// Requests to IAM and STS. They arrive at the address of S3 in AWS's Query protocol, with
-// parameters in a form or in the query of `/`. This module authenticates them, and the module `iam`
-// answers.
+// Requests to IAM and STS, here called *queries*. They arrive at the S3 address in AWS's Query
+// protocol, with their parameters in a form body or in the query string of `/`. This module
+// authenticates them, and the module `iam` serves them by implementing QueryService.
 #pragma once
 
 #include <string>
@@ -16,9 +16,9 @@ namespace hamster::s3 {
 // The longest policy, with every byte escaped, fits.
 inline constexpr std::size_t kMaxQueryBytes = 256 * 1024;
 
-// Of a request that names no bucket.
+// Whether a request that names no bucket is a query.
 bool is_query(const RequestHead& head);
-// EntityTooLarge.
+// Reads the whole body. Fails with EntityTooLarge beyond `limit` bytes.
 runtime::Task<S3Result<std::string>> read_query_body(ByteSource* body,
                                                      std::size_t limit = kMaxQueryBytes);
 
@@ -46,7 +46,8 @@ struct QueryName {
     std::string target = {};     // user/ada, or an ARN; empty: it has none
 };
 
-// One per I/O loop. Errors have another form there than in S3.
+// There is one per I/O loop. refusal() formats an error, because IAM's error responses differ from
+// S3's.
 class QueryService {
   public:
     virtual ~QueryService() = default;

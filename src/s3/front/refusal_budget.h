@@ -1,5 +1,6 @@
-// How many lines about refused changes one I/O loop may still write. Any user can cause such lines,
-// and a journal that gets too many drops the lines about real changes, too. Pure.
+// Rate-limits the log lines that one I/O loop writes about rejected changes (change_log.h), like a
+// token bucket: a burst of kAtOnce, then one per kThenEvery. Any user can cause such lines, and a
+// system journal that gets too many also drops the lines about real changes. Not thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -16,7 +17,8 @@ class RefusalBudget {
     static constexpr std::int64_t kAtOnce = 100;
     static constexpr runtime::Micros kThenEvery = std::chrono::seconds(1);
 
-    // Nullopt: this line is left out. Else how many were left out since the last one.
+    // Returns nullopt if this line must be suppressed; otherwise the number suppressed since the
+    // last line.
     std::optional<std::uint64_t> take(runtime::Time now) {
         const runtime::Time paid_at = std::max(paid_at_, now) + kThenEvery;
         if (paid_at - now > kAtOnce * kThenEvery) {

@@ -16,7 +16,7 @@
 
 namespace hamster::s3 {
 
-// One after the other, with one growth of `out` at most. None of them may lie in `out`.
+// Appends the pieces in order, growing `out` at most once. No piece may point into `out`.
 void append_all(std::string& out, std::initializer_list<std::string_view> pieces);
 
 struct Header {
@@ -60,23 +60,25 @@ struct Rights;
 // Without the spaces and tabs that HTTP allows around a value.
 std::string_view trimmed(std::string_view text);
 
+// The authenticated caller of a request.
 struct Identity {
     base::UserId user;  // or role; zero: root, also where a session may do less than root
     std::string name;   // display name
     std::string access_key_id;
     std::shared_ptr<const Rights> rights = nullptr;  // of a key that is in the metadata
-    std::uint64_t generation = 0;                    // that of Context, before they were read
+    std::uint64_t generation = 0;  // Context::generation before `rights` were read
+    // What this caller creates belongs to root, as for every role.
     bool is_of_account = false;
-    // Tells the secrets of root apart: of the pair that signed, or that began its key. Never
-    // stored.
+    // A fingerprint of the root secret that signed the request, or from which its temporary key was
+    // issued. Never stored.
     std::uint64_t root_print = 0;
     // The rates of the user behind the key (Rights::person), on this node. 0: no limit.
     std::uint64_t requests_per_s = 0;
     std::uint64_t bytes_per_s = 0;
-    // Of the buckets and objects that it makes.
+    // Returns the owner of the buckets and objects that this caller creates.
     [[nodiscard]] base::UserId owner() const { return is_of_account ? base::UserId{} : user; }
     [[nodiscard]] bool is_root() const { return user.is_zero(); }
-    // Who does not sign. Its id is one that no user can have.
+    // The caller of an unsigned request. No user can have its id.
     static Identity anonymous();
     [[nodiscard]] bool is_anonymous() const { return user == anonymous_id(); }
 
@@ -91,7 +93,7 @@ struct Signing {
     bool is_version_2 = false;
     std::optional<std::uint64_t> signed_ms = {};  // URLs and forms of version 2 do not say it
     std::string payload = "UNSIGNED-PAYLOAD";     // what the signature says about the body
-    // Whoever has the URL or the form can send it.
+    // Whether it is a presigned URL or form, which anyone who holds it can send.
     [[nodiscard]] bool is_link() const { return place == Place::kQuery || place == Place::kForm; }
 };
 
@@ -107,7 +109,7 @@ class VerifiedRequest {
     [[nodiscard]] const std::string& bucket() const { return bucket_; }  // "" for the service
     [[nodiscard]] const std::string& key() const { return key_; }  // "" for bucket and service
     [[nodiscard]] const std::string& request_id() const { return request_id_; }  // x-amz-request-id
-    // That the signature names; "" also with version 2, and without a signature.
+    // The region in the signature; empty with Signature Version 2, and without a signature.
     [[nodiscard]] const std::string& signed_region() const { return signed_region_; }
     [[nodiscard]] std::optional<std::string_view> header(std::string_view name) const {
         return head_.header(name);
@@ -115,9 +117,9 @@ class VerifiedRequest {
     [[nodiscard]] std::optional<std::string_view> param(std::string_view name) const {
         return head_.param(name);
     }
-    // Of a change of a bucket: the start of the body, as far as it has been read. Else null.
+    // For a change of a bucket, the start of the body as far as it has been read. Otherwise null.
     [[nodiscard]] const std::string* document() const { return document_; }
-    // The same request. `document` outlives it.
+    // Returns a copy whose document() is `document`, which must outlive the copy.
     [[nodiscard]] VerifiedRequest with_document(const std::string* document) const {
         VerifiedRequest copy = *this;
         copy.document_ = document;
@@ -125,8 +127,8 @@ class VerifiedRequest {
     }
     // The same request for the keys without their first slashes (s3/minio/first_slash.h).
     [[nodiscard]] VerifiedRequest without_first_slashes() const;
-    // The same read for another key of a website; only of a request that nobody has signed.
-    // `is_whole`: without its range and conditions.
+    // Returns a copy that reads another key of a website; only for anonymous requests. With
+    // `is_whole`, the range and the conditions are dropped.
     [[nodiscard]] VerifiedRequest for_page(std::string key, bool is_whole) const;
 
   private:

@@ -16,7 +16,7 @@ namespace hamster::s3 {
 
 struct Operation;
 
-// How a request has ended.
+// The outcome of a request, for metrics, the access log and traces.
 struct Ending {
     int status = 0;
     std::string_view error_code = {};

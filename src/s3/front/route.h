@@ -12,7 +12,7 @@
 
 namespace hamster::s3 {
 
-// Tells operations apart that have the same level, method and sub-resource.
+// Distinguishes operations that have the same level, method and sub-resource.
 enum class Variant : std::uint8_t {
     kPlain,       // the request has none of the following
     kCopySource,  // the header x-amz-copy-source
@@ -35,7 +35,7 @@ struct Route {
     }
 };
 
-// Never null.
+// Returns the operation's row, which is never null.
 S3Result<const Operation*> route(const RequestHead& head, Level level);
 
 // The known sub-resource that the query names; "" none. InvalidArgument if it names two.

@@ -1,5 +1,7 @@
-// The S3 server of one I/O loop. It accepts the connections that find a place on the node
-// (places.h), and runs one Session for each.
+// The S3 server of one I/O loop; a node runs one on each loop. It accepts connections, hands some
+// to the servers of less busy loops (spread.h), and runs a Session for each connection that the
+// node's connection limiter admits (places.h). Call it only on its own loop, and drain() it before
+// destroying it.
 #pragma once
 
 #include <cstdint>
@@ -35,12 +37,12 @@ class Server {
     [[nodiscard]] std::size_t sessions() const { return sessions_.size(); }
 
   private:
-    // Null: there is none, and the stream is closed.
+    // Takes a connection slot. If there is none, closes the stream and returns null.
     std::shared_ptr<Place> place_for(runtime::Stream* stream);
     static runtime::Task<void> accept_loop(Server* server);
     static runtime::Task<void> pass_on(Server* to, std::unique_ptr<runtime::Stream> stream);
     static runtime::Task<void> take_over(Server* server, std::unique_ptr<runtime::Stream> stream);
-    // Of a connection that the seat counts already.
+    // The connection must already be counted in `seat_`.
     void begin_session(std::unique_ptr<runtime::Stream> stream);
     static runtime::Task<void> run_session(Server* server, std::unique_ptr<runtime::Stream> stream,
                                            std::shared_ptr<Place> place);

@@ -50,7 +50,7 @@ void tell_visitor(S3Error& error) {
         "`hamster serve` prints.";
 }
 
-// It is held in memory before its sender is known, like the body of a request to IAM.
+// Such a body is buffered before its sender is authenticated, like the body of an IAM request.
 constexpr std::size_t kMaxMeasuredBodyBytes = 1024 * 1024;
 
 // S3 must know the length of a body before it reads it. aws-chunked announces it in a header.
@@ -206,7 +206,7 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
         result.error().message = "The specified bucket does not exist." + exchange.host_advice;
     if (!result) result = reply_to(exchange, result.error());
     Reply& reply = *result;
-    // By which clients that signed for another region correct themselves.
+    // Clients that signed for another region correct themselves by this header.
     if (is_there && !exchange.bucket.empty() && !is_of_website()) {
         reply.header("x-amz-bucket-region", frontend_->context->settings->region);
     }
@@ -271,7 +271,7 @@ Reply Session::reply_to(const Exchange& exchange, const S3Error& error) {
     return reply;
 }
 
-// Anybody may ask: the status is all there is to know.
+// The probe needs no credentials, so it reveals nothing but the status.
 Reply Session::answer_ready_check() const {
     const Context& context = *frontend_->context;
     const bool is_ready = !context.is_ready || context.is_ready();
@@ -384,7 +384,7 @@ runtime::Task<S3Result<Reply>> Session::perform_for_website(Exchange* exchange, 
         CO_TRY(verified);
         reply = co_await run_handler(exchange, verified->get(), http);
     }
-    // Its CORS rules would tell that the bucket exists.
+    // Add no CORS headers: they would reveal that the bucket exists.
     if (!reply && reply.error().code == ErrorCode::kNoSuchWebsiteConfiguration)
         exchange->bucket.clear();
     co_return reply;
@@ -501,7 +501,7 @@ runtime::Task<S3Result<Reply>> Session::run_handler(Exchange* exchange,
                       std::move(*expected));
     body.set_pace(exchange->admission);
     auto reply = co_await frontend_->handler(frontend_->context, request, &body);
-    // Whatever the handler made of it: what went wrong with the body is the answer.
+    // A failure of the body takes precedence over the error that the handler derived from it.
     if (const auto& failure = body.failure(); !reply && failure) reply = std::unexpected(*failure);
     if (!reply) note_refusal(*frontend_->context, *request, reply.error());
     if (reply && reply->endless) {

@@ -1,6 +1,7 @@
-// One client connection, on one I/O loop. It reads a request, sends the reply, and then reads the
-// next. If the client stalls, hangs up or sends wrong bytes at any point, the only result is an
-// error reply or a closed connection.
+// Serves one HTTP/1.x client connection on one I/O loop, one request at a time. For each request it
+// parses the head, authenticates it, passes admission control, calls the handler, sends the
+// response, and records metrics and logs. If the client stalls, hangs up or sends wrong bytes at
+// any point, the only result is an error response or a closed connection.
 #pragma once
 
 #include <cstdint>
@@ -24,9 +25,9 @@ class Session {
     // `frontend` and `place` must outlive the session.
     Session(Frontend* frontend, std::unique_ptr<runtime::Stream> stream, Place* place);
 
-    // Until the connection is over. Call once.
+    // Returns when the connection has ended. Call once.
     runtime::Task<void> run();
-    // Ends after the request that is running; at once when there is none, or it has no end.
+    // Closes the connection after the current request; at once if it is idle or streaming events.
     void stop();
     // Ends now, whatever is running.
     void abort() { stream_->close(); }
@@ -41,19 +42,19 @@ class Session {
         std::string resource;  // path as sent
         unsigned http_minor = 1;
         bool keep_alive = false;
-        bool ends_by_close = false;            // the reply says no length
+        bool ends_by_close = false;            // the response ends by closing, without a length
         const Operation* operation = nullptr;  // null until it is known
         std::string bucket;                    // that the URL names; empty: none
-        std::string host_advice;               // if the bucket was taken from the host
+        std::string host_advice;               // an error hint, if the bucket came from Host
         CorsQuestion cors;
         std::string query;        // its name, if it is one of IAM or STS
-        bool is_of_door = false;  // a door has answered by itself: it is no request to S3
+        bool is_of_door = false;  // an endpoint served it itself: it is no S3 request
         std::string reply_head;   // of a reply that is no stream, while it is sent
         Ending ending;
         std::unique_ptr<AccessEntry> log;   // null while the access log is off
-        std::unique_ptr<TraceEntry> trace;  // null while nobody watches
+        std::unique_ptr<TraceEntry> trace;  // null while requests are not traced
         Admission* admission = nullptr;     // null: the head was refused
-        // These two of a reply without end.
+        // These two are set for an endless response (a stream of events).
         std::unique_ptr<NodeLimits::Listening> listening;
         std::optional<runtime::Time> listens_since;
         [[nodiscard]] bool is_head() const { return method == "HEAD"; }
@@ -78,24 +79,25 @@ class Session {
     runtime::Task<Reply> perform_query(Exchange* exchange, RequestHead head, HttpBody* http);
     runtime::Task<Reply> answer_query(Exchange* exchange, const VerifiedQuery* query);
     Reply refusal_of_query(const Exchange& exchange, const S3Error& error);
-    // Lets the request in, and gives its handler what comes from `source` as a verified body.
+    // Passes admission control, and calls the handler with `source` wrapped as a verified body.
     runtime::Task<S3Result<Reply>> run_handler(Exchange* exchange, const Authenticated* verified,
                                                ByteSource* source);
-    // For the record of a refusal, before the head is verified. Nullopt: none is wanted.
+    // Describes the unauthenticated caller for the audit record of a rejection. Returns nullopt if
+    // rejections are not audited.
     [[nodiscard]] std::optional<proto::Caller> stranger_of(const Exchange& exchange,
                                                            const RequestHead& head,
                                                            std::string_view operation,
                                                            std::string_view api = "s3") const;
     Reply reply_to(const Exchange& exchange, const S3Error& error);
-    // Others need what slow readers hold.
+    // Whether the node is busy or short of memory, so that slow readers may be disconnected.
     [[nodiscard]] bool is_crowded() const;
     // False when the client is gone or the body could not be sent whole.
     runtime::Task<bool> send(Exchange* exchange, Reply* reply, bool close);
-    // In place of a reply whose body has failed before its first byte.
+    // Sends an error in place of a response whose body failed before its first byte.
     runtime::Task<bool> send_instead(Exchange* exchange, Error error, bool close);
     runtime::Task<bool> send_stream(Exchange* exchange, Reply* reply, bool close);
     runtime::Task<bool> send_chunks(Exchange* exchange, Reply* reply, bool close);
-    // These three in session_endless.cc. SlowDown.
+    // These three are defined in session_endless.cc. admit_endless() fails with SlowDown.
     S3Result<> admit_endless(Exchange* exchange, const Identity& who);
     runtime::Task<bool> send_endless(Exchange* exchange, Reply* reply, bool close);
     // True: the body has come to a proper end.
@@ -105,7 +107,8 @@ class Session {
     runtime::Task<bool> drain(HttpBody* http, std::uint64_t most_bytes);
     runtime::Task<void> linger();
     std::string head_of(const Exchange& exchange, const Reply& reply, bool close);
-    // Counts the request and logs it. `is_sent`: all of the reply.
+    // Records the request in the metrics, the trace and the access log. `is_sent`: the whole
+    // response was sent.
     void account(Exchange& exchange, bool is_sent, std::uint64_t bytes_in);
     [[nodiscard]] bool is_of_website() const { return frontend_->context->is_of_website; }
     [[nodiscard]] runtime::World& world() const { return *frontend_->context->world; }
@@ -116,7 +119,7 @@ class Session {
     std::string client_;  // its address, without the port
     Received received_;
     bool idle_ = true;           // between requests
-    bool is_listening_ = false;  // the reply has no end to wait for
+    bool is_listening_ = false;  // an endless response is being sent
     bool stopping_ = false;
 };
 

@@ -1,8 +1,8 @@
-// The part of a Session that sends a reply without end.
+// The part of Session that sends an endless response, such as a stream of events.
 //
-// Clients take a proper end for a reason to ask again, and tell nobody. So a reply ends properly
-// only if that next request says what is wrong. Where events would be missed, the connection is
-// cut.
+// After a clean end, clients reconnect silently. So a response ends cleanly only if that next
+// request will get an error that says what is wrong. If events would be missed, the connection is
+// aborted.
 #include <fmt/format.h>
 
 #include <chrono>
@@ -17,7 +17,8 @@ namespace {
 
 constexpr std::chrono::milliseconds kLookEvery{100};
 constexpr std::chrono::milliseconds kLookAgainAfter{1};
-// A change of leader takes less. A node that is cut off for longer would only seem quiet.
+// A change of leader takes less. On a node that is cut off for longer, a listener would wrongly see
+// no events.
 constexpr std::chrono::seconds kUnreadyAtMost{15};
 
 }  // namespace
@@ -63,7 +64,7 @@ runtime::Task<bool> Session::follow(Exchange* exchange, EndlessBody* body) {
             break;
         }
         if (!piece->text.empty()) {
-            // After the look, so that nothing is sent that happened after the end of the key.
+            // Checked after the poll, so that no event from after the key's revocation is sent.
             const auto holds = co_await frontend_->authenticator->still_holds(&body->caller());
             if (!holds) break;
             if (!*holds) co_return true;

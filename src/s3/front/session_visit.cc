@@ -1,4 +1,4 @@
-// The part of a Session that a door may use.
+// The part of Session that serves a request through an endpoint (door.h).
 #include <utility>
 
 #include "s3/front/door.h"

@@ -1,6 +1,7 @@
-// The connections of one I/O loop that wait for their client to read more of a reply. A client may
-// stall for minutes, as a restore into a database does. When the node is short of memory or has
-// many requests, the one that has waited longest is closed.
+// Tracks the connections of one I/O loop that are blocked until their client reads more of a
+// response. A client may legitimately stall for minutes, as a restore into a database does, but its
+// response holds memory. When the node is short of memory or has many requests, the Session calls
+// cut_one() to close the connection that has waited longest. Not thread-safe.
 #pragma once
 
 #include <list>
@@ -11,7 +12,8 @@ namespace hamster::s3 {
 
 class SlowReaders {
   public:
-    // While it lives, `stream` waits since `since`. Made in the order of time.
+    // Registers `stream` as blocked since `since`, for the lifetime of this object. Waits must be
+    // created in order of time.
     class Wait {
       public:
         Wait(SlowReaders* readers, runtime::Stream* stream, runtime::Time since)
@@ -31,8 +33,8 @@ class SlowReaders {
         std::list<Entry>::iterator place_;
     };
 
-    // Ends the connection that waits longest, if it does so for `limit` or longer. Its session
-    // notices by itself.
+    // Closes the connection that has waited longest, if it has waited at least `limit`. Its session
+    // then sees a failed write.
     void cut_one(runtime::Time now, runtime::Micros limit) {
         if (waiting_.empty() || waiting_.front().since + limit > now) return;
         waiting_.front().stream->close();

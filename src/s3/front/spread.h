@@ -1,5 +1,7 @@
-// Spreads the connections to one address evenly over the I/O loops. The kernel picks the loop that
-// accepts by a hash: four clients of large objects could all end up on one core. Any loop.
+// Balances the connections to one listening address over the I/O loops. The kernel picks the
+// accepting loop by a hash, so four clients of large objects could all end up on one core. Each
+// loop's Server asks choose() which loop should serve a connection that it has accepted. choose()
+// may be called on any loop.
 #pragma once
 
 #include <atomic>
@@ -12,17 +14,18 @@ class Server;
 
 class Spread {
   public:
+    // One loop's server and its number of connections.
     struct Seat {
         explicit Seat(Server* of) : server(of) {}
         Server* const server;
-        std::atomic<std::size_t> connections{0};  // with those on their way to it
+        std::atomic<std::size_t> connections{0};  // including those being handed over to it
     };
 
-    // Before any server accepts.
+    // Registers a server. Call before any server accepts.
     Seat* add(Server* server) { return &seats_.emplace_back(server); }
 
-    // Who is to serve a connection that `own` has accepted; it is counted there. Among many
-    // connections a small difference is not worth the way to another loop.
+    // Returns the loop that is to serve a connection accepted by `own`, and counts the connection
+    // there. A difference of up to an eighth is not worth the hand-over to another loop.
     Seat* choose(Seat* own) {
         const std::size_t here = own->connections.load();
         std::size_t least = here - here / 8;

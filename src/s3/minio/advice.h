@@ -1,5 +1,6 @@
-// What to do in Hamster in place of a request to MinIO's own APIs. The texts are fixed: nothing of
-// the request or of the cluster is in them, so anybody may read them. Pure.
+// The error messages for requests to those of MinIO's own APIs (admin, KMS, metrics) that Hamster
+// does not implement. Each says what to use instead. The texts are fixed and contain nothing from
+// the request or the cluster, so anybody may read them. No I/O.
 #pragma once
 
 #include <string>
@@ -7,7 +8,8 @@
 
 namespace hamster::s3 {
 
-// `path` follows /minio/, as admin/v3/add-user does. Empty: it belongs to none of these APIs.
+// `path` is what follows /minio/, such as admin/v3/add-user. Returns an empty string if it belongs
+// to none of these APIs.
 std::string advice_for_minio_path(std::string_view path);
 
 }  // namespace hamster::s3

@@ -1,5 +1,6 @@
-// What MinIO's clients can send beyond AWS's API. Each header, form field and query parameter is
-// done, changes nothing here, or is refused by name (docs/reference/minio-clients.md). Pure.
+// Checks the headers, form fields and query parameters that MinIO's clients can send beyond AWS's
+// API. Each is either implemented, or known to have no effect here, or rejected with an error that
+// names it (docs/reference/minio-clients.md). No I/O.
 #pragma once
 
 #include <string_view>
@@ -12,7 +13,8 @@ namespace hamster::s3 {
 inline constexpr std::string_view kMinioPrefix = "x-minio-";
 inline constexpr std::string_view kForceDelete = "x-minio-force-delete";
 
-// NotImplemented, with what to do instead. `header`: of `head`, or a field of its form.
+// Fails with NotImplemented and a hint what to do instead. `header` is one of `head`, or a field of
+// its form.
 S3Result<> check_minio_header(const Header& header, const RequestHead& head,
                               const Operation& operation);
 S3Result<> check_minio_params(const RequestHead& head);

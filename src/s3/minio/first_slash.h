@@ -1,5 +1,6 @@
-// The setting drop-first-slash: in a request, `/a` and `//a` mean the key `a`, as in MinIO. The
-// slashes go after the signature is checked and before anything is authorized (docs/adr/0083).
+// Implements the cluster setting drop-first-slash, for applications that were written for MinIO: in
+// a request, the keys `/a` and `//a` then mean the key `a`. The slashes are removed after the
+// signature is checked and before anything is authorized (docs/adr/0083).
 #pragma once
 
 #include <memory>
@@ -10,17 +11,17 @@
 
 namespace hamster::s3 {
 
-// With the first slash, doubled ones go too. A key of nothing but slashes stays as it is: it must
-// not come to mean the bucket. Pure.
+// If the key starts with a slash, removes that and collapses doubled slashes. A key of nothing but
+// slashes stays as it is: it must not come to mean the bucket. Pure.
 std::string key_without_slash(std::string_view key);
 
-// Never for the console, which shows and checks keys as they are stored.
+// Whether the setting is on. Never for the console, which shows and checks keys as they are stored.
 S3Result<bool> drops_first_slash(const Context& context, const meta::View& view);
 
 // Whether the setting could change the head of the request. Pure.
 bool has_first_slash(const VerifiedRequest& request);
 
-// What such a request means; null: what it says. The pointers outlive the task.
+// Returns the rewritten request, or null if the setting is off. The pointers must outlive the task.
 runtime::Task<S3Result<std::unique_ptr<VerifiedRequest>>> follow_first_slash(
     Context* context, const VerifiedRequest* request);
 

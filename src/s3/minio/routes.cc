@@ -25,7 +25,8 @@ std::optional<Probe> probe_of(const RequestHead& head, std::string_view key) {
     return std::nullopt;
 }
 
-// Probes have no key, and need an answer without a quorum: for them, what this node knows must do.
+// Health probes have no credentials and need a response without a quorum, so they use this node's
+// local view.
 runtime::Task<bool> lacks_bucket_minio(meta::Group* metadata, bool must_confirm) {
     Result<meta::View> view = metadata->here();
     if (must_confirm) view = co_await metadata->view();
@@ -40,8 +41,8 @@ constexpr std::string_view kAdminIsOff =
 
 bool is_admin_path(const RequestHead& head) { return head.raw_path.starts_with("/minio/admin/v"); }
 
-// Many users can make a bucket `minio`. It must not take the requests of an operator, and answer
-// that they are done.
+// Many users can create a bucket `minio`. It must not swallow an operator's admin requests and
+// report success.
 bool is_from_admin_client(const RequestHead& head) {
     const std::string_view agent = head.header("user-agent").value_or("");
     return is_admin_path(head) &&

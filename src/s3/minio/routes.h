@@ -1,5 +1,6 @@
-// The paths below /minio/ that health checks and tools made for MinIO ask for. They are answered
-// only while there is no bucket `minio`, or to a client of its admin API.
+// Routes the paths below /minio/ that health checks and tools made for MinIO request. In path style
+// they look like objects of a bucket named `minio`. So they are served only while no such bucket
+// exists, or to a client of MinIO's admin API.
 #pragma once
 
 #include <optional>
@@ -11,16 +12,17 @@
 
 namespace hamster::s3 {
 
-// All that other requests pay.
+// A quick test, and the only cost for all other requests.
 inline bool may_be_for_minio(const RequestHead& head) {
     return head.raw_path.starts_with("/minio/");
 }
 
-// Of the admin API. Null: that is off, or the request is not for it. Both outlive the task.
+// Returns the endpoint of MinIO's admin API; null if that is off, or the request is not for it.
+// Both arguments must outlive the task.
 runtime::Task<Door*> door_for_minio(const Frontend* frontend, const RequestHead* head);
 
-// For the rest. Its answers tell nothing about what is stored.
-// nullopt: it is a request to S3 after all. Both outlive the task.
+// Serves the other paths, without revealing anything that is stored. Returns nullopt if it is an S3
+// request after all. Both arguments must outlive the task.
 runtime::Task<std::optional<Reply>> answer_for_minio(const Frontend* frontend,
                                                      const RequestHead* head);
 

@@ -1,5 +1,5 @@
-// In MinIO, who may not list all buckets sees those that its policies let it use. So it is here for
-// users with the tag that `mc admin user add` gives.
+// MinIO's rule for ListBuckets: a user who may not list all buckets sees those that its policies
+// let it use. Hamster applies it to users with the tag kListingTag, which `mc admin user add` sets.
 #pragma once
 
 #include <set>
@@ -15,7 +15,8 @@ namespace hamster::s3 {
 inline constexpr std::string_view kListingTag = "lists-buckets";
 inline constexpr std::string_view kListsUsable = "usable";
 
-// Their names. Empty: the usual rules decide, also if the store has more than `most` buckets.
+// Returns the names of those buckets. An empty set means that the usual rules decide; so it is if
+// the store has more than `most` buckets.
 S3Result<std::set<std::string>> usable_buckets(Context* context, const meta::View& view,
                                                const VerifiedRequest& request, std::uint32_t most);
 

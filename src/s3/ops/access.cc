@@ -25,7 +25,8 @@ Question question_of(const VerifiedRequest& request, const SentFacts* sent) {
 
 constexpr const char* kExpectedOwner = "x-amz-expected-bucket-owner";
 
-// These two only bring rows into memory. Who needs a row reads it again, and meets its error.
+// These two only load rows into the cache. Code that needs a row reads it again, and handles
+// errors.
 Result<void> warm_object(const meta::View& view, const base::BucketId& bucket,
                          const RequestHead& head, const Question& question) {
     if (question.key.empty()) return {};
@@ -62,7 +63,8 @@ std::optional<S3Result<proto::Bucket>> authorize_if_warm(Context* context, const
     return judged;
 }
 
-// A plain PUT or DELETE leaves that to apply.
+// Whether the handler reads the existing object. A plain PUT or DELETE leaves that to the state
+// machine.
 bool looks_at_object(const RequestHead& head, const Question& question) {
     const Operation& operation = *question.operation;
     if (question.key.empty()) return false;
@@ -70,8 +72,8 @@ bool looks_at_object(const RequestHead& head, const Question& question) {
     return head.header("if-match") || head.header("if-none-match");
 }
 
-// Of a missing key that the caller may read: whether tags could have made it private. If so, 404
-// here would tell that the keys with 403 exist.
+// For a missing key that the caller may read: whether tags could have made it private. If so, a 404
+// here would reveal that the keys with 403 exist.
 bool depends_on_tags(const BucketAccess& access, const std::string& key) {
     std::vector<std::string> absent;
     const Question read{.operation = &access.request->operation(),

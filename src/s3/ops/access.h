@@ -1,5 +1,8 @@
-// Opens the bucket of a request: takes a current view of the metadata, finds the bucket and asks
-// the authorizer. A handler must do this before it reads or changes anything in a bucket.
+// Opens the bucket of a request: takes a linearizable view of the metadata, finds the bucket, and
+// authorizes the request. A handler must do this before it reads or changes anything in a bucket.
+// The result, BucketAccess, holds that view and the bucket's row for the rest of the request.
+// Opening fails with NoSuchBucket or AccessDenied, or if this node cannot confirm that its metadata
+// is current.
 #pragma once
 
 #include <string_view>
@@ -18,24 +21,24 @@ struct BucketAccess {
     meta::View view;     // of that group
     proto::Bucket bucket;
     base::BucketId id;
-    // Both outlive it.
+    // Both must outlive this struct.
     Context* context = nullptr;
     const VerifiedRequest* request = nullptr;
     bool is_read = false;  // the request reads an object here
 
-    // The version that such a request names, read without holding up the loop.
+    // The version that such a request names, prefetched so that the I/O loop does not block on it.
     struct ReadAhead {
         std::string key;
         std::optional<base::VersionId> id;
         Result<std::optional<meta::VersionOutline>> found;
     };
     mutable std::optional<ReadAhead> ahead = {};
-    // As VersionOutline::find(). It takes what was read ahead, if that is it.
+    // Like VersionOutline::find(), but consumes the prefetched version if that is the one.
     [[nodiscard]] Result<std::optional<meta::VersionOutline>> outline_of(
         const std::string& key, const std::optional<base::VersionId>& name) const;
 
-    // Who may not list a key does not learn that it is missing: AccessDenied. The visitor of a
-    // website does, if any object there would be public.
+    // Whether a missing key must be reported as AccessDenied, because the caller may not list it. A
+    // website's visitor is told that it is missing if any object under that key would be public.
     [[nodiscard]] bool hides_missing(const std::string& key) const;
     // Authorizes the request's own operation, after precheck_bucket().
     [[nodiscard]] S3Result<> authorize_with(const SentFacts& sent) const;
@@ -45,19 +48,20 @@ struct BucketAccess {
 // included. `sent`: as in Question.
 runtime::Task<S3Result<BucketAccess>> open_bucket(Context* context, const VerifiedRequest* request,
                                                   const SentFacts* sent = nullptr);
-// For operations that policies judge by what they have yet to read. This does NOT authorize them:
-// see Question::is_precheck.
+// For operations whose condition keys come from a body that is yet to be read. This does NOT
+// authorize them: call authorize_with() afterwards (see Question::is_precheck).
 runtime::Task<S3Result<BucketAccess>> precheck_bucket(Context* context,
                                                       const VerifiedRequest* request);
-// The same for another bucket or key that the request names (the source of a copy).
-// `owner_header`: the header that may name the expected owner.
-// What `question` points to outlives the task.
+// Like open_bucket(), for another bucket or key that the request names (the source of a copy).
+// `owner_header` is the header that may name the expected owner. What `question` points to must
+// outlive the task.
 runtime::Task<S3Result<BucketAccess>> open_named_bucket(Context* context,
                                                         const VerifiedRequest* request,
                                                         Question question,
                                                         const char* owner_header);
 
-// Takes from the reply to a GET or HEAD what needs a permission that the caller lacks.
+// Removes from the response to a GET or HEAD the tag count and lock headers that the caller may not
+// read.
 void hide_unpermitted(Context* context, const BucketAccess& access, const VerifiedRequest& request,
                       Reply& reply);
 

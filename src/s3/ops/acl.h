@@ -16,13 +16,13 @@
 
 namespace hamster::s3::ops {
 
-// Whose it is: 16 bytes of an id each.
+// The owners of the resource and of its bucket, as 16-byte user ids.
 struct AclOwners {
     std::string owner;
     std::string bucket_owner;
 };
 
-// Without `acl` the owner has all, and nobody else has anything.
+// If `acl` is null, renders the default: full control for the owner only.
 S3Result<std::string> render_acl(const meta::View& view, const std::string& owner,
                                  const proto::Acl* acl);
 
@@ -42,7 +42,7 @@ std::vector<std::pair<std::string, std::string>> grant_headers(const proto::Acl&
 // if it cannot be read: the operation refuses it later.
 SentFacts facts_of_acl(std::string_view body, const meta::View& view);
 
-// Whether it gives somebody else anything.
+// Whether the ACL grants anything to somebody other than `owner`.
 bool is_shared(const proto::Acl& acl, std::string_view owner);
 
 // Whether the headers of a write give nothing away, or only full control to the bucket's owner.
@@ -53,7 +53,7 @@ struct NewAcl {
     std::string owner;
     std::optional<proto::Acl> acl;
 
-    // A Version or an Upload.
+    // Sets the owner and ACL of a Version or an Upload.
     template <class Record>
     void put_into(Record& record) const {
         record.set_owner(owner);

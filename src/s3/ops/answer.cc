@@ -118,7 +118,7 @@ S3Error error_of(const Answer& answer) {
         case Answer::VERSION_DIFFERS:
             return plain(ErrorCode::kInvalidRequest,
                          "Another version of this key has the same version id.");
-        // Not applied, and not to be: a new request may be.
+        // The command was not applied and never will be, so the client can retry.
         case Answer::REQUEST_EXPIRED:
             return plain(ErrorCode::kServiceUnavailable);
         // No operation of S3 deletes users, so this would be our own bug, like what is not named.

@@ -1,5 +1,6 @@
-// Parses numbers in query parameters and headers. A wrong one gives an InvalidArgument that names
-// it. Pure.
+// Parses the numeric query parameters and headers of S3 operations, such as max-keys and
+// partNumber. A bad value gives an InvalidArgument error that names the argument, in the form that
+// AWS uses. The functions do no I/O.
 #pragma once
 
 #include <cstdint>

@@ -43,7 +43,8 @@ struct UploadChecksum {
 // Defaults: CRC64NVME and FULL_OBJECT when nothing is asked for; COMPOSITE for the others.
 // InvalidRequest for what cannot be combined: full-object SHA, composite CRC64NVME, a type alone.
 S3Result<UploadChecksum> upload_checksum(const RequestHead& head);
-// Whether listings show the checksums of the upload: not those that nobody asked for.
+// Whether listings show the upload's checksums. They omit a default checksum that the client did
+// not request.
 bool names_checksum(const proto::Upload& upload);
 // x-amz-checksum-algorithm alone; NONE when absent.
 S3Result<ChecksumAlgorithm> requested_algorithm(const RequestHead& head);

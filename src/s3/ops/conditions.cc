@@ -27,7 +27,7 @@ std::unexpected<S3Error> not_offered(std::string_view header) {
     return std::unexpected(std::move(error));
 }
 
-// On a write: who sends one would lose data if it were ignored.
+// Writes reject date conditions: a client that sends one could lose data if it were ignored.
 S3Result<> refuse_dates(const RequestHead& head) {
     for (const std::string_view name : {"if-modified-since", "if-unmodified-since"}) {
         if (head.header(name)) return not_offered(name);

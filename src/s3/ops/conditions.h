@@ -1,6 +1,7 @@
-// Conditional requests (If-Match and the like). Reads and the sources of copies are judged here, by
-// RFC 9110 section 13.2.2 as AWS applies it. The condition of a write is decided when its command
-// is applied; it is also checked here first, to avoid reading a body in vain. Pure.
+// Conditional requests (If-Match and the like). The conditions of reads and of copy sources are
+// evaluated here, by RFC 9110 section 13.2.2 as AWS applies it. The condition of a write is decided
+// atomically, when its command is applied to the metadata; it is also checked here first, to avoid
+// reading a body in vain. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -20,8 +21,8 @@ struct ReadConditions {
     std::optional<std::uint64_t> if_modified_since_ms;
     std::optional<std::uint64_t> if_unmodified_since_ms;
 };
-// If-*, and x-amz-copy-source-if-*. A time to come since which nothing was modified says nothing:
-// it is left out (RFC 7232 section 3.3, and AWS).
+// These parse If-* and x-amz-copy-source-if-*. An If-Modified-Since date in the future is ignored
+// (RFC 7232 section 3.3, and AWS).
 ReadConditions read_conditions(const RequestHead& head, std::uint64_t now_ms);
 ReadConditions copy_source_conditions(const RequestHead& head, std::uint64_t now_ms);
 
@@ -39,10 +40,10 @@ Verdict judge(const ReadConditions& conditions, std::string_view etag, std::uint
 bool etag_matches(std::string_view header, std::string_view etag, bool weak);
 // One entity tag without its quotes.
 std::string_view unquoted(std::string_view etag);
-// With them, as a header has it.
+// Adds the quotes, for a header.
 std::string quoted_etag(std::string_view etag);
-// What a command holds an ETag against, without quotes. One that is longer than any is cut: it
-// matches nothing either way, and the command stays short.
+// Returns the ETag to put into a command's precondition, without quotes. An overlong one is
+// truncated: it matches nothing either way, and the command stays short.
 std::string wanted_etag(std::string_view etag);
 
 // If-Match / If-None-Match of PutObject, CopyObject, CompleteMultipartUpload. NotImplemented for
@@ -50,7 +51,7 @@ std::string wanted_etag(std::string_view etag);
 S3Result<proto::Precondition> write_precondition(const RequestHead& head);
 // If-Match, x-amz-if-match-last-modified-time, x-amz-if-match-size of DeleteObject.
 S3Result<proto::Precondition> delete_precondition(const RequestHead& head);
-// The refusal that apply would answer for a write over `newest` (null: no version).
+// Fails as the state machine would for a write over `newest` (null: no version).
 S3Result<> judge_write(const proto::Precondition& precondition, const proto::Version* newest);
 
 // PreconditionFailed naming the condition, e.g. "If-Match".

@@ -1,5 +1,6 @@
-// Finds the version that x-amz-copy-source names. It is returned only if the caller may read it and
-// the x-amz-copy-source-if-* conditions hold.
+// Parses x-amz-copy-source and finds the version that it names, for CopyObject and UploadPartCopy.
+// The version is returned only if the caller may read it and the x-amz-copy-source-if-* conditions
+// hold.
 #pragma once
 
 #include <optional>
@@ -12,11 +13,12 @@
 
 namespace hamster::s3::ops {
 
+// The source of a copy, found and authorized.
 struct CopyOrigin {
-    meta::View view;  // the version was read from
+    meta::View view;  // that the version was read from
     proto::Bucket bucket;
     proto::Version version;  // with CopySource::range, it may lack the parts outside of that
-    std::optional<crypto::Key256> key;  // the client's, if that is what opens its bodies
+    std::optional<crypto::Key256> key;  // the client's key, if the source uses SSE-C
     Pace* pace = nullptr;               // as in CopySource
     std::uint64_t parts_offset = 0;     // where its parts begin in the object
 };
@@ -34,17 +36,18 @@ struct CopySource {
 // '?' is looked for before decoding: an encoded one belongs to the key. Pure.
 S3Result<CopySource> parse_copy_source(std::string_view header);
 
-// Authorizes reading it, finds the version, judges x-amz-copy-source-if-*, takes the key that opens
-// it. A copy that lost its blobs to a concurrent overwrite calls this again.
+// Authorizes reading the source, finds the version, evaluates x-amz-copy-source-if-*, and checks
+// the client's key. A copy that lost its blobs to a concurrent overwrite calls this again.
 runtime::Task<S3Result<CopyOrigin>> open_copy_source(Context* context,
                                                      const VerifiedRequest* request,
                                                      const CopySource* source);
 
-// The ids of the blobs that these parts are made of, each once.
+// Returns the ids of the version's blobs, each once.
 std::vector<std::string> blobs_of(const proto::Version& version);
 
-// How often a copy starts because its source's blobs went away under it. The last attempt stores
-// the bytes anew: garbage is kept long enough for readers, so that one cannot lose the race.
+// How often a copy is attempted if its source's blobs are deleted meanwhile. The last attempt
+// copies the bytes instead of sharing the blobs. It cannot lose the race, because deleted blobs are
+// kept long enough for readers.
 inline constexpr int kMaxCopyAttempts = 5;
 
 }  // namespace hamster::s3::ops

@@ -1,5 +1,6 @@
-// The headers x-amz-object-lock-*: parses the retention and legal hold that a new object asks for,
-// and writes those of a stored version into a reply.
+// The Object Lock headers (x-amz-object-lock-*): parses the retention and legal hold that a write
+// requests for a new object, and adds those of a stored version to a response. Locks are enforced
+// elsewhere, when commands are applied (meta/schema/object_lock.h).
 #pragma once
 
 #include <cstdint>
@@ -19,21 +20,21 @@ struct WantedLock {
     std::optional<proto::Retention> retention;
     proto::LegalHold legal_hold = proto::LEGAL_HOLD_NEVER;
 
-    // A Version or an Upload.
+    // Sets the locks of a Version or an Upload.
     template <class Record>
     void put_into(Record& record) const {
         if (retention) *record.mutable_retention() = *retention;
         record.set_legal_hold(legal_hold);
     }
 };
-// InvalidRequest if the bucket has no object lock, or the retention is longer than the cluster
-// allows; InvalidArgument for half a retention, or one that has ended already. Apply judges the
-// length again: here it spares the client the upload.
+// Fails with InvalidRequest if the bucket has no Object Lock, or the retention is longer than the
+// cluster allows; with InvalidArgument if the mode or the date is missing, or the date is past. The
+// state machine checks the length again; checking here spares the client the upload.
 S3Result<WantedLock> wanted_lock(const RequestHead& head, const BucketAccess& access);
-// Also of the body of PutObjectRetention: GOVERNANCE or COMPLIANCE.
+// Parses GOVERNANCE or COMPLIANCE; also used for the body of PutObjectRetention.
 std::optional<proto::RetentionMode> parse_retention_mode(std::string_view text);
 std::string_view name_of(proto::RetentionMode mode);
-// InvalidArgument when the time is over.
+// Fails with InvalidArgument if the date is malformed or past.
 S3Result<proto::Retention> retention_until(proto::RetentionMode mode, std::string_view date,
                                            std::uint64_t now_ms);
 // Whether a request asks to get past governance mode.

@@ -17,8 +17,8 @@ struct Owner {
     std::string name;  // the user's; "root" for root
 };
 
-// Whose a version is that was stored as `writer`'s: while a bucket has no ACLs, all in it is its
-// owner's. Pure.
+// Returns the effective owner of a version that `writer` stored: while a bucket has ACLs disabled,
+// everything in it belongs to the bucket's owner. Pure.
 const std::string& owner_in(const proto::Bucket& bucket, const std::string& writer);
 
 // `user_id` are the 16 bytes of a record. A user who is no longer there has no name.

@@ -1,6 +1,6 @@
-// PutBucketAcl and PutObjectAcl (PUT ?acl). In a bucket with ACLs disabled, only the owner's full
-// control is accepted, and nothing changes. Clients send that ACL when they write back what they
-// read.
+// The handler of PutBucketAcl and PutObjectAcl (PUT ?acl). In a bucket with ACLs disabled, it
+// accepts only an ACL that gives the owner full control, and changes nothing. Clients send that ACL
+// when they write back what they have read.
 #pragma once
 
 #include <cstddef>

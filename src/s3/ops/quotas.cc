@@ -10,7 +10,8 @@ namespace hamster::s3::ops {
 
 namespace {
 
-// The generation is read before the rows: a quota that comes later makes the note outdated.
+// The generation is read before the rows, so a quota that is added later invalidates the cached
+// result.
 Result<bool> has_quotas(Context* context) {
     const std::uint64_t generation = context->generation ? context->generation->load() : 0;
     if (generation != 0 && generation == context->no_quotas_at) return false;

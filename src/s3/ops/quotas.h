@@ -1,6 +1,7 @@
-// Refuses a write that a quota has no room for, before its body is read or copied. Apply has the
-// last word (meta/apply/apply_quota.cc): these checks only save the work. In a cluster without
-// quotas they read nothing.
+// Rejects a write that would exceed the quota of its bucket or of the bucket's owner
+// (QuotaExceeded), before its body is read or copied. These checks only save work: quotas are
+// enforced when the command is applied (meta/apply/apply_quota.cc). In a cluster without quotas
+// they read nothing.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +13,7 @@
 
 namespace hamster::s3::ops {
 
-// `size`: the least that the new object has.
+// `size` is a lower bound of the new object's size.
 S3Result<> check_room_for_object(const BucketAccess& access, const std::string& key,
                                  std::uint64_t size);
 S3Result<> check_room_for_part(const BucketAccess& access, const base::UploadId& upload,

@@ -1,5 +1,6 @@
-// Parses the Range header as AWS does: only one byte range counts, and a malformed header is
-// ignored. Pure.
+// Turns the Range header of a read, or x-amz-copy-source-range of a part copy, into a byte range of
+// an object of known size. Range is treated as AWS does: only a single byte range counts, and a
+// malformed header is ignored. The functions do no I/O.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,7 @@
-// The refusals that come from Block Public Access and from disabled ACLs. They have S3's codes and
-// first sentence, and then say how to allow it. Only root and the owner of the bucket are told
-// that: the way depends on settings that others may not read. Pure over a view.
+// Builds the errors for requests that Block Public Access or disabled ACLs reject. They have S3's
+// code and first sentence, followed by the commands that would allow the request. Only root and the
+// bucket's owner get those commands, because they reveal settings that others may not read. The
+// functions only read a view of the metadata.
 #pragma once
 
 #include <expected>
@@ -12,7 +13,7 @@
 
 namespace hamster::s3::ops {
 
-// All for requests that are authorized.
+// Call these only for requests that have been authorized.
 std::unexpected<S3Error> refuse_public_policy(const BucketAccess& access);
 std::unexpected<S3Error> refuse_public_acl(const BucketAccess& access);
 // The bucket has ACLs disabled.

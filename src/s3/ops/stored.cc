@@ -162,7 +162,7 @@ runtime::Task<S3Result<Stored>> store_copy(const BucketAccess* target, const Cop
     Context* const context = target->context;
     CO_TRY_ASSIGN(const auto mode, compression_in(*target));
     CO_TRY_ASSIGN(const bool was_sealed, has_sealed_bytes(*from, range));
-    if (was_sealed && !sealer) {  // no copy puts onto a disk what encryption has kept from it
+    if (was_sealed && !sealer) {  // a copy never stores encrypted data as plaintext
         const auto prepared = co_await context->keys->prepare(from->view);
         if (!prepared) co_return std::unexpected(from_error(prepared.error()));
         sealer = keys::Sealer{};

@@ -1,5 +1,7 @@
-// Stores the body of an object or part, and commits the command that refers to it. The body is
-// verified and durable before the command is proposed, and invisible until the command is applied.
+// The two steps of writing an object or a part: store its body as a blob, then commit the metadata
+// command that refers to the blob. The body is verified and durable before the command is proposed,
+// and invisible until the command is applied. PutObject, UploadPart, the copies and incoming
+// replicas share this code.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +17,7 @@
 
 namespace hamster::s3::ops {
 
+// A body that is durable but not yet committed, with its digests.
 struct Stored {
     objects::StoredBody body;
     std::string md5;  // 16 bytes
@@ -27,7 +30,7 @@ std::string etag_of(const Stored& stored);
 
 // EntityTooLarge beyond S3's 5 GiB for one PUT or part. Pure.
 S3Result<> check_put_size(std::uint64_t size);
-// What can be refused before a byte is read: a full disk, a missing or excessive length.
+// Checks what can be rejected before a byte is read: a full disk, a missing or excessive length.
 S3Result<> check_before_body(const Context& context, const RequestBody& body);
 
 // How new bodies of the bucket are compressed.
@@ -45,14 +48,15 @@ runtime::Task<S3Result<Stored>> store_copy(const BucketAccess* target, const Cop
                                            proto::ChecksumAlgorithm algorithm,
                                            std::optional<keys::Sealer> sealer);
 
-inline constexpr int kMaxSettles = 4;  // of one body, while the layout keeps changing
+inline constexpr int kMaxSettles = 4;  // retries for one body, while the layout keeps changing
 
-// commit() of a command that names `body`, or none (null). When the layout has changed since it was
-// stored, its shards follow, and the command is proposed again as a new one: the refused one
-// changed nothing. `body` is then what was committed, or is to be discarded.
+// Like commit(), for a command that refers to `body` (null: to none). If the cluster's layout has
+// changed since the body was stored, its shards are moved, and the command is proposed again as a
+// new one; the rejected one changed nothing. Afterwards `body` is what was committed, or what must
+// be discarded.
 runtime::Task<S3Result<Committed>> commit_body(Context* context, const VerifiedRequest* request,
                                                proto::Command command, objects::StoredBody* body);
-// The same for a command that no request asks for. It names its caller already.
+// The same without a client request. The command's `caller` field must be set.
 runtime::Task<S3Result<Committed>> commit_body(Context* context, meta::Group* group,
                                                proto::Command command, objects::StoredBody* body);
 

@@ -1,5 +1,6 @@
-// Version ids in requests and replies. The zero id is written "null", and any other as 32 hex
-// digits. A version from another store shows the id that it had there (meta/schema/origin.h).
+// Converts version ids between their stored form (16 bytes) and their text in requests and
+// responses. The zero id is written "null", and any other as 32 hex digits. A version that was
+// imported or replicated from another store shows the id that it had there (meta/schema/origin.h).
 #pragma once
 
 #include <optional>
@@ -17,20 +18,22 @@ namespace hamster::s3::ops {
 
 // `id` are the 16 bytes of a record; empty counts as zero.
 std::string version_text(std::string_view id);
-// What clients see.
+// Returns the id that clients see.
 std::string shown_version(const proto::Version& version);
 // The same of an Answer, a Current or a FeedRecord.
 template <class Row>
 std::string shown_version(const Row& row) {
     return row.origin_version().empty() ? version_text(row.version_id()) : row.origin_version();
 }
-// The same of a row that has only our own `id`. That is shown if the version has gone.
+// The same for a row that has only Hamster's own `id`, which is shown if the version no longer
+// exists.
 std::string shown_version(const meta::View& view, std::string_view bucket_id, std::string_view key,
                           std::string_view id);
 
-// The name of the version. Any text that some store could have made has one: see can_be_in().
+// Returns the id by which the version is looked up. It accepts any text that another store could
+// have made, so check can_be_in() too.
 std::optional<base::VersionId> parse_version_text(std::string_view text);
-// The id of another store is malformed, unless the bucket has got such ids.
+// False for another store's form of id, unless the bucket has received such versions.
 bool can_be_in(const proto::Bucket& bucket, std::string_view text);
 // InvalidArgument unless that holds for ?versionId=.
 S3Result<> check_requested_version(const RequestHead& head, const proto::Bucket& bucket);

@@ -1,5 +1,5 @@
-// For tests: the real S3 server and handlers on a simulated node. A test writes bytes to a
-// connection and reads the bytes of the reply.
+// A test fixture with the real S3 server and handlers on a simulated node. A test writes bytes to a
+// connection and reads the bytes of the response.
 #pragma once
 
 #include <gtest/gtest.h>

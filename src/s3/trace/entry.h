@@ -1,5 +1,6 @@
-// Collects what the trace shows of one request. A session makes an entry only while somebody
-// watches. Of the query and the headers it takes a few values by name. One loop.
+// Collects the details of one request for the live request trace (`hamster trace`, see trace.h). A
+// Session creates an entry only while somebody is watching the trace. Only a few query parameters
+// and headers are copied, by name. An entry is used on one I/O loop.
 #pragma once
 
 #include <string>
@@ -19,22 +20,23 @@ class TraceEntry {
     // `context` outlives it.
     TraceEntry(Context* context, std::string client, std::string request_id);
 
-    // Each adds what is known by then. A request that is refused early skips the later ones.
+    // Each note_*() call adds what is known at that stage. A request that is rejected early skips
+    // the later calls.
     void note_head(const RequestHead& head);
     void note_address(const RequestHead& head, const Address& address);
     void note_form(const FormFields& fields);
     void note_claim(std::string_view access_key_id) { claimed_key_ = access_key_id; }
     void note_identity(const Identity& who);
     void note_request(const VerifiedRequest& request);
-    void note_name(QueryName name);  // of what is no operation of S3
+    void note_name(QueryName name);  // for a request that is no S3 operation
     void note_place(std::string_view bucket, std::string_view key);
-    // The first one counts: it is nearest to the decision. Null is none.
+    // Only the first reason is kept, because it is nearest to the decision. Null is ignored.
     void note_reason(SharedReason reason);
     void note_reply(const Reply& reply);
     // For what is only noise: health checks, the files of the console, the trace itself.
     void hide() { is_hidden_ = true; }
 
-    // Hands it to the trace. Call once.
+    // Adds the entry to the trace. Call once.
     void finish(const Ending& ending);
 
   private:

@@ -1,6 +1,7 @@
-// What the trace looks up after a refusal, which the client must not be told or apply does not say:
-// whose key it was, what is wrong with the key, and which lock a version has. It reads only this
-// node's replica. One loop.
+// Looks up details of a rejected request for the request trace (trace.h): whose access key it used,
+// what is wrong with that key, and which Object Lock protects a version. The client must not be
+// told these, or the state machine does not report them. The functions read only this node's copy
+// of the metadata. Call them on the I/O loop of `context`.
 #pragma once
 
 #include <string>
@@ -13,7 +14,7 @@ namespace hamster::s3 {
 // wrong field.
 Result<void> name_claimed_key(const Context& context, const std::string& id, Traced* request);
 
-// These two answer whole sentences.
+// These two return whole sentences.
 Result<std::string> why_key_is_unusable(Context* context, const std::string& id);
 Result<std::string> which_lock(const Context& context, const Traced& request);
 

@@ -1,5 +1,6 @@
-// Why a request was refused, for who watches the trace. It travels with the error from the place
-// that decided, and never reaches the client. Pure.
+// The explanation of why a request was rejected, for an operator who watches the request trace
+// (trace.h). A Reason is attached to the S3Error where the decision is made, and is never sent to
+// the client. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -29,11 +30,11 @@ SharedReason reason_saying(std::string text);
 // The client gets only the usual message of `code`. `reason` may be null.
 [[gnu::cold]] std::unexpected<S3Error> refuse_for(ErrorCode code, SharedReason reason);
 
-// Of the last answer of `check`, which was no.
+// Explains the last decision of `check`, which must have been a denial.
 Reason reason_of(const AccessCheck& check);
-// Its own, or one made of its code and message. Never null.
+// Returns the error's own reason, or one made from its code and message. Never null.
 SharedReason reason_of(const S3Error& error);
-// Of an error of IAM, STS or the console that has none of its own.
+// For an error of IAM, STS or the console that has no reason attached.
 SharedReason reason_of_fault(std::string_view code, int status, std::string_view message);
 
 // Each is always the same object. The trace adds what the metadata says of the key or the version.

@@ -1,6 +1,7 @@
-// The requests of one node, kept for those who watch them (docs/adr/0074-the-trace.md). A watch
-// lasts as long as its watcher asks again and again. Without one, nothing is made or kept. Any
-// loop.
+// The live request trace of one node, behind `hamster trace` (docs/adr/0074-the-trace.md). Each
+// *watch* is one client's bounded buffer of the finished requests that match its filter. A watch is
+// a lease, which lasts as long as its client keeps polling. Without a watch, nothing is recorded.
+// Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -20,10 +21,11 @@
 
 namespace hamster::s3 {
 
-// A watcher asks each second, and waits two more for a node that hangs.
+// A watcher polls each second, and waits two more for a node that hangs.
 inline constexpr std::chrono::seconds kWatchLease{15};
 inline constexpr std::size_t kMostWatches = 16;
-// Of one watch. All keys of a DeleteObjects fit; and the text, escaped as JSON, fits one frame.
+// The limits of one watch. All keys of a DeleteObjects fit; and the text, escaped as JSON, fits one
+// RPC frame.
 inline constexpr std::size_t kMostWatchedRequests = 2000;
 inline constexpr std::size_t kMostWatchedBytes = 1024 * 1024;
 
@@ -36,7 +38,7 @@ struct Traced {
     std::string user = {};  // a name, root or anonymous; also the one behind a role
     std::string role = {};
     std::string access_key = {};
-    bool is_verified = false;  // else it has only named a key of this user
+    bool is_verified = false;  // false: it only claimed a key of this user
     std::string operation = {};
     std::string bucket = {};
     std::string key = {};  // of a listing: its prefix
@@ -62,7 +64,7 @@ struct TraceFilter {
 
 // How far a watcher has read at one node.
 struct WatchPlace {
-    std::uint64_t run = 0;  // another one whenever the node begins the watch; 0: it has not read
+    std::uint64_t run = 0;  // new whenever the node starts the watch; 0: nothing read yet
     std::uint64_t next = 0;
 };
 
@@ -81,10 +83,12 @@ class Trace {
     [[nodiscard]] bool is_on() const { return is_on_.load(std::memory_order_relaxed); }
     [[nodiscard]] bool is_root_key(std::string_view id) const { return is_root_key_(id); }
 
-    // Their texts are made fit for the trace here. Also ends the watches whose lease is over.
+    // Adds the requests to the watches, with their texts redacted and truncated. Also ends the
+    // watches whose lease has expired.
     void add(std::vector<Traced> requests, runtime::Time now);
-    // Begins or renews a watch. What it answers is kept until a call comes `from` behind it, so an
-    // answer may get lost. kUnavailable: there are too many watches.
+    // Starts or renews the watch `id`. Returned requests are kept until a call's `from` is past
+    // them, so a lost response loses nothing. Fails with kUnavailable if there are too many
+    // watches.
     Result<News> read(std::uint64_t id, TraceFilter filter, WatchPlace from, runtime::World* world);
 
   private:

@@ -1,5 +1,6 @@
-// The redirects of a website. Only its owner can name another host: what a visitor sends stays in
-// the path and the query. Pure.
+// Builds the HTTP redirects of a bucket that is served as a static website, from its routing rules.
+// Only the bucket's configuration can name another host: what a visitor sends stays in the path and
+// the query, so there is no open redirect. No I/O.
 #pragma once
 
 #include <optional>
@@ -14,7 +15,8 @@ namespace hamster::s3::website {
 Reply redirect_to(int status, std::string_view target);
 // From `a` to `a/`.
 Reply redirect_to_folder(const VerifiedRequest& request);
-// By the first rule that fits. `error`: the HTTP status of the read; 0 before it.
+// Applies the first routing rule that matches. `error` is the HTTP status of a failed read, or 0
+// before the read.
 std::optional<Reply> redirect_by_rules(const proto::Website& site, const VerifiedRequest& request,
                                        const Settings& settings, int error);
 

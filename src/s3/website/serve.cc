@@ -22,7 +22,7 @@ constexpr std::string_view kMovedHeader = "x-amz-website-redirect-location";
 struct Page {
     proto::Website site;
     std::string key;
-    bool has_moved = false;  // nobody was authorized to know this: it only turns conditions off
+    bool has_moved = false;  // read without authorization: only disables conditions
 };
 
 // nullopt: the bucket is no website.

@@ -1,5 +1,7 @@
-// Chooses the object for a path of a website, and has GetObject or HeadObject read it as a caller
-// without a key. It sends nothing that those have not answered (docs/adr/0106).
+// Serves a bucket as a static website, at the node's separate address for websites. It maps the
+// path to an object (index and error documents, redirects), and has GetObject or HeadObject read
+// that as an anonymous caller. So it sends nothing that is not public through S3 too
+// (docs/adr/0106).
 #pragma once
 
 #include "s3/front/address.h"
@@ -8,7 +10,7 @@
 
 namespace hamster::s3::website {
 
-// The Handler of the listener for websites. The key of `request` is the path, and may be empty.
+// The Handler of every request to that address. The key of `request` is the path, and may be empty.
 runtime::Task<S3Result<Reply>> serve_page(Context* context, const VerifiedRequest* request,
                                           RequestBody* body);
 

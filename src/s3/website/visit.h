@@ -1,4 +1,6 @@
-// What the listener for websites takes from a request, and its own error page. Pure.
+// Turns a browser's request to the node's address for static websites into a bucket and key, and
+// renders that address's HTML error page. The Session calls these functions in place of S3's;
+// serve.h then finds the page. No I/O.
 #pragma once
 
 #include <string_view>
@@ -8,14 +10,16 @@
 
 namespace hamster::s3::website {
 
-// Drops all headers but a fixed list. So nothing signs, or chooses another operation.
+// Drops all headers but a fixed list, so that no header can sign the request or choose another
+// operation.
 void keep_browser_headers(RequestHead& head);
 
-// The bucket of the host, and the path as its key, which may be empty. MethodNotAllowed,
-// InvalidURI, KeyTooLongError, no_site().
+// Returns the bucket that Host names, and the path as the key, which may be empty. Fails with
+// MethodNotAllowed, InvalidURI, KeyTooLongError or no_site().
 S3Result<Address> address_of_page(const RequestHead& head, const Settings& settings);
 
-// Also where there is no bucket: this listener does not tell which private ones exist.
+// The error for a host without a website. It is the same if the bucket does not exist, so it
+// reveals no private buckets.
 std::unexpected<S3Error> no_site();
 
 // As error_reply(), in HTML.

@@ -1,5 +1,6 @@
-// The layer of a request body that removes the aws-chunked framing. It hands on only the payload,
-// and fails on a malformed chunk or a wrong chunk signature.
+// The layer of a request body (byte_source.h) that removes the aws-chunked framing of S3's
+// streaming uploads. It returns only the payload, and fails on a malformed chunk or a wrong chunk
+// signature. The source below it must outlive it.
 #pragma once
 
 #include <string>
@@ -13,7 +14,7 @@ class AwsChunkedSource final : public ByteSource {
   public:
     AwsChunkedSource(ByteSource* below, const PayloadPlan& plan) : below_(below), chunks_(plan) {}
     runtime::Task<S3Result<std::size_t>> read_some(base::MutableBytes out) override;
-    // After read_some() answered 0.
+    // For the trailers, after read_some() has returned 0.
     [[nodiscard]] const AwsChunks& chunks() const { return chunks_; }
 
   private:

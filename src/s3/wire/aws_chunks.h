@@ -23,7 +23,8 @@ class AwsChunks {
     // Copies what it needs of the plan.
     explicit AwsChunks(const PayloadPlan& plan);
 
-    // Consumes framing up to the next payload byte or the end; answers the bytes consumed.
+    // Consumes framing up to the next payload byte or the end; returns the number of bytes
+    // consumed.
     S3Result<std::size_t> framing(std::string_view input);
     [[nodiscard]] std::uint64_t payload_left() const { return left_; }
     // `bytes` of payload have been taken, no more than payload_left().

@@ -14,8 +14,8 @@ namespace hamster::s3 {
 class ByteSource {
   public:
     virtual ~ByteSource() = default;
-    // At least one byte; 0 at the end, which is answered only when the framing of this layer was
-    // complete and right. Errors are final.
+    // Reads at least one byte. Returns 0 at the end, and only if the framing of this layer was
+    // complete and valid. Errors are final.
     virtual runtime::Task<S3Result<std::size_t>> read_some(base::MutableBytes out) = 0;
 };
 

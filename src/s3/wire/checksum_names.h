@@ -1,4 +1,5 @@
-// The names of S3's checksum algorithms in headers and in XML. All come from one table. Pure.
+// Converts between S3's checksum algorithms (CRC32, SHA256 and so on) and their names in headers
+// and in XML, and gives the digest and its size for each. The names come from one table. No I/O.
 #pragma once
 
 #include <cstddef>

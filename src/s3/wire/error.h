@@ -1,5 +1,6 @@
-// The errors of S3. Each ErrorCode has one name, HTTP status and default message ("List of error
-// codes" in the S3 API reference).
+// The errors of the S3 API, and S3Result, which every handler returns. Each ErrorCode has one name,
+// HTTP status and default message ("List of error codes" in the S3 API reference). refuse() creates
+// an error, and from_error() maps a failure of the node to one.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,7 @@
 
 namespace hamster::s3 {
 
-// One row per error code we can answer; table in error.cc. Add rows as operations need them.
+// Each code has a row in the table in error.cc. Add codes as operations need them.
 enum class ErrorCode : std::uint8_t {
     kAccessDenied,
     kAuthorizationHeaderMalformed,
@@ -129,7 +130,7 @@ struct S3Error {
 template <class T = void>
 using S3Result = std::expected<T, S3Error>;
 
-// Cold: the compiler puts the code that leads here aside, and the rest lies closer together.
+// Marked cold, so that the compiler moves error paths out of the hot code.
 [[gnu::cold]] std::unexpected<S3Error> refuse(ErrorCode code, std::string message = {});
 // Our own failures as S3 sees them: kNoSpace -> InsufficientStorage, kUnavailable -> SlowDown or
 // ServiceUnavailable, kTimeout/kClosed -> RequestTimeout/IncompleteBody, the rest InternalError

@@ -28,10 +28,10 @@ std::optional<std::string_view> field_of(const FormFields& fields, std::string_v
 // covers; InvalidArgument when a part of it is missing.
 using FormClaim = std::variant<Claim, ClaimV2>;
 S3Result<std::optional<FormClaim>> claim_of_form(const RequestHead& head, const FormFields& fields);
-// InvalidArgument that names it.
+// Returns the InvalidArgument error for a missing field.
 std::unexpected<S3Error> missing_field(std::string name);
 
-// True for the fields that sign the policy, and for it: no policy can speak of them.
+// True for the policy and the fields that sign it. A policy cannot have conditions on those.
 bool is_signing_field(std::string_view name);
 
 // ${filename} in any field becomes the name of the uploaded file, when that has one.

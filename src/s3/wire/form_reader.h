@@ -24,7 +24,7 @@ class FormReader final : public ByteSource {
     runtime::Task<S3Result<>> read_fields();
     [[nodiscard]] const FormFields& fields() const { return fields_; }
     [[nodiscard]] const std::string& file_name() const { return file_name_; }
-    // The file. The end is answered when the closing boundary has come.
+    // Reads the file. Returns 0 only after the closing boundary.
     runtime::Task<S3Result<std::size_t>> read_some(base::MutableBytes out) override;
 
   private:

@@ -24,8 +24,8 @@ class Received {
     }
     [[nodiscard]] bool empty() const { return begin_ == end_; }
     void consume(std::size_t bytes);
-    // Room for at least one more byte, at most `limit` in all. The memory holds until the next
-    // call; what was put there is then told by received().
+    // Returns space for at least one more byte, with at most `limit` buffered in all. It stays
+    // valid until the next call. Report the bytes written with received().
     base::MutableBytes spare(std::size_t limit);
     void received(std::size_t bytes) { end_ += bytes; }
     // Gives memory back while the connection is idle.
@@ -39,8 +39,8 @@ class Received {
 
 struct BodyDeadlines {
     runtime::Micros read = std::chrono::seconds(30);   // for some bytes to come
-    runtime::Micros slack = std::chrono::seconds(60);  // of waiting, in all, before ...
-    std::uint64_t bytes_per_second = 1024;             // ... this rate must be kept
+    runtime::Micros slack = std::chrono::seconds(60);  // the total wait that is allowed, plus ...
+    std::uint64_t bytes_per_second = 1024;  // ... one second for each so many bytes received
 };
 
 class HttpBody final : public ByteSource {
@@ -86,8 +86,9 @@ class HttpBody final : public ByteSource {
     TransferChunks chunks_;
     std::string measured_;           // what measure() has read
     std::size_t measured_used_ = 0;  // how much of that read_some() has given
-    // Off the connection, those that came with the head included. With chunks nobody knows how many
-    // of these belong to the body before they are taken: they are counted then.
+    // The bytes read from the connection, including those that came with the head. For a chunked
+    // body, the latter are counted only as they are consumed, because it is not known before how
+    // many belong to it.
     std::uint64_t bytes_read_;
     std::uint64_t uncounted_;
     runtime::Micros waited_{0};

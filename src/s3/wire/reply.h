@@ -1,5 +1,6 @@
-// The reply that a handler returns. A handler does not set Date, Server, x-amz-request-id,
-// x-amz-id-2, Content-Length or Connection: the session adds them.
+// The HTTP response that an S3 handler returns. Its body is a string, a stream of an object's
+// bytes, or an endless stream of events. A handler does not set Date, Server, x-amz-request-id,
+// x-amz-id-2, Content-Length or Connection: the Session adds them.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,7 @@
 
 namespace hamster::s3 {
 
-// What became of one key of DeleteObjects, as DeleteObject would have said it.
+// The outcome for one key of DeleteObjects, as DeleteObject would have reported it.
 struct DeletedKey {
     std::string key;
     std::string asked_version;
@@ -38,19 +39,19 @@ inline constexpr std::uint64_t kUnknownLength = UINT64_MAX;
 
 struct Identity;
 
-// A body that goes on until something ends it. The session asks it again and again, and holds no
-// place of the limiter meanwhile.
+// A body without a fixed end, such as a stream of events. The Session polls it, and holds no slot
+// of the limiter meanwhile.
 class EndlessBody {
   public:
     struct Piece {
-        std::string text = {};  // empty: there is nothing to say now
-        bool has_more = false;  // ask again soon
+        std::string text = {};  // empty: nothing to send now
+        bool has_more = false;  // poll again soon
         bool is_last = false;
     };
     virtual ~EndlessBody() = default;
-    // It does not wait. An error cuts the connection.
+    // Does not block. An error closes the connection.
     virtual Result<Piece> look() = 0;
-    // The reply ends with the key of this one.
+    // The response ends when this caller's access key becomes invalid.
     [[nodiscard]] virtual const Identity& caller() const = 0;
 };
 

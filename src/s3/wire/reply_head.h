@@ -1,4 +1,5 @@
-// Writes the status line and the headers of a reply. There is one per I/O loop, because it keeps
+// Serializes the status line and the headers of an HTTP response, and adds the standard ones: Date,
+// Server, the request id and the framing. There is one ReplyHead per I/O loop, because it caches
 // the text of the date for a second.
 #pragma once
 

@@ -14,8 +14,8 @@ namespace hamster::s3 {
 
 class TransferChunks {
   public:
-    // Consumes framing up to the next payload byte or the end. Answers the bytes consumed; all of
-    // them when more framing must follow.
+    // Consumes framing up to the next payload byte or the end. Returns the number of bytes
+    // consumed: all of them if more framing must follow.
     S3Result<std::size_t> framing(std::string_view input);
     // Payload bytes that may be taken now, before framing() is due again.
     [[nodiscard]] std::uint64_t payload_left() const { return left_; }

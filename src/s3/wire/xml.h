@@ -17,8 +17,8 @@ namespace hamster::s3 {
 
 inline constexpr std::string_view kS3Namespace = "http://s3.amazonaws.com/doc/2006-03-01/";
 
-// Appends `text` with & < > " ' and control characters escaped. Control characters become &#xN;
-// as AWS answers them: keys may hold any.
+// Appends `text` with & < > " ' and control characters escaped. Keys may hold any control
+// character; it becomes &#xN; as in AWS's responses.
 void append_xml_escaped(std::string& out, std::string_view text);
 
 // Whole seconds, as the Last-Modified header has them: clients compare the two.
@@ -77,9 +77,9 @@ struct XmlElement {
     [[nodiscard]] S3Result<std::optional<std::string>> text_of(std::string_view child_name) const;
 };
 
-// What an element may hold. An element without a rule holds only text. List a child only if the
-// operation obeys it, or if it asks for nothing. The rules of a document stand beside its parser;
-// tests/compat/test_documents.py compares them with AWS's model of S3.
+// The children that an element may have. An element without a rule holds only text. List a child
+// only if the operation honours it, or if it has no effect. The rules of a document stand beside
+// its parser; tests/compat/test_documents.py compares them with AWS's model of S3.
 struct XmlRule {
     std::string_view element;
     // Names, with a space between them. "Name" may come once, "Name*" often. "Name!" asks for

@@ -1,5 +1,6 @@
-// GET, PUT and DELETE /bucket?cors: the rules that say which web pages of other origins may use the
-// bucket.
+// The S3 handlers of GET, PUT and DELETE /bucket?cors, and the XML form of that setting. CORS rules
+// say which web pages of other origins may use the bucket. These handlers only store the rules;
+// s3/front/cross_origin.h applies them.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +22,7 @@ runtime::Task<S3Result<Reply>> put_bucket_cors(Context* context, const VerifiedR
 runtime::Task<S3Result<Reply>> delete_bucket_cors(Context* context, const VerifiedRequest* request,
                                                   RequestBody* body);
 
-// <CORSConfiguration>. MalformedXML, InvalidRequest. Pure, like its counterpart.
+// Parses <CORSConfiguration>; fails with MalformedXML or InvalidRequest. Both functions are pure.
 S3Result<proto::Cors> parse_cors(std::string_view body);
 std::string render_cors(const proto::Cors& cors);
 

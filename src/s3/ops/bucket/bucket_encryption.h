@@ -1,5 +1,6 @@
-// GET, PUT and DELETE /bucket?encryption: the default encryption of a bucket. It applies to new
-// objects whose request names no encryption.
+// The S3 handlers of GET, PUT and DELETE /bucket?encryption: the default encryption of a bucket. It
+// applies to new objects whose request names no encryption. For a bucket without the setting, GET
+// returns AES256 if the whole cluster encrypts, and otherwise "not found".
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,6 @@
-// GET, PUT and DELETE /bucket?lifecycle: the rules that say when versions and unfinished uploads
-// expire. These handlers only store the rules; they delete nothing.
+// The S3 handlers of GET, PUT and DELETE /bucket?lifecycle: the rules that say when versions and
+// unfinished uploads expire. These handlers only store the rules, and give an id to each that lacks
+// one. Expired objects are deleted in the background, by the module `reconcile`.
 #pragma once
 
 #include "s3/front/context.h"

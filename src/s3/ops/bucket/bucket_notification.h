@@ -1,5 +1,7 @@
-// GetBucketNotificationConfiguration and PutBucketNotificationConfiguration. A PUT replaces all
-// rules, and one without rules removes them. A rule names a webhook that exists, never an address.
+// The S3 handlers of GetBucketNotificationConfiguration and PutBucketNotificationConfiguration: the
+// rules that say which events of a bucket go to which webhook. A PUT replaces all rules, and one
+// without rules removes them. A rule names a webhook that has been configured on the cluster, never
+// a URL.
 #pragma once
 
 #include "s3/front/context.h"

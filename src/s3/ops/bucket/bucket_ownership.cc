@@ -41,7 +41,7 @@ S3Result<proto::Ownership::Rule> parse_controls(std::string_view body) {
     return *known;
 }
 
-// ACLs that give others something must go first: they would stop to count in silence.
+// An ACL that grants something to others must be removed first, or it would silently stop counting.
 S3Result<> check_acl_left(const BucketAccess& access) {
     const auto acl = access.view.setting(access.id, proto::BucketSetting::kAcl);
     if (!acl) return std::unexpected(from_error(acl.error()));

@@ -1,5 +1,6 @@
-// GET, PUT and DELETE /bucket?ownershipControls: the setting that says who owns new objects, and
-// whether ACLs count.
+// The S3 handlers of GET, PUT and DELETE /bucket?ownershipControls: the setting that says who owns
+// new objects, and whether ACLs count. BucketOwnerEnforced, which disables ACLs, is rejected while
+// the bucket's ACL grants anything to others.
 #pragma once
 
 #include <optional>
@@ -19,7 +20,7 @@ runtime::Task<S3Result<Reply>> delete_bucket_ownership(Context* context,
                                                        const VerifiedRequest* request,
                                                        RequestBody* body);
 
-// BucketOwnerEnforced and its relatives. nullopt: it is none.
+// Parses BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter; nullopt for anything else.
 std::optional<proto::Ownership::Rule> parse_ownership(std::string_view name);
 std::string_view name_of_ownership(proto::Ownership::Rule rule);
 

@@ -1,5 +1,6 @@
-// GET, PUT and DELETE /bucket?policy, and GET /bucket?policyStatus, which says whether the policy
-// is public. A policy is checked before it is stored.
+// The S3 handlers of GET, PUT and DELETE /bucket?policy, and of GET /bucket?policyStatus, which
+// says whether the policy is public. A policy is validated before it is stored, and a public one is
+// rejected if Block Public Access forbids it. Policies are evaluated in s3/auth/authorize.h.
 #pragma once
 
 #include <string_view>
@@ -21,8 +22,8 @@ runtime::Task<S3Result<Reply>> get_bucket_policy_status(Context* context,
                                                         const VerifiedRequest* request,
                                                         RequestBody* body);
 
-// MalformedPolicy with the line: no policy of this bucket, or one that names users who are not
-// there.
+// Parses and validates a policy for `bucket`. Fails with MalformedPolicy, and the line, if it is
+// not a policy for this bucket or names users that do not exist.
 S3Result<access::Policy> check_bucket_policy(const meta::View& view, std::string_view document,
                                              std::string_view bucket);
 

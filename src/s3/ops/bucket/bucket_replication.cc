@@ -20,8 +20,8 @@ namespace {
 
 constexpr auto kReplicationKind = proto::BucketSetting::kReplication;
 
-// A cluster below the level of replication has no remotes, so nothing passes there. Apply looks
-// again whether the remotes are there.
+// A cluster below the format level of replication has no remotes, so every rule is rejected there.
+// The state machine checks again that the remotes exist.
 S3Result<> complete_replication(const BucketAccess& access, runtime::Random& random,
                                 proto::Replication* rules) {
     const auto remotes = meta::remotes(access.view);
@@ -36,8 +36,8 @@ S3Result<> complete_replication(const BucketAccess& access, runtime::Random& ran
     return {};
 }
 
-// The key of a remote reaches the copies of other people's buckets too. So a new destination needs
-// the permission for a bucket of its name, wherever that is.
+// The credentials of a remote also reach the replicas of other users' buckets. So a new destination
+// needs the permission for a bucket of its name, whether or not one exists here.
 S3Result<> authorize_destinations(const BucketAccess& access, const proto::Replication& rules) {
     const auto present = access.view.setting(access.id, kReplicationKind);
     if (!present) return std::unexpected(from_error(present.error()));

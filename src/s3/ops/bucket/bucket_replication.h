@@ -1,5 +1,6 @@
-// Get-, Put- and DeleteBucketReplication (/bucket?replication): which versions are copied to which
-// remote.
+// The S3 handlers of GET, PUT and DELETE /bucket?replication: the rules that say which versions are
+// copied to which *remote*, another S3 store that an administrator has registered by name. These
+// handlers only store the rules; the module `transfer` does the copying.
 #pragma once
 
 #include "s3/front/context.h"

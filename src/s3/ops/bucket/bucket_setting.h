@@ -1,6 +1,6 @@
-// Reads and writes one setting of a bucket, for the handlers of all settings. Each function
-// authorizes the request first. A setting is one row of the metadata, which exists only while it is
-// set.
+// Reads and writes one setting of a bucket (CORS, lifecycle, policy and so on), for the S3 handlers
+// of those settings. Each function authorizes the request first. A setting is one row of the
+// metadata, which exists only while it is set.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +15,7 @@ namespace hamster::s3::ops {
 
 inline constexpr std::size_t kMaxSettingBytes = 64ULL << 10;  // of a body; S3, for CORS
 
-// What was set; `missing` when nothing was.
+// Returns the setting, or fails with the code `missing` if it is not set.
 runtime::Task<S3Result<proto::BucketSetting>> read_setting(Context* context,
                                                            const VerifiedRequest* request,
                                                            proto::BucketSetting::SettingCase kind,
@@ -25,7 +25,8 @@ runtime::Task<S3Result<std::string>> read_setting_body(Context* context,
                                                        const VerifiedRequest* request,
                                                        RequestBody* body,
                                                        std::size_t limit = kMaxSettingBytes);
-// Commits it; nullopt removes it. Answers with `status`. `sent`: as in Question.
+// Commits `setting`, or removes it if that is nullopt, and responds with `status`. `sent` is as in
+// Question.
 runtime::Task<S3Result<Reply>> write_setting(Context* context, const VerifiedRequest* request,
                                              proto::BucketSetting::SettingCase kind,
                                              std::optional<proto::BucketSetting> setting,

@@ -1,5 +1,5 @@
-// GET and PUT /bucket?versioning: whether the bucket keeps old versions. Once enabled, versioning
-// can be suspended, but not removed.
+// The S3 handlers of GET and PUT /bucket?versioning: whether the bucket keeps old versions. Once
+// enabled, versioning can be suspended, but not removed. MFA Delete is not supported.
 #pragma once
 
 #include <string_view>
@@ -16,7 +16,7 @@ runtime::Task<S3Result<Reply>> put_bucket_versioning(Context* context,
                                                      const VerifiedRequest* request,
                                                      RequestBody* body);
 
-// Of a VersioningConfiguration. Pure.
+// Parses <VersioningConfiguration>. Pure.
 S3Result<proto::Versioning> parse_versioning(std::string_view xml);
 
 }  // namespace hamster::s3::ops

@@ -1,5 +1,6 @@
-// GET, PUT and DELETE /bucket?website: how the listener for websites serves the bucket. The setting
-// gives nobody any access.
+// The S3 handlers of GET, PUT and DELETE /bucket?website, and the XML form of that setting: the
+// index document, error document and redirects with which the bucket is served as a static website
+// (s3/website/serve.h). The setting gives nobody any access; the objects must be public too.
 #pragma once
 
 #include <string>
@@ -21,7 +22,7 @@ runtime::Task<S3Result<Reply>> delete_bucket_website(Context* context,
 // <WebsiteConfiguration>. MalformedXML, InvalidArgument, InvalidRequest. Pure, like the next two.
 S3Result<proto::Website> parse_website(std::string_view body);
 std::string render_website(const proto::Website& website);
-// For one that did not come from parse_website(): whether a client could have set it.
+// Validates a setting that did not come from parse_website(), by the same rules.
 S3Result<> check_website(const proto::Website& website);
 
 }  // namespace hamster::s3::ops

@@ -1,5 +1,6 @@
-// CreateBucket (PUT /bucket): makes a bucket for the caller. One command makes the bucket and its
-// first settings, so it never exists without them.
+// The S3 handler of CreateBucket (PUT /bucket), which creates a bucket for the caller. One metadata
+// command creates the bucket together with its first settings (tags, ownership, ACL), so it never
+// exists without them.
 #pragma once
 
 #include <string>
@@ -15,12 +16,12 @@ inline constexpr std::string_view kClassicRegion = "us-east-1";
 runtime::Task<S3Result<Reply>> create_bucket(Context* context, const VerifiedRequest* request,
                                              RequestBody* body);
 
-// The command of a request of root that says nothing but the name. Pure.
+// Returns the command that a CreateBucket by root without any options would commit. Pure.
 Result<proto::Command> plan_bucket_of_root(const meta::View& view, const std::string& name,
                                            const std::string& region, const base::BucketId& id);
 
-// Holds the LocationConstraint (empty: there is none) against the region: us-east-1 is asked for by
-// naming none, every other region by its name. Pure.
+// Checks the LocationConstraint (empty: none) against the region. As in AWS, us-east-1 is requested
+// by naming none, and every other region by its name. Pure.
 S3Result<> check_location(const std::string& constraint, std::string_view region);
 
 }  // namespace hamster::s3::ops

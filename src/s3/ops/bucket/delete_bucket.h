@@ -1,4 +1,6 @@
-// DeleteBucket (DELETE /bucket). Only an empty bucket is deleted.
+// The S3 handler of DeleteBucket (DELETE /bucket). It fails with BucketNotEmpty while the bucket
+// has any versions, even with MinIO's x-minio-force-delete. That is decided when the command is
+// applied.
 #pragma once
 
 #include "s3/front/context.h"

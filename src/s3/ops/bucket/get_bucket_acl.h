@@ -1,5 +1,5 @@
-// GetBucketAcl (GET /bucket?acl). If the bucket has no ACL, or ACLs are disabled, the reply shows
-// full control for the owner.
+// The S3 handler of GetBucketAcl (GET /bucket?acl). If the bucket has no ACL, or ACLs are disabled,
+// the response shows full control for the owner.
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,4 +1,5 @@
-// GetBucketLocation (GET /bucket?location): the region of the server, which clients then sign for.
+// The S3 handler of GetBucketLocation (GET /bucket?location). It returns the region of the server,
+// not the one in which the bucket was created, because clients sign their requests for the result.
 // As in AWS, it is empty for us-east-1.
 #pragma once
 

@@ -1,4 +1,5 @@
-// HeadBucket (HEAD /bucket): succeeds if the bucket exists and the caller may list it.
+// The S3 handler of HeadBucket (HEAD /bucket). It succeeds if the bucket exists and the caller may
+// list it (s3:ListBucket).
 #pragma once
 
 #include "s3/front/context.h"

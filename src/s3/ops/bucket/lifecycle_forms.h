@@ -1,12 +1,14 @@
-// Lifecycle rules that MinIO takes and AWS refuses. Pure. See docs/reference/minio-forms.md.
+// Rewrites lifecycle rules in forms that MinIO accepts and AWS rejects into AWS's form, so that
+// configurations written for MinIO keep working. parse_lifecycle() calls it on the XML tree before
+// it validates the rules. No I/O. See docs/reference/minio-forms.md.
 #pragma once
 
 #include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {
 
-// Puts the rules of a <LifecycleConfiguration> into AWS's form. What has no clear meaning stays,
-// for parse_lifecycle() to refuse.
+// `root` is a <LifecycleConfiguration>. What has no clear meaning is left as it is, for
+// parse_lifecycle() to reject.
 void respell_lifecycle(XmlElement* root);
 
 }  // namespace hamster::s3::ops

@@ -1,5 +1,5 @@
-// Parses and writes <LifecycleConfiguration>. A rule that Hamster cannot obey is refused, never
-// ignored. Pure.
+// Converts between S3's <LifecycleConfiguration> XML and the stored lifecycle rules of a bucket. A
+// rule that Hamster cannot carry out is rejected, never ignored. The functions do no I/O.
 #pragma once
 
 #include <array>

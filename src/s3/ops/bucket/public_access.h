@@ -1,5 +1,6 @@
-// GET, PUT and DELETE /bucket?publicAccessBlock: whether policies and ACLs may make a bucket
-// public. A new bucket blocks all public access.
+// The S3 handlers of GET, PUT and DELETE /bucket?publicAccessBlock: the Block Public Access
+// settings, which say whether policies and ACLs may make a bucket public. By default, a new bucket
+// blocks all public access.
 #pragma once
 
 #include <string_view>

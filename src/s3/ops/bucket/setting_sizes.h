@@ -1,5 +1,6 @@
-// How long the XML of a bucket's setting may be: for S3's requests, and for all other ways to set
-// one. Pure.
+// The size limits of bucket settings, measured as S3's XML. They apply to S3 requests, and equally
+// to settings that arrive in any other way, so that every stored setting is one that an S3 client
+// could have sent. The functions do no I/O.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +12,7 @@ namespace hamster::s3::ops {
 
 std::size_t most_bytes_of_setting(proto::BucketSetting::SettingCase kind);
 
-// For a setting that no client has sent: whether a client could have.
+// Checks a setting that did not come from an S3 request, by rendering it as XML.
 S3Result<> check_size_of_setting(const proto::BucketSetting& setting);
 
 }  // namespace hamster::s3::ops

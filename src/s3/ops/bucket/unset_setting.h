@@ -1,6 +1,7 @@
-// GET of a bucket setting that Hamster cannot store. Provisioning tools and SDKs read all settings,
-// so each one answers as it does in a new bucket of AWS. The row of the operation says what that
-// answer is, in the template arguments of its handler.
+// The S3 handlers for reading bucket settings that Hamster does not support, such as logging or
+// acceleration. Provisioning tools and SDKs read all settings, so each handler responds as AWS does
+// for a new bucket. The operation's row in s3/front/operations.cc gives that response in the
+// template arguments of its handler.
 #pragma once
 
 #include <algorithm>

@@ -10,12 +10,12 @@ namespace hamster::s3::ops {
 
 namespace {
 
-// So often the baton may go on while a request is on its way.
+// How often the token may advance while a request is in flight.
 constexpr std::uint64_t kBatonGrace = 2;
-// Leaves room for every later leap.
+// Leaves room for every later jump of the count.
 constexpr std::uint64_t kMaxBatonCount = 1ULL << 62U;
 
-// A gap means that the sender takes over, or that this side has gone back.
+// A gap in the count means that the sender is taking over, or that this side was rolled back.
 bool leaves_baton_gap(const proto::Baton& known, const proto::Baton& offered) {
     return offered.value() != 0 && offered.count() > known.count() + 1;
 }
@@ -35,7 +35,8 @@ std::optional<proto::Baton> baton_after(proto::Baton known, const proto::BatonOf
         known.set_value(offered.value());
         return known;
     }
-    // A first refusal can be of a message that was late.
+    // A first rejection may be due to a late message, so a second sender is recorded only if it
+    // insists.
     const bool is_second =
         offer.insists() && known.value() != 0 && known.value() != offered.value();
     if (!is_second || now_ms < known.refused_ms() + meta::kBatonRefusalEveryMs) return std::nullopt;
@@ -44,7 +45,7 @@ std::optional<proto::Baton> baton_after(proto::Baton known, const proto::BatonOf
     return known;
 }
 
-// Without the sender's cluster, which a greeting does not know.
+// The name omits the sender's cluster id, which is unknown during the handshake.
 std::string name_of_baton_gap(std::string_view user) {
     return meta::baton_name(meta::kBatonReceived, "", user);
 }

@@ -1,5 +1,8 @@
-// The receiver's side of batons: of two senders that claim to be one cluster, it takes only one.
-// docs/formats/replicas.md. `user` is the id of the user who sends. Any loop.
+// The receiver's side of the fencing tokens of replication (`Baton` in the schema). A sender and
+// its receiver advance a token together. If two senders claim to be the same cluster, for example a
+// cluster and its clone, only one can hold the current token, and the other is rejected. The tokens
+// are stored in the metadata; see docs/formats/replicas.md. `user` is the id of the user that the
+// sender authenticates as. May be called on any I/O loop.
 #pragma once
 
 #include <cstdint>
@@ -10,14 +13,17 @@
 
 namespace hamster::s3::ops {
 
+// Stores the offered token if it is a valid successor of the stored one. The response says whether
+// it is now the current token.
 runtime::Task<Result<proto::BatonAnswer>> take_baton(meta::Group* metadata, std::string user,
                                                      proto::BatonOffer offer);
 
-// Whether a request that shows this baton must be refused. Never one that shows none.
+// Whether a request that presents this token must be rejected. A request without a token never is.
 Result<bool> is_baton_outdated(const meta::View& view, std::string_view user,
                                const proto::Baton& shown);
 
-// Changes whenever this store may have lost, without a recovery, what the user had sent. 0: never.
+// Returns a value that changes whenever this store may have lost what the user had sent, other than
+// by a recovery. It is 0 if that has never happened.
 Result<std::uint64_t> last_setback(const meta::View& view, std::string_view user);
 
 }  // namespace hamster::s3::ops

@@ -151,7 +151,7 @@ Task<S3Result<Stored>> store_verified(Context* context, ForeignBody body,
     co_return std::move(source.hashes);
 }
 
-// What is under a client's key is stored as it comes, with the seal that it has there.
+// An SSE-C body is stored as it arrives, still encrypted, with the seal from its source.
 Task<S3Result<Stored>> store_sealed(Context* context, ForeignBody body,
                                     std::shared_ptr<DigestBatcher> md5s) {
     constexpr std::size_t kMostKeyBytes = 256;
@@ -188,7 +188,7 @@ Task<S3Result<Stored>> store_body(const BucketAccess* target, ForeignBody body,
     co_return stored;
 }
 
-// Without `is_current` the view may lag, which is enough where apply judges again.
+// Without `is_current` the view may be stale, which is enough where the state machine checks again.
 Task<S3Result<BucketAccess>> bucket_of(Context* context, std::string name, base::BucketId id,
                                        bool is_current) {
     meta::View view = context->metadata->here();
@@ -250,7 +250,7 @@ bool is_about_namesake(const proto::Answer& answer) {
     return answer.status() == Status::ALREADY_THERE || answer.status() == Status::VERSION_DIFFERS;
 }
 
-// Apply has met a version of this name, and `followed` is what a later look has found.
+// The state machine found a version with this id, and `followed` is the result of a later look-up.
 S3Result<Taken> after_namesake(S3Result<Taken> followed) {
     if (!followed || followed->result != Taken::Result::kMissing) return followed;
     return refuse(ErrorCode::kSlowDown, "Its key has changed meanwhile. Please try again.");
@@ -325,7 +325,7 @@ Task<S3Result<proto::Answer>> commit_as(Context* context, const proto::Caller* c
     co_return std::move(outcome.answer);
 }
 
-// Of a version that is judged.
+// `version` must have been validated.
 Task<S3Result<Taken>> complete_parts(Intake* intake, const BucketAccess* access,
                                      const proto::Caller* caller, const ForeignVersion* version,
                                      const proto::Upload* upload, proto::Command command) {
@@ -373,7 +373,8 @@ runtime::Task<S3Result<Taken>> Intake::follow(ForeignVersion version) {
     if (!meta::is_same_version(*here, foreign, wanted.size())) {
         co_return Taken{is_null && is_import && here->has_origin() ? kMissing : kDiffers};
     }
-    // The same bytes, written again: its metadata may be other. An import keeps only the second.
+    // The same bytes were written again, perhaps with other metadata. Dates are compared in whole
+    // seconds, because an import keeps no more.
     if (is_null && !is_import && here->modified_ms() / 1000 != foreign.modified_ms() / 1000) {
         co_return Taken{kDiffers};
     }

@@ -1,8 +1,10 @@
-// Stores versions that come from another store: those of an import, and replicas. It judges what
-// they say about themselves as it would a client's headers, verifies their bytes, and commits them.
-// Who may do that is the caller's question. One loop; calls may overlap.
+// Stores *foreign* versions: object versions that were created in another store, and arrive by
+// import or replication. They keep their version ids, dates and locks. This class validates their
+// metadata as it would a client's headers, verifies their bytes, and commits them. It does not
+// authorize: the caller must. Use it on one I/O loop; calls may overlap.
 //
-// Every call can be repeated. An error for which is_passing() holds may go away by itself.
+// Every call is idempotent. An error for which is_passing() holds is transient, and the call may be
+// retried.
 #pragma once
 
 #include <cstdint>
@@ -21,9 +23,10 @@ namespace hamster::s3::ops {
 struct ForeignVersion {
     std::string key = {};
     proto::Foreign foreign = {};
-    // Only these count: delete_marker, size, headers, retention, legal_hold, and kind and key_id of
-    // encryption. What was encrypted is encrypted here too: under the named key if there is one of
-    // that name, else under the cluster's own. The rest is as the bucket says.
+    // Only these fields are used: delete_marker, size, headers, retention, legal_hold, and the kind
+    // and key_id of encryption. What was encrypted is encrypted here too: under the named key if
+    // one of that name exists, otherwise under the cluster's own. All else follows the bucket's
+    // settings.
     proto::Version version = {};
 };
 
@@ -31,10 +34,10 @@ struct ForeignVersion {
 struct ForeignBody {
     objects::BodySource* source = nullptr;  // outlives the call; may be null if `size` is 0
     std::uint64_t size = 0;
-    std::string md5 = {};           // 16 bytes that they must have; empty: not known
-    proto::Checksum checksum = {};  // its algorithm is computed; with a value they must have that
-    // Of a version under a client's key. The source has the encrypted bytes, which are more than
-    // `size`. Only their MD5 can be verified.
+    std::string md5 = {};           // the expected MD5, 16 bytes; empty: unknown
+    proto::Checksum checksum = {};  // the algorithm to compute, and any expected value
+    // For a version that is encrypted with a client's key (SSE-C). The source then yields the
+    // ciphertext, which is longer than `size`. Only its MD5 can be verified.
     proto::Seal seal = {};
     std::string sealed_md5 = {};
 };
@@ -42,47 +45,50 @@ struct ForeignBody {
 struct Taken {
     enum class Result : std::uint8_t {
         kStored,
-        kUpdated,    // it was here, and its tags or locks have followed
-        kUnchanged,  // it was here
-        kMissing,    // only of follow(): it is not here
-        kDiffers,    // another version has its id here, and stays
+        kUpdated,    // it existed, and its tags or locks were updated
+        kUnchanged,  // it existed already
+        kMissing,    // only from follow(): it does not exist here
+        kDiffers,    // a different version has its id here, and is kept
     };
     Result result = Result::kStored;
-    std::string note = {};  // for people: what is not as it is there
+    std::string note = {};  // for people: how the stored version differs from the source's
 };
 
-// Of a version that comes in parts. No client can add to it.
+// The multipart upload of a version that arrives in parts. S3 clients cannot add to it.
 struct ForeignUpload {
     std::string id = {};
     std::vector<proto::Part> parts = {};  // that are here already, ascending
 };
 
-// No quorum, a full disk, a node that stops, a source that broke off.
+// Whether the error is transient: no quorum, a full disk, a node that is stopping, a source that
+// broke off.
 bool is_passing(const S3Error& error);
 
 class Intake {
   public:
-    // `context` outlives it. Its commands name `caller`. Versions belong to the bucket's owner.
-    // Another bucket of this name, made later, is NoSuchBucket.
+    // `context` must outlive this object. Commands are attributed to `caller`, and versions belong
+    // to the bucket's owner. If the bucket has been recreated under another `id`, calls fail with
+    // NoSuchBucket.
     Intake(Context* context, std::string bucket, const base::BucketId& id, proto::Caller caller);
 
-    // From now on the MD5s of large bodies are computed together, while they are read on.
+    // From now on, computes the MD5s of large bodies in batches on the thread pool (digest_lane.h).
     void hash_in_batches() { md5s_ = std::make_shared<DigestBatcher>(&crypto::lane_kernel(false)); }
 
-    // Lets the tags and locks of a version follow, if it is here. Nothing is proposed if they are
-    // the same and it has no `as_of`. kMissing also for an imported null version that is to be
-    // replaced.
+    // Updates the tags and locks of a version that exists here. Proposes nothing if they are
+    // unchanged and the version has no `as_of`. Also returns kMissing for an imported null version
+    // that is to be replaced.
     runtime::Task<S3Result<Taken>> follow(ForeignVersion version);
-    // A marker, or an object that was no multipart upload and has at most 5 GiB. If it turns out
-    // to be here, as follow().
+    // Stores a delete marker, or an object of at most 5 GiB that was no multipart upload. If the
+    // version turns out to exist, acts like follow().
     runtime::Task<S3Result<Taken>> put(ForeignVersion version, ForeignBody body);
 
     // The upload that an earlier attempt has begun for this version, or a new one.
     runtime::Task<S3Result<ForeignUpload>> begin(ForeignVersion version);
-    // Answers the part as it is stored: with its MD5 and its checksum.
+    // Returns the part as stored, with its MD5 and its checksum.
     runtime::Task<S3Result<proto::Part>> put_part(std::string key, std::string upload,
                                                   std::uint32_t number, ForeignBody body);
-    // `parts`: number and md5 of each. Unless the error is passing, the upload is gone afterwards.
+    // `parts` holds the number and md5 of each part. Afterwards the upload is gone, unless the
+    // error is transient.
     runtime::Task<S3Result<Taken>> complete(ForeignVersion version, std::string upload,
                                             std::vector<proto::Part> parts);
     runtime::Task<S3Result<>> abort(std::string key, std::string upload);

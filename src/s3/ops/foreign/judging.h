@@ -1,5 +1,8 @@
-// Judges what a version from another store says about itself, so that it can be stored and read
-// back. What changes nothing about its content is adapted, with a note. The rest is refused. Pure.
+// Validates the metadata of a *foreign* version, one that arrives from another store by import or
+// replication, so that it can be stored and read back here. What Hamster cannot keep but does not
+// affect the content, such as an unknown storage class, is adapted and reported in a note for the
+// operator. Anything else that is invalid is rejected. The functions do no I/O; intake.h calls
+// them.
 #pragma once
 
 #include <string>
@@ -12,16 +15,17 @@ namespace hamster::s3::ops {
 
 inline constexpr std::size_t kMaxForeignMetadataBytes = 8192;  // other stores allow more than S3
 
-// Leaves only the fields that count. Answers the note, which may be empty.
+// Validates `version` and clears the fields that are not used. Returns the note, which may be
+// empty.
 S3Result<std::string> judge_foreign(ForeignVersion* version, bool comes_in_parts);
-// Without a value it only names an algorithm.
+// A checksum without a value is valid: it only names an algorithm.
 S3Result<> check_foreign_checksum(const proto::Checksum& checksum);
-// BadDigest if the checksums of the parts make another one. They need not have any.
+// Fails with BadDigest if the parts' checksums do not combine to `whole`. Parts need not have any.
 S3Result<> check_checksum_of_parts(const proto::Checksum& whole,
                                    const std::vector<proto::Part>& parts);
 
 bool has_same_tags(const proto::ObjectHeaders& a, const proto::ObjectHeaders& b);
-// Of versions or uploads.
+// Compares versions or uploads.
 template <class A, class B>
 bool has_same_locks(const A& a, const B& b) {
     return a.retention().mode() == b.retention().mode() &&

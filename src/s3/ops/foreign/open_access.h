@@ -1,5 +1,7 @@
-// What a bucket allows to everybody, and whether its copy allows more. Users of two stores cannot
-// be compared, so what is granted to them is only noted. Any thread.
+// Summarizes what a bucket's policy and ACL allow to everybody (its *open access*), and finds out
+// whether its replica in another store allows more. Replication uses this to detect a replica that
+// is more public than the original. Users of two stores cannot be compared, so for grants to named
+// users only their existence is recorded. May be called on any thread.
 #pragma once
 
 #include <optional>
@@ -11,12 +13,12 @@
 
 namespace hamster::s3::ops {
 
-// `policy`: empty if there is none. `acl`: without its owner. kInvalid: the policy is not
-// understood.
+// `policy` is empty if there is none. `acl` must not contain the owner's grants. Fails with
+// kInvalid if the policy cannot be parsed.
 Result<proto::OpenAccess> open_access_in(std::string_view policy, const proto::Acl& acl);
-// Without what Block Public Access takes away.
+// The same for a local bucket, without what Block Public Access takes away.
 Result<proto::OpenAccess> open_access_of(const meta::View& view, const proto::Bucket& bucket);
-// The grants of a version that count, but for those to its owner.
+// Returns the effective grants of a version, except those to its owner.
 proto::Acl grants_of(const proto::Version& version, const proto::Bucket& bucket,
                      const proto::OpenAccess& open);
 
@@ -24,7 +26,7 @@ struct NamedAccess {
     std::string bucket;
     proto::OpenAccess open;
 };
-// In what the copy may allow more, for people; empty: in nothing.
+// Returns a message that says how the copy may allow more; empty if it does not.
 std::string wider_access(const NamedAccess& original, const NamedAccess& copy);
 
 }  // namespace hamster::s3::ops

@@ -1,4 +1,7 @@
-// Whether other tags would open a version to the public. Pure.
+// Decides whether a change of an object's tags could make the object public, under a bucket policy
+// with s3:ExistingObjectTag conditions. A second site (the read-only replica of another cluster)
+// checks this for replicated tags, because a change that could publish its copy needs its consent.
+// No I/O.
 #pragma once
 
 #include "access/policy.h"
@@ -6,8 +9,8 @@
 
 namespace hamster::s3::ops {
 
-// A public Allow of this bucket policy may begin to apply, or a Deny beside it cease to. In doubt,
-// true.
+// True if a public Allow of the policy may begin to apply, or a Deny in a public policy may cease
+// to. In doubt, true.
 bool tags_publish(const access::Policy& policy, const proto::ObjectHeaders& before,
                   const proto::ObjectHeaders& after);
 

@@ -1,6 +1,7 @@
-// Tells a sender whether clients here can read its replicas, and who can. Takes lost bytes back
-// from it. docs/formats/replicas.md. The caller has authorized the keys; all pointers outlive the
-// calls.
+// The receiver's side of checking and repairing replicas. It reports to the sender whether the
+// replicas here are readable, and who may read them, and accepts the sender's bytes for a replica
+// whose data is lost here. See docs/formats/replicas.md. The caller must have authorized the object
+// keys, and all pointers must outlive the calls.
 #pragma once
 
 #include "proto/replica.pb.h"
@@ -8,11 +9,11 @@
 
 namespace hamster::s3::ops {
 
-// Adds that to the answer.
+// Adds that report to `page`, as far as `query` requests it.
 runtime::Task<Result<void>> add_replica_health(const BucketAccess* access,
                                                const proto::ReplicaQuery* query,
                                                proto::ReplicaPage* page);
-// The step PUT_BACK.
+// Handles the step PUT_BACK: restores the lost data of a version from the request's body.
 runtime::Task<S3Result<proto::ReplicaAnswer>> put_replica_back(const BucketAccess* access,
                                                                const proto::ReplicaRequest* asked,
                                                                RequestBody* body);

@@ -1,4 +1,7 @@
-// What both ends of the wire between two Hamsters agree on: docs/formats/replicas.md. Pure.
+// Constants and helpers of the replication protocol between two Hamster clusters, shared by the
+// sender (module `transfer`) and the receiver (replicas.h). A request is an S3 request to ?replica
+// whose body starts with a length-prefixed protobuf message; object data may follow. See
+// docs/formats/replicas.md.
 #pragma once
 
 #include <cstddef>
@@ -15,14 +18,15 @@ inline constexpr const char* kReplicaContentType = "application/x-hamster-replic
 inline constexpr std::size_t kMaxReplicaMessageBytes = 1U << 20U;  // 10,000 parts need a quarter
 inline constexpr std::size_t kMaxReplicaEntries = 200;             // of a query, and of its page
 
-// The start of the body of a request.
+// Returns the start of a request's body: the message's length, then the message.
 inline std::string replica_frame(const std::string& message) {
     std::string frame;
     base::put_be32(frame, static_cast<std::uint32_t>(message.size()));
     return frame + message;
 }
 
-// What the other side is told of a version. Nothing in it opens or locates a body.
+// Returns the fields of a version that are sent to the other side. None of them decrypts or locates
+// a body.
 inline proto::Version replica_description(const proto::Version& version) {
     proto::Version out;
     out.set_delete_marker(version.delete_marker());

@@ -39,7 +39,7 @@ S3Result<T> for_s3(Result<T> result) {
     return std::move(*result);
 }
 
-// This does not ask for a permission: those are about keys.
+// Checks only who the sender is. Permissions are checked later, for each key.
 Task<S3Result<BucketAccess>> open_for_sender(Context* context, const VerifiedRequest* request) {
     auto opened = co_await precheck_bucket(context, request);
     CO_TRY_ASSIGN(BucketAccess && access, opened);
@@ -108,7 +108,7 @@ S3Result<> check_receipts(const BucketAccess& access, const proto::Receipts& hea
     return refuse(ErrorCode::kPreconditionFailed, "The bucket has gone back to an earlier state.");
 }
 
-// By a new view: this node may not have applied the step yet.
+// Takes a new view, because this node may not have applied the step yet.
 Task<S3Result<>> add_receipts(const BucketAccess* access, std::uint32_t mark,
                               ReplicaAnswer* answer) {
     if (mark == 0 || answer->result() == ReplicaAnswer::NO_RESULT) co_return S3Result<>();
@@ -167,7 +167,7 @@ Task<S3Result<>> read_message(const VerifiedRequest* request, RequestBody* body,
     co_return S3Result<>();
 }
 
-// A sender reads no answer before it has sent all.
+// A sender reads no response before it has sent the whole body.
 Task<void> skip_rest(RequestBody* body) {
     std::vector<std::byte> room(1);  // mostly there is no rest
     while (!body->failure()) {
@@ -275,7 +275,8 @@ Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const Replic
     version.foreign.set_link_mark(counts ? asked->receipts().mark() : 0);
     CO_TRY(complete_from_site(*access, *asked, &version));
     const proto::Part& part = asked->part();
-    if (part.size() > 0 && part.md5().size() != 16) {  // nothing else ties them to the signature
+    // only the MD5 ties the bytes to the signature
+    if (part.size() > 0 && part.md5().size() != 16) {
         co_return refuse(ErrorCode::kInvalidDigest, "The message lacks the MD5 of its bytes.");
     }
     ForeignBody bytes{body, part.size(), part.md5(), part.checksum()};
@@ -319,7 +320,7 @@ Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const Replic
                      "This release does not know the step: upgrade the receiving site.");
 }
 
-// Null: the caller may not know of it.
+// Returns null if the caller may not see the key.
 S3Result<proto::ReplicaPage::Entry*> add_entry(const BucketAccess& access, const std::string& key,
                                                const proto::Version& version,
                                                proto::ReplicaPage* page) {

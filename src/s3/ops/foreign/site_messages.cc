@@ -6,10 +6,12 @@
 
 namespace hamster::s3::ops {
 
-// No policy decides: the user of a former pairing may do nothing, but must hear that it has ended.
+// No policy is evaluated: the user of a former pairing has no permissions, but must learn that the
+// pairing has ended.
 runtime::Task<S3Result<Reply>> post_site_message(Context* context, const VerifiedRequest* request,
                                                  RequestBody* body) {
-    // The authenticator has found the key here, and one command has made both.
+    // The local view is enough: the authenticator has found the key on this node, and one command
+    // creates both key and pairing.
     const auto site = meta::site_of(context->metadata->here());
     if (!site) co_return std::unexpected(from_error(site.error()));
     std::string pairing(request->identity().user.view());

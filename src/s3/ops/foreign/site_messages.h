@@ -1,5 +1,7 @@
-// The operation by which a first site speaks to the second (docs/formats/sites.md). This module
-// lets only the user of a pairing in, and the module `transfer` answers.
+// The S3 operation that carries messages from a first site, which takes writes, to its second site,
+// a read-only replica (docs/formats/sites.md). The handler admits only the user that was created
+// when the sites were paired. It passes the opaque message (the *envelope*) to SiteService, which
+// the module `transfer` implements.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +15,8 @@ namespace hamster::s3 {
 class SiteService {
   public:
     virtual ~SiteService() = default;
-    // From one envelope to another. kInvalid: the message is no good.
+    // Takes a serialized request envelope and returns the response's. Fails with kInvalid for a bad
+    // message.
     virtual runtime::Task<Result<std::string>> answer(std::string pairing,
                                                       std::string envelope) = 0;
 };

@@ -23,7 +23,7 @@ S3Result<T> for_s3(Result<T> result) {
     return std::move(*result);
 }
 
-// Empty: the role has nothing against it.
+// Returns an empty string if the site's role allows the sender.
 Result<std::string_view> why_kept_out(const BucketAccess& access, bool is_named) {
     TRY_ASSIGN(const proto::Site site, meta::site_of(access.view));
     const std::string_view user = access.request->identity().user.view();
@@ -42,7 +42,7 @@ Result<std::string_view> why_kept_out(const BucketAccess& access, bool is_named)
            "`hamster replication remove`.";
 }
 
-// Replicas can be faster than the settings. The link then waits.
+// Versions can arrive before the settings that they need. They are rejected, and the sender waits.
 S3Result<> check_followed(const BucketAccess& access, const proto::ReplicaRequest& asked) {
     TRY_ASSIGN(const std::string origin,
                for_s3(meta::origin_of_bucket(access.view, access.bucket.bucket_id())));

@@ -1,4 +1,7 @@
-// What the role of this site means for those who send replicas: docs/formats/site-versions.md.
+// The extra rules for incoming replicas when this cluster is, or was, one of two paired sites. The
+// first site takes writes; the second is its read-only replica, and accepts versions for replicated
+// buckets only from the first. The handlers in replicas.h call these functions. See
+// docs/formats/site-versions.md.
 #pragma once
 
 #include "proto/replica.pb.h"
@@ -7,11 +10,14 @@
 
 namespace hamster::s3::ops {
 
-// Refuses a sender that the role keeps out. `is_named`: by the setting `replicas` of the bucket.
+// Rejects a sender that this site's role excludes. `is_named`: the bucket's setting `replicas`
+// names the sender.
 S3Result<> check_sender_at_site(const BucketAccess& access, bool is_named);
-// No policy keeps this one out: those of the bucket were written for the first site's clients.
+// Policies are not evaluated for such a sender: those of the bucket were written for the first
+// site's clients.
 S3Result<bool> is_from_first_site(const BucketAccess& access);
-// Sets what only the receiver can know of Foreign.site. Any other sender has none afterwards.
+// Fills in the fields of Foreign.site that only the receiver knows. Clears Foreign.site if the
+// sender is not the first site.
 S3Result<> complete_from_site(const BucketAccess& access, const proto::ReplicaRequest& asked,
                               ForeignVersion* version);
 

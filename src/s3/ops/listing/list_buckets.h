@@ -1,5 +1,6 @@
-// ListBuckets (GET /): the caller's own buckets. Root, and callers whose policies allow
-// s3:ListAllMyBuckets, see all buckets.
+// The S3 handler of ListBuckets (GET /), which returns the caller's own buckets. Root, and callers
+// whose policies allow s3:ListAllMyBuckets, see all buckets. s3/minio/usable_buckets.h adds MinIO's
+// rule for other callers.
 #pragma once
 
 #include <string>
@@ -23,7 +24,7 @@ struct BucketListing {
     bool paged = false;  // any parameter was given: buckets show their region
 };
 S3Result<BucketListing> parse_bucket_listing(const RequestHead& head);  // pure
-// `next`: the token to go on from; empty at the end. Pure.
+// `next` is the continuation token, empty on the last page. Pure.
 std::string render_buckets(const BucketListing& listing, const Owner& owner,
                            const std::vector<proto::Bucket>& buckets, std::string_view region,
                            const std::string& next);

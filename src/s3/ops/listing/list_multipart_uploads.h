@@ -1,5 +1,6 @@
-// ListMultipartUploads (GET /bucket?uploads): one page of the unfinished uploads, ordered by key
-// and then by age.
+// The S3 handler of ListMultipartUploads (GET /bucket?uploads). It returns one page of the
+// unfinished uploads, ordered by key and then by age. The internal uploads of imports and
+// replication are left out.
 #pragma once
 
 #include <optional>

@@ -50,7 +50,8 @@ void write_next_markers(XmlWriter& xml, ListingText& text, const VersionPage& pa
     xml.element("NextVersionIdMarker", version_text(meta::marker_of(page.entries.back()).view()));
 }
 
-// Our own marker is a place. Clients also send the id of the last version that they got.
+// Hamster's own marker is a position among the key's versions. Clients also send the id of the last
+// version that they got.
 S3Result<std::optional<base::VersionId>> place_of_marker(const BucketAccess& access,
                                                          const VersionListing& listing) {
     const auto& name = listing.version_marker;

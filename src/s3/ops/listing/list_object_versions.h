@@ -1,5 +1,5 @@
-// ListObjectVersions (GET /bucket?versions): one page of versions and delete markers, ordered by
-// key, the newest of each key first.
+// The S3 handler of ListObjectVersions (GET /bucket?versions). It returns one page of versions and
+// delete markers, ordered by key, the newest of each key first.
 #pragma once
 
 #include <optional>
@@ -27,8 +27,8 @@ struct VersionListing {
     bool url = false;
     bool with_metadata = false;
 };
-// A version-id-marker needs a key-marker. Beside a common prefix it says nothing: some clients send
-// the last one that they got. Pure.
+// A version-id-marker needs a key-marker. It is ignored if the key-marker is a common prefix,
+// because some clients send the last version id that they got. Pure.
 S3Result<VersionListing> parse_version_listing(const RequestHead& head);
 
 using VersionPage = meta::Page<meta::VersionEntry>;

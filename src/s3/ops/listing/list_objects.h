@@ -1,5 +1,6 @@
-// ListObjects (GET /bucket): one page of keys, in order. The next page begins after a marker, which
-// is a key.
+// The S3 handler of ListObjects (GET /bucket), version 1 of that API. It returns one page of keys,
+// in order. The next page begins after a marker, which is a key. Most of the work is in
+// object_listing.h.
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,5 +1,5 @@
-// ListParts (GET /bucket/key?uploadId): one page of the parts of an unfinished upload, ordered by
-// number.
+// The S3 handler of ListParts (GET /bucket/key?uploadId). It returns one page of the parts of an
+// unfinished multipart upload, ordered by number.
 #pragma once
 
 #include <string>

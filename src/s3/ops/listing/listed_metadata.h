@@ -1,7 +1,9 @@
-// MinIO's `metadata=true`: a listing that has the stored headers and the tags of each object.
+// MinIO's extension `metadata=true`, with which a listing includes the stored headers and the tags
+// of each object.
 //
-// Clients take what is absent for what the object lacks, and delete by that. So tags or metadata
-// that the caller may not read refuse the whole page, if it may delete the object (docs/adr/0071).
+// Clients assume that an object lacks what the listing omits, and delete objects on that basis. So
+// if the caller may delete an object but not read its tags or metadata, the whole page is denied
+// (docs/adr/0071).
 #pragma once
 
 #include <string>
@@ -14,7 +16,8 @@ namespace hamster::s3::ops {
 // Pure.
 S3Result<bool> wants_metadata(const RequestHead& head);
 
-// <UserMetadata> and <UserTags> of a version that is no delete marker. AccessDenied.
+// Renders <UserMetadata> and <UserTags> for a version that is no delete marker. Fails with
+// AccessDenied.
 S3Result<std::string> listed_metadata(const BucketAccess& access, std::string_view key,
                                       const proto::Version& version, bool is_latest);
 

@@ -21,7 +21,7 @@ S3Result<bool> wants_url_encoding(const RequestHead& head);
 // Form encoding as AWS does it in listings: letters, digits and - . _ * / stay, a space becomes +.
 void append_listing_encoded(std::string& out, std::string_view text);
 
-// Writes keys and prefixes as this listing spells them.
+// Writes keys and prefixes into a listing, URL-encoded if the client requested that.
 class ListingText {
   public:
     explicit ListingText(bool url) : url_(url) {}
@@ -37,15 +37,16 @@ class ListingText {
     std::string scratch_;
 };
 
-// Where a listing goes on.
+// Where the next page of a listing begins.
 struct Position {
     std::string after;
     bool is_prefix = false;  // skip all that starts with `after`
     bool operator==(const Position&) const = default;
 };
-// A token that only we read: base64 of a version byte, the kind and the position.
+// Returns a continuation token, opaque to clients: base64 of a version byte, the kind and the
+// position.
 std::string make_token(const Position& position);
-// nullopt when it is none of ours.
+// Returns nullopt if it is not such a token.
 std::optional<Position> read_token(std::string_view token);
 
 // A key named by the client (marker, start-after, key-marker). One that lies inside a common

@@ -1,5 +1,5 @@
-// AbortMultipartUpload (DELETE /bucket/key?uploadId): removes an unfinished upload and its parts. A
-// repeated request succeeds too.
+// The S3 handler of AbortMultipartUpload (DELETE /bucket/key?uploadId), which removes an unfinished
+// upload and its parts. A repeated request succeeds too.
 #pragma once
 
 #include "s3/front/context.h"

@@ -137,8 +137,9 @@ bool is_other_checksum(const proto::Checksum& claimed, const proto::Checksum& st
            (claimed.algorithm() != stored.algorithm() || claimed.value() != stored.value());
 }
 
-// Apply knows a repeated Complete by its part numbers and ETags, and changes nothing for it. What
-// else it claims must be true of the object as well. Gives the answer that a first one would get.
+// The state machine recognizes a repeated Complete by its part numbers and ETags, and changes
+// nothing. Its other claims must be true of the object too. Returns the result that a first request
+// would get.
 proto::Answer judge_repetition(const proto::CompleteUpload& complete, proto::Answer answer,
                                const std::optional<proto::Version>& version) {
     const proto::Checksum& whole = answer.checksum();
@@ -237,7 +238,8 @@ runtime::Task<S3Result<Reply>> complete_multipart_upload(Context* context,
     auto opened = co_await open_bucket(context, request);
     CO_TRY_ASSIGN(const BucketAccess access, opened);
     CO_TRY_ASSIGN(const base::UploadId id, requested_upload(head));
-    // An upload that has ended may still be answered again, so a missing one is apply's to judge.
+    // This may be a retry for an upload that has ended, so the state machine decides about a
+    // missing one.
     auto upload = access.view.upload(access.id, request->key(), id);
     if (!upload) co_return std::unexpected(from_error(upload.error()));
     if (*upload && (*upload)->has_foreign()) co_return std::unexpected(no_such_upload(id.hex()));

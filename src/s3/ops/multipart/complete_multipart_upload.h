@@ -1,5 +1,6 @@
-// CompleteMultipartUpload (POST /bucket/key?uploadId): makes one object of the listed parts. A
-// repeated request gets the same answer.
+// The S3 handler of CompleteMultipartUpload (POST /bucket/key?uploadId), which turns the listed
+// parts into one object. It commits one metadata command and copies no data. It is idempotent: a
+// repeated request gets the same response.
 #pragma once
 
 #include <string>
@@ -17,16 +18,17 @@ runtime::Task<S3Result<Reply>> complete_multipart_upload(Context* context,
                                                          const VerifiedRequest* request,
                                                          RequestBody* body);
 
-// <CompleteMultipartUpload> with 1..10,000 parts. Order, existence and sizes are apply's to judge.
-// MalformedXML, InvalidArgument for part numbers out of range. Pure.
+// Parses <CompleteMultipartUpload> with 1..10,000 parts. Their order, existence and sizes are
+// checked when the command is applied. Fails with MalformedXML, or InvalidArgument for part numbers
+// out of range. Pure.
 S3Result<std::vector<proto::CompletedPart>> parse_part_list(std::string_view body);
 
 // x-amz-checksum-<algorithm> and -type as claims about the whole object; x-amz-mp-object-size.
 S3Result<proto::CompleteUpload> parse_complete_headers(const RequestHead& head);
 
-// Holds the claims against how the upload was made (null: it has ended; apply knows how): a
-// COMPOSITE upload needs each part's checksum; claims of another algorithm are dropped when the
-// upload only has the default one. Pure.
+// Checks the request's checksums against how the upload was created. A COMPOSITE upload needs each
+// part's checksum; those of another algorithm are dropped if the upload has only the default one. A
+// null `upload` has already ended, and is left to the state machine. Pure.
 S3Result<> reconcile_checksums(const proto::Upload* upload, proto::CompleteUpload& complete);
 
 }  // namespace hamster::s3::ops

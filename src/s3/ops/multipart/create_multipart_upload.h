@@ -1,5 +1,6 @@
-// CreateMultipartUpload (POST /bucket/key?uploads): begins an upload. Its headers set the metadata,
-// ACL, locks and encryption of the object; later requests cannot change them.
+// The S3 handler of CreateMultipartUpload (POST /bucket/key?uploads), which begins an upload and
+// returns its id. Its headers set the metadata, ACL, locks and encryption of the object; later
+// requests cannot change them.
 #pragma once
 
 #include "s3/front/context.h"

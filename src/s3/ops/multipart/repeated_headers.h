@@ -10,11 +10,11 @@
 
 namespace hamster::s3::ops {
 
-// InvalidArgument names the first x-amz- header that contradicts the upload. Content-Type and its
-// kin are not looked at: they describe the body of this request.
+// Fails with InvalidArgument for the first x-amz- header that contradicts the upload. Content-Type
+// and similar headers are not checked: they describe the body of this request.
 S3Result<> check_repeated_headers(const BucketAccess& access, const VerifiedRequest& request,
                                   const proto::Upload& upload);
-// The same of the headers about encryption alone. Pure.
+// The same for the encryption headers alone. Pure.
 S3Result<> check_repeated_encryption(const RequestHead& head, const proto::Encryption& encryption);
 
 }  // namespace hamster::s3::ops

@@ -1,5 +1,5 @@
-// UploadPart (PUT /bucket/key?partNumber&uploadId): stores the body as one part. It replaces an
-// earlier part of the same number.
+// The S3 handler of UploadPart (PUT /bucket/key?partNumber&uploadId). It stores the body durably,
+// then commits it as one part of a multipart upload, replacing any earlier part of the same number.
 #pragma once
 
 #include "s3/front/context.h"
@@ -16,7 +16,7 @@ runtime::Task<S3Result<Reply>> upload_part(Context* context, const VerifiedReque
 // own checksum is verified, and the default is computed besides. Pure.
 S3Result<> check_part_checksum(const proto::Upload& upload, proto::ChecksumAlgorithm announced);
 
-// The command that makes `part` a part of the upload, its new blob aside. Pure.
+// Returns the command that adds `part` to the upload. The caller adds the part's blob to it. Pure.
 proto::Command plan_part(const proto::Upload& upload, proto::Part part);
 
 }  // namespace hamster::s3::ops

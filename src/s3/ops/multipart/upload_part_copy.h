@@ -1,5 +1,6 @@
-// UploadPartCopy (PUT /bucket/key?partNumber&uploadId with x-amz-copy-source): makes one part from
-// an object, or from a range of it. The caller must be allowed to read that object.
+// The S3 handler of UploadPartCopy (PUT /bucket/key?partNumber&uploadId with x-amz-copy-source),
+// which makes one part of a multipart upload from an object, or from a range of it. The caller must
+// be allowed to read that object.
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,4 +1,6 @@
-// Finds the upload that ?uploadId= names. A malformed id and an unknown id both give NoSuchUpload.
+// Finds the multipart upload that ?uploadId= names, for the handlers that continue, list or end
+// one. A malformed id and an unknown id both give NoSuchUpload. So does the id of an internal
+// upload of an import or of replication.
 #pragma once
 
 #include <optional>
@@ -8,8 +10,8 @@
 
 namespace hamster::s3::ops {
 
-// ?uploadId=; NoSuchUpload when it is none of our ids. So it is asked after the bucket is open:
-// NoSuchBucket and AccessDenied come first. Pure.
+// Parses ?uploadId=; fails with NoSuchUpload. Call it after opening the bucket, because
+// NoSuchBucket and AccessDenied take precedence. Pure.
 S3Result<base::UploadId> requested_upload(const RequestHead& head);
 // NoSuchUpload naming the id.
 S3Error no_such_upload(std::string_view upload_id);

@@ -1,5 +1,6 @@
-// CopyObject (PUT /bucket/key with x-amz-copy-source). The copy shares the blobs of its source.
-// Only if it cannot, as with another checksum or encryption, are the bytes read and stored again.
+// The S3 handler of CopyObject (PUT /bucket/key with x-amz-copy-source). Normally only metadata is
+// written: the copy shares the immutable blobs (stored bodies) of its source. If it cannot, as with
+// another checksum algorithm or encryption, the bytes are read and stored again.
 #pragma once
 
 #include "s3/front/context.h"

@@ -27,7 +27,8 @@ std::unexpected<S3Error> refuse_forced_delete() {
         {}});
 }
 
-// Leaves the question to apply. While older nodes cannot answer it, the view does.
+// Leaves the decision to the state machine. While older nodes cannot make it, it is made here from
+// the view.
 S3Result<> mark_as_forced(const BucketAccess& access, proto::DeleteObject& command) {
     const auto level = access.view.level();
     if (!level) return std::unexpected(from_error(level.error()));

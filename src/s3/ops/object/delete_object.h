@@ -1,5 +1,6 @@
-// DeleteObject (DELETE /bucket/key). It answers 204 also if the object does not exist, except with
-// If-Match: a client that compares and deletes must learn that another client was faster.
+// The S3 handler of DeleteObject (DELETE /bucket/key). It responds with 204 even if the object does
+// not exist, except with If-Match: a client that does a compare-and-delete must learn that another
+// client was faster.
 #pragma once
 
 #include "s3/front/context.h"
@@ -10,8 +11,8 @@ namespace hamster::s3::ops {
 runtime::Task<S3Result<Reply>> delete_object(Context* context, const VerifiedRequest* request,
                                              RequestBody* body);
 
-// The command for one key; also of DeleteObjects. `request` says who asks, and whether it is to get
-// past governance mode. Pure.
+// Returns the command for one key; DeleteObjects uses it too. `request` gives the caller, and
+// whether governance mode is to be bypassed. Pure.
 proto::Command plan_delete(const proto::Bucket& bucket, const std::string& key,
                            const std::optional<base::VersionId>& version,
                            proto::Precondition precondition, const VerifiedRequest& request);

@@ -1,4 +1,6 @@
-// DeleteObjectTagging (DELETE /bucket/key?tagging): removes all tags of one version.
+// The S3 handler of DeleteObjectTagging (DELETE /bucket/key?tagging). It removes all tags of the
+// version that ?versionId= names, or of the newest one, by replacing them with an empty set
+// (put_object_tagging.h).
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,5 +1,5 @@
-// DeleteObjects (POST /bucket?delete): deletes up to 1000 keys. Each key is authorized and deleted
-// by itself, and has its own result.
+// The S3 handler of DeleteObjects (POST /bucket?delete), which deletes up to 1000 keys. The batch
+// is not atomic: each key is authorized and committed separately, and has its own result.
 #pragma once
 
 #include <array>
@@ -47,8 +47,8 @@ struct DeleteOutcome {
 std::string render_delete_result(const DeleteList& list,
                                  const std::vector<DeleteOutcome>& outcomes);
 
-// InvalidRequest unless something vouches for the body: Content-MD5, a checksum, or a signed
-// payload hash.
+// Fails with InvalidRequest unless the body's integrity is protected: by Content-MD5, a checksum,
+// or a signed payload hash.
 S3Result<> check_body_is_vouched_for(const RequestHead& head, const RequestBody& body);
 
 }  // namespace hamster::s3::ops

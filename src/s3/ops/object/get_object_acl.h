@@ -1,5 +1,5 @@
-// GetObjectAcl (GET /bucket/key?acl). If the version has no ACL, or ACLs are disabled, the reply
-// shows full control for the owner.
+// The S3 handler of GetObjectAcl (GET /bucket/key?acl). If the version has no ACL, or ACLs are
+// disabled, the response shows full control for the owner.
 #pragma once
 
 #include "s3/front/context.h"

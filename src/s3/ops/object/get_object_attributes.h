@@ -1,5 +1,5 @@
-// GetObjectAttributes (GET /bucket/key?attributes): the size, ETag, checksum, storage class and
-// parts of one version. It does not read the body.
+// The S3 handler of GetObjectAttributes (GET /bucket/key?attributes). It returns the size, ETag,
+// checksum, storage class and parts of one version, from the metadata alone.
 #pragma once
 
 #include <string>

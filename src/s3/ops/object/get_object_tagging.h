@@ -1,4 +1,5 @@
-// GetObjectTagging (GET /bucket/key?tagging): the tags of one version.
+// The S3 handler of GetObjectTagging (GET /bucket/key?tagging). It returns the tags of the version
+// that ?versionId= names, or of the newest one.
 #pragma once
 
 #include "s3/front/context.h"

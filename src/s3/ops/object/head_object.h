@@ -1,4 +1,5 @@
-// HeadObject (HEAD /bucket/key): the headers that GetObject would send. It does not read the body.
+// The S3 handler of HeadObject (HEAD /bucket/key). It returns the headers that GetObject would send
+// (read_object.h), from the metadata alone.
 #pragma once
 
 #include "s3/front/context.h"

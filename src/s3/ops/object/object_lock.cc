@@ -70,7 +70,7 @@ S3Result<std::optional<proto::Retention>> parse_retention(std::string_view text,
     return retention_until(*known, *until, now_ms);
 }
 
-// COMPLIANCE cannot be taken back: only who bypasses GOVERNANCE puts it in its place, as in AWS.
+// COMPLIANCE is irreversible, so replacing GOVERNANCE with it needs the bypass, as in AWS.
 S3Result<> check_mode_change(const Locked& locked, const proto::Retention& wanted,
                              const RequestHead& head) {
     const proto::Retention& present = locked.version.retention();

@@ -1,5 +1,6 @@
-// GET and PUT /bucket/key?retention and ?legal-hold: the locks of one version. Whether a lock may
-// be changed is decided when the command is applied.
+// The S3 handlers of GET and PUT /bucket/key?retention and ?legal-hold: the Object Lock state of
+// one version. The bucket must have Object Lock enabled. Whether a lock may be changed is finally
+// decided when the command is applied.
 #pragma once
 
 #include "s3/front/context.h"

@@ -1,6 +1,6 @@
-// PostObject (POST /bucket with a form), the upload of a browser. The authenticator has turned the
-// fields of the form into headers, so the code of PutObject writes the object. Only the reply
-// differs.
+// The S3 handler of PostObject (POST /bucket with an HTML form), by which browsers upload. The
+// authenticator has turned the form's fields into headers, so the code of PutObject writes the
+// object. Only the response differs.
 #pragma once
 
 #include <string>

@@ -1,5 +1,6 @@
-// PutObject (PUT /bucket/key): stores the body as a new object. Success is answered only after the
-// body is durable and the metadata command is committed.
+// The S3 handler of PutObject (PUT /bucket/key), which stores the body as a new object. It first
+// makes the body durable, then commits a metadata command that refers to it (s3/ops/stored.h). The
+// object is invisible until then, and success is reported only after both steps.
 #pragma once
 
 #include "s3/front/context.h"
@@ -10,7 +11,7 @@ namespace hamster::s3::ops {
 runtime::Task<S3Result<Reply>> put_object(Context* context, const VerifiedRequest* request,
                                           RequestBody* body);
 
-// What PutObject and PostObject have in common: everything but the reply.
+// The result of write_object(), which does all that PutObject and PostObject have in common.
 struct PutOutcome {
     std::string etag;  // without quotes
     proto::Checksum checksum;

@@ -1,4 +1,5 @@
-// PutObjectTagging (PUT /bucket/key?tagging): replaces all tags of one version.
+// The S3 handler of PutObjectTagging (PUT /bucket/key?tagging). It replaces all tags of the version
+// that ?versionId= names, or of the newest one.
 #pragma once
 
 #include "s3/front/context.h"
@@ -11,7 +12,8 @@ inline constexpr std::size_t kMaxTaggingBodyBytes = 64ULL << 10;  // 10 tags, es
 runtime::Task<S3Result<Reply>> put_object_tagging(Context* context, const VerifiedRequest* request,
                                                   RequestBody* body);
 
-// Commits the tags (none: removes them) of the request's object; answers with `status`.
+// Authorizes the request, commits `tags` (none: removes all) for its object, and responds with
+// `status`.
 runtime::Task<S3Result<Reply>> replace_tags(Context* context, const VerifiedRequest* request,
                                             Tags tags, int status);
 

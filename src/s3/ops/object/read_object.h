@@ -20,14 +20,14 @@ S3Error no_such_key(const std::string& key);
 
 enum class ReadOf : std::uint8_t { kAny, kTags };
 
-// The version asked for, or the newest. NoSuchKey, NoSuchVersion. A delete marker is
-// MethodNotAllowed, which tells the method. But to a read that names no version it is NoSuchKey,
-// unless the read is about tags: so it is in AWS.
+// Finds the version `id`, or the newest, without loading its list of parts. Fails with NoSuchKey or
+// NoSuchVersion. A delete marker gives MethodNotAllowed, which names `method`. As in AWS, it gives
+// NoSuchKey instead to a read that names no version, unless the read is of tags.
 S3Result<meta::VersionOutline> find_outline(const BucketAccess& access, const std::string& key,
                                             const std::optional<base::VersionId>& id,
                                             std::string_view method = "GET",
                                             ReadOf read_of = ReadOf::kAny);
-// Its head alone.
+// The same, but returns only the version's main record.
 S3Result<proto::Version> find_head(const BucketAccess& access, const std::string& key,
                                    const std::optional<base::VersionId>& id,
                                    std::string_view method = "GET", ReadOf read_of = ReadOf::kAny);
@@ -50,11 +50,11 @@ S3Result<ReadPlan> plan_read(const RequestHead& head, const meta::VersionOutline
 // Status and headers; the caller adds the body. Pure.
 Reply read_reply(const ReadPlan& plan, const proto::Version& version, const proto::Bucket& bucket);
 
-// x-amz-replication-status, if the version is a replica or a rule wants it.
+// Adds x-amz-replication-status, if the version is a replica or a replication rule selects it.
 S3Result<> add_replication_status(Reply& reply, const BucketAccess& access, std::string_view key,
                                   const proto::Version& version);
 
-// What a KMS key protects is not read without a signature, however public it is, as in AWS. Pure.
+// As in AWS, an SSE-KMS object cannot be read anonymously, even if it is public. Pure.
 S3Result<> check_unsigned_read(const VerifiedRequest& request, const proto::Version& version);
 
 }  // namespace hamster::s3::ops
