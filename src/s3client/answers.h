@@ -1,5 +1,7 @@
-// Reads what another S3 store answers. Stores add elements of their own, so unknown ones are passed
-// over. But a page that is not the expected document is never taken for an empty answer. Pure.
+// The error type of the S3 client (Failure), and parsers for the error and Object Lock responses of
+// another S3 store. Stores add XML elements of their own, so unknown ones are skipped. But a body
+// that is not the expected document, such as a proxy's page, is never mistaken for an empty result.
+// No I/O.
 #pragma once
 
 #include <expected>
@@ -12,20 +14,20 @@
 
 namespace hamster::s3client {
 
-// Its texts are short, UTF-8, and on one line.
+// Why a request failed. Its strings are short, valid UTF-8, and on one line.
 struct Failure {
-    unsigned status = 0;       // 0: no answer came, or none that can be used
+    unsigned status = 0;       // 0: no response came, or no usable one
     std::string code = {};     // S3's, as NoSuchBucket; may be empty
     std::string message = {};  // the store's words, or ours
     std::string region = {};   // where the store says that the bucket is; may be empty
-    bool is_unusable = false;  // a whole answer came, but it is not what was asked for
+    bool is_unusable = false;  // a whole response came, but not the expected one
 
     [[nodiscard]] std::string text() const;
-    // The same with one mark at its end, so that another sentence can follow.
+    // Like text(), with closing punctuation, so that another sentence can follow.
     [[nodiscard]] std::string sentence() const;
-    // No answer, 5xx but for 501, throttling, a timeout: the same request may succeed later.
+    // Whether a retry may succeed: no response, 5xx except 501, throttling or a timeout.
     [[nodiscard]] bool is_passing() const;
-    // The store does not accept the key pair, whatever it is asked.
+    // Whether the store rejects the credentials themselves, whatever the request.
     [[nodiscard]] bool is_key_refused() const;
     // The store does not have this operation.
     [[nodiscard]] bool is_unsupported() const;
@@ -40,12 +42,12 @@ bool is_region(std::string_view text);
 std::string one_line(std::string_view text);
 // MinIO writes the name of a key as arn:aws:kms:NAME, which is no ARN.
 std::string key_id_in(std::string_view text);
-// For an answer that is not the document that was asked for.
+// The failure for a response that is not the document `wanted`.
 std::unexpected<Failure> not_s3(std::string_view wanted);
 
-// Of an answer that is no success.
+// Parses an error response.
 Failure failure_in(const http::Head& head, std::string_view body);
-// Of GetObjectLockConfiguration. nullopt: the bucket has no object lock.
+// Parses the response to GetObjectLockConfiguration. nullopt: the bucket has no Object Lock.
 Outcome<std::optional<proto::ObjectLock>> lock_in(std::string_view body);
 
 }  // namespace hamster::s3client

@@ -122,7 +122,7 @@ Task<Outcome<http::Response>> Client::open_in(const Call* call, std::string regi
     if (!response) co_return std::unexpected(Failure{.message = response.error().context});
     if (response->head().status / 100 == 2) co_return std::move(*response);
     const auto body = co_await rest_of_answer(&*response, kMaxAnswerBytes);
-    // Without its code, a refusal cannot be told from one that passes.
+    // Without its error code, a permanent rejection cannot be told from a transient one.
     CO_TRY(body);
     Failure failure = failure_in(response->head(), *body);
     if (call->method == "HEAD" && failure.status / 100 == 4) {
@@ -152,7 +152,7 @@ Task<Outcome<http::Response>> Client::open(Call call) {
     if (region.empty() || region == tried) co_return response;
     if (regions_.size() >= kMaxKnownRegions) regions_.clear();
     regions_[call.bucket] = region;
-    // The store has refused it, so it does not act twice.
+    // The store rejected the first attempt, so the request does not take effect twice.
     auto again = co_await open_in(&call, region);
     co_return again;
 }

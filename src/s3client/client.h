@@ -1,5 +1,7 @@
-// Signed requests to another S3 store. It follows no redirect and repeats nothing after an answer:
-// the caller knows how long to wait. One loop, which outlives it; requests may overlap.
+// An S3 client, with which Hamster sends signed (Signature Version 4) requests to another store:
+// for imports, replication and the audit export. It follows no redirect, and does not retry after
+// an error response, because the caller knows how long to back off. The exception is a response
+// that names another region. Use it on one I/O loop, which must outlive it; requests may overlap.
 #pragma once
 
 #include <map>
@@ -14,14 +16,15 @@
 
 namespace hamster::s3client {
 
+// The address of a store, and the credentials for it.
 struct Store {
     http::Origin origin = {};
     s3::SigningIdentity identity = {};
     bool is_virtual_hosted = false;  // the bucket is in the name of the host, not in the path
     runtime::Micros patience = std::chrono::seconds(30);
-    bool finds_region = true;        // else another region is a Failure that names it
+    bool finds_region = true;        // false: another region is a Failure that names it
     std::string session_token = {};  // of temporary keys
-    std::string how_to_renew = {};   // them, for people; it is added to a refusal
+    std::string how_to_renew = {};   // advice on renewing them, added to errors
 };
 
 struct Put {
@@ -30,7 +33,7 @@ struct Put {
     std::string body = {};
     std::string content_type = {};
     std::optional<proto::Retention> retention = {};
-    bool only_if_new = false;  // else the status is 412
+    bool only_if_new = false;  // an existing key then fails with status 412
 };
 
 struct Call {
@@ -42,7 +45,7 @@ struct Call {
     std::string body = {};                 // it is signed
     // Instead of `body`; outlives the call. It is not signed: send its content-md5.
     http::BodySource* source = nullptr;
-    // False: it is never sent twice, as a PUT that makes a new version each time.
+    // If false, it is never sent twice; for example a PUT that creates a new version each time.
     bool is_repeatable = true;
     runtime::Time deadline = runtime::Time::never();  // each step has Store::patience anyway
     std::size_t max_answer_bytes = 16U << 20U;        // of ask()
@@ -53,10 +56,10 @@ class Client {
   public:
     Client(runtime::World* world, Store store, http::ClientOptions options);
 
-    // A success, which includes 206. If the store says that the bucket is in another region, that
-    // is remembered for the bucket, and it is asked again.
+    // Sends the request and reads the whole response. Any status but 2xx is a Failure. If the store
+    // reports that the bucket is in another region, the client remembers that and retries there.
     runtime::Task<Outcome<http::Answer>> ask(Call call);
-    // The same, with its body still to come.
+    // The same, but the caller reads the response's body as a stream.
     runtime::Task<Outcome<http::Response>> open(Call call);
 
     // The store checks the body against its MD5 and its SHA-256.
@@ -67,7 +70,7 @@ class Client {
     // As http::Client::abort().
     void abort() { http_.abort(); }
 
-    bool lists_as_google = false;  // list_versions() finds that out
+    bool lists_as_google = false;  // the store lists like Google; set by list_versions()
 
   private:
     [[nodiscard]] std::string region_of(const std::string& bucket) const;

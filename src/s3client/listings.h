@@ -1,4 +1,6 @@
-// Lists the buckets and versions of another store. The loop of the client.
+// Lists the buckets and object versions of another S3 store, for imports and replication. It hides
+// the differences between AWS, MinIO, Ceph, Google and others: every page comes in S3's order, and
+// one that is out of order is a Failure. Call these functions on the I/O loop of the Client.
 #pragma once
 
 #include <cstdint>
@@ -19,17 +21,18 @@ runtime::Task<Outcome<ListedBuckets>> list_buckets(Client* client);
 
 struct ListedVersion {
     std::string key = {};
-    std::string id = {};  // empty: null
+    std::string id = {};  // empty: the null version
     bool is_marker = false;
     bool is_latest = false;
     std::uint64_t modified_ms = 0;
     std::string etag = {};  // without quotes
     std::uint64_t size = 0;
     std::string storage_class = {};
-    bool is_moved_up = false;  // by a second site, past versions that were made later
+    // a second site (a Hamster replica) has moved it past versions that were made later
+    bool is_moved_up = false;
 };
 struct ListPosition {
-    std::string key = {};      // alone: behind all versions of this key
+    std::string key = {};      // without the others: after all versions of this key
     std::string version = {};  // as the store has said it
     std::string token = {};    // the same
 };
@@ -46,9 +49,9 @@ struct VersionPage {
     bool is_truncated = false;
     ListPosition next = {};
 };
-// A page that does not get further, or whose keys are out of order, is a Failure.
+// A page that makes no progress, or whose keys are out of order, is a Failure.
 runtime::Task<Outcome<VersionPage>> list_versions(Client* client, Listing listing);
-// Its pure half.
+// Parses one page for list_versions(). Pure.
 Outcome<VersionPage> versions_in(std::string_view body, const Listing& listing);
 
 }  // namespace hamster::s3client

@@ -1,4 +1,7 @@
-// What another store says about one version. The loop of the client.
+// Reads the metadata of one object version in another S3 store: size, ETag, checksums, headers,
+// tags, locks and encryption. Imports and replication use it to copy and compare versions. What
+// Hamster cannot store is reported, not dropped silently. Call the asynchronous functions on the
+// I/O loop of the Client.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +18,7 @@ struct VersionName {
     std::string key = {};
     std::string id = {};  // as in ?versionId=, so it may be "null"; empty: none is sent
 };
-// A GET or HEAD of it that asks for its checksum. More can be added.
+// Returns a GET or HEAD of the version that also requests its checksum. The caller may add to it.
 Call call_for(std::string method, const VersionName& name);
 
 struct Described {
@@ -25,21 +28,21 @@ struct Described {
     proto::Version version = {};
     std::uint32_t tags = 0;    // how many it has, if the store says that
     std::uint32_t parts = 0;   // if a part was asked for; 0: the store does not say
-    std::uint64_t offset = 0;  // these two of the body of this answer
+    std::uint64_t offset = 0;  // these two: the range in this response's body
     std::uint64_t length = 0;
     std::vector<std::string> not_kept = {};  // for people: what has no counterpart here
-    bool has_event_hold = false;  // AWS moves the end of its retention on until that is released
+    bool has_event_hold = false;             // AWS extends the retention until the hold is released
     struct Digest {
         crypto::DigestKind kind = crypto::DigestKind::kMd5;
         std::string value = {};
     };
     std::vector<Digest> more_digests = {};  // of the whole, besides its ETag and its checksum
 };
-// Of the answer to such a call. A lock that cannot be read is a Failure. Pure.
+// Parses the response to such a request. A lock that cannot be parsed is a Failure. Pure.
 Outcome<Described> described_in(const http::Head& head);
 
-// Whether the key pair is denied "tagging", "retention" or "legal-hold" of this version. A store
-// then leaves them out of its answer to GET and HEAD, and does not say so. A Failure may pass.
+// Whether the credentials are denied the "tagging", "retention" or "legal-hold" of this version. A
+// store then silently omits them from its responses to GET and HEAD. A Failure may be transient.
 runtime::Task<Outcome<bool>> is_hidden(Client* client, VersionName name, std::string subresource);
 
 // The same for "retention" or "legal-hold". What the store shows is put into `version`.
