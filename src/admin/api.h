@@ -1,7 +1,11 @@
-// The table of admin operations for callers other than the control socket. Each call needs the
-// admin action of its row, as of a linearizable view. Root's own key pairs need no view, so root
-// can ask a node that has no quorum. What is kSocketOnly or kNeedsSocket is refused for root, too.
-// Control loop.
+// The network entry point to the admin operations (operation.h), for signed requests, the web
+// console and `mc admin`. It authorizes each call and passes it to dispatch().
+//
+// The caller's policies must allow the operation's admin action, evaluated on a linearizable view
+// of the metadata. Root's own key pairs need no view, so root can use a node that has no quorum.
+// Operations marked `kSocketOnly` and fields marked `kNeedsSocket` are reserved for the local
+// control socket (control.h), and are refused even for root. Runs on the control loop, the thread
+// that runs Raft.
 #pragma once
 
 #include <cstdint>
@@ -20,30 +24,32 @@ struct Operation;
 
 class Api {
   public:
-    // Both outlive it.
+    // Both arguments must outlive this object.
     Api(Backend* node, const s3::Settings* settings) : node_(node) { context_.settings = settings; }
 
-    // `path`: as in the table. `via`: such as "signature" or "console", a literal. `query` outlives
-    // the task.
+    // Runs the operation at `path`. `query` is the authenticated request, and must outlive the
+    // task. `via` is a string literal that names the endpoint in logs, such as "signature" or
+    // "console".
     runtime::Task<HttpAnswer> call(const s3::VerifiedQuery* query, std::string path,
                                    std::string body, std::string_view via);
-    // Only the first step of call(): status 200, or its refusal, which is logged in the same way.
+    // Performs only the authorization step of call(). Returns status 200, or the refusal, which is
+    // logged as call() would log it.
     runtime::Task<HttpAnswer> admit(const s3::VerifiedQuery* query, const Operation* operation,
                                     std::string_view via);
-    // The admin actions that the caller has.
+    // Returns the admin actions that the caller's policies allow.
     runtime::Task<Result<std::vector<std::string>>> actions_of(const s3::VerifiedQuery* query);
 
   private:
     class SignedEntrance;
-    // A caller as the metadata knows it now.
+    // The caller's identity, re-read from the current metadata.
     struct Confirmed {
         s3::Identity identity;
-        std::uint32_t level = 0;  // of the cluster; 0 for root
+        std::uint32_t level = 0;  // the cluster's format level; 0 for root
     };
     runtime::Task<Result<Confirmed>> confirm(const s3::VerifiedQuery* query);
 
     Backend* node_;
-    s3::Context context_{};  // as far as the authorizer and the log of changes need one
+    s3::Context context_{};  // only the fields that authorization and the change log need
 };
 
 }  // namespace hamster::admin

@@ -1,9 +1,10 @@
-// The parts of a node for its status, metrics and alarms. The node owns them all, and fills this in
-// while it starts. Other operations get only some of them (call.h). Control loop.
+// Pointers to the components of a running node, from which the admin module computes status,
+// metrics and alarms. The node owns all components and fills this struct in while it starts. Most
+// operations see only a subset of it (call.h). Use it on the control loop only.
 //
-// The admin address answers early. Until has_started(), it may use only `state`, `control`,
-// `metrics` and `status_gauges`. All other fields are set at once, before the node talks to its
-// cluster or opens the control socket.
+// The admin address accepts requests before the start is complete. Until has_started() is true, it
+// may use only `state`, `control`, `metrics` and `status_gauges`. All other fields are set at once,
+// before the node contacts its cluster or opens the control socket.
 #pragma once
 
 #include <cstdint>
@@ -53,9 +54,10 @@ class StatusGauges;
 
 struct Backend {
     State state = State::kStarting;
-    std::string waits_for;  // while it starts: for which other nodes, and why; empty: for none
+    // While the node starts: which other nodes it waits for, and why. Empty if it waits for none.
+    std::string waits_for;
     NodeFacts facts;
-    UsageSurvey usage;                // as node_status() has last found it
+    UsageSurvey usage;                // the latest result of node_status()
     std::size_t waiting_readers = 0;  // calls of read_events() that wait for a record
     runtime::World* control = nullptr;
     base::Metrics* metrics = nullptr;
@@ -83,11 +85,12 @@ struct Backend {
     MetadataBackup* backup = nullptr;
     HistoryControl* histories = nullptr;
 
-    // To follow the word "starting".
+    // Returns a suffix for the word "starting" that says what the node waits for, or "".
     [[nodiscard]] std::string why_starting() const {
         return state != State::kStarting || waits_for.empty() ? "" : ": " + waits_for;
     }
-    // A node whose start has failed is draining, too, but may lack its parts.
+    // The state alone is not enough: a node whose start failed is draining, but may lack its
+    // components.
     [[nodiscard]] bool has_started() const {
         return state != State::kStarting && checks != nullptr;
     }

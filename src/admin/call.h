@@ -1,6 +1,8 @@
-// What the handler of an operation gets of the node: a Call, or the kind of it that adds the parts
-// for its subject. The type of the handler's first parameter chooses. It ends with the handler, and
-// the parts outlive it. Control loop.
+// The context that the handler of an admin operation receives. `Call` has what every handler needs;
+// each derived struct adds the node's components for one subject, so that a handler sees no more of
+// the node than it uses. The type of the handler's first parameter selects the struct.
+//
+// A context lives until its handler returns, and the components outlive it. Control loop only.
 #pragma once
 
 #include <cstddef>
@@ -48,18 +50,20 @@ struct Call {
     const NodeFacts& facts;
     runtime::World* control;
     meta::Replica* metadata;
-    meta::OnBehalf* asked = nullptr;  // only for an operation with kChanges
-    Entrance* entrance = nullptr;     // of the request
+    // Proposes commands in the caller's name. Set only for an operation with `kChanges`.
+    meta::OnBehalf* asked = nullptr;
+    Entrance* entrance = nullptr;  // the endpoint on which the request arrived
 
-    // For a command that is proposed later, or elsewhere.
+    // Returns the caller's audit information, for a command that is proposed later or elsewhere.
     [[nodiscard]] proto::Caller caller() const {
         return asked != nullptr ? asked->caller() : proto::Caller();
     }
-    // The operation has only asked a question back, or its command comes later.
+    // Suppresses the audit record that a successful change would get. Used when the operation has
+    // only asked for confirmation, or when other commands carry the record.
     void waive_record() const {
         if (asked != nullptr) asked->waive_record();
     }
-    // Where a handler proposes its commands: so they name who asked.
+    // Handlers propose their commands through this, so that the commands name the caller.
     [[nodiscard]] meta::Group* changes() const { return meta::either(asked, metadata); }
 };
 
@@ -126,7 +130,8 @@ struct TransferCall : ClusterCall {
     transfer::Jobs* transfers;
 };
 
-// Only for what tells about every part: the status and the report.
+// Gives access to every component. Only for operations that span the whole node, such as the status
+// and the bug report.
 struct WholeCall : ClusterCall {
     explicit WholeCall(Backend* node) : ClusterCall(node), whole(node) {}
     Backend* whole;

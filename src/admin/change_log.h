@@ -1,6 +1,7 @@
-// What the log of changes and the feed say of an admin operation: who asked, with what, and what
-// came of it. They show only fields that the operation's messages declare, and none that is
-// kSecret.
+// Describes an admin operation that changes something: who requested it, with which arguments, and
+// with what result. dispatch() uses it for the line in the node's log and for the record in the
+// change feed, which is the cluster's audit log. Both show only fields that the operation's
+// messages declare (fields.h), and never one that is marked `kSecret`.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -16,32 +17,35 @@
 
 namespace hamster::admin {
 
-// What answers and the log call it.
+// Returns the name of the error's code, as responses and the log show it.
 std::string_view code_of(const Error& error);
-// Adds the user and the process to the line of a change.
+// Adds the Unix user and the process id of a control socket client to a log line.
 void add_caller(base::LogRecord* record, const runtime::LocalProcess& caller);
 
-// Made before the operation runs, while its caller is still there.
+// The audit information of one request. Create it before the operation runs, while the calling
+// process still exists.
 class Change {
   public:
-    // `body` is that of the request. Without `caller`, the line names nobody.
+    // For the control socket. `body` is the request body. Without `caller`, the line names nobody.
     Change(const Operation& operation, std::string_view body,
            std::optional<runtime::LocalProcess> caller);
-    // Through the admin API. Lines of refusals are bounded by `context`. Both outlive it.
+    // For the admin API. `context` limits how many refusals are logged. Both pointers must outlive
+    // this object.
     Change(const Operation& operation, std::string_view body, const s3::Changer* changer,
            s3::Context* context);
 
-    // For the commands of the operation. `answer`: JSON, or empty while there is none.
+    // Returns the caller information for the operation's commands. `answer` is the JSON response,
+    // or empty if there is none yet.
     [[nodiscard]] proto::Caller caller(std::string_view answer = {}) const;
-    // The call only watches a change, or is a step of one.
+    // True if the call only polls the progress of a change, or uploads one piece of a file.
     [[nodiscard]] bool is_no_change_by_itself() const;
 
-    // `answer` is JSON. Nullopt: the call only watched a change, or was a step in the middle of
-    // one, or one refusal too many.
+    // Returns the log line. `answer` is the JSON response. Returns nullopt for a poll, for an
+    // intermediate piece of a file, and for a refusal beyond the logging limit.
     [[nodiscard]] std::optional<base::LogRecord> record(const Result<std::string>& answer) const;
 
   private:
-    // What was asked, and by whom.
+    // Starts the log line with the operation and its caller.
     [[nodiscard]] std::optional<base::LogRecord> begin(std::string_view error_code) const;
 
     const Operation* operation_;

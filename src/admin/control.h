@@ -1,7 +1,10 @@
-// The control socket: serves the table of admin operations (operation.h) as JSON over HTTP. It is a
-// unix socket in the data directory that only its owner can open (0600). That is its whole
-// authentication, and its caller has every permission. Each change is logged with its caller
-// (change_log.h). It also answers /healthz and /readyz, for `hamster health`. Control loop.
+// The request handler of the control socket, through which the `hamster` command administers the
+// local node. It serves the admin operations (operation.h) as JSON over HTTP, and also /healthz and
+// /readyz for `hamster health`.
+//
+// The socket is a Unix socket in the data directory that only its owner can open (mode 0600). That
+// is its whole authentication: its clients have every permission. Each change is logged with its
+// caller (change_log.h). Runs on the control loop.
 #pragma once
 
 #include <string>
@@ -13,7 +16,7 @@
 
 namespace hamster::admin {
 
-// The body of every error, also of the admin API.
+// The JSON body of every error response, here and in the admin API.
 struct Failure {
     std::string error;
     std::string message;

@@ -9,8 +9,8 @@ namespace hamster::admin {
 using runtime::Task;
 
 namespace {
-// Opened secrets kept; beyond that the cache starts over. More active users than this per loop only
-// cost one metadata look-up per request.
+// The size of the cache of decrypted secrets; when it is full, it is cleared. More active users
+// than this on one loop only cost one metadata look-up per request.
 constexpr std::size_t kMaxKnown = 4096;
 
 s3::Credential ended_key() {
@@ -42,7 +42,8 @@ Task<Result<std::optional<s3::Credential>>> Credentials::find(std::string access
     follow_root();
     CO_TRY_ASSIGN(auto found, read(view, access_key_id));
     if (!found) {
-        // The row of a temporary key goes some time after its end, which its id still tells.
+        // The row of a temporary key is deleted some time after it expires, but its id still
+        // encodes the expiry.
         const bool has_ended = access_key_id.starts_with(meta::kTemporaryKey) &&
                                access_key_id < meta::temporary_key_prefix(metadata_->clocks_now());
         co_return has_ended ? std::optional(ended_key()) : std::nullopt;
@@ -117,7 +118,8 @@ Result<std::optional<s3::Credential>> Credentials::read(const meta::View& view,
     if (!identity) return std::nullopt;
     auto opened = identities_->secret_of(*key);
     if (!opened && opened.error().code == Code::kCorrupt) {
-        // A key whose secret was lost with the master key is no key. Else it is damage.
+        // A key whose secret was lost with the master key counts as unknown. Any other failure to
+        // decrypt is corruption.
         TRY_ASSIGN(const proto::ClusterSecret in_use, view.cluster_secret());
         if (!in_use.lost().empty()) return std::nullopt;
     }

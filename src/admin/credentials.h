@@ -1,5 +1,8 @@
-// Looks up access keys for the S3 server of one loop. The node is given root's keys; those of users
-// are in the metadata. An opened secret is cached only until any user or key changes.
+// Resolves an access key id to its secret and identity, so that the S3 server can verify a
+// signature. Root's key pairs come from the node's configuration; those of users are stored,
+// encrypted, in the metadata. Decrypted secrets are cached until any user or key changes. A cache
+// miss needs a linearizable read, and so fails without a quorum. Each I/O loop has its own
+// instance.
 #pragma once
 
 #include <cstdint>
@@ -17,14 +20,15 @@
 
 namespace hamster::admin {
 
-// One loop.
+// Not thread-safe: use it on one loop.
 class Credentials final : public s3::CredentialSource {
   public:
-    // Pointers outlive it.
+    // The arguments must outlive this object.
     Credentials(const RootPairs* root, meta::Group* metadata, const Identities* identities)
         : root_(root), metadata_(metadata), identities_(identities) {}
     runtime::Task<Result<std::optional<s3::Credential>>> find(std::string access_key_id) override;
-    // The use of a temporary key counts for the lasting one that it came from.
+    // Records that a key was used. A temporary key counts for the long-term key that it was issued
+    // with.
     std::optional<runtime::Task<void>> note_use(const s3::Identity& who,
                                                 std::string_view service) override;
 
@@ -32,23 +36,26 @@ class Credentials final : public s3::CredentialSource {
     runtime::Task<void> write_first_use(KeyUses::Use use);
     [[nodiscard]] Result<std::optional<s3::Credential>> read(const meta::View& view,
                                                              const std::string& access_key_id);
-    // The key pairs of root change without a command. Temporary keys that they began end then.
+    // Reloads root's key pairs, which change without a Raft command. Temporary keys that were
+    // issued with a replaced pair stop working then.
     void follow_root();
-    // Null: it is not root's.
+    // Returns null if the key is not one of root's.
     [[nodiscard]] const s3::Credential* of_root(std::string_view access_key_id) const;
-    // What follows from the time.
+    // Checks the key's expiry against the current time.
     [[nodiscard]] std::optional<s3::Credential> as_of_now(const s3::Credential& found) const;
 
     s3::PolicyCache policies_;
     const RootPairs* root_;
     meta::Group* metadata_;
     const Identities* identities_;
-    std::shared_ptr<const RootCredentials> root_pairs_;  // of roots_ and known_
+    // the pairs for which `roots_` and `known_` are valid
+    std::shared_ptr<const RootCredentials> root_pairs_;
     std::vector<s3::Credential> roots_;
     std::uint64_t generation_ = 0;  // of everything in known_
     std::map<std::string, s3::Credential, std::less<>> known_;
-    std::uint64_t round_ = 0;                     // of KeyUses, in which it was told of these keys
-    std::map<std::string, std::uint64_t> noted_;  // to when they were made
+    std::uint64_t round_ = 0;  // the KeyUses::round() for which `noted_` is valid
+    // keys already reported, with their creation times
+    std::map<std::string, std::uint64_t> noted_;
 };
 
 }  // namespace hamster::admin

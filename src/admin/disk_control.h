@@ -1,5 +1,7 @@
-// The disks of this node, as the status, the alarms and the verbs need them. The node implements
-// it, also for one disk. Control loop. Only what returns a task may wait for a device.
+// The interface through which the status, the alarms and the `hamster disk` subcommands inspect and
+// change the disks of this node. The node implements it, also when it has only one disk. Call it on
+// the control loop. Only the methods that return a task may wait for a device; the others never
+// block.
 #pragma once
 
 #include <cstdint>
@@ -17,21 +19,22 @@ namespace hamster::admin {
 
 class DiskControl {
   public:
-    // Of the disks that are in use.
+    // Totals over the disks that are in use.
     struct Sums {
         shards::Stats stats;
         Result<runtime::DiskSpace> space;  // a file system that several disks share counts once
         bool is_full = false;              // writes are refused for lack of space
-        // These two are as disks::Watch's, and make the whole node count as sick. So with several
-        // disks they are empty as long as one of them is well.
+        // Why the disks count as failed or degraded, as disks::Watch reports it. Either text marks
+        // the whole node as unhealthy, so with several disks both stay empty while one disk is
+        // healthy.
         std::string failure;
         std::string degraded;
     };
-    // What the scrub knows of the log, the checkpoints and the secrets.
+    // What the scrub has found in the files of the Raft log, the checkpoints and the secrets.
     struct FileDamage {
         std::uint64_t found = 0;           // damaged files since the start
         std::set<std::string> unrepaired;  // the paths of those that have no intact copy now
-        std::string failure;  // why the last pass has not left all intact; empty: it has
+        std::string failure;               // why the last pass left damage; empty if it left none
 
         [[nodiscard]] std::string unrepaired_text() const {
             if (unrepaired.empty()) return {};
@@ -42,30 +45,34 @@ class DiskControl {
     struct NewDisk {
         std::string path;  // absolute
         std::optional<base::DiskId> replaces;
-        bool may_share_device = false;  // as -same-device of `serve`, which counts too
+        bool may_share_device = false;  // as -same-device of `serve`; either one allows it
     };
 
     virtual ~DiskControl() = default;
 
     [[nodiscard]] virtual Sums sums() const = 0;
-    // Since the disk was last opened. Nullopt: it is not in use.
+    // Statistics since the disk was last opened. Returns nullopt if it is not in use.
     [[nodiscard]] virtual std::optional<shards::Stats> stats_of(base::DiskId disk) const = 0;
-    // By number; also those that are out of use, and a single one. Of `repair` only `held` is set.
+    // Returns all disks ordered by number, including those out of use and a node's only disk. In
+    // the `repair` field, only `held` is set.
     [[nodiscard]] virtual std::vector<proto::DiskHealth> health() const = 0;
-    // Nullopt: the node has only the disk with which it began, and no fast directory.
+    // Returns the state of the copies of the metadata on this node's disks, or nullopt if the node
+    // has only its original disk and no fast directory (a directory on an SSD for data that can be
+    // rebuilt).
     [[nodiscard]] virtual std::optional<proto::MirrorHealth> mirrors() const = 0;
     [[nodiscard]] virtual const FileDamage& file_damage() const = 0;
 
-    // What the command line names as disks; absolute.
+    // Returns the absolute disk paths that were given on the command line.
     [[nodiscard]] virtual std::vector<std::string> named_paths() const = 0;
     // Null: this node cannot take further disks.
     virtual runtime::Drives* drives() = 0;
 
-    // Makes an empty directory a disk, and returns its row once that is committed. The caller has
-    // checked the level, and that `replaces` is a disk of this node. Errors say what to do.
+    // Turns an empty directory into a disk, and returns its metadata row once that is committed.
+    // The caller has checked the cluster's format level, and that `replaces` is a disk of this
+    // node. Error texts tell the operator what to do.
     virtual runtime::Task<Result<proto::Disk>> add(NewDisk disk) = 0;
-    // As disks::Watch::accept(). A disk that is out of use is tried again now; the error says why
-    // it stays out.
+    // Overrules the verdict that a disk is dying, as disks::Watch::accept() does. A disk that is
+    // out of use is retried now; the error says why it stays out.
     virtual runtime::Task<Result<void>> accept(base::DiskId disk) = 0;
 };
 

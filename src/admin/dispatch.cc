@@ -49,8 +49,8 @@ int status_of(Code code) {
     }
 }
 
-// A GET may have what is added to get past a cache, but nothing that looks like a filter: a script
-// would take the whole list for what it has asked for.
+// A GET may have a cache-busting parameter, but none that is named like an argument: it would be
+// ignored, and a script would take the whole list for the filtered one.
 Result<void> check_url_parameters(const HttpRequest& request) {
     static const std::set<std::string_view> arguments = [] {
         std::set<std::string_view> names;
@@ -66,7 +66,8 @@ Result<void> check_url_parameters(const HttpRequest& request) {
     return {};
 }
 
-// Its commands name who has asked. If it succeeds without one, it gets a record all the same.
+// Runs an operation whose commands name the caller. If it succeeds without a command, it gets an
+// audit record all the same.
 Task<Result<std::string>> perform_change(Backend* node, const Operation* operation,
                                          Entrance* entrance, const Change* change,
                                          std::string body) {
@@ -104,7 +105,7 @@ Task<HttpAnswer> dispatch(Backend* node, Entrance* entrance, HttpRequest request
         answer.headers.emplace_back("Allow", operation->method);
         co_return answer;
     }
-    // The admin address answers before the node has its parts.
+    // The admin address accepts requests before the node's components exist.
     const bool must_wait = operation->has(kAfterStart) || entrance->caller() != nullptr;
     if (must_wait && !node->has_started()) {
         co_return error_answer({Code::kUnavailable, "the node is starting" + node->why_starting()});

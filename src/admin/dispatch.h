@@ -1,9 +1,10 @@
-// The one way from a request to the handler of an admin operation: find its row, admit the caller,
-// run it, log the change, see to its record. The control socket and the admin API differ only in
-// their Entrance. Control loop.
+// The single path from an HTTP request to the handler of an admin operation. dispatch() looks the
+// operation up in the table (operation.h), authorizes the caller and runs the handler. For a
+// change, it also writes a log line and makes sure that the change feed gets an audit record. The
+// control socket and the admin API differ only in their `Entrance`. Runs on the control loop.
 //
-// An error is {"error": CODE, "message": TEXT}, with status 400, 403, 404, 405, 409, 413, 500,
-// 503 or 507.
+// An error is {"error": CODE, "message": TEXT}, with status 400, 403, 404, 405, 409, 413, 500, 503
+// or 507.
 #pragma once
 
 #include <string>
@@ -16,14 +17,14 @@
 
 namespace hamster::admin {
 
-// Of one request.
+// Identifies and authorizes the caller of one request. Each endpoint has its own implementation.
 class Entrance {
   public:
     virtual ~Entrance() = default;
     [[nodiscard]] virtual Caller caller() const = 0;
-    // After an error, the operation does not run.
+    // Authorizes the operation. After an error, the operation does not run.
     virtual runtime::Task<Result<void>> admit(const Operation* operation) = 0;
-    // For a handler that acts with the caller's own rights in S3.
+    // Checks an S3 permission, for a handler that acts on a bucket with the caller's own rights.
     virtual Result<void> admit_to_bucket(const meta::View& view, const proto::Bucket& bucket,
                                          std::string_view permission) = 0;
     [[nodiscard]] virtual Change change(const Operation& operation,

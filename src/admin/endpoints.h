@@ -1,5 +1,6 @@
-// The admin address: /metrics, /healthz and /readyz. Anybody who can reach it gets an answer, so
-// nothing here changes anything or shows a secret.
+// The HTTP handler for monitoring on the admin address: /metrics in Prometheus's format, /healthz
+// (liveness) and /readyz (readiness). Requests are not authenticated, so nothing here changes
+// anything or shows a secret. Runs on the control loop, also while the node is still starting.
 #pragma once
 
 #include "admin/backend.h"

@@ -1,5 +1,5 @@
-// How requests and answers of admin operations become JSON. A message is a struct that lists its
-// fields once, in the order in which they are written:
+// Converts the requests and responses of admin operations to and from JSON. A message is a struct
+// that lists its fields once, in the order in which they are written:
 //
 //     struct DrainRequest {
 //         std::string node;
@@ -11,9 +11,9 @@
 // vector or a map by name of these. Writing and reading walk this list, and so can any other code:
 // type_of().
 //
-// from_json() is for answers, and lenient, because both sides may be of different releases. Unknown
-// fields are ignored. A field that is missing or has the wrong type keeps its default, unless its
-// rules say otherwise. Requests are read strictly (request_reader.h). Pure.
+// from_json() is for responses. It is lenient, because client and server may be of different
+// releases. Unknown fields are ignored. A field that is missing or has the wrong type keeps its
+// default, unless its rules say otherwise. Requests are read strictly (request_reader.h). No I/O.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -45,7 +45,7 @@ inline constexpr unsigned kDocument = 1U << 4U;
 // Not written while it is false, 0 or empty. For a field that is added to a released request: an
 // older node then refuses only the requests that use it.
 inline constexpr unsigned kIfSet = 1U << 5U;
-inline constexpr unsigned kAnyCase = 1U << 6U;  // of its choices
+inline constexpr unsigned kAnyCase = 1U << 6U;  // the case of an enumerated value is ignored
 // With kSecret: a URL, whose scheme, host and port are logged all the same.
 inline constexpr unsigned kUrl = 1U << 7U;
 
@@ -64,8 +64,8 @@ struct Field {
           rules(its_rules),
           complaint(its_complaint) {}
 
-    // The values that a text, or each text of a list, can have. `values` is a constant. A request
-    // with another value is refused; an answer of a later release may have one.
+    // Restricts a string, or each string of a list, to `values`, which must be a constant. A
+    // request with another value is refused; a response from a later release may have one.
     [[nodiscard]] Field one_of(std::span<const std::string_view> values) const {
         Field limited = *this;
         limited.choices = values;
@@ -76,14 +76,14 @@ struct Field {
     const Type* type;
     void* value;
     unsigned rules;
-    // The error if the field has the wrong type, or is required and missing. Empty: a standard
-    // text.
+    // The error text if the field has the wrong type, or is required and missing. Empty selects a
+    // standard text.
     std::string_view complaint;
     std::span<const std::string_view> choices;  // empty: any value
 };
 using Fields = std::vector<Field>;
 
-// The fields of `message` stand in the enclosing object itself. An optional message is there if
+// Inlines the fields of `message` into the enclosing JSON object. An optional message is present if
 // any of its fields is.
 template <class T>
 Field flattened(T* message) {
@@ -97,13 +97,13 @@ struct Type {
     const Type* element;  // of an optional, a list or a map
     Fields (*fields)();   // of a message; their values are the defaults, and must not be changed
     boost::json::value (*write)(void* value);
-    // An error without a text: `json` has the wrong type.
+    // Returns an error with an empty text if `json` has the wrong type.
     Result<void> (*read)(const boost::json::value& json, void* value);
     const std::type_info* message = nullptr;  // for its name
-    std::uint64_t most = 0;                   // of a whole number
+    std::uint64_t most = 0;                   // the largest value of an integer type
 };
 
-// A request without arguments, or an answer that only says that all went well.
+// A request without arguments, or a response that only reports success.
 struct Nothing {
     Fields fields() { return {}; }
 };
@@ -113,7 +113,7 @@ boost::json::value to_json(Message message) {
     return type_of<Message>()->write(&message);
 }
 
-// kInvalid, with a text that says what to send.
+// Fails with `kInvalid` and a text that says what to send.
 template <class Message>
 Result<Message> from_json(const boost::json::value& json) {
     if (!json.is_object()) return fail(Code::kInvalid, "send a JSON object");

@@ -1,5 +1,7 @@
-// A small HTTP/1.1 server for operators: the admin address and the control socket. One request per
-// connection; head, body, time and number of connections are bounded. One loop.
+// A small HTTP/1.1 server for the admin address (metrics and health checks) and the control socket.
+// It serves one request per connection and buffers whole bodies. The sizes of header and body, the
+// time per request and the number of connections are bounded. A server and its handler run on one
+// event loop.
 #pragma once
 
 #include <cstddef>
@@ -24,14 +26,14 @@ namespace hamster::admin {
 
 inline constexpr std::size_t kMaxConnections = 64;
 inline constexpr std::size_t kMaxBodyBytes = 64 * 1024;
-// For the whole request, and again for the whole answer.
+// The timeout for reading the whole request, and again for writing the whole response.
 inline constexpr runtime::Micros kConnectionDeadline = std::chrono::seconds(30);
 
 struct HttpRequest {
     std::string method;
     std::string path;  // without the query
     std::string body;
-    const runtime::Stream* from = nullptr;  // lives until the answer is given
+    const runtime::Stream* from = nullptr;  // valid until the handler has responded
     std::vector<std::string> parameters{};  // the names in the query
 };
 
@@ -40,7 +42,8 @@ struct HttpAnswer {
     std::string content_type = "text/plain; charset=utf-8";
     std::string body;
     std::vector<std::pair<std::string, std::string>> headers;
-    std::shared_ptr<const s3::Reason> reason = nullptr;  // for the trace; never sent
+    // why it was refused, for `hamster trace`; never sent
+    std::shared_ptr<const s3::Reason> reason = nullptr;
 };
 
 class HttpHandler {
@@ -50,9 +53,9 @@ class HttpHandler {
     [[nodiscard]] virtual std::size_t max_body_bytes(std::string_view /*path*/) const {
         return kMaxBodyBytes;
     }
-    // Whether a connection that asks for this is served by take_over() from there on.
+    // Returns true if a connection that requests this path is to be handed to take_over().
     [[nodiscard]] virtual bool passes_on(std::string_view /*path*/) const { return false; }
-    // Returns when the connection is over. `received` has been read from it already.
+    // Serves the connection until it ends. `received` holds the bytes already read from it.
     virtual runtime::Task<void> take_over(runtime::Stream* /*stream*/, std::string /*received*/) {
         co_return;
     }
@@ -63,18 +66,20 @@ class HttpServer {
     HttpServer(runtime::World* world, HttpHandler* handler) : world_(world), handler_(handler) {}
     // Serves `listener` in the background until stop().
     void start(std::unique_ptr<runtime::Listener> listener);
-    // Closes the listener, gives answers under way a moment, then cuts.
+    // Closes the listener, gives requests in progress a second, then closes their connections.
     runtime::Task<void> stop();
 
   private:
     runtime::Task<void> accept_loop();
     runtime::Task<void> serve_one(std::unique_ptr<runtime::Stream> stream, std::uint64_t number);
-    // What is known of the request that was answered.
+    // What is known about the request when its response is sent.
     struct Asked {
         bool is_head = false;
-        bool is_read = false;                  // to its end
-        bool holds_back = true;                // its client may still wait for 100 Continue
-        std::optional<std::string> passed_on;  // what has been read; the answer does not count
+        bool is_read = false;    // the request was read to its end
+        bool holds_back = true;  // its client may still wait for 100 Continue
+        // If set, the connection goes to take_over() with these bytes, and the response is not
+        // sent.
+        std::optional<std::string> passed_on;
     };
     runtime::Task<HttpAnswer> answer_to(runtime::Stream* stream, Asked* asked);
 
@@ -87,8 +92,8 @@ class HttpServer {
     runtime::Gate gate_;
 };
 
-// The bytes of an answer. `ends_by_close`: it says no length, so that a proxy closes the connection
-// with its client too, and does not wait there for a body that was refused.
+// Serializes a response. With `ends_by_close` it has no Content-Length, so that a proxy also closes
+// the connection to its client, and does not wait there for a body that was refused.
 std::string render_answer(const HttpAnswer& answer, bool is_head, bool ends_by_close = false);
 
 }  // namespace hamster::admin

@@ -1,5 +1,8 @@
-// Makes users and their key pairs. A secret key is sealed under the cluster secret before it
-// reaches the metadata, and is shown only once, to its creator. Control loop.
+// Creates users and their access key pairs, and revokes keys, for the admin operations. A secret
+// key is sealed (encrypted) under the cluster secret before it is written to the metadata, and is
+// shown only once, to its creator. A generation counter tells the caches of credentials
+// (credentials.h) when users or keys have changed. Control loop only, unless a method says
+// otherwise.
 #pragma once
 
 #include <atomic>
@@ -27,53 +30,53 @@ namespace hamster::admin {
 
 using iam::KeyPair;
 
-// Of a key that may do less than its user, or has a name.
+// The optional attributes of a key: a policy that restricts it, an expiry and a name.
 struct KeyLimits {
     std::string policy = {};       // empty: none
     std::uint64_t expires_ms = 0;  // 0: never
     std::string name = {};
 };
 
-// `expires` is a date as people write it. kInvalid.
+// `expires` is YYYY-MM-DD or YYYY-MM-DDThh:mm:ssZ. Fails with `kInvalid`.
 Result<KeyLimits> limits_of(const std::optional<std::string>& expires,
                             const std::optional<std::string>& policy);
 
-// Who asks for a user or a key, as for iam::change(). Empty: the node itself. All outlive the
-// task.
+// Who requests a user or a key, for the check against privilege escalation in iam::change(). The
+// default value means the node itself. All pointers must outlive the task.
 struct Giver {
     const s3::Identity* caller = nullptr;
     runtime::BlockingPool* pool = nullptr;
-    meta::Group* through = nullptr;  // as Call::changes()
+    meta::Group* through = nullptr;  // where commands are proposed; see Call::changes()
 };
 
-// kInvalid, saying which names are possible.
+// Fails with `kInvalid` and a text that says which names are allowed.
 Result<void> check_user_name(std::string_view name);
-// It does not say whose it is.
+// The error for an access key id that is in use. It does not reveal the key's owner.
 iam::Fault key_id_taken();
-// The case of the name counts. NoSuchEntity.
+// The name is case-sensitive. Fails with NoSuchEntity.
 iam::Outcome<proto::User> user_named(const meta::View& view, std::string_view name);
 
 class Identities {
   public:
-    // The pointers outlive it.
+    // The arguments must outlive this object.
     Identities(meta::Group* metadata, crypto::KeySource* keys, const crypto::SecretRing* secrets)
         : metadata_(metadata), maker_{keys, secrets}, uses_(metadata) {}
 
-    // Without `chosen` the pair is random. ops/chosen_pairs.h checks a chosen one first.
+    // Without `chosen`, the key pair is random. Check a chosen pair first, with ops/chosen_pairs.h.
     runtime::Task<Result<KeyPair>> create_user(std::string name, Giver giver = {},
                                                std::optional<KeyPair> chosen = {});
     runtime::Task<Result<KeyPair>> create_key(std::string name, KeyLimits limits = {},
                                               Giver giver = {}, std::optional<KeyPair> chosen = {});
     runtime::Task<Result<void>> revoke_key(std::string access_key_id, Giver giver = {});
 
-    // Opens the sealed secret of a credential. Any thread.
+    // Decrypts the secret of a credential. Any thread.
     [[nodiscard]] Result<std::string> secret_of(const proto::Credential& credential) const;
-    // Grows with every change: what was looked up under an older one must be looked up again.
-    // Any thread.
+    // Grows with every change of users or keys. Whatever was cached under an older value must be
+    // looked up again. Any thread.
     [[nodiscard]] const std::atomic<std::uint64_t>& generation() const { return generation_; }
     [[nodiscard]] const iam::KeyMaker& key_maker() const { return maker_; }
     [[nodiscard]] KeyUses& uses() const { return uses_; }
-    // Users or keys were changed by whichever node.
+    // Call this when users or keys were changed through any node.
     void note_change() { generation_.fetch_add(1); }
 
   private:
@@ -81,12 +84,12 @@ class Identities {
         return meta::either(giver.through, metadata_);
     }
     runtime::Task<Result<void>> propose(proto::Command command, Giver giver);
-    // What holds something sealed: meta/replica/sealed_proposal.h.
+    // For a command that holds a sealed secret; see meta/replica/sealed_proposal.h.
     runtime::Task<Result<void>> propose_sealed(std::function<proto::Command()> make, Giver giver);
     runtime::Task<Result<KeyPair>> create_key_for(proto::User user, KeyLimits limits, Giver giver,
                                                   std::optional<KeyPair> chosen);
-    // A PutUser or PutCredential that holds only if the giver has every admin action that it gives,
-    // and if the name or the id is free.
+    // Proposes a PutUser or PutCredential that takes effect only if the caller has every admin
+    // action that it would grant, and if the name or the id is still free.
     runtime::Task<Result<void>> propose_checked(std::function<proto::Command()> make, Giver giver);
 
     meta::Group* metadata_;

@@ -1,5 +1,7 @@
-// Collects the uses of lasting keys on this node, and writes them to the metadata in the background
-// (docs/adr/0073). It writes seldom. Credentials writes a first use at once.
+// Tracks when each long-term access key was last used, so that operators can find unused keys. The
+// I/O loops report uses here, and a background job writes them to the metadata in batches. To keep
+// Raft traffic low it writes seldom, so a stored time can be 15 minutes behind (docs/adr/0073).
+// Only the first use of a key is written at once, by `Credentials`.
 #pragma once
 
 #include <atomic>
@@ -21,19 +23,20 @@ class KeyUses {
     // `metadata` outlives it.
     explicit KeyUses(meta::Group* metadata) : metadata_(metadata) {}
 
-    // A loop need tell of a key only once while this stays the same. Any thread.
+    // The number of the current reporting period. A loop needs to report a key only once per
+    // period. Any thread.
     [[nodiscard]] std::uint64_t round() const { return round_.load(std::memory_order_relaxed); }
-    // False: too many wait. Any thread.
+    // Queues a use. Returns false if the queue is full. Any thread.
     bool note(Use use);
 
-    // These two on the control loop.
+    // Call start() and finish() on the control loop.
     void start(jobs::Group* chores);
-    // Before the node stops. It does not wait long for a leader.
+    // Flushes the queue before the node stops. It does not wait long for a leader.
     runtime::Task<void> finish(runtime::Clock* clock);
 
   private:
     jobs::Step write_some();
-    // None while the level of the cluster is too low.
+    // The batch is empty while the cluster's format level is too low.
     proto::NoteKeyUses next_batch();
 
     meta::Group* metadata_;

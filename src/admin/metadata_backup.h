@@ -1,6 +1,6 @@
-// Writes a copy of the metadata into the data directory, in the background and one at a time.
-// `hamster backup-metadata` starts it, asks until it is written, and takes the file away. A copy
-// that failed is removed. Control loop.
+// Writes a backup of the metadata into the data directory, in the background and one at a time.
+// `hamster backup-metadata` starts it, polls until the file is written, and takes the file away
+// (ops/backup.h). The file of a failed backup is removed. Control loop only.
 #pragma once
 
 #include <cstdint>
@@ -14,24 +14,26 @@
 namespace hamster::admin {
 
 struct BackupReport {
-    std::string file;         // in the data directory, or absolute; empty: it is being written
-    std::uint64_t index = 0;  // of the last log entry in it
+    std::string file;         // absolute, or in the data directory; empty while being written
+    std::uint64_t index = 0;  // of the last Raft log entry in the backup
     std::uint64_t stamp_ms = 0;
 };
 
 class MetadataBackup {
   public:
-    // The pointers outlive it. `dir`: where in the data directory the copy is written.
+    // The pointers must outlive this object. `dir` is the folder of the data directory to write to.
     MetadataBackup(runtime::World* control, meta::Replica* replica, std::string dir)
         : control_(control), replica_(replica), dir_(std::move(dir)) {}
 
-    // kConflict while one is being written.
+    // Fails with `kConflict` while a backup is being written.
     Result<void> begin();
-    // kNotFound: none was asked for since the start. Otherwise as Replica::back_up().
+    // Returns the state of the last backup. Fails with `kNotFound` if none was requested since the
+    // node started, or with the error of Replica::back_up().
     [[nodiscard]] Result<BackupReport> look() const;
-    // The caller has its copy: removes the file from all mirrors.
+    // Call this once the client has its copy. Removes the file from all disks that mirror the
+    // metadata.
     runtime::Task<void> forget_file();
-    // After Replica::stop(), which ends what is under way.
+    // Call this after Replica::stop(), which ends a backup in progress.
     runtime::Task<void> stop() { co_await gate_.close(); }
 
   private:

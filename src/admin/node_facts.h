@@ -1,4 +1,6 @@
-// What a node knows of itself without asking any of its parts.
+// The lifecycle state of a node, and the facts that are fixed when it starts: its identity,
+// addresses, release and settings. The node fills them in (backend.h). Admin operations, the status
+// and the bug report read them without calling any other component.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +31,8 @@ struct NodeFacts {
     std::string s3_url;  // for applications; empty: this node serves no S3
     std::string region;
     std::string admin_address;
-    // Such as http://BUCKET.localhost:8080/, with that very word. Empty: it serves no websites.
+    // Such as http://BUCKET.localhost:8080/, with the literal word BUCKET. Empty if the node serves
+    // no websites.
     std::string website_url;
     bool allows_weak_keys = false;
     bool is_for_development = false;
@@ -37,7 +40,7 @@ struct NodeFacts {
     std::string store_damage;  // what is known to be damaged in the metadata store; may be empty
     // After a recovery: shards that the metadata does not know are not collected.
     bool keeps_unknown_shards = false;
-    // Cluster time of the older metadata that this node went on with, if it did.
+    // If this node was recovered from older metadata: the cluster time of that metadata.
     std::optional<std::uint64_t> restored_to_ms;
     // For a bug report: the machine and the libraries, and the settings without their secrets.
     std::map<std::string, std::string> system;

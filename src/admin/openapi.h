@@ -1,5 +1,6 @@
-// The description of a table of operations in OpenAPI 3.1, as JSON. It is made from the same lists
-// of fields that write and read the messages (fields.h), so it cannot differ from them. Pure.
+// Generates the OpenAPI 3.1 document of the admin API, and one for the web console's own
+// operations, as JSON. The schemas come from the same field lists that write and read the messages
+// (fields.h), so they cannot differ from what is sent. No I/O.
 #pragma once
 
 #include <span>
@@ -19,9 +20,9 @@ struct Route {
     const Type* listed = nullptr;
 };
 
-// Of the admin operations, with their permissions and traits.
+// Describes the admin operations, with their permissions and traits.
 std::string openapi();
-// Of the console's own operations, for the types of its page.
+// Describes the console's own operations, from which the types of its web page are generated.
 std::string openapi_of(std::span<const Route> routes);
 
 }  // namespace hamster::admin

@@ -1,8 +1,7 @@
-// The table of admin operations. Each row says what an operation is called, where it is served,
-// who may ask for it, what it takes and answers, and which function does the work. Nothing else
-// knows a route: the control socket and the admin API dispatch by the table, and the command line
-// looks its requests up in it. The rows are in operation.cc, the messages and handlers in
-// admin/ops/.
+// The table of admin operations. Each row gives an operation's name, HTTP route, required
+// permission, request and response types, and handler. No other code knows a route: the control
+// socket and the admin API dispatch by the table, and the command line looks its requests up in it.
+// The rows are in operation.cc; the messages and handlers are in admin/ops/.
 #pragma once
 
 #include <cstddef>
@@ -22,32 +21,34 @@ struct Identity;
 
 namespace hamster::admin {
 
-// Who signed, or is signed in. Null: the control socket. It outlives the operation.
+// The identity that signed the request or is signed in to the console. It outlives the operation.
+// Null means the local control socket, which has every permission.
 using Caller = const s3::Identity*;
 
-// Runs on the control loop. `Parts`: a kind of Call.
+// Runs on the control loop. `Parts` is `Call` or a struct derived from it.
 template <class Parts, class Request, class Answer>
 using Handler = runtime::Task<Result<Answer>> (*)(Parts* node, Request request);
 
 enum class Scope : std::uint8_t {
-    kNode,     // about the node that is asked
-    kCluster,  // any member can be asked
+    kNode,     // it concerns the node that receives the request
+    kCluster,  // any member can serve it
 };
 
 // The traits of an operation; combine them with |.
 inline constexpr unsigned kReads = 0;
-// Each call gets a line in the log of changes, and each good one a record in the feed. Its handler
-// proposes through Call::changes().
+// Each call gets a line in the log, and each successful one a record in the change feed. The
+// handler must propose through Call::changes().
 inline constexpr unsigned kChanges = 1U << 0U;
-// No permission opens it to anybody but the control socket: it can lose data or shorten a lock, it
-// writes the bytes of a version, or it works through a file in the data directory.
+// Only the control socket may call it, whatever the permissions: it can lose data or shorten an
+// object lock, it writes the bytes of a version, or it works through a file in the data directory.
 inline constexpr unsigned kSocketOnly = 1U << 1U;
 inline constexpr unsigned kAfterStart = 1U << 2U;  // 503 while the node is starting
-// The answer can be long. It becomes JSON on the pool, because the control loop commits all writes.
+// The response can be long. It is serialized on the thread pool, so as not to delay the control
+// loop, which commits all writes.
 inline constexpr unsigned kLongAnswer = 1U << 3U;
-// With "do": "look" it only says how far a change has come, and is not logged.
+// With "do": "look", the call only polls the progress of a change, and is not logged.
 inline constexpr unsigned kCanLook = 1U << 4U;
-// It carries one of many pieces of a file. It is logged only if it fails, or answers "done".
+// It uploads one of many pieces of a file. It is logged only if it fails or returns "done".
 inline constexpr unsigned kPiece = 1U << 5U;
 
 // A request with raw bytes. They follow its JSON, after a line feed.
@@ -57,12 +58,13 @@ concept HasPayload = requires(Request request) {
     Request::kMaxBodyBytes;
 };
 
-// A request whose handler must know who asks, for example to let nobody give a right that they
-// lack. The member is set after the JSON is read, and is none of its fields.
+// A request whose handler needs the caller's identity, for example to prevent privilege escalation.
+// `caller` is set after the JSON is read, and is not a JSON field.
 template <class Request>
 concept HasCaller = requires(Request request) { request.caller; };
 
-// The error for anybody but the control socket. `what`: the subject of a sentence.
+// Returns the error for a caller other than the control socket. `what` is the subject of its
+// sentence.
 Error needs_socket(std::string_view what);
 
 struct Operation {
@@ -83,15 +85,16 @@ struct Operation {
     std::size_t max_body_bytes;
     AnyHandler handler;  // a Handler<Parts, Request, Answer>; no two rows have the same
     Perform perform;     // reads the request from `body`, runs the handler, writes the answer
-    // How a listing shows what this operation changes. A script may send that back: its fields that
-    // the request lacks only report, and are passed over.
+    // The type with which a listing shows the resource that this operation changes. A script may
+    // send such an item as the request; its fields that the request type lacks are read-only and
+    // ignored.
     const Type* listed = nullptr;
 
     [[nodiscard]] bool has(unsigned trait) const { return (traits & trait) != 0; }
 };
 
 std::span<const Operation> operations();
-// Null: there is none.
+// Returns null if no operation has this path.
 const Operation* operation_at(std::string_view path);
 // `handler` must be in the table.
 const Operation& operation_with(Operation::AnyHandler handler);

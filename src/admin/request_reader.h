@@ -1,7 +1,7 @@
-// The one reader of requests, for the admin operations and the console's own. A field that is left
-// out often means "all" or "no limit", so nothing that was sent may be dropped: an unknown or
-// repeated field, a wrong type, and a value outside its range or its choices are refused. An error
-// names the field and never its value, which may be a secret. Pure.
+// Parses and strictly validates the JSON requests of the admin operations and of the console's own.
+// An omitted field often means "all" or "no limit", so nothing that was sent may be silently
+// dropped: an unknown or repeated field, a wrong type, and a value outside its range or its allowed
+// values are refused. An error names the field but never its value, which may be a secret. No I/O.
 #pragma once
 
 #include <string_view>
@@ -10,10 +10,10 @@
 
 namespace hamster::admin {
 
-// With those of flattened messages in their places.
+// Returns the fields of a message, with each flattened() message replaced by its own fields.
 Fields named_fields(const Type& message);
 
-// kInvalid. `listed` may be null; see Operation::listed.
+// Fails with `kInvalid`. `listed` may be null; see Operation::listed.
 Result<boost::json::value> checked_request(std::string_view text, const Type& request,
                                            const Type* listed);
 
@@ -23,7 +23,8 @@ Result<Request> read_request(std::string_view text, const Type* listed = nullptr
     return from_json<Request>(json);
 }
 
-// Of the query of a URL. kInvalid, unless it only says who asks.
+// Checks the name of a URL query parameter. Arguments belong in the body, so it fails with
+// `kInvalid` unless the parameter is for authentication (x-amz-* or x-ticket).
 Result<void> check_is_no_argument(std::string_view parameter);
 
 }  // namespace hamster::admin

@@ -1,5 +1,6 @@
-// The key pairs of root, which `serve` is given and nobody stores. There may be two at a time, so
-// that one can take the place of the other while clients go on. Any thread.
+// Holds and validates the access key pairs of the root user. They are given to `hamster serve` and
+// are never stored. There may be two at a time, so that one can be rotated while clients keep
+// working. Thread-safe.
 #pragma once
 
 #include <memory>
@@ -21,16 +22,17 @@ struct RootCredential {
 using RootCredentials = std::vector<RootCredential>;
 
 struct RootRules {
-    bool allows_weak = false;  // short, or well known
-    // What an error calls the two.
+    bool allows_weak = false;  // accepts a short or well-known secret
+    // The names by which error texts refer to the id and the secret.
     std::string id_name = "HAMSTER_ACCESS_KEY_ID";
     std::string secret_name = "HAMSTER_SECRET_ACCESS_KEY";
 };
 
-// kInvalid when empty, short or well known; the text says how to set a good one.
+// Fails with `kInvalid` if the pair is empty, short or well known. The text says how to set a good
+// one.
 Result<void> check_root_credential(std::string_view access_key_id,
                                    std::string_view secret_access_key, const RootRules& rules = {});
-// The same for all of them; none has the access key of another one.
+// Checks each pair in the same way, and that no two have the same access key id.
 Result<void> check_root_credentials(const RootCredentials& pairs, bool allows_weak);
 
 class RootPairs {
@@ -38,7 +40,7 @@ class RootPairs {
     explicit RootPairs(RootCredentials pairs)
         : pairs_(std::make_shared<const RootCredentials>(std::move(pairs))) {}
 
-    // From here on these are root's, and no others.
+    // Replaces all of root's key pairs.
     void set(RootCredentials pairs) {
         auto next = std::make_shared<const RootCredentials>(std::move(pairs));
         const std::lock_guard lock(mutex_);

@@ -1,6 +1,7 @@
-// Scripts name a thing by sending back what an answer has said about it: a row of /v1/users goes to
-// /v1/users/delete. Its other fields are passed over. One that could be meant as a limit, such as
-// the id of a key, passes only in the whole row (docs/adr/0072). Pure.
+// Lets a script use an item of a response as a request: for example, it may post a row of /v1/users
+// to /v1/users/delete. Requests are otherwise strict (request_reader.h), but here the item's extra
+// fields are ignored. A field that could be meant to narrow the operation, such as the id of a key,
+// is ignored only if the whole item is sent (docs/adr/0072). No I/O.
 #pragma once
 
 #include <string_view>
@@ -9,7 +10,7 @@
 
 namespace hamster::admin {
 
-// The answer whose fields `body` may have beside those of the request. Null: none.
+// Returns the response type whose fields `body` may have besides those of the request, or null.
 const Type* answer_sent_back(const Operation& operation, std::string_view body);
 
 }  // namespace hamster::admin

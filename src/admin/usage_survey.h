@@ -1,5 +1,6 @@
-// The largest buckets and the fullest quotas, for metrics and alarms. A survey reads the counters
-// of every bucket and every quota, and keeps only a few: so the number of series is bounded.
+// Finds the largest buckets and the fullest quotas, for metrics and alarms. A survey reads the
+// counters of every bucket and every quota, but keeps only the top `kSurveyKeeps`, so that the
+// number of metric series is bounded. It can read many rows: run it on the thread pool.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +16,7 @@
 
 namespace hamster::admin {
 
-inline constexpr std::size_t kSurveyKeeps = 20;  // buckets, and as many limits
+inline constexpr std::size_t kSurveyKeeps = 20;  // buckets, and as many quota limits
 
 struct LargeBucket {
     std::string name;
@@ -36,19 +37,19 @@ struct QuotaUse {
 };
 
 struct UsageSurvey {
-    std::vector<LargeBucket> largest;          // by bytes; none is empty
-    std::vector<QuotaUse> fullest;             // those that are nearly full come first
-    std::uint64_t nearly_full = 0;             // limits, also those that `fullest` has no room for
-    std::uint64_t locked_bytes = 0;            // of all buckets
-    bool is_counting = false;                  // what was stored below level 8
+    std::vector<LargeBucket> largest;  // by bytes; none is empty
+    std::vector<QuotaUse> fullest;     // those that are nearly full come first
+    std::uint64_t nearly_full = 0;     // counts all such limits, also those not in `fullest`
+    std::uint64_t locked_bytes = 0;    // of all buckets
+    bool is_counting = false;          // data from before format level 8 is being counted
     std::optional<std::uint64_t> saved_bytes;  // by compression; the caller adds it, if it is known
 };
 
-// Not for a loop.
+// Blocks: do not call it on an event loop.
 Result<UsageSurvey> survey_usage(const meta::View& view);
-// The same for `fullest` and `nearly_full` alone: it reads no bucket that has no quota.
+// Fills in only `fullest` and `nearly_full`, and so reads no bucket that has no quota.
 Result<UsageSurvey> survey_only_quotas(const meta::View& view);
-// The metrics show whatever `survey` holds when they are read. It outlives their last reading.
+// Registers gauges that show what `survey` holds at each scrape. It must outlive the last scrape.
 void show_usage(base::Metrics* metrics, const UsageSurvey* survey);
 
 std::string_view to_string(meta::QuotaOf of);

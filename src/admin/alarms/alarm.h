@@ -1,6 +1,7 @@
-// Alarms as values. Each alarm is of one kind; the table of kinds (alarm.cc) has its name, its
-// severity, what it means for the data, what to do, and where the manual says more. Programs depend
-// on names, so a released name stays. Pure.
+// The types for alarms: conditions that are wrong now, as `hamster status`, the console, the
+// metrics and the log show them. Each alarm is of one kind. The table of kinds in alarm.cc gives
+// its name, its severity, what it means for the data, what to do, and the page of the manual.
+// Monitoring systems depend on the names, so a released name never changes. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,7 @@ inline constexpr std::string_view kWarning = "warning";
 // It ends by itself.
 inline constexpr std::string_view kInfo = "info";
 
-// The worst comes first, and a cause before what follows from it.
+// Ordered by severity, the worst first. A cause comes before its consequences.
 enum class AlarmId : std::uint8_t {
     kTwoClusters,
     kOtherCluster,
@@ -111,11 +112,12 @@ struct AlarmKind {
 // In the order of AlarmId.
 std::span<const AlarmKind> alarm_kinds();
 
-// It carries the words of its kind, so that a reader of another release needs no table.
+// One active alarm. It carries the texts of its kind, so that a client of another release needs no
+// table.
 struct Alarm {
     std::string name{};
     std::string severity{};
-    std::string subject{};  // a node, disk, bucket, user or target; empty: the cluster
+    std::string subject{};  // a node, disk, bucket, user or feed target; empty: the cluster
     std::string text{};     // what is wrong: a sentence without its full stop
     std::string meaning{};
     std::string action{};
@@ -139,15 +141,15 @@ class Alarms {
     std::vector<AlarmId> ids_;  // of each of `alarms_`
 };
 
-// Verdicts, beside kCritical and kWarning.
+// The values of Assessment::verdict, besides `kCritical` and `kWarning`.
 inline constexpr std::string_view kVerdictOk = "ok";
 inline constexpr std::string_view kVerdictUnknown = "unknown";
 
-// What all alarms together say.
+// The overall health of the cluster, derived from all alarms.
 struct Assessment {
     std::string verdict{};
     std::string summary{};    // one sentence
-    std::string not_known{};  // why there may be more alarms than these; empty: there are not
+    std::string not_known{};  // why the list of alarms may be incomplete; empty if it is not
     std::vector<Alarm> alarms{};
     Fields fields() {
         return {{"verdict", &verdict},

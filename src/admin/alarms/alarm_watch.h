@@ -1,6 +1,7 @@
-// Looks for alarms in the background, for the metric `hamster_alarm` and the log. One node watches
-// each alarm: every node those about itself, and the leader those about the cluster. So no node
-// asks another one for this, and a scrape only reads the last result. Control loop.
+// Evaluates the alarms periodically in the background, publishes them as the metric
+// `hamster_alarm`, and logs when they begin and end. Each alarm is evaluated by one node: every
+// node evaluates those about itself, and the Raft leader those about the cluster. So this needs no
+// requests between nodes, and a scrape only reads the last result. Runs on the control loop.
 #pragma once
 
 #include <string>
@@ -19,15 +20,16 @@ struct Backend;
 
 class AlarmWatch {
   public:
-    // `node` has all its other parts, and outlives this.
+    // `node` must have all its other components, and must outlive this object.
     explicit AlarmWatch(Backend* node);
 
-    // Once the node serves. The group stops after Replica::end_waiting(), before Cluster::stop().
+    // Call it once the node serves. Stop the group after Replica::end_waiting() and before
+    // Cluster::stop().
     void start(jobs::Group* group);
 
-    // At most a second old.
+    // Returns the problems that this node has detected in itself. At most a second old.
     [[nodiscard]] const proto::Concerns& concerns() const { return concerns_.found(); }
-    // What this node says about itself right now. After Cluster::open().
+    // Returns this node's own status as of now. Call it only after Cluster::open().
     MemberStatus look_at_self();
 
   private:
@@ -40,7 +42,7 @@ class AlarmWatch {
     OwnConcerns concerns_;
     StandingAlarms own_;
     StandingAlarms of_cluster_;  // empty unless this node leads
-    std::string why_no_leader_;  // empty: there is one
+    std::string why_no_leader_;  // empty while there is a leader
     runtime::Time look_at_cluster_at_{};
 };
 

@@ -1,5 +1,6 @@
-// Puts all alarms that one node can know together, and says in one sentence how the cluster is. It
-// never says that all is well while it does not see the whole cluster. Pure.
+// Computes the overall health that `hamster status` shows. It gathers all alarms that one node can
+// derive from its own status and the leader's, and summarizes them in a verdict and one sentence.
+// While part of the cluster's state is not known, the verdict is never "ok". No I/O.
 #pragma once
 
 #include <string>
@@ -11,15 +12,15 @@
 
 namespace hamster::admin {
 
-// `self`: what the node of `here` says about itself right now, which counts in place of what the
-// leader has heard. `own_notes`: as for raise_without_leader().
+// `here` is the status of the local node. `self` is its current report about itself, which replaces
+// the report that the leader last received. `own_notes` is as for raise_without_leader().
 Assessment assess(const NodeStatus& here, MemberStatus self, const ClusterStatus& cluster,
                   const std::vector<std::string>& own_notes);
 
-// The same from the answer of a release that has no alarms, as far as that answer goes.
+// Does the same, as far as possible, with the status of a release that reports no alarms.
 Assessment assess_older_release(const Status& status);
 
-// "WARNING: n3 is down"
+// Returns a text such as "WARNING: n3 is down".
 std::string headline(const Alarm& alarm);
 
 }  // namespace hamster::admin

@@ -18,7 +18,7 @@ namespace hamster::admin {
 
 namespace {
 
-// So long a node may take from `join` to its first answer, and from its start to catching up.
+// How long a node may take from `join` to its first response, and from its start to catching up.
 constexpr std::uint64_t kArrivesWithinS = 600;
 // Ten times what a busy follower lacks at any moment.
 constexpr std::uint64_t kBehindEntries = 10'000;
@@ -40,8 +40,9 @@ constexpr std::uint64_t kLinkLagsS = 3600;
 // Twice as long as a connection with a dead machine seems to stand.
 constexpr std::uint64_t kLinkMissingS = 10;
 
-// Leaders of all releases send these mistakes as notes for people, so they are known by their
-// words. The advice at the end of a note is left out: the kind of the alarm has it.
+// Leaders of all releases report these operator mistakes as plain-text notes, so they are
+// recognized by their wording. The advice at the end of a note is dropped, because the alarm's kind
+// has it.
 struct NoteOfMistake {
     AlarmId id;
     std::string_view words;
@@ -205,8 +206,9 @@ bool lacks_a_holder(const LeaderView& cluster) {
     return !who_is_down_text(cluster).empty() || moves_from_removed_node(cluster);
 }
 
-// While shards move, the counts assume the worst. That is believed only if something is amiss.
-// Without a move, a worst case comes from the gaps that nodes report, and is always believed.
+// While shards move, the counts assume the worst case. Alarms trust it only if a node or shards are
+// also missing. Without a move, a worst case comes from the gaps that nodes report, and is always
+// trusted.
 bool is_believed(const LeaderView& cluster, const DurabilityCounts& counts) {
     const bool hands_over = std::ranges::any_of(
         cluster.members, [](const MemberStatus& member) { return member.slots_owed > 0; });

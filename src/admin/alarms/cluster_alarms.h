@@ -1,5 +1,7 @@
-// Decides the alarms that no node can see by looking at itself: who is down or behind, what the
-// objects survive, and what the metadata says about the whole cluster. Pure.
+// The rules for alarms about the cluster as a whole, which no node can derive from its own state:
+// which members are down or lag behind, how many failures the objects still survive, and problems
+// that are recorded in the metadata. The input is the status as the Raft leader sees it
+// (ops/cluster_status.h). Used by alarm_watch.h and assessment.h. No I/O.
 #pragma once
 
 #include <string>
@@ -15,26 +17,31 @@ namespace hamster::admin {
 // MemberStatus::not_serving during an orderly stop.
 inline constexpr std::string_view kIsStopping = "it is stopping";
 
-// Without the alarms that raise_for_node() decides for each member.
+// Does not raise the alarms about single members; raise_for_node() does.
 void raise_for_cluster(const LeaderView& cluster, Alarms* alarms);
 
-// The first member or link that is not known to be in order, though it has no alarm yet. Empty:
-// there is none. Whether the member `self` is ready is left to the caller.
+// Describes the first member or connection between members that has no alarm yet but is not known
+// to be healthy. Returns "" if there is none. Whether the member `self` is ready is left to the
+// caller.
 std::string what_is_unsettled(const LeaderView& cluster, const std::string& self);
 
-// Why objects may be in danger though no alarm says so: the leader has no counts, a node doubts
-// its shards, or some are unreadable in the worst case of a move. Empty otherwise.
+// Returns why objects may be at risk although no alarm says so: the leader has no durability
+// counts, a node has not verified its shards, or some objects are unreadable in the worst case of a
+// move. Returns "" otherwise.
 std::string why_risk_is_unknown(const LeaderView& cluster);
 
-// While the leader has no counts, raises those of `standing` again that follow from counts.
+// While the leader has no durability counts, raises again those of the active alarms `standing`
+// that depend on the counts, so that they do not end.
 void keep_while_uncounted(const LeaderView& cluster, const std::vector<Alarm>& standing,
                           Alarms* alarms);
 
-// What every node reads in its metadata: locks, held buckets, quotas, targets, the backup.
+// Raises the alarms that any node can derive from its metadata: about object locks, held buckets,
+// quotas, targets of the change feed and the metadata backup.
 void raise_for_metadata(const NodeStatus& here, Alarms* alarms);
 
-// For the node `self`, which no leader has answered, and `why`. `notes`: the mistakes that it has
-// noticed itself. As long as it is ready or starts, a missing leader is no alarm.
+// Raises the alarms of the node `self` when no leader has responded to it, for the reason `why`.
+// `notes` are the operator mistakes that the node has detected itself. While the node is ready or
+// starting, a missing leader is no alarm.
 void raise_without_leader(const MemberStatus& self, const std::string& why,
                           const std::vector<std::string>& notes, Alarms* alarms);
 

@@ -12,7 +12,7 @@ using runtime::Task;
 namespace {
 
 constexpr Micros kLookEvery = std::chrono::seconds(1);
-// So long a good look counts: longer than the next one can take, which waits for a leader.
+// How long a successful check stays valid: longer than the next check can wait for a leader.
 constexpr Micros kLookIsGoodFor = std::chrono::seconds(10);
 constexpr Micros kTryLogEvery = std::chrono::seconds(5);
 
@@ -62,7 +62,7 @@ Result<void> HealthChecks::failure() const {
     return fail(failure->code, "the metadata takes no writes: " + failure->context);
 }
 
-// A lone node whose log has failed could still read; it is not to get writes.
+// A single-node cluster whose Raft log has failed could still read, but must not be sent writes.
 jobs::Step HealthChecks::look() {
     if (is_ending_) co_return jobs::Next::done();
     const std::string objection = objection_();
@@ -78,7 +78,8 @@ jobs::Step HealthChecks::look() {
     if (failed && !lack.empty()) {
         failed = fail(Code::kUnavailable, lack);
     }
-    // A lone voter gets its view without apply. The last good look carries it over a short stall.
+    // A single voter gets its view even while apply is stalled, so check for that. The last
+    // successful check keeps the node ready during a short stall.
     const raft::Fitness& fitness = replica_->driver().fitness();
     if (failed && viewed && fitness.is_apply_waiting() && fitness.applies_nothing()) {
         if (is_ready()) co_return jobs::Next::idle();
@@ -105,8 +106,8 @@ Result<void> HealthChecks::health() {
     return failure();
 }
 
-// Without it a node at rest would not notice that its disk fails. What goes wrong is the driver's
-// to note, and nobody waits for the answer.
+// Proposes an empty command, because an idle node would otherwise not notice that its disk has
+// failed. The Raft driver records any failure, so nobody waits for the result.
 void HealthChecks::try_log() {
     const runtime::Time now = control_->clock.now();
     if (is_ending_ || is_writing_ || now - wrote_at_ < kTryLogEvery) return;

@@ -1,12 +1,12 @@
-// Readiness and health of this node, for load balancers and supervisors. The checks run in the
-// background and answers come from their last result, so frequent questions or a hanging disk block
-// nothing.
+// The readiness and liveness checks of this node (/readyz and /healthz), for load balancers and
+// process supervisors. The checks run in the background and probes get their last result, so
+// frequent probes or a hanging disk block nothing.
 //
-// Ready: clients get answers here. Every request needs an up-to-date view of the metadata, so the
-// node asks itself for one each second, as a request would. Both wait some seconds for a new
-// leader, so a change of leaders does not make a node unready.
+// Ready means that client requests succeed here. Every request needs a linearizable view of the
+// metadata, so the check obtains one each second, as a request would. Both wait some seconds for a
+// new leader, so an election does not make a node unready.
 //
-// Healthy: a restart would not help. It never depends on what other nodes do.
+// Healthy means that a restart would not help. It never depends on what other nodes do.
 #pragma once
 
 #include <atomic>
@@ -24,36 +24,37 @@ namespace hamster::admin {
 
 class HealthChecks {
   public:
-    // How long an ordinary start takes at most: until the node knows a leader, and until it has
-    // caught up, which a new member does by a copy of all metadata.
+    // The longest time that a normal start takes: until the node knows a leader, and until it has
+    // caught up, for which a new member needs a snapshot of all metadata.
     static constexpr std::uint64_t kFindsLeaderWithinS = 30;
     static constexpr std::uint64_t kCatchesUpWithinS = 600;
 
-    // Both outlive it. `objection`: why clients must not be served here, for people; empty: they
-    // may. `lack`: the same for what keeps it from being ready, while it serves whom it can; asked
-    // after each confirmed view.
+    // Both pointers must outlive this object. `objection` returns why clients must be refused here,
+    // or "". `lack` returns why the node is not ready although it keeps serving what it can, or "";
+    // it is called after each linearizable read that succeeds.
     HealthChecks(runtime::World* control, meta::Replica* replica,
                  std::function<std::string()> objection, std::function<std::string()> lack);
 
     // From here on the node may become ready.
     void start(jobs::Group* group);
-    // It is not ready any more. May be repeated.
+    // Marks the node as not ready, for its shutdown. Idempotent.
     void end() {
         is_ending_ = true;
         ready_until_us_ = 0;
     }
-    // After Replica::end_waiting(), before its stop().
+    // Call it after Replica::end_waiting() and before Replica::stop().
     runtime::Task<void> stop();
 
     // Any loop.
     [[nodiscard]] bool is_ready() const;
-    // It has not been able to answer a request yet, and that is still ordinary. Control loop.
+    // True if the node could not serve a request yet, but is within the normal start time. Control
+    // loop.
     [[nodiscard]] bool is_starting() const;
-    // There is an objection, and clients are turned away. Any loop.
+    // True while `objection` gives a reason, so that clients are refused. Any loop.
     [[nodiscard]] bool is_closed() const { return is_closed_.load(); }
-    // Says why not. Control loop.
+    // As is_ready(), with the reason as the error. Control loop.
     [[nodiscard]] Result<void> readiness() const;
-    // An error: this node takes no part in the metadata until it is started again. Control loop.
+    // An error means that this node takes no part in Raft until it is restarted. Control loop.
     Result<void> health();
 
   private:
@@ -68,11 +69,12 @@ class HealthChecks {
     const std::function<std::string()> objection_;
     const std::function<std::string()> lack_;
     std::atomic<bool> is_closed_{false};
-    // By the clock of the control loop. A node whose control loop hangs stops being ready as well.
+    // Readiness expires at this time of the control loop's clock, so a node whose control loop
+    // hangs stops being ready as well.
     std::atomic<std::int64_t> ready_until_us_{0};
-    Result<void> found_;       // by the last look
-    bool is_told_ = false;     // the log says that clients get no answers
-    bool has_viewed_ = false;  // a view was confirmed since the start
+    Result<void> found_;       // the result of the last check
+    bool is_told_ = false;     // "not ready" has been logged
+    bool has_viewed_ = false;  // a linearizable read has succeeded since the start
     runtime::Time started_at_{};
     bool is_ending_ = false;
     bool is_writing_ = false;

@@ -20,7 +20,8 @@ namespace {
 constexpr Micros kLogKeyAlarmAgainAfter = std::chrono::hours(1);
 constexpr Micros kAskServiceAgainAfter = std::chrono::seconds(10);
 constexpr Micros kTrustSampleFor = std::chrono::hours(1);
-// A new leader has heard nobody yet: so long it keeps the difference that it was told.
+// A new leader has no reports from members yet. For this many rounds it keeps the difference that
+// the previous leader reported.
 constexpr int kRoundsToHearAll = 3;
 // Health is sent each second.
 constexpr int kMaxLockedVersionsSent = 256;

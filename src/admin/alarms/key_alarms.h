@@ -1,6 +1,8 @@
-// Alarms about the master key of a node, in its health, its metrics and its log. There are three:
-// the members have different keys, this node cannot open a key, or it stores clear text although it
-// was given a key. Encryption begins only once all members have the same key. Control loop.
+// Raises the alarms about the master key, which protects the keys of encrypted objects, and reports
+// them in the node's health, metrics and log. There are three: the members have different master
+// keys; this node cannot decrypt a key; or it stores objects unencrypted although it was given a
+// master key. Encryption begins only once all members have the same key, which the leader checks
+// here. Runs on the control loop.
 #pragma once
 
 #include <map>
@@ -18,29 +20,34 @@ namespace hamster::admin {
 
 class KeyAlarms {
   public:
-    // All outlive it.
+    // All arguments must outlive this object.
     KeyAlarms(runtime::World* control, meta::Replica* replica, keys::KeyRing* ring,
               base::Metrics* metrics);
 
-    // cluster::Host::compare_keys and on_key_difference.
+    // The callbacks for cluster::Host::compare_keys, on the leader, and for on_key_difference, on
+    // the nodes that receive the leader's result.
     std::string compare(std::vector<cluster::NodeKeys> nodes);
     void hear(std::string difference);
-    // What has to wait for a key service: tries the samples of the members, and makes the cluster's
-    // own key when it is time. Called several times a second, one call at a time.
+    // Does the work that has to wait for a key service. It tries to unwrap the members' samples
+    // (unused keys that they have wrapped), which proves that they use the same service, and
+    // creates the cluster's own key when that is due. Call it several times a second, one call at a
+    // time.
     runtime::Task<void> follow_up();
 
-    // After a view of the metadata was confirmed. Why this node cannot encrypt new objects; empty:
-    // it can, or need not.
+    // Returns why this node cannot encrypt new objects, or "" if it can or need not. Call it after
+    // a linearizable read of the metadata has succeeded.
     std::string look();
     void fill_in(proto::Health* health) const;
 
   private:
     struct Alarm {
         base::Gauge* gauge;
-        std::string_view ended;  // for the log
+        std::string_view ended;  // the log line when the alarm ends
         std::string text{};
         runtime::Time logged_at{};
     };
+    // The result of trying to unwrap a member's sample. `is_foreign` means that it needs another
+    // key.
     struct Trial {
         bool is_foreign = false;
         runtime::Time again_at;
@@ -63,7 +70,7 @@ class KeyAlarms {
     std::string difference_;
     int rounds_led_ = 0;  // up to kRoundsToHearAll
     bool do_all_have_wrapper_ = false;
-    bool has_caught_up_ = false;  // before that, its rows do not tell whether it encrypts
+    bool has_caught_up_ = false;  // until then, the local metadata may be stale about encryption
     bool is_off_logged_ = false;
     runtime::Time make_key_at_;
     Alarm differ_;

@@ -1,5 +1,6 @@
-// Decides whether all members have the same master key. It compares what each member reports about
-// the source of its key, never the keys. Pure.
+// Decides whether all members of the cluster have the same master key; the leader uses it through
+// key_alarms.h. It compares what each member reports about its key wrapper (the file, program or
+// key service that protects the keys), never the keys themselves. No I/O.
 #pragma once
 
 #include <set>
@@ -10,9 +11,10 @@
 
 namespace hamster::admin {
 
-// How the members that are heard differ, for people; empty: they do not. A member that has the key
-// of another one as its old key is in the middle of a change, which is no difference.
-// `foreign`: samples that the comparing node cannot open, though its wrapper has the same name.
+// Returns a text that says how the members that have reported differ, or "" if they agree. A member
+// that has another member's key as its old key is in the middle of a rotation, which is no
+// difference. `foreign` holds the samples (wrapped test keys) that this node cannot unwrap although
+// its wrapper has the same name.
 std::string key_difference(const std::vector<cluster::NodeKeys>& nodes,
                            const std::set<std::string>& foreign);
 

@@ -1,6 +1,7 @@
-// Opens the master keys that a file, a program or a key service protects, before a request needs
-// them: at the start, when a key is added, and when a service answers again. It also renews the
-// access to the service, and raises an alarm if the next start would not have it. Control loop.
+// Background jobs that unwrap the master keys before a request needs them, where a file, a program
+// or a key service such as Vault protects them. They do so at the start, when a key is added, and
+// when a service is reachable again. They also renew the node's access to the service, and raise an
+// alarm if the next start would not have it. Runs on the control loop.
 #pragma once
 
 #include <string>
@@ -16,14 +17,15 @@ namespace hamster::admin {
 
 class KeyWatch {
   public:
-    // All outlive it.
+    // All arguments must outlive this object.
     KeyWatch(runtime::World* control, meta::Replica* replica, keys::KeyRing* ring,
              KeyAlarms* alarms, base::Metrics* metrics);
-    // Does nothing where nothing is wrapped outside.
+    // Does nothing if the node has no external key wrapper.
     void start(jobs::Group* group);
-    // Empty: there is none.
+    // Returns the text of the alarm, or "" if there is none.
     [[nodiscard]] std::string alarm() const;
-    // When the first token of a key service ends, ms since 1970; 0: never, or not known.
+    // Returns the earliest expiry of a key service's token in ms since 1970; 0 means never or
+    // unknown.
     [[nodiscard]] std::uint64_t token_end_ms() const;
 
   private:

@@ -1,5 +1,6 @@
-// Decides the alarms about one node from what it says about itself. What a node of an older release
-// does not say raises nothing. Pure.
+// The rules for alarms about one node, such as a full disk, damaged metadata, clock skew or an
+// expiring certificate. The input is the node's own health report (`MemberStatus`). A value that a
+// node of an older release does not report raises nothing. No I/O.
 #pragma once
 
 #include <string>
@@ -10,10 +11,11 @@
 
 namespace hamster::admin {
 
-// Nothing for a node that is down: what it said last may be long past.
+// Raises nothing for a node that is down, because its last report may be stale.
 void raise_for_node(const MemberStatus& member, Alarms* alarms);
 
-// MemberVitals::metadata_damage and MemberVitals::contradictions. At most one of them is not empty.
+// Return the texts for MemberVitals::metadata_damage and MemberVitals::contradictions (rows that
+// are inconsistent with each other). At most one of the two is not empty.
 std::string metadata_damage_text(const Contradictions& met);
 std::string contradictions_text(const Contradictions& met);
 

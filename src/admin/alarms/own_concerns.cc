@@ -23,7 +23,8 @@ std::string why_clients_fail(const Backend& node) {
 OwnConcerns::OwnConcerns(const Backend* node)
     : node_(node),
       wrong_stripes_total_(&node->metrics->counter("hamster_parity_contradictions_total", "")) {
-    // Others may ask before the first look, and would let lifecycle rules act.
+    // Other nodes may request the health before the first check. Without this value they would let
+    // lifecycle rules act.
     found_.set_recovered_to(recovered_to(*node_).value_or(""));
 }
 

@@ -1,5 +1,7 @@
-// Finds out what only this node can notice about itself, for its Health: whether it serves, what
-// damage it has met lately, and whether repair gets on. Control loop; it never waits.
+// Detects the problems that only this node can see in itself: whether it serves clients, what
+// damage it has found in the last 24 hours, which jobs are stalled, and whether repair makes
+// progress. `AlarmWatch` runs it, and the result (`Concerns` in the schema) goes into the node's
+// health report to the leader. Runs on the control loop and never blocks.
 #pragma once
 
 #include <cstdint>
@@ -14,11 +16,11 @@ struct Backend;
 
 class OwnConcerns {
   public:
-    // `node` has all its parts, and outlives this.
+    // `node` must have all its components, and must outlive this object.
     explicit OwnConcerns(const Backend* node);
 
     void look();
-    // As of the last look.
+    // Returns the result of the last look().
     [[nodiscard]] const proto::Concerns& found() const { return found_; }
 
   private:
@@ -32,7 +34,7 @@ class OwnConcerns {
     RecentFaults missing_slices_;
     RecentFaults failed_writes_;
     std::uint64_t restored_blobs_ = 0;
-    std::uint64_t repair_got_on_at_s_ = 0;  // uptime at which it last did, or had nothing to do
+    std::uint64_t repair_got_on_at_s_ = 0;  // uptime when repair last made progress or was idle
     proto::Concerns found_;
 };
 

@@ -1,5 +1,6 @@
-// What a node tells the leader about itself. The leader puts it into the
-// status, and decides by it where shards may go. Control loop; it never waits.
+// Builds the health report that this node sends to the Raft leader: the state of its disks, repair,
+// metadata and keys. The leader puts it into the cluster status, and uses it to decide where shards
+// may be placed. Call these functions on the control loop; they never block.
 #pragma once
 
 #include <string>
@@ -11,9 +12,10 @@
 namespace hamster::admin {
 
 proto::Health own_health(const Backend& node);
-// The same with its row, and with its disk also if it has only one.
+// Returns the report together with the node's membership row. It lists the disk even if there is
+// only one.
 proto::ClusterStatus::Member own_member(const Backend& node);
-// What it can tell of the others while it has no leader.
+// Returns what this node has noticed about other members, for the status while there is no leader.
 std::vector<std::string> own_notes(const Backend& node);
 
 }  // namespace hamster::admin

@@ -1,5 +1,6 @@
-// How much a counter that began at 0 has grown in the last 24 hours, counted in whole hours: growth
-// is forgotten after 24 to 25 hours. Pure: times come in as values.
+// Sliding 24-hour windows over counters that start at 0, so that an alarm about errors ends when
+// the errors stop. The window moves in whole hours, so an increase is forgotten after 24 to 25
+// hours. The caller passes the time in; there is no I/O.
 #pragma once
 
 #include <array>
@@ -12,7 +13,8 @@ namespace hamster::admin {
 
 class RecentCount {
   public:
-    // The counter is at `total` after `uptime_s`. Neither of them ever falls.
+    // Records that the counter is at `total` after `uptime_s`, and returns its increase within the
+    // window. Neither argument may ever decrease.
     std::uint64_t update(std::uint64_t total, std::uint64_t uptime_s) {
         for (; hour_ < uptime_s / 3600; ++hour_) at_start_of_[(hour_ + 1) % kHours] = total_;
         total_ = total;
@@ -30,7 +32,7 @@ class RecentCount {
 // which must end with its replacement. If it comes back, its faults count again.
 class RecentFaults {
   public:
-    // By the number of each disk: its faults since it was last opened. Nullopt: it is down.
+    // Maps each disk's number to its faults since it was last opened, or to nullopt if it is down.
     using Counts = std::map<std::uint32_t, std::optional<std::uint64_t>>;
 
     std::uint64_t update(const Counts& counts, std::uint64_t uptime_s) {

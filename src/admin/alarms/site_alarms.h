@@ -1,5 +1,7 @@
-// Decides the alarms about a pair of sites. Each site raises them from what it has last heard, so
-// the operators of both learn that a promotion would lack something. Pure.
+// The rules for alarms about a pair of sites: the first site takes writes, and the second is its
+// read-only replica. Each site raises them from the last report that it received from the other, so
+// the operators of both learn that a failover (promotion of the second site) would lack something.
+// No I/O.
 #pragma once
 
 #include "admin/alarms/alarm.h"

@@ -1,6 +1,7 @@
-// The alarms that stand, for the metric and the log. An alarm begins when it has been found for
-// some seconds without a break, and ends when it has not been found for some seconds. So a short
-// flicker neither begins nor ends one. Pure: times come in as values.
+// Debounces alarms for the metric and the log, like the `for` clause of a Prometheus rule. An alarm
+// becomes active when its condition has held for `kBeginsAfter` without a break, and ends when the
+// condition has been absent for `kEndsAfter`. So a short flicker neither begins nor ends one. The
+// caller passes the time in; there is no I/O.
 #pragma once
 
 #include <chrono>
@@ -23,7 +24,7 @@ class StandingAlarms {
         std::vector<Alarm> begun;
         std::vector<Alarm> ended;
     };
-    // `found`: all that there are at `now`.
+    // `found` holds all alarms whose conditions hold at `now`.
     Changes update(const std::vector<Alarm>& found, runtime::Time now);
     [[nodiscard]] std::vector<Alarm> standing() const;
 

@@ -1,6 +1,6 @@
-// What nodes did between two snapshots of their metrics: rates of counters, latencies from
-// histograms, and the gauges as they are at the end. A counter that went back, or is new, counts
-// from 0, so that a restart never shows as a negative rate. Pure.
+// Computes what one or more nodes did between two snapshots of their metrics: rates from counters,
+// latency quantiles from histograms, and the gauges as of the later snapshot. A counter that has
+// decreased or is new counts from 0, so that a restart never shows as a negative rate. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -16,18 +16,18 @@
 
 namespace hamster::admin {
 
-// The seconds within which `share` of the durations lay, estimated inside their bucket. `buckets`
-// as in base::Series. nullopt: there are no durations.
+// Returns the quantile `share` (0 to 1) of a histogram in seconds, interpolated within its bucket,
+// or nullopt if the histogram is empty. `buckets` is as in base::Series.
 std::optional<double> quantile_of(std::span<const std::uint64_t> buckets, double share);
 void add_buckets(std::span<const std::uint64_t> buckets, std::vector<std::uint64_t>* sum);
 
 class Activity {
   public:
-    // One node more. With `seconds` of 0 only its gauges count.
+    // Adds one node's snapshots, taken `seconds` apart. If that is 0, only its gauges count.
     void add(const base::MetricsSnapshot& before, const base::MetricsSnapshot& now, double seconds);
 
-    // These three add up all series of the name that have the labels in `only`.
-    // nullopt: there is no such series.
+    // The next three functions sum all series of the metric that have the labels in `only`. This
+    // one returns the value of a gauge, or nullopt if there is no such series.
     [[nodiscard]] std::optional<double> level(std::string_view gauge,
                                               const base::Labels& only = {}) const;
     // Per second. nullopt: no time has passed.
@@ -36,8 +36,8 @@ class Activity {
     [[nodiscard]] std::optional<double> quantile(std::string_view histogram, double share,
                                                  const base::Labels& only = {}) const;
 
-    // Requests per second that failed through the cluster's fault. Refusals of the limiter are no
-    // errors, nor is 501 for what Hamster does not implement.
+    // Returns the requests per second that failed with a server error. Throttled requests do not
+    // count, nor does 501 for what Hamster does not implement.
     [[nodiscard]] std::optional<double> error_rate() const;
     [[nodiscard]] std::set<std::string> values_of(std::string_view name,
                                                   std::string_view label) const;

@@ -1,4 +1,6 @@
-// The metrics of each disk of this node, and of its mirrors. Control loop.
+// Registers the metrics about each disk of this node, and about its mirrors: the copies of the
+// metadata on these disks. The values are read from `DiskControl` at each scrape, on the control
+// loop.
 #pragma once
 
 namespace hamster::admin {

@@ -1,6 +1,7 @@
-// When a disk will be full, from how its free space went in the last day and the last week. Only
-// lasting growth counts. Space that is taken and given back, as by a compaction, does not; nor does
-// one burst, or growth that has ended. docs/adr/0035 has the reasons. Pure.
+// Forecasts when a disk will be full, from its free space over the last day and the last week. The
+// result feeds a metric and an alarm. Only sustained growth counts: not space that is taken and
+// given back, as by a compaction, nor a single burst, nor growth that has ended. docs/adr/0035 has
+// the reasons. The caller passes the samples in; there is no I/O.
 #pragma once
 
 #include <chrono>
@@ -19,10 +20,10 @@ class DiskTrend {
     static constexpr runtime::Micros kSpan = std::chrono::days(7);
     static constexpr runtime::Micros kHorizon = std::chrono::days(365);
 
-    // `room_bytes`: what can still be written. Times never go back.
+    // Adds a sample. `room_bytes` is what can still be written. `now` must never decrease.
     void note(runtime::Time now, std::uint64_t room_bytes);
-    // At least 1. nullopt: it is not filling, not within kHorizon, or was watched for less than
-    // kLeastSpan.
+    // Returns the seconds until the disk is full, at least 1. Returns nullopt if it is not filling,
+    // will not be full within `kHorizon`, or was observed for less than `kLeastSpan`.
     [[nodiscard]] std::optional<std::uint64_t> full_in_s() const;
 
   private:

@@ -1,5 +1,7 @@
-// The last day of the main series of one node, in two rings of fixed size: a point for each 5 s of
-// the last 15 minutes, and one for each minute of the day. Only in memory. Pure.
+// An in-memory time series store for the main metrics of one node, so that the last day can be
+// shown without Prometheus. It has two ring buffers of fixed size: one point per 5 s for the last
+// 15 minutes, and one per minute for the last day. recorder.h fills it. It is lost at a restart. No
+// I/O.
 #pragma once
 
 #include <array>
@@ -16,6 +18,7 @@
 
 namespace hamster::admin {
 
+// The definition of one recorded series.
 struct KeptSeries {
     enum class Over : std::uint8_t { kSum, kMean, kMost };
     std::string_view name;
@@ -26,7 +29,7 @@ struct KeptSeries {
 };
 inline constexpr std::size_t kKeptSeries = 17;
 std::span<const KeptSeries, kKeptSeries> kept_series();
-// Whether one of them is made from this metric.
+// Returns whether a recorded series is computed from this metric.
 bool is_kept_metric(std::string_view name);
 
 class History {
@@ -39,7 +42,8 @@ class History {
         return span <= kFineSpan ? kFineStep : kStep;
     }
 
-    // What the node did until `uptime`, which never goes back. Steps without a call are gaps.
+    // Records the node's activity up to `uptime`, which must never decrease. Steps without a call
+    // are gaps.
     void note(runtime::Micros uptime, const Activity& activity);
     // Fewer points if the node has not run so long.
     [[nodiscard]] proto::HistoryReply last(std::chrono::seconds span) const;

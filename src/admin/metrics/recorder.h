@@ -1,5 +1,7 @@
-// Every 5 s it has the node's vitals measured, and adds a point to its history. It also gives the
-// node's metrics and history to whoever asks for the whole cluster. Control loop.
+// A background job that samples this node every 5 s: it takes the node's own measurements
+// (vitals.h) and adds a point to the history of its metrics (history.h). It also serves the RPCs
+// with which another node collects the metrics and histories of the whole cluster. Runs on the
+// control loop.
 #pragma once
 
 #include <string>
@@ -14,13 +16,14 @@ namespace hamster::admin {
 
 class Recorder {
   public:
-    // `node` has its parts, and outlives this. Other nodes may ask from here on.
+    // Registers the RPC handlers. `node` must have its components, and must outlive this object.
     Recorder(Backend* node, Vitals::Sources sources);
 
     void start(jobs::Group* group);
 
     [[nodiscard]] const Vitals& vitals() const { return vitals_; }
-    // MetricsRequest -> MetricsReply, and HistoryRequest -> HistoryReply, as they are sent.
+    // The RPC handlers: MetricsRequest -> MetricsReply and HistoryRequest -> HistoryReply,
+    // serialized.
     runtime::Task<Result<std::string>> answer_metrics(std::string request);
     runtime::Task<Result<std::string>> answer_history(std::string request);
 

@@ -1,4 +1,6 @@
-// The metrics of a pair of sites. All nodes of a site tell the same.
+// Registers the `hamster_site_*` gauges, which describe the replication from a first site, which
+// takes writes, to its read-only second site: role, readiness, lag and pending versions. They
+// derive from the replicated metadata, so all nodes of a site report the same values.
 #pragma once
 
 #include "admin/ops/site/site_status.h"

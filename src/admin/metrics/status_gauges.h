@@ -1,5 +1,5 @@
-// The gauges that repeat figures of the node's status. Nothing keeps them current: whoever shows
-// them calls refresh() first. Control loop.
+// The gauges that publish figures of the node's status (ops/status.h) as metrics. No background job
+// updates them: whoever renders the metrics calls refresh() first. Control loop only.
 #pragma once
 
 #include <memory>

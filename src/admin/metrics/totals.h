@@ -1,6 +1,7 @@
-// Makes one answer of what the nodes have sent. Counters and histograms are added up. A gauge is
-// added up only if the table in totals.cc says so; a figure of the whole cluster, which every node
-// repeats, is taken from one node; any other gauge has no total. Pure.
+// Aggregates the metrics that the nodes have sent into one response for the whole cluster
+// (ops/metrics.h). Counters and histograms are summed. A gauge is summed only if the table in
+// totals.cc says so; a cluster-wide figure, which every node repeats, is taken from one node; any
+// other gauge has no total. No I/O.
 #pragma once
 
 #include <chrono>
@@ -16,7 +17,7 @@ namespace hamster::admin {
 
 proto::MetricsReply reply_with(const base::MetricsSnapshot& snapshot);
 
-// Both leave the time to the caller.
+// Neither function sets the `time` of its result; the caller does.
 ClusterMetrics merge_metrics(const std::vector<FromNode<proto::MetricsReply>>& nodes);
 // Each series has span / step values. The newest points of all nodes count as the same time: no
 // clock is compared, and the error is less than a step.

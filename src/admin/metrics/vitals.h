@@ -1,6 +1,7 @@
-// What a node measures of itself: its place in Raft, stalls of RocksDB, descriptors, its clock,
-// when its certificates end, and when its disk will be full. The metrics and the node's Health show
-// the same values. Control loop.
+// Measures the state of this node: its Raft term and indexes, RocksDB write stalls, open file
+// descriptors, clock skew, the expiry of its certificates, and when a disk will be full. The same
+// values appear in the metrics and in the node's health report to the leader. `Recorder` owns it.
+// Control loop only.
 #pragma once
 
 #include <cstdint>
@@ -22,17 +23,17 @@ struct Backend;
 
 class Vitals {
   public:
-    // What Backend does not have. Pointers outlive the registry's last snapshot.
+    // The inputs that `Backend` lacks. The pointers must outlive the last snapshot of the metrics.
     struct Sources {
         const kv::Stalls* metadata_stalls = nullptr;
         const kv::Stalls* index_stalls = nullptr;
         std::function<std::uint64_t()> tls_end_ms;       // 0: no TLS
         std::uint64_t (*count_descriptors)() = nullptr;  // may block; null: not known
         std::uint64_t descriptor_limit = 0;
-        std::uint64_t reserve_bytes = 0;  // of the disk: with less, the node is full
+        std::uint64_t reserve_bytes = 0;  // a disk with less free space counts as full
     };
 
-    // `node` has its parts, and outlives this.
+    // `node` must have its components, and must outlive this object.
     Vitals(Backend* node, Sources sources);
 
     // To be called every few seconds.
@@ -45,7 +46,7 @@ class Vitals {
     void collect_times();
     void measure_clock();
     void measure_disks();
-    // Of the disk that is full first.
+    // Returns the forecast for the disk that will be full first.
     [[nodiscard]] std::optional<std::uint64_t> full_in_s() const;
     void measure_stalls();
     [[nodiscard]] std::optional<std::int64_t> clock_ahead_ms() const;

@@ -26,7 +26,8 @@ namespace {
 using iam::Outcome;
 using proto::Entity;
 
-// What users of the command line begin with. It is shown like a policy, but no document can say it.
+// The right that a user created on the command line starts with. It is shown like a policy, but no
+// policy document can express it.
 constexpr std::string_view kOwnBuckets = "ownbuckets";
 
 // What one try of a change works with.
@@ -284,7 +285,8 @@ Outcome<> plan_provider(AccessChange& change, const ProviderRequest& request) {
     TRY_ASSIGN(const auto old, change.view->entity(Entity::PROVIDER, provider.name()));
     if (old && old->issuer() == provider.issuer()) provider = *old;
     TRY(iam::check_place(*change.view, provider));
-    // Who approves a provider approves no client that somebody else has put there unseen.
+    // Approving a provider must not also approve a client that somebody else has configured there
+    // unnoticed.
     const bool approves = iam::is_root_or_socket(request.caller);
     if (approves && !provider.is_approved() && !request.sign_on.client_id) provider.clear_sign_in();
     if (approves && !provider.is_approved()) provider.clear_token_rules();
@@ -316,7 +318,8 @@ Outcome<> plan_provider(AccessChange& change, const ProviderRequest& request) {
                             open.front(), iam::kCloseOpenRole));
         }
     }
-    // Nodes send requests to an approved provider. Any name may lead into their own network.
+    // Nodes send requests to an approved provider, and any host name may resolve into their own
+    // network.
     if (approves) provider.set_is_approved(true);
     change.answer.note = provider.is_approved()
                              ? "Trust policies name it as " + s3::arn_of(provider)

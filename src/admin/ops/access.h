@@ -1,5 +1,7 @@
-// Admin operations on policies, groups and OpenID providers. They follow the same rules as the IAM
-// API, which also judge a name that is missing.
+// The admin operations on IAM policies, groups and OpenID Connect providers: their JSON messages
+// (fields.h) and handlers. They apply the same validation as the IAM API, which also rejects a
+// missing name, and the same check against privilege escalation. The handlers run on the control
+// loop, after dispatch() has authorized the caller.
 #pragma once
 
 #include <optional>
@@ -11,10 +13,10 @@
 
 namespace hamster::admin {
 
-// Stored or built in, by its name or its ARN.
+// Finds a stored or built-in policy by its name or its ARN.
 iam::Outcome<proto::Entity> managed_policy_named(const meta::View& view, const std::string& name);
 
-// The answer to a change.
+// The response to a change.
 struct Noted {
     std::optional<std::string> note{};  // a consequence that the operator should know of
     Fields fields() { return {{"note", &note}}; }
@@ -108,7 +110,7 @@ struct ProviderInfo {
     std::string arn{};
     std::vector<std::string> audiences{};
     bool approved = false;
-    std::string keys{};  // fetched or given
+    std::string keys{};  // "fetched" from the provider, or "given" by the operator
     std::optional<SignOnInfo> sign_on{};
     TokenRules token_rules{};
     Fields fields() {

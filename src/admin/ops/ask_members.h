@@ -1,4 +1,7 @@
-// Asks all members at once, without a leader. One that does not answer in time is named.
+// Sends one RPC to all members of the cluster in parallel and collects their replies
+// (scatter-gather). The operations for metrics, jobs, traces and the bug report use it. It needs no
+// Raft leader. A member that does not reply in time does not fail the call: its entry says why the
+// reply is missing.
 #pragma once
 
 #include <boost/json/parse.hpp>
@@ -17,24 +20,26 @@ namespace hamster::admin {
 template <class Reply>
 struct FromNode {
     std::string name;
-    std::string silent;  // why there is no reply; empty: there is one
+    std::string silent;  // why there is no reply; empty if there is one
     Reply reply;
 };
 
 struct MembersQuestion {
     rpc::Method method;
-    std::string_view since;  // the first release that answers it
+    std::string_view since;  // the first release that supports the method
     std::string payload{};
     std::string only{};  // the name of a member; empty: all
-    // Short, because `top` waits so long for each frame while a node hangs.
+    // The timeout. It is short, because each frame of `hamster top` takes this long while a node
+    // hangs.
     std::chrono::seconds within{2};
 };
 
-// Ordered by name. `own` is the answer of this node.
+// Returns the replies ordered by node name. `own` computes this node's reply. Fails with
+// `kNotFound` if `only` names no member.
 runtime::Task<Result<std::vector<FromNode<std::string>>>> ask_members(
     ClusterCall* node, MembersQuestion question, runtime::Task<Result<std::string>> own);
 
-// For a reply that is a message of fields.h.
+// Decodes a reply that is a JSON message (fields.h).
 template <class Reply>
 FromNode<Reply> json_reply(const FromNode<std::string>& sent) {
     if (!sent.silent.empty()) return {sent.name, sent.silent, {}};

@@ -1,5 +1,7 @@
-// Admin operations of `hamster backup-metadata`. The node writes a copy of its metadata into its
-// data directory; the caller waits for it, takes it away, and then says that it is kept.
+// The admin operations behind `hamster backup-metadata`. start_backup() has the node write a copy
+// of its metadata into its data directory (admin/metadata_backup.h). The client polls get_backup(),
+// takes the file away, and then calls note_backup_kept(), so that the cluster remembers its newest
+// backup and can warn when that is outdated. Only the control socket may call them.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +17,7 @@ runtime::Task<Result<Nothing>> start_backup(BackupCall* node, Nothing request);
 
 struct BackupFile {
     std::string file{};           // in the data directory
-    std::uint64_t log_entry = 0;  // the last one in it
+    std::uint64_t log_entry = 0;  // the last Raft log entry in the backup
     std::string time{};
     Fields fields() { return {{"file", &file}, {"log_entry", &log_entry}, {"time", &time}}; }
 };
@@ -33,17 +35,17 @@ struct KeptRequest {
     Fields fields() { return {{"log_entry", &log_entry, kRequired}}; }
 };
 struct BackupNoted {
-    bool noted = false;  // the cluster remembers it; false below level 7
+    bool noted = false;  // the cluster remembers it; false below format level 7
     Fields fields() { return {{"noted", &noted}}; }
 };
 runtime::Task<Result<BackupNoted>> note_backup_kept(BackupCall* node, KeptRequest request);
 
-// The newest backup, and since when it has been out of date in each of three ways.
+// The newest backup, and since when each of three kinds of change has made it outdated.
 struct BackupStatus {
     std::string time{};
     std::string node{};
     std::uint64_t log_entry = 0;
-    bool fits = false;
+    bool fits = false;  // no object has been rewritten since the backup
     std::optional<std::string> objects_rewritten{};
     std::optional<std::string> master_key_changed{};
     std::optional<std::string> secret_changed{};
@@ -57,7 +59,7 @@ struct BackupStatus {
                 {"secret_changed", &secret_changed, kOrNull}};
     }
 };
-// nullopt: no backup is known.
+// Returns nullopt if no backup is known.
 std::optional<BackupStatus> backup_status(const meta::View& view);
 
 }  // namespace hamster::admin

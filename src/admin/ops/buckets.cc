@@ -181,7 +181,7 @@ Result<proto::Command> plan_deletion(const Call& node, const meta::View& view,
     return command;
 }
 
-// These commands are refused without a text when another request has come first.
+// These commands are refused without an error text when they lose a race with another request.
 runtime::Task<Result<void>> commit_or_explain(Call* node, proto::Command command) {
     auto proposed = co_await node->changes()->propose(std::move(command));
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);

@@ -1,7 +1,8 @@
-// Admin operations that make, list and delete buckets, so that a first store needs no S3 client.
+// The admin operations that create, list and delete buckets, so that a new store can be set up
+// without an S3 client.
 //
-// They do what CreateBucket and DeleteBucket of S3 do. A caller over the network needs the admin
-// action, and also the permission of S3 for the same change.
+// They do what S3's CreateBucket and DeleteBucket do. A caller over the network needs the admin
+// action, and also the S3 permission for the same change.
 #pragma once
 
 #include <cstdint>
@@ -39,7 +40,7 @@ struct BucketInfo {
     }
 };
 
-// With what an application must be told to reach them.
+// A page of buckets, with the endpoint and region that an application needs to reach them.
 struct BucketPage {
     std::vector<BucketInfo> buckets{};
     std::optional<std::string> next{};

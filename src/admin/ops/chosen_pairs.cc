@@ -45,7 +45,8 @@ Result<void> check_chosen_id(std::string_view id) {
                                             meta::kTemporaryKey));
 }
 
-// A revoked pair that is set again has a stop, which ends its old links.
+// A revoked pair that is set again gets a `stopped_ms`, which invalidates its old presigned URLs.
+// This waits until that time has passed.
 Task<void> outwait_old_links(UsersCall* node, std::string id) {
     const auto key = node->metadata->here().credential(id).value_or(std::nullopt);
     if (key) co_await iam::outwait_stop(&node->control->clock, key->stopped_ms());

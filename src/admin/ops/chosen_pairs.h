@@ -1,8 +1,10 @@
-// Users and keys with a key pair that the caller brings, so that applications keep theirs. A chosen
-// id never replaces a key, and inherits nothing from a revoked key that had the same id.
+// The admin operations that create a user or an access key with a key pair that the caller
+// supplies, so that migrated applications can keep their credentials. A chosen id never replaces an
+// existing key, and inherits nothing from a revoked key that had the same id.
 //
-// They have routes of their own: an older node refuses those, where it would ignore new fields and
-// make a random pair. The rows are those of any other key, so older nodes accept the pair.
+// They have routes of their own because a node of an older release refuses an unknown route,
+// whereas it would ignore new fields and generate a random pair. The stored rows are those of any
+// other key, so older nodes accept the pair.
 #pragma once
 
 #include <optional>
@@ -51,13 +53,14 @@ struct ChosenKey {
     }
 };
 
-// Whether a key may have this id and this secret. Any thread.
+// Checks the form and the strength of the pair, and that the id is not root's. Any thread.
 Result<void> check_chosen_pair(const UsersCall& node, const iam::KeyPair& pair);
 Result<void> check_chosen_pair(const RootPairs& root, bool allows_weak, const iam::KeyPair& pair);
-// Before a key gets a chosen id. It fails if a key has it.
+// Call it before a key gets a chosen id. Revokes the temporary keys that are left from an earlier
+// key with this id. Fails if a key has the id now.
 runtime::Task<Result<void>> clear_key_id(UsersCall* node, std::string id);
-// Before a user is made: ends what policies give to an earlier one of this name. It answers a
-// warning if there is any.
+// Call it before a user is created, so that it does not inherit what policies grant to an earlier
+// user of this name. Returns a warning if there are such grants.
 runtime::Task<Result<std::optional<std::string>>> clear_user_name(UsersCall* node, std::string name,
                                                                   Caller caller);
 

@@ -1,4 +1,8 @@
-// The cluster's part of the status: its members and its layout, as the leader sees them.
+// The cluster-wide part of `hamster status`, as the Raft leader sees it: the members with their
+// health and repair backlog, the layout that places shards on disks, and how many failures the
+// objects survive. Any node gets it from the leader; if no leader responds, the result holds the
+// error. The structs are JSON messages of the admin API (fields.h) and the input of the alarm
+// rules. admin/descriptions/cluster.h documents their fields.
 #pragma once
 
 #include <cstdint>
@@ -21,13 +25,13 @@ struct ShardBacklog {
     Fields fields() { return {{"shards", &shards}, {"bytes", &bytes}}; }
 };
 
-// What the reconciler of one member has to do, and has done.
+// The backlog and the progress of one member's repair work (the reconciler).
 struct RepairStatus {
     ShardBacklog missing{};
     ShardBacklog moving{};
     ShardBacklog damaged{};
-    ShardBacklog extra{};                // other nodes have them by now, and they go soon
-    std::optional<ShardBacklog> held{};  // all that lies on the member; null: an older release
+    ShardBacklog extra{};                // other nodes have them by now; deleted here soon
+    std::optional<ShardBacklog> held{};  // all shards on the member; null from an older release
     std::uint64_t beyond_repair = 0;
     std::uint64_t degraded_objects = 0;
     std::uint64_t restored_shards = 0;
@@ -36,7 +40,7 @@ struct RepairStatus {
     std::uint64_t seconds_left = 0;
     std::uint32_t scrub_percent = 0;
     std::uint64_t scrub_passes = 0;
-    std::uint32_t unchecked_percent = 0;  // of its shards, not looked for since its start
+    std::uint32_t unchecked_percent = 0;  // of its shards, not verified since its start
     Fields fields() {
         return {{"missing", &missing},
                 {"moving", &moving},
@@ -55,8 +59,8 @@ struct RepairStatus {
     }
 };
 
-// What a member has noticed and measured of itself, for the alarms about it. Texts are empty, and
-// numbers 0 or null, where there is nothing to say.
+// What a member has detected and measured in itself; the input of the alarms about it. Texts are
+// empty, and numbers 0 or null, where there is nothing to report.
 struct MemberVitals {
     std::string not_ready{};  // why clients get 503 there; not while it starts or stops
     std::string disk_degraded{};
@@ -65,7 +69,7 @@ struct MemberVitals {
     std::string recovered_to{};
     std::string other_cluster{};
     bool development = false;
-    // These four: in the last 24 hours.
+    // The counts from here to `wrong_stripes` are for the last 24 hours.
     std::uint64_t corrupt_slices = 0;
     std::uint64_t missing_slices = 0;
     std::uint64_t damaged_files = 0;
@@ -73,7 +77,7 @@ struct MemberVitals {
     std::string less_redundancy{};
     std::uint64_t failed_writes = 0;
     std::uint64_t wrong_stripes = 0;
-    std::uint64_t lacking_seconds = 0;  // objects have lacked shards, and it has restored none
+    std::uint64_t lacking_seconds = 0;  // how long shards are missing and none was repaired
     std::uint64_t shedding_seconds = 0;
     std::uint64_t stalled_ms = 0;  // of the last minute
     std::uint64_t clock_ahead_ms = 0;
@@ -81,15 +85,16 @@ struct MemberVitals {
     std::uint64_t open_descriptors = 0;
     std::uint64_t descriptor_limit = 0;
     std::optional<std::uint64_t> disk_full_in_seconds{};
-    // Until the certificates end; 0: it has ended.
+    // Seconds until the certificates expire; 0 means expired.
     std::optional<std::uint64_t> tls_seconds_left{};
     std::optional<std::uint64_t> certificate_seconds_left{};
     std::optional<std::uint64_t> ca_seconds_left{};
-    // It was set back in time: "lacks_entries", "lacks_shards", or for a day "caught_up".
+    // Not empty if its disk was rolled back, as by restoring a VM snapshot: "lacks_entries",
+    // "lacks_shards", or for a day afterwards "caught_up".
     std::string set_back{};
     std::string set_back_found_by{};
     std::string set_back_found_at{};
-    std::vector<std::string> parted_from{};  // members that have committed other changes
+    std::vector<std::string> parted_from{};  // members whose committed log diverges
     std::vector<std::string> stalled_jobs{};
     Fields fields() {
         return {{"not_ready", &not_ready},
@@ -125,7 +130,7 @@ struct MemberVitals {
     }
 };
 
-// The optional fields are null until the leader has heard them from the member.
+// The optional fields are null until the member has reported them to the leader.
 struct MemberStatus {
     std::string node{};
     std::string node_id{};
@@ -133,7 +138,7 @@ struct MemberStatus {
     bool leader = false;
     std::string state{};  // up, degraded, draining, drained or down
     std::uint64_t silent_ms = 0;
-    std::uint64_t lag = 0;  // entries of the log
+    std::uint64_t lag = 0;  // in entries of the Raft log
     std::string address{};
     std::string s3{};
     std::string host{};
@@ -151,19 +156,19 @@ struct MemberStatus {
     std::uint64_t corrupt_slices = 0;
     std::uint64_t blobs = 0;  // that only this member holds
     bool leaving = false;
-    std::uint32_t slots = 0;
-    std::uint32_t slots_owed = 0;  // that have moved away, but are not copied yet
+    std::uint32_t slots = 0;       // its places for shards in the layout
+    std::uint32_t slots_owed = 0;  // assigned elsewhere, but not copied yet
     std::string needed{};          // why it cannot be removed yet, although it is drained
     std::optional<RepairStatus> repair{};
-    std::string replaces{};  // the member whose place it takes
-    bool holds_level = false;
+    std::string replaces{};    // the member whose place it takes
+    bool holds_level = false;  // its operator keeps the format level from rising
     std::optional<std::uint64_t> uptime_seconds{};
     std::optional<std::uint64_t> seconds_since_join{};
     std::optional<std::uint64_t> disk_total_bytes{};
     std::string refusal{};                 // why it takes no new shards
     bool wants_metadata = false;           // it waits for the metadata of the others
     std::optional<MemberVitals> vitals{};  // null also if it runs a release before 0.8.0
-    // Why clients get no answers there, also while it starts or stops. Null: an older release.
+    // Why it does not serve clients, also while it starts or stops. Null from an older release.
     std::optional<std::string> not_serving{};
     std::vector<DiskStatus> disks{};
     std::optional<MirrorStatus> mirrors{};
@@ -212,10 +217,10 @@ struct MemberStatus {
                 {"mirrors", &mirrors, kOrNull}};
     }
 };
-// Fills in what a member says about itself. `now_ms`: by the clocks of the cluster.
+// Fills in `member` from its health report. `now_ms` is the time by the clocks of the cluster.
 void add_health(const proto::Health& health, std::uint64_t now_ms, MemberStatus* member);
 
-// Two members that run, of which one is not known to reach the other.
+// Two running members, of which one is not known to have a connection to the other.
 struct MissingLink {
     std::string from{};
     std::string to{};
@@ -258,7 +263,7 @@ struct LeaderView {
     }
 };
 
-// One of the two: the error, if no leader answers.
+// Has either the leader's view or, if no leader responds, the error.
 struct ClusterStatus {
     std::optional<std::string> error{};
     std::optional<LeaderView> view{};
@@ -266,7 +271,8 @@ struct ClusterStatus {
 };
 
 runtime::Task<ClusterStatus> cluster_status(const ClusterCall* node);
-// On the leader this walks no garbage: `stored` of the layout is empty while it is still counting.
+// A cheaper form for the alarms: on the leader it does not scan the garbage, so
+// LayoutStatus::stored is empty while the leader is still counting.
 runtime::Task<ClusterStatus> cluster_status_for_alarms(const ClusterCall* node);
 
 }  // namespace hamster::admin

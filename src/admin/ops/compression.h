@@ -1,4 +1,7 @@
-// Admin operations on which new objects are compressed. Without a bucket they mean the cluster.
+// The admin operations that show and set whether new objects are compressed. The mode is set for
+// one bucket or, if the request names no bucket, as the cluster's default. The mode "on" leaves
+// encrypted objects uncompressed, "also-encrypted" includes them, and "default" makes a bucket use
+// the cluster's mode.
 #pragma once
 
 #include <optional>
@@ -13,10 +16,10 @@ namespace hamster::admin {
 
 struct CompressionState {
     std::optional<std::string> bucket{};
-    std::string mode{};  // in force
-    bool follows_cluster = false;
+    std::string mode{};            // the effective mode
+    bool follows_cluster = false;  // the bucket has no mode of its own
     std::string cluster_mode{};
-    bool encrypts = false;
+    bool encrypts = false;  // new objects are encrypted, so "on" compresses none
     Fields fields() {
         return {{"bucket", &bucket},
                 {"mode", &mode},

@@ -16,11 +16,12 @@ using runtime::Task;
 
 namespace {
 
-// After the last refusal.
+// How long the alarm lasts after the last refusal.
 constexpr std::uint64_t kSecondSenderAlarmMs = 10 * meta::kBatonRefusalEveryMs;
 constexpr runtime::Micros kMemberConfirmsWithin = std::chrono::seconds(5);
 
-// Each receiver then takes this cluster instead of the one that it has heard last.
+// After this command, each receiver of replicas accepts this cluster in place of the sender that it
+// last had.
 Task<Result<void>> commit_move(ClusterCall* node) {
     if (node->metadata->level() < meta::kHasSitesFrom) co_return Result<void>{};
     const auto view = co_await node->metadata->view();
@@ -92,12 +93,13 @@ Task<Result<ConfirmedMove>> confirm_move(ClusterCall* node, Nothing /*request*/)
     CO_TRY(guard->may_confirm());
     const rpc::Provenance before = guard->provenance();
     const auto committed = co_await commit_move(node);
-    // An isolated member may have no leader until it is let in again.
+    // An isolated member may have no leader until its isolation ends, so there a failed commit is
+    // no error.
     if (before != rpc::Provenance::kIsolated || !node->cluster->links().has_others()) {
         CO_TRY(committed);
     }
     ConfirmedMove answer{.was_copy = before != rpc::Provenance::kOriginal};
-    // The others first: isolated ones would not listen to this node afterwards.
+    // Notify the others first: isolated ones would not accept this node's requests afterwards.
     if (answer.was_copy) answer.not_told = co_await tell_members_of_move(node->cluster);
     const auto confirmed = co_await guard->confirm_move();
     CO_TRY(confirmed);

@@ -1,5 +1,7 @@
-// Copies of a store (docs/adr/0069): what the status says of them, and the operation by which the
-// operator says that this store is the real one.
+// The status and the admin operation for a node that was started from a copy of a data directory.
+// Such a node has the addresses and secrets of the original, so it holds back whatever it would
+// send to other systems, such as replicas, webhook events and audit files (docs/adr/0069). With
+// confirm_move(), the operator declares that the store has moved and this copy is the real one.
 #pragma once
 
 #include <cstdint>
@@ -12,13 +14,15 @@
 
 namespace hamster::admin {
 
-// `status`: all the rest of it. Nullopt: the node is an original.
+// `status` is the rest of the node's status. Returns nullopt if the node is not a copy.
 std::optional<CopyStatus> copy_status(const Backend& node, const NodeStatus& status);
+// Lists the recent cases in which replication was refused because two senders claim to be one
+// cluster. They are detected by the fencing token (`Baton` in the schema).
 Result<std::vector<SecondSender>> second_senders(const meta::View& view, std::uint64_t now_ms);
 
 struct ConfirmedMove {
     bool was_copy = false;
-    std::vector<std::string> not_told{};  // members, each with the reason
+    std::vector<std::string> not_told{};  // members that were not notified, with the reasons
     Fields fields() { return {{"was_copy", &was_copy}, {"not_told", &not_told}}; }
 };
 runtime::Task<Result<ConfirmedMove>> confirm_move(ClusterCall* node, Nothing request);

@@ -1,5 +1,7 @@
-// What survives how many more failures: as a part of the status, and as metrics. One "object" here
-// is one blob: the body of a PUT or of a part. Copies that share it count once.
+// Reports how much of the stored data survives how many further failures of disks, nodes, hosts or
+// zones, as a part of the cluster status and as metrics. The Raft leader does the counting
+// (`DurabilityKeeper`). One "object" here is one blob: the body of a PUT or of a multipart part.
+// Copies that share a blob count once.
 #pragma once
 
 #include <cstdint>
@@ -20,37 +22,38 @@ struct StoredAmount {
     Fields fields() { return {{"objects", &objects}, {"bytes", &bytes}}; }
 };
 
-// Of disks, of nodes, of hosts or of zones.
+// The counts for one kind of failure domain: disks, nodes, hosts or zones.
 struct DomainDurability {
-    std::vector<StoredAmount> survives{};  // no more failure, one, two or more
-    std::uint32_t planned = 0;             // what new objects survive while all nodes are up
+    std::vector<StoredAmount> survives{};  // data that survives 0, 1, and 2 or more failures
+    std::uint32_t planned = 0;  // failures that new objects survive while all nodes are up
     Fields fields() { return {{"survives", &survives}, {"planned", &planned}}; }
 };
 
 struct DurabilityCounts {
-    StoredAmount unreadable{};  // in none of the domains
+    StoredAmount unreadable{};  // unreadable now; not included in the counts below
     DomainDurability nodes{};
     DomainDurability hosts{};
     DomainDurability zones{};
-    bool worst_case = false;                  // shards that may be there were counted as absent
-    std::optional<DomainDurability> disks{};  // with four amounts; absent: each node has one
+    bool worst_case = false;  // shards that may be there were counted as absent
+    // Has four amounts: 0, 1, 2, and 3 or more failures. Absent if each node has one disk.
+    std::optional<DomainDurability> disks{};
     Fields fields() {
         return {{"unreadable", &unreadable}, {"nodes", &nodes},           {"hosts", &hosts},
                 {"zones", &zones},           {"worst_case", &worst_case}, {"disks", &disks}};
     }
 };
 
-// One of the two.
+// Exactly one of the two fields is set.
 struct DurabilityStatus {
     std::optional<std::string> unknown{};  // why there are no counts
     std::optional<DurabilityCounts> counts{};
     Fields fields() { return {{"unknown", &unknown}, flattened(&counts)}; }
 };
 
-// Nullopt: the leader is of a release that does not count.
+// Returns nullopt if the leader runs a release that does not count.
 std::optional<DurabilityStatus> durability_status(const proto::ClusterStatus& status);
 
-// The keeper outlives every reading of the metrics.
+// Registers the gauges. `keeper` must outlive every scrape of the metrics.
 void export_durability(const cluster::DurabilityKeeper* keeper, base::Metrics* metrics);
 
 }  // namespace hamster::admin

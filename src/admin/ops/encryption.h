@@ -1,5 +1,6 @@
-// The admin operation of `hamster encrypt`: whether all new objects of the cluster are encrypted,
-// and the work of encrypting those that are there already.
+// The admin operation behind `hamster encrypt`. It switches server-side encryption of all new
+// objects in the cluster on or off. It also starts ("existing"), polls ("look") and stops the
+// background work that encrypts the objects that are already stored.
 #pragma once
 
 #include <optional>
@@ -17,7 +18,7 @@ struct EncryptionRequest {
 };
 struct Encryption {
     bool on = false;
-    std::optional<bool> running{};  // this and the rest: not after `on` and `off`
+    std::optional<bool> running{};  // this and `left` are absent after "on" and "off"
     std::optional<WorkLeft> left{};
     Fields fields() { return {{"on", &on}, {"running", &running}, flattened(&left)}; }
 };

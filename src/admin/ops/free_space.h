@@ -1,7 +1,7 @@
-// How many more bytes of objects the store takes. Pure.
+// Estimates how many more bytes of objects the cluster can store, for the status. No I/O.
 //
-// The free space of the disks says too much: parity takes its share, each disk keeps a reserve, and
-// writes fail as soon as the first disk is full, however empty the others are.
+// The free space of the disks overstates that: parity takes its share, each disk keeps a reserve,
+// and writes fail as soon as the first disk is full, however empty the others are.
 #pragma once
 
 #include <cstdint>
@@ -13,8 +13,9 @@
 
 namespace hamster::admin {
 
-// An estimate for large objects in `profile`; small ones are kept as copies, and take more. Disks
-// that do not answer are left out. Nullopt: none answers.
+// The estimate is for large objects with the erasure coding `profile`; small ones are stored as
+// full copies and take more. Disks that report no free space figure are left out. Returns nullopt
+// if none reports one.
 std::optional<std::uint64_t> bytes_that_fit(std::span<const MemberStatus> members,
                                             placement::Profile profile);
 

@@ -1,5 +1,8 @@
-// Second histories (docs/adr/0117): the operation that lists, restores and discards them. The work
-// can take long, so it runs in a job of the node, and the caller polls with "look".
+// The admin operation that lists, restores and discards "second histories". A second history is a
+// diverged copy of the metadata that a node has found beside the one in use, for example on a disk
+// that returns after a recovery. It can hold acknowledged objects that the store lacks
+// (docs/adr/0117). The work can take long, so it runs as a background job and the client polls with
+// the action "look".
 #pragma once
 
 #include <cstdint>
@@ -15,7 +18,7 @@ namespace hamster::admin {
 struct ResolveRequest {
     static constexpr std::string_view kActions[] = {"look", "compare", "restore", "discard"};
     std::string action = "look";
-    std::string path{};  // empty: all of this node
+    std::string path{};  // of one history; empty means all of this node
     Fields fields() { return {Field("do", &action).one_of(kActions), {"path", &path}}; }
 };
 
@@ -42,7 +45,7 @@ struct HistoryReport {
     static constexpr std::string_view kNeedsRestart = "needs_restart";
     static constexpr std::string_view kRestored = "restored";
     static constexpr std::string_view kDiscarded = "discarded";
-    // Of each list, so that an answer stays within a few megabytes.
+    // The limit for each list, so that a response stays within a few megabytes.
     static constexpr std::size_t kMostListed = 1000;
 
     std::string path{};
@@ -75,14 +78,15 @@ struct HistoryAnswer {
     }
 };
 
-// Implemented by the node. Control loop.
+// The work on second histories, implemented by the node. Control loop only.
 class HistoryControl {
   public:
     virtual ~HistoryControl() = default;
-    // kConflict: an earlier request is still being worked on. kNotFound: no history has the path.
+    // Starts the work. Fails with `kConflict` while an earlier request is in progress, and with
+    // `kNotFound` if no history has the path.
     virtual Result<void> begin(ResolveRequest request, proto::Caller caller) = 0;
     [[nodiscard]] virtual HistoryAnswer report() const = 0;
-    // Those of all members that wait for the operator, or are being compared.
+    // Returns the histories of all members that wait for the operator or are being compared.
     [[nodiscard]] virtual std::vector<HistoryNotice> notices() const = 0;
 };
 

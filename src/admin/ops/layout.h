@@ -1,5 +1,7 @@
-// Admin operations on the layout: draining a node, storing objects anew, choosing the profile.
-// Also the part of the status that describes the layout. The leader decides all of them.
+// The admin operations on the layout, the table that assigns shards to disks: draining a node,
+// choosing the erasure coding profile ("4+2" is 4 data and 2 parity shards), and re-encoding stored
+// objects in the current profile (optimize()). The Raft leader decides all of them. This file also
+// has the part of the cluster status that describes the layout.
 #pragma once
 
 #include <cstdint>
@@ -14,10 +16,11 @@
 
 namespace hamster::admin {
 
-// A profile, and what it means if it is one that can be chosen.
+// A profile, with its efficiency and fault tolerance if it is one that can be chosen.
 struct ProfileInfo {
     std::string profile{};  // "4+2"
-    // What large objects can fill on these nodes. Without the bytes: on equal ones.
+    // How much of these nodes large objects can fill. Without `usable_bytes`, the percentage
+    // assumes nodes of equal size.
     std::optional<std::uint32_t> usable_percent{};
     std::optional<std::uint64_t> usable_bytes{};
     std::optional<std::string> survives{};  // "any 2 nodes"
@@ -29,7 +32,7 @@ struct ProfileInfo {
     }
 };
 
-// How many can be lost at once.
+// How many failure domains of each kind can be lost at once.
 struct Tolerance {
     std::uint32_t nodes = 0;
     std::uint32_t hosts = 0;
@@ -67,7 +70,7 @@ struct ReencodeStatus {
     }
 };
 
-// What stays empty of a disk when another one is full.
+// The space of a disk that is still unused when the first other disk is full.
 struct UnusedCapacity {
     std::string node{};
     std::uint64_t bytes = 0;
@@ -78,8 +81,8 @@ struct UnusedCapacity {
 struct LayoutStatus {
     ProfileInfo current{};  // of new objects
     std::uint64_t version = 0;
-    std::uint32_t width = 0;
-    std::string pinned{};  // the profile that the operator chose; empty: none
+    std::uint32_t width = 0;  // the slots (places for shards) of one partition
+    std::string pinned{};     // the profile that the operator chose; empty: none
     std::optional<Tolerance> tolerates{};
     std::uint32_t slots_moving = 0;
     bool degraded = false;
@@ -87,7 +90,7 @@ struct LayoutStatus {
     std::optional<ReencodeStatus> reencode{};
     std::string hindrance{};  // what the layout waits for
     std::vector<UnusedCapacity> unused{};
-    std::optional<std::uint64_t> fits_bytes{};  // free_space.h
+    std::optional<std::uint64_t> fits_bytes{};  // see free_space.h
     Fields fields() {
         return {
             flattened(&current),       {"version", &version},     {"width", &width},
@@ -103,6 +106,7 @@ struct DrainRequest {
     bool agreed = false;
     Fields fields() { return {{"node", &node, kRequired}, {"agreed", &agreed}}; }
 };
+// The consequences of a drain, which the operator must confirm with `agreed`.
 struct DrainQuestion {
     ProfileInfo now{};
     ProfileInfo then{};
@@ -133,8 +137,8 @@ struct Drain {
                 {"draining", &draining}, {"warning", &warning, kIfSet}, {"question", &question}};
     }
 };
-// If the drain changes the profile and nobody has agreed, nothing is done, and a question comes
-// back.
+// If the drain would change the profile and the request lacks `agreed`, nothing is done and the
+// response has a `question`.
 runtime::Task<Result<Drain>> drain_node(ClusterCall* node, DrainRequest request);
 
 struct Undrain {
@@ -145,7 +149,7 @@ struct Undrain {
 };
 runtime::Task<Result<Undrain>> undrain_node(ClusterCall* node, NodeRequest request);
 
-// How far the work of storing objects anew is.
+// The progress of re-encoding.
 struct WorkLeft {
     std::uint64_t bytes_at_start = 0;
     std::uint64_t blobs_left = 0;
@@ -164,7 +168,7 @@ struct OptimizeRequest {
 };
 struct Optimizing {
     bool running = false;
-    std::optional<std::string> profile{};  // this and the rest: not after a stop
+    std::optional<std::string> profile{};  // this and `left` are absent after a stop
     std::optional<WorkLeft> left{};
     Fields fields() { return {{"running", &running}, {"profile", &profile}, flattened(&left)}; }
 };
@@ -177,7 +181,7 @@ struct ProfileRequest {
 };
 struct NewProfile {
     ProfileInfo info{};
-    bool chosen = false;  // false: it follows the number of nodes
+    bool chosen = false;  // false: the profile is chosen automatically
     Fields fields() { return {flattened(&info), {"chosen", &chosen}}; }
 };
 runtime::Task<Result<NewProfile>> set_profile(ClusterCall* node, ProfileRequest request);

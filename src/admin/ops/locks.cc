@@ -88,7 +88,8 @@ std::string_view source_text(const proto::Recovery& recovery) {
     return recovery.source() == proto::Recovery::CHECKPOINT ? "checkpoint" : "store";
 }
 
-// Also the rollbacks from before the bucket had object lock: they may have cost it just that.
+// Includes the rollbacks from before the bucket had object lock: such a rollback may have undone
+// the enabling of the lock itself.
 Result<BucketHold> hold_of(const meta::View& view, const base::BucketId& bucket) {
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
     TRY_ASSIGN(const proto::BucketCounters counters, view.counters(bucket));

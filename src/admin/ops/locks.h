@@ -1,5 +1,9 @@
-// Admin operations on object lock: the report for auditors, the release of a bucket after the
-// metadata went back, letting locks count time that the clocks leapt over, and resetting dates.
+// The admin operations on S3 Object Lock:
+// - the retention report of a bucket, for auditors;
+// - showing and releasing the hold on a bucket. After the metadata was recovered to an older state,
+//   locks may have been lost, so no version can be deleted until the operator releases the bucket;
+// - accepting a forward jump of the clocks, which does not count towards retention until then;
+// - resetting the dates of new objects if they are ahead of the clocks.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +17,7 @@
 
 namespace hamster::admin {
 
-// The metadata went back at `time` to its state of `to`.
+// At `time`, the metadata was rolled back to its state as of `to`.
 struct Rollback {
     std::optional<std::string> time{};
     std::optional<std::string> to{};
@@ -49,7 +53,7 @@ struct LockedVersion {
     std::optional<std::string> retention_since{};
     bool legal_hold = false;
     std::optional<std::string> legal_hold_since{};
-    bool dated_ahead = false;
+    bool dated_ahead = false;  // its retention was set at a date still in the future
     Fields fields() {
         return {{"key", &key},
                 {"version_id", &version_id},
@@ -94,12 +98,13 @@ struct RetentionRequest {
     std::string bucket{};
     Fields fields() { return {{"after", &after}, {"bucket", &bucket, kRequired}}; }
 };
-// A page may be empty and still have a next one. Only the last has the bypasses and the hold.
+// A page may be empty and still have a next one. Only the last page has `bypasses` and `hold`.
 struct RetentionPage {
     std::vector<LockedVersion> versions{};
     std::optional<std::vector<Bypass>> bypasses{};
     std::optional<BucketHold> hold{};
-    std::optional<std::string> default_cut_to{};  // max-retention, if the default is longer
+    // The setting max-retention, if it shortens the bucket's default retention.
+    std::optional<std::string> default_cut_to{};
     std::optional<VersionCursor> next{};
     Fields fields() {
         return {{"versions", &versions, kRequired, "the node's answer names no versions"},
@@ -136,8 +141,8 @@ struct DatesReset {
                 {"lock_buckets", &lock_buckets}};
     }
 };
-// Changes nothing if dates are not ahead. kConflict: the clocks do not show `time`, a restore is
-// running, or locks have counted beyond it.
+// Changes nothing if dates are not ahead. Fails with `kConflict` if the clocks do not show `time`,
+// if a restore is running, or if locks have already counted beyond `time`.
 runtime::Task<Result<DatesReset>> reset_dates(Call* node, TimeRequest request);
 
 }  // namespace hamster::admin

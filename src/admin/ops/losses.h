@@ -1,5 +1,7 @@
-// Admin operations on lost versions: putting one back from a file, accepting its loss, and the
-// record of both, which is kept for good.
+// The admin operations on lost object versions, of which too few shards are left to read them. The
+// operator can put a version back from a file, which is uploaded in pieces and checked against the
+// version, or can accept its loss. Both outcomes are recorded permanently, and list_losses() shows
+// these records. Only the control socket may put back or accept.
 #pragma once
 
 #include <cstddef>
@@ -57,12 +59,12 @@ struct LossPage {
 runtime::Task<Result<LossPage>> list_losses(RepairCall* node, LossesRequest request);
 
 struct AcceptedLoss {
-    std::string accepted{};  // when
+    std::string accepted{};  // the time at which it was accepted
     Fields fields() { return {{"accepted", &accepted}}; }
 };
 runtime::Task<Result<AcceptedLoss>> accept_loss(RepairCall* node, VersionName request);
 
-// The piece of the file that the node wants next, which may be empty, and what is back so far.
+// The range of the file that the node wants next, which may be empty, and the progress so far.
 struct PutBackStep {
     std::uint64_t session = 0;
     bool done = false;

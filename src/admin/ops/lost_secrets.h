@@ -1,4 +1,6 @@
-// The secrets that were lost with a master key, and have not been set again since.
+// Finds the stored secrets that can no longer be decrypted because a master key was lost: those of
+// access keys, webhooks, the audit export, remote stores and single sign-on. `hamster status` names
+// them until the operator has set them again or deleted them.
 #pragma once
 
 #include <optional>
@@ -9,8 +11,8 @@
 
 namespace hamster::admin {
 
-// A note for `status` that names them; absent: there are none. It can read all keys: not for a
-// loop.
+// Returns a note that names them, or nullopt if there are none. It may read all access keys, so do
+// not call it on an event loop.
 Result<std::optional<std::string>> note_on_lost_secrets(const meta::View& view,
                                                         const crypto::SecretRing& secrets);
 

@@ -1,5 +1,7 @@
-// Admin operations on the master keys of encrypted objects. The cluster's own key has the name "".
-// A key is made or rotated only if every node that is up could open the new one.
+// The admin operations that list, create, disable, enable and rotate master keys, which protect the
+// keys of encrypted objects. The cluster's own key has the empty name. A key is created or rotated
+// only if every node that is up could decrypt the new one. A version of a key is "locked" if some
+// node cannot decrypt it.
 #pragma once
 
 #include <cstdint>
@@ -19,9 +21,9 @@ struct MasterKeyInfo {
     std::uint32_t version = 0;
     bool disabled = false;
     std::uint64_t objects = 0;
-    std::uint64_t waiting = 0;  // still sealed under an older version
+    std::uint64_t waiting = 0;  // objects whose keys are still wrapped by an older version
     bool rotating = false;
-    std::string kept_by{};
+    std::string kept_by{};  // what protects it: the cluster secret or an external key
     bool needs_old_master_key = false;
     std::string locked{};              // why a node cannot open `locked_version`; empty: all can
     std::uint32_t locked_version = 0;  // the newest version that some node cannot open; 0: none
@@ -57,7 +59,7 @@ runtime::Task<Result<Nothing>> enable_master_key(KeysCall* node, MasterKeyReques
 
 struct RotateKeyRequest {
     std::string name{};
-    bool lost = false;  // go on without the versions that do not open
+    bool lost = false;  // give up the versions that cannot be decrypted
     Fields fields() { return {{"name", &name, kRequired}, {"lost", &lost, kNeedsSocket}}; }
 };
 runtime::Task<Result<Nothing>> rotate_master_key(KeysCall* node, RotateKeyRequest request);

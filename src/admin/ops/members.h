@@ -1,5 +1,7 @@
-// Admin operations on the members of a cluster: join tokens, leadership, removal, and whether a
-// node can be stopped. A request names a node by its name, or by its id in hex.
+// The admin operations on cluster membership: creating a join token, transferring Raft leadership,
+// removing a node, and checking whether a node, host or zone can be stopped safely. A request names
+// a node by its name, or by its id in hex. This file also has the status of a rolling upgrade.
+// There, `level` is the format level: what all nodes of the cluster can read.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +16,8 @@
 
 namespace hamster::admin {
 
-// Knows of every join and removal that was acknowledged before the call, by whichever node.
-// kNotFound, with the names that there are.
+// Resolves a node's name or id. It sees every join and removal that any node acknowledged before
+// the call. Fails with `kNotFound` and a text that lists the existing names.
 runtime::Task<Result<base::NodeId>> find_member(ClusterCall* node, std::string name);
 
 struct NodeRequest {
@@ -39,7 +41,7 @@ struct NextLevel {
     std::vector<std::string> waits_for{};
     Fields fields() { return {{"level", &level}, {"waits_for", &waits_for}}; }
 };
-// What matters while a cluster is upgraded.
+// The state of a rolling upgrade.
 struct Releases {
     std::uint32_t level = 0;
     std::optional<NextLevel> next_level{};  // null: no member knows a higher one
@@ -51,7 +53,7 @@ struct Releases {
 };
 Releases releases_in(const cluster::Cluster& cluster, const proto::ClusterStatus& status);
 
-// Exactly one of them. A release before 0.8.0 refuses a request without `node`.
+// Set exactly one field. A release before 0.8.0 refuses a request without `node`.
 struct StopRequest {
     std::optional<std::string> node{};
     std::optional<std::string> host{};
@@ -94,7 +96,8 @@ struct EmptyNodeRemoval {
     std::string node_id{};
     Fields fields() { return {{"removed", &removed}, {"node_id", &node_id}}; }
 };
-// What is complete nowhere but on the lost node.
+// What would be lost, because it is complete only on the lost node. The operator must confirm it
+// with `agreed`.
 struct LossQuestion {
     std::uint32_t slots = 0;
     std::uint64_t blobs = 0;
@@ -112,7 +115,7 @@ struct LostNodeRemoval {
             {"node", &node}, {"node_id", &node_id}, {"removed", &removed}, {"question", &question}};
     }
 };
-// One of the two, as the request says.
+// Has `lost` if the request had that flag, and `empty` otherwise.
 struct Removal {
     std::optional<EmptyNodeRemoval> empty{};
     std::optional<LostNodeRemoval> lost{};

@@ -1,5 +1,7 @@
-// How admin operations use the metadata. Whatever may read many rows runs on the
-// pool, because the control loop also commits every write.
+// Helpers with which the handlers of admin operations read and change the Raft-replicated metadata.
+// Handlers run on the control loop, which also commits every write, so anything that may read many
+// rows is moved to the thread pool. Changes are proposed in the name of the caller
+// (Call::changes()).
 #pragma once
 
 #include <functional>
@@ -11,7 +13,8 @@
 
 namespace hamster::admin {
 
-// If the metadata refuses the command, the error has the code `if_refused`.
+// Proposes a command and waits for its result. If the state machine refuses the command, the error
+// has the code `if_refused`.
 inline runtime::Task<Result<Nothing>> commit(Call* node, proto::Command command,
                                              Code if_refused = Code::kConflict) {
     auto proposed = co_await node->changes()->propose(std::move(command));
@@ -20,7 +23,7 @@ inline runtime::Task<Result<Nothing>> commit(Call* node, proto::Command command,
     co_return Nothing{};
 }
 
-// From a linearizable view, as background work.
+// Runs `read` on a linearizable view, on the thread pool at background priority.
 template <class Answer>
 runtime::Task<Result<Answer>> read_on_pool(Call* node,
                                            std::function<Result<Answer>(const meta::View&)> read) {
@@ -32,7 +35,8 @@ runtime::Task<Result<Answer>> read_on_pool(Call* node,
     co_return answer;
 }
 
-// As iam::change(), with an answer. `plan` may run more than once; its last answer counts.
+// Plans a command from a view and commits it, as iam::change() does, and returns the plan's result.
+// `plan` may run more than once; its last result counts.
 template <class Answer>
 runtime::Task<Result<Answer>> plan_and_commit(
     Call* node, Caller caller,
@@ -48,8 +52,8 @@ runtime::Task<Result<Answer>> plan_and_commit(
     co_return answer;
 }
 
-// The same for a plan that only reads. It is no background work: rights are looked up before they
-// are taken away.
+// The same for a plan that only reads. Unlike read_on_pool(), it does not run at background
+// priority, because such a look-up precedes the revocation of rights.
 template <class Answer>
 runtime::Task<Result<Answer>> plan_to_read(
     Call* node, std::function<iam::Outcome<Answer>(const meta::View&)> read) {

@@ -1,6 +1,7 @@
-// Admin operations that answer the metrics of the whole cluster, and their last day. The node that
-// is asked asks all members at once and needs no leader. A member that does not answer in time is
-// named, and is missing from the totals.
+// The admin operations that return the current metrics of the whole cluster, and their history over
+// the last day. The node that receives the request queries all members in parallel (ask_members.h)
+// and needs no leader. A member that does not reply in time is named in the response, and is
+// missing from the totals.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +17,7 @@ namespace hamster::admin {
 
 struct AskedNode {
     std::string name{};
-    std::optional<std::string> silent{};  // why it has sent nothing
+    std::optional<std::string> silent{};  // why the node has not replied; absent if it has
     std::optional<double> uptime_seconds{};
     Fields fields() {
         return {{"name", &name}, {"silent", &silent}, {"uptime_seconds", &uptime_seconds}};
@@ -42,14 +43,15 @@ struct ClusterSeries {
 };
 
 inline constexpr std::string_view kTotalIsSum = "sum";
-inline constexpr std::string_view kTotalOfCluster = "cluster";  // the leader's, or another node's
+// the leader's value, or another node's
+inline constexpr std::string_view kTotalOfCluster = "cluster";
 inline constexpr std::string_view kNoTotal = "none";
 
 struct ClusterMetric {
     std::string name;
     std::string type;  // counter, gauge or histogram
     std::string help;
-    std::string total;                  // one of the three above
+    std::string total;                  // how totals are formed: one of the three constants above
     std::vector<ClusterSeries> series;  // ordered by their labels
     Fields fields() {
         return {{"name", &name},
@@ -104,7 +106,7 @@ struct MetricsHistory {
 
 struct HistoryRequest {
     std::uint64_t seconds = 86'400;  // how far back: a minute to a day
-    std::string node{};              // as above
+    std::string node{};              // a name; empty: all members
     Fields fields() { return {{"seconds", &seconds}, {"node", &node}}; }
 };
 runtime::Task<Result<MetricsHistory>> get_metrics_history(MetricsCall* node,

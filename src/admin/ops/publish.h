@@ -1,6 +1,7 @@
-// Makes a bucket a public website, or takes that back. It sets what an S3 client would: the
-// website, Block Public Access and one statement of the policy. The caller needs S3's permission
-// for each.
+// The admin operation that makes a bucket a public static website in one step, or undoes that. It
+// sets what an S3 client would: the website configuration, Block Public Access and one statement of
+// the bucket policy. The caller needs the S3 permission for each. The action "look" only returns
+// the current state.
 #pragma once
 
 #include <cstdint>
@@ -58,8 +59,9 @@ struct Publication {
     }
 };
 
-// All is checked before the first command. Access opens with the last command and closes with the
-// first, so a run that is cut off leaves nothing public by halves. The next run ends it.
+// Everything is checked before the first command. Public access is granted by the last command and
+// withdrawn by the first, so an interrupted run leaves no half-configured bucket public. The next
+// run completes the change.
 runtime::Task<Result<Publication>> publish_bucket(Call* node, PublishRequest request);
 
 }  // namespace hamster::admin

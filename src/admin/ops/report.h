@@ -1,5 +1,7 @@
-// The admin operation that gathers what a bug report needs from all nodes. It needs no leader, and
-// names what it could not get. The answer holds no secret and no key of an object.
+// The admin operation that gathers a diagnostic bundle for a bug report: the status, settings and
+// metrics of the cluster, and each node's system facts, jobs and recent log lines. It needs no
+// leader, and lists what it could not get. The response holds no secret and no object key
+// (redaction.h).
 #pragma once
 
 #include <map>
@@ -47,7 +49,7 @@ struct BugReport {
 };
 runtime::Task<Result<BugReport>> get_report(WholeCall* node, Nothing request);
 
-// The answer to cluster::kReport.
+// Serves the RPC cluster::kReport, with which another node collects this node's part.
 runtime::Task<Result<std::string>> answer_report(Backend* node);
 
 }  // namespace hamster::admin

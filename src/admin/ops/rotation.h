@@ -1,5 +1,7 @@
-// Admin operations that replace the cluster secret or the cluster's CA. The cluster does the work
-// by itself; asking again while it is under way changes nothing.
+// The admin operations that rotate the cluster secret, under which the secrets in the metadata are
+// sealed (encrypted), or the certificate authority that signs the nodes' certificates. They only
+// start the rotation, which the cluster carries out in the background; get_rotation() shows its
+// progress. Repeating a request during a rotation changes nothing.
 #pragma once
 
 #include <cstdint>
@@ -14,9 +16,9 @@ runtime::Task<Result<Nothing>> rotate_secret(ClusterCall* node, Nothing request)
 runtime::Task<Result<Nothing>> rotate_ca(ClusterCall* node, Nothing request);
 
 struct RotationProgress {
-    // "secret" or "ca". Empty: nothing is being replaced, and this node has let go of the old one.
+    // "secret" or "ca". Empty if no rotation is in progress and this node has dropped the old one.
     std::string what{};
-    bool in_use = true;          // the new one is
+    bool in_use = true;          // the new secret or CA is in use
     std::uint64_t resealed = 0;  // secrets in the metadata that are sealed under the new one
     std::vector<std::string> waits_for{};
     Fields fields() {

@@ -1,5 +1,7 @@
-// Admin operations on the settings of the whole cluster. Both answer all settings as they are
-// afterwards. Changes that are made at the same time do not undo each other.
+// The admin operations that show and change the cluster-wide settings, such as Block Public Access,
+// the longest object lock retention, and how much the change feed (the audit log) keeps. Both
+// return all settings as they are afterwards. Concurrent changes do not undo each other: a change
+// that loses the race is retried on the new state.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +25,8 @@ inline constexpr std::string_view kPublicPoliciesSetting = "allow-public-policie
 inline constexpr std::string_view kFirstSlashSetting = "drop-first-slash";
 inline constexpr std::string_view kFoldersSetting = "folders-as-buckets";
 
-// The buckets whose default retention is longer than the limit. New versions get the limit there.
+// The buckets whose default retention exceeds max-retention. Their new versions are locked for
+// max-retention only.
 struct LongerDefaults {
     static constexpr std::size_t kMaxNames = 100;
     std::uint64_t count = 0;
@@ -38,7 +41,7 @@ struct Settings {
     std::string feed_size{};              // 256MiB
     std::string feed_age{};               // 90d
     std::string cors_origins{};           // with commas, or off
-    std::string allow_public_policies{};  // these three: on or off
+    std::string allow_public_policies{};  // this and the next two: on or off
     std::string drop_first_slash{};
     std::string folders_as_buckets{};
     std::optional<LongerDefaults> longer_defaults{};
@@ -64,7 +67,9 @@ struct SettingRequest {
         kPublicPoliciesSetting, kFirstSlashSetting, kFoldersSetting};
     std::string name{};
     std::string value{};
-    bool agreed = false;  // records may leave the feed at once, or defaults be cut
+    // Confirms a change that drops feed records at once, or shortens the default retention of
+    // buckets.
+    bool agreed = false;
     Caller caller = nullptr;
     Fields fields() {
         return {
@@ -73,7 +78,8 @@ struct SettingRequest {
 };
 runtime::Task<Result<Settings>> set_setting(Call* node, SettingRequest request);
 
-// Commits what `change` makes of the settings, and answers that. It may run more than once.
+// Applies `change` to the settings, commits the result and returns it. `change` may run more than
+// once.
 using SettingsChange = std::function<Result<void>(const meta::View&, proto::ClusterSettings*)>;
 runtime::Task<Result<proto::ClusterSettings>> change_cluster_settings(Call* node,
                                                                       SettingsChange change);

@@ -1,6 +1,8 @@
-// The settings by which an OpenID provider signs people in to the console, and by which its tokens
-// get policies without a role. The secret of the client is sealed for its issuer and client id, and
-// no answer has it. Pure over a view.
+// The single sign-on settings of an OpenID Connect provider, as a part of the provider operations
+// in access.h. They say how the provider signs people in to the web console, and which policies its
+// tokens get without assuming a role (token rules). The client secret is stored encrypted, bound to
+// its issuer and client id, and is in no response. These functions only read a view of the
+// metadata; the caller commits.
 #pragma once
 
 #include <optional>
@@ -27,12 +29,12 @@ struct SignOnInfo {
                 {"label", &label}};
     }
 };
-// nullopt: it signs nobody in.
+// Returns nullopt if the provider is not used for the console.
 std::optional<SignOnInfo> sign_on_of(const proto::Entity& provider);
 
-// What is left out stays as it is.
+// An omitted field keeps its value.
 struct SignOnChange {
-    std::optional<std::string> client_id{};           // empty: it signs nobody in any more
+    std::optional<std::string> client_id{};           // empty: ends single sign-on
     std::optional<std::string> client_secret{};       // empty: the client is a public one
     std::optional<std::vector<std::string>> roles{};  // names, in the order in which they are tried
     std::optional<std::string> scopes{};              // with spaces; empty: the usual ones
@@ -48,7 +50,8 @@ struct SignOnChange {
                 {"label", &label}};
     }
 };
-// Answers what the operator should know: sentences with a space before each.
+// Applies the change to `provider`. Returns notes for the operator, each sentence preceded by a
+// space.
 iam::Outcome<std::string> change_sign_on(const meta::View& view, const iam::KeyMaker& keys,
                                          const SignOnChange& change, proto::Entity* provider);
 
@@ -61,10 +64,10 @@ struct TokenRuleInfo {
     }
 };
 using TokenRules = std::optional<std::vector<TokenRuleInfo>>;
-// nullopt: it has none.
+// Returns nullopt if the provider has no token rules.
 TokenRules token_rules_of(const proto::Entity& provider);
-// After its audiences and its client are set. Without `rules`, those stay whose audience has.
-// Answers as change_sign_on() does.
+// Call it after the provider's audiences and client are set. Without `rules`, it keeps the existing
+// rules whose audience still exists. Returns notes as change_sign_on() does.
 iam::Outcome<std::string> change_token_rules(const meta::View& view, const TokenRules& rules,
                                              proto::Entity* provider);
 

@@ -25,7 +25,7 @@ namespace {
 
 constexpr std::size_t kBucketsAtOnce = 1000;
 constexpr std::size_t kHeldBucketsNamed = 100;
-// So long the last contradiction in the metadata is an alarm.
+// How long the last inconsistency in the metadata keeps its alarm active.
 constexpr std::uint64_t kContradictionAlarmMs = 24ULL * 60 * 60 * 1000;
 
 // Not for a loop.

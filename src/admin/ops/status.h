@@ -1,5 +1,7 @@
-// Admin operations on the node that is asked: its status, and a scrub of its disk. The status comes
-// from what is on this node, so it is answered also while the cluster has no leader.
+// The admin operations behind `hamster status`, and the one that starts a scrub of this node's
+// disks. `NodeStatus` is computed only from what is on the local node, so it is available while the
+// cluster has no leader. get_status() adds the leader's view (cluster_status.h) and the alarms.
+// admin/descriptions/status.h documents the fields of the messages.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +21,7 @@
 
 namespace hamster::admin {
 
-// Changes that were refused because rows of the metadata do not fit each other.
+// Commands that were refused because rows of the metadata are inconsistent with each other.
 struct Contradictions {
     std::uint64_t count = 0;
     bool recent = false;  // an alarm; with a count of 0, the metadata cannot be read
@@ -31,16 +33,17 @@ struct Contradictions {
     }
 };
 
-// `counted`: how reading further rows has gone.
+// `counted` is the result of reading further rows, if the caller has done that.
 Contradictions contradictions_of(const Backend& node, const Result<void>& counted = {});
 
-// NodeStatus::recovered_to.
+// Returns the value of NodeStatus::recovered_to.
 std::optional<std::string> recovered_to(const Backend& node);
 
-// Buckets that wait for `hamster retention release`.
+// Buckets with object lock in which nothing can be deleted since a rollback of the metadata, until
+// `hamster retention release`.
 struct HeldBuckets {
     std::uint64_t count = 0;
-    std::vector<std::string> first{};  // not all of their names
+    std::vector<std::string> first{};  // the names of the first ones
     Fields fields() { return {{"count", &count}, {"first", &first}}; }
 };
 
@@ -60,21 +63,22 @@ struct NearlyFullQuota {
     }
 };
 
-// Of a node that runs from a copy of a data directory, until a move is confirmed.
+// Present if the node runs from a copy of a data directory, until the operator confirms the move
+// (copies.h).
 struct CopyStatus {
     bool isolated = false;
     std::vector<std::string> held_back{};  // what it would send, for people
     Fields fields() { return {{"isolated", &isolated}, {"held_back", &held_back}}; }
 };
 
-// A receiver of replicas has lately met two senders that claim to be one cluster.
+// A receiver of replicas has recently seen two senders that claim to be the same cluster.
 struct SecondSender {
-    bool is_this_store = false;  // the refused one; else this store is the receiver
+    bool is_this_store = false;  // this store was refused; if false, it is the receiver
     std::string peer{};          // the receiver, or the id of the sending cluster
     Fields fields() { return {{"is_this_store", &is_this_store}, {"peer", &peer}}; }
 };
 
-// A second history that a member has found: ops/history.h.
+// A diverged copy of the metadata that a member has found (ops/history.h).
 struct HistoryNotice {
     std::string node{};
     std::string path{};
@@ -87,10 +91,10 @@ struct NodeStatus {
     std::string node_id{};
     std::string node{};
     std::string version{};
-    std::uint32_t level = 0;  // of the cluster, as this node has it
+    std::uint32_t level = 0;  // the cluster's format level, as this node knows it
     std::string state{};
     bool ready = false;
-    std::string not_ready{};  // why clients get no answers here
+    std::string not_ready{};  // why this node does not serve clients
     std::uint64_t uptime_seconds = 0;
     std::uint64_t buckets = 0;
     std::uint64_t objects = 0;
@@ -108,21 +112,22 @@ struct NodeStatus {
     std::uint32_t disks_since_scrub = 0;
     std::uint64_t scrub_damaged_files = 0;
     std::string scrub_failure{};
-    std::uint64_t scrub_damaged_shards = 0;               // found since the start
-    std::uint64_t repair_damaged_shards = 0;              // now, and not looked at by repair yet
+    std::uint64_t scrub_damaged_shards = 0;   // found since the start
+    std::uint64_t repair_damaged_shards = 0;  // known now, and not yet handled by repair
     std::optional<std::uint64_t> shards_beyond_repair{};  // older releases do not say
     Contradictions contradictions{};
     // The time of the metadata that a recovery went back to, as long as unknown shards are kept.
     std::optional<std::string> recovered_to{};
     std::string time{};  // by the clocks of the cluster
     bool encrypts_all = false;
-    std::uint64_t lock_seconds_behind = 0;  // time that passed by the clocks, but not for locks
-    std::uint64_t dates_seconds_ahead = 0;  // of new dates, against the clocks
+    // A forward jump of the clocks that does not count towards object lock retention yet.
+    std::uint64_t lock_seconds_behind = 0;
+    std::uint64_t dates_seconds_ahead = 0;  // how far new objects' dates are ahead of the clocks
     std::vector<RunningRestore> restores{};
     HeldBuckets held_buckets{};
     std::vector<NearlyFullQuota> nearly_full_quotas{};  // the fullest, kSurveyKeeps at most
     std::optional<BackupStatus> metadata_backup{};
-    std::optional<FeedExtent> feed{};  // there is none below its level
+    std::optional<FeedExtent> feed{};  // the change feed; absent at too low a format level
     std::string s3{};
     std::string admin{};
     std::optional<SiteStatus> site{};  // null: it is not paired
@@ -184,9 +189,10 @@ struct NodeStatus {
                 {"running_import", &running_import, kOrNull}};
     }
 };
-// kOnlyForAlarms: the buckets are read only if some may be held, so their counts may be missing.
+// With `kOnlyForAlarms`, the buckets are read only if some may be held, so their counts may be
+// missing.
 enum class Counting : std::uint8_t { kAll, kOnlyForAlarms };
-// Not while the node is starting. Asks no other node.
+// Do not call it while the node is starting. It sends no request to another node.
 runtime::Task<Result<NodeStatus>> node_status(Backend* node, Counting counting = Counting::kAll);
 
 struct Status {
@@ -198,7 +204,7 @@ struct Status {
 runtime::Task<Result<Status>> get_status(WholeCall* call, Nothing request);
 
 struct Scrub {
-    std::uint64_t scrub_passes = 0;  // what the status will say when this scrub is over
+    std::uint64_t scrub_passes = 0;  // the value that the status will show when this scrub is over
     Fields fields() { return {{"scrub_passes", &scrub_passes}}; }
 };
 runtime::Task<Result<Scrub>> start_scrub(RepairCall* node, Nothing request);

@@ -1,5 +1,6 @@
-// The admin operation of `hamster objects`: versions that are at risk or cannot be read. It looks
-// at one page of all versions at a time, so a page may be empty and still have a next one.
+// The admin operation behind `hamster objects`, which lists the object versions that are at risk or
+// cannot be read. Each call scans one page of all versions in the cluster and returns those that
+// match, so a page may be empty and still have a next one. Clients continue until `next` is null.
 #pragma once
 
 #include <cstdint>

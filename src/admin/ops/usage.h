@@ -1,4 +1,7 @@
-// Admin operations on usage and quotas. Lists come in pages, and are read from counters.
+// The admin operations that list how many objects and bytes each bucket or owner holds, and that
+// list, set and clear quotas. A quota limits the bytes and objects of a bucket or of a user's
+// buckets; it can also hold rate limits. Usage is read from counters in the metadata, not by
+// scanning objects. Lists come in pages.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +14,7 @@
 
 namespace hamster::admin {
 
-// Absent: no limit.
+// An absent field means no limit.
 struct QuotaLimits {
     std::optional<std::uint64_t> bytes{};
     std::optional<std::uint64_t> objects{};  // versions, without delete markers
@@ -36,7 +39,8 @@ struct UsageRow {
     std::uint64_t uploads = 0;
     std::uint64_t bytes = 0;
     std::uint64_t locked_bytes = 0;
-    // Else some delete markers count as versions, and locked bytes or whole buckets are missing.
+    // If false, older data is still being counted: some delete markers count as versions, and
+    // locked bytes or whole buckets are missing.
     bool counted = false;
     std::optional<QuotaLimits> quota{};
     Fields fields() {
@@ -48,12 +52,12 @@ struct UsageRow {
     }
 };
 
-// How far the data from before level 8 is counted.
-inline constexpr std::string_view kUsageWaits = "waiting";  // for the level
+// The values of UsagePage::state: how far the data from before format level 8 has been counted.
+inline constexpr std::string_view kUsageWaits = "waiting";  // for the format level
 inline constexpr std::string_view kUsageCounting = "counting";
 inline constexpr std::string_view kUsageCounted = "counted";
 
-// Of the whole cluster. Copies share their bodies, so no bucket has a figure of its own.
+// For the whole cluster. Copies of an object share its body, so there is no figure per bucket.
 struct CompressedUsage {
     std::uint64_t bodies = 0;
     std::uint64_t plain_bytes = 0;
@@ -87,7 +91,7 @@ struct UsageRequest {
 };
 // In name order.
 runtime::Task<Result<UsagePage>> list_bucket_usage(Call* node, UsageRequest request);
-// Those with a bucket or a quota, in no order.
+// Lists the owners that have a bucket or a quota, in no particular order.
 runtime::Task<Result<UsagePage>> list_owner_usage(Call* node, UsageRequest request);
 
 struct QuotaInfo {
@@ -135,7 +139,7 @@ struct QuotaChange {
                 Field("remove", &remove).one_of(names_of_limits())};
     }
 };
-// Both answer the quota as it is afterwards.
+// Both return the quota as it is afterwards.
 runtime::Task<Result<QuotaInfo>> set_quota(Call* node, QuotaChange request);
 runtime::Task<Result<QuotaInfo>> clear_quota(Call* node, QuotaHolder request);
 

@@ -53,7 +53,7 @@ iam::Outcome<UserKeyList> user_keys_in(const meta::View& view, const UserKeysReq
     }
     TRY_ASSIGN(const auto keys, request.made_by ? iam::keys_made_by(view, {*request.made_by})
                                                 : view.lasting_credentials());
-    // A slip in the id must not look like an all-clear.
+    // A mistyped id must not look like a key from which no others were made.
     if (request.made_by && keys.empty()) {
         TRY_ASSIGN(const auto maker, view.credential(*request.made_by));
         TRY_ASSIGN(const auto deleted, meta::deleted_keys(view, *request.made_by));

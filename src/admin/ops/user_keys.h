@@ -1,4 +1,6 @@
-// Admin operations that tell the lasting keys of users apart: by name, and by last use.
+// The admin operations that list the long-term access keys of users and rename them. A listing
+// shows each key's name, its last use (admin/key_uses.h) and the key with which it was created, so
+// that an operator can tell which keys are still needed. users.h creates and revokes keys.
 #pragma once
 
 #include <optional>
@@ -11,7 +13,7 @@
 
 namespace hamster::admin {
 
-// With none of them, nothing is known.
+// The last use of a key. If no field is set, nothing is known.
 struct KeyUseInfo {
     std::optional<std::string> last{};
     std::optional<std::string> service{};
@@ -55,7 +57,7 @@ struct UserKeysRequest {
     std::optional<std::string> made_by{};
     Fields fields() { return {{"user", &user}, {"made_by", &made_by}}; }
 };
-// Those of iam::keys_made_by(), as they are listed.
+// Returns the keys that iam::keys_made_by() finds, in the form of a listing.
 runtime::Task<Result<std::vector<UserKey>>> keys_made_by(Call* node, std::set<std::string> makers);
 runtime::Task<Result<UserKeyList>> list_user_keys(Call* node, UserKeysRequest request);
 

@@ -120,7 +120,7 @@ iam::Outcome<> plan_disabling(const meta::View& view, std::string_view name, boo
     user.set_disabled(disabled);
     TRY_ASSIGN(const std::uint64_t stopped_ms, iam::time_of_stop(view, now_ms));
     user.set_stopped_ms(stopped_ms);
-    // Unguarded, it would bring back a user that has just been deleted, or its old name.
+    // An unconditional write would bring back a user that has just been deleted, or its old name.
     TRY_ASSIGN(const bool is_guarded, guards_changes(view));
     proto::PutUser* const put = is_guarded ? command->mutable_change_access()->mutable_put_user()
                                            : command->mutable_put_user();

@@ -1,5 +1,6 @@
-// Admin operations on users and their key pairs. A secret key is in one answer only: that of the
-// operation that made it.
+// The admin operations that list, create, disable, enable and delete users, and that create and
+// revoke their access keys. A secret key appears in one response only: that of the operation that
+// created it. The handlers run on the control loop, after dispatch() has authorized the caller.
 #pragma once
 
 #include <map>
@@ -15,7 +16,7 @@
 
 namespace hamster::admin {
 
-// Has only the limits that there are.
+// Only the restrictions that the key has are present.
 struct KeyLimitsInfo {
     std::optional<bool> inactive{};
     std::optional<std::string> expires{};
@@ -47,7 +48,7 @@ struct UserList {
 };
 runtime::Task<Result<UserList>> list_users(UsersCall* node, Nothing request);
 
-// The case of the name counts.
+// The name is case-sensitive.
 struct UserRequest {
     std::string name{};
     Caller caller = nullptr;
@@ -78,7 +79,8 @@ struct MadeKey {
                 {"created", &created}};
     }
 };
-// Whoever had a key that has ended may have these too. Both are left out if they are empty.
+// The keys that were created with the keys that an operation has disabled or deleted. Whoever held
+// those may hold these too. Empty lists are omitted.
 struct EndedKeys {
     std::optional<std::vector<MadeKey>> made_keys{};
     std::optional<std::vector<MadeKey>> deleted_made_keys{};
@@ -87,7 +89,7 @@ struct EndedKeys {
     }
 };
 runtime::Task<Result<EndedKeys>> disable_user(UsersCall* node, UserRequest request);
-// An older node answers neither.
+// A node of an older release sends neither field.
 struct EnabledUser {
     bool keeps_sessions_ended = false;
     bool refuses_signature_v2 = false;
@@ -97,7 +99,7 @@ struct EnabledUser {
     }
 };
 runtime::Task<Result<EnabledUser>> enable_user(UsersCall* node, UserRequest request);
-// With all its keys.
+// Deletes the user with all its keys.
 runtime::Task<Result<EndedKeys>> delete_user(UsersCall* node, UserRequest request);
 
 struct KeyRequest {
@@ -114,7 +116,7 @@ struct KeyRequest {
     }
 };
 runtime::Task<Result<NewKeyPair>> create_key(UsersCall* node, KeyRequest request);
-// The same on a route of its own, which a node that would ignore the limits does not know.
+// The same on a route of its own. An older node, which would ignore the limits, refuses this route.
 runtime::Task<Result<NewKeyPair>> create_limited_key(UsersCall* node, KeyRequest request);
 
 struct RevokeRequest {
@@ -122,11 +124,12 @@ struct RevokeRequest {
     Fields fields() { return {{"access_key_id", &access_key_id, kRequired}}; }
 };
 runtime::Task<Result<EndedKeys>> revoke_key(UsersCall* node, RevokeRequest request);
-// The same with the keys that it has made; it may be deleted already. It has a route of its own,
-// because an older node would ignore a new field and leave those keys.
+// Also revokes the keys that were created with this key, which may itself be deleted already. It
+// has a route of its own, because an older node would ignore a new field and leave those keys.
 runtime::Task<Result<EndedKeys>> revoke_key_with_made(UsersCall* node, RevokeRequest request);
 
-// The plan of disable_user and enable_user, for iam::change(). NoSuchEntity.
+// Builds the command of disable_user() and enable_user(), for iam::change(). Fails with
+// NoSuchEntity.
 iam::Outcome<> plan_disabling(const meta::View& view, std::string_view name, bool disabled,
                               std::uint64_t now_ms, proto::Command* command);
 

@@ -1,4 +1,5 @@
-// How requests and answers write values that several operations share. Pure.
+// The text forms of values that appear in the JSON of several admin operations: version ids,
+// optional times, and the error for a bad pagination cursor. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,7 @@ namespace hamster::admin {
 inline constexpr std::string_view kBadCursor =
     R"("after" must be what another answer called "next")";
 
-// As S3 writes it.
+// Returns a version id as S3 writes it: in hex, or "null".
 inline std::string version_id_text(std::string_view bytes) {
     const auto id = base::VersionId::from_bytes(bytes);
     return id && !id->is_zero() ? id->hex() : "null";

@@ -1,5 +1,6 @@
-// What the audit log says that an operation did, if no kind of record has better words. A test
-// holds it against the table of operations. Pure.
+// The phrases with which the audit log describes each admin operation to people. They are used when
+// the kind of the audit record has no more specific wording (records.h). A test checks this table
+// against the table of operations. No I/O.
 #pragma once
 
 #include <string_view>
@@ -8,13 +9,14 @@ namespace hamster::admin::wording {
 
 struct OperationWords {
     std::string_view operation;
-    std::string_view words;  // {} is what the operation was about
-    // These follow if the request had this argument, which is their {}.
+    std::string_view words;  // {} stands for the subject of the operation
+    // If the request had this argument, `more_words` is appended, with the argument's value for {}.
     std::string_view argument = {};
     std::string_view more_words = {};
 };
 
-// Null: there are none. `mode` is the request's argument `do`, or "off" if it has that switch.
+// Returns null if the operation has no phrase. `mode` is the request's argument `do`, or "off" if
+// the request has that switch.
 const OperationWords* words_of_operation(std::string_view operation, std::string_view mode);
 
 }  // namespace hamster::admin::wording

@@ -1,5 +1,6 @@
-// Records of the feed for people and for spreadsheets. The console gets this from its node. The
-// command line calls it itself, so that it can ask older nodes too. Pure.
+// Renders the records of the change feed (the audit log) as sentences for people, and as CSV. The
+// node does this for the web console. The command line calls these functions itself, so that it
+// also works with nodes of older releases. No I/O.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -10,10 +11,10 @@
 
 namespace hamster::admin::wording {
 
-// Who did what, and as a detail from where.
+// Says who did what. Where the request came from is added as an optional detail.
 Sentence record_sentence(const AuditRecord& record);
 
-// These two end with CR LF. `record`: an AuditRecord.
+// Return the CSV header and one row, each ending with CR LF. `record` is an `AuditRecord` as JSON.
 std::string records_csv_head();
 std::string record_csv(const boost::json::object& record);
 

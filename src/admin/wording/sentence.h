@@ -1,5 +1,7 @@
-// A sentence for people, in pieces. The server chooses the words. The command line and the console
-// each make users' text harmless in their own way, and show times in their own zone. Pure.
+// A sentence for people as a list of typed pieces, used for the audit log and the reports of
+// restores. The server chooses the words, but keeps user-supplied text and times in pieces of their
+// own. So the command line and the web console can each escape that text in their own way, and show
+// times in their own time zone. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,9 +16,13 @@
 namespace hamster::admin {
 
 struct Phrase {
-    // words: Hamster's own. name: users' text; so is a kind that the reader does not know.
-    // quoted: the same, in quotes. object: the same, BUCKET/KEY. time: ISO 8601.
-    // keys: a number of keys, which the console calls files.
+    // How to display `text`:
+    // - "words": Hamster's own text.
+    // - "name": user-supplied text. A client must treat an unknown kind like this one.
+    // - "quoted": the same, shown in quotes.
+    // - "object": the same, as BUCKET/KEY.
+    // - "time": ISO 8601.
+    // - "keys": a number of object keys, which the console calls files.
     std::string kind{};
     std::string text{};
     std::optional<bool> is_detail{};  // the sentence is true without it
@@ -28,7 +34,8 @@ namespace wording {
 
 using Text = std::optional<std::string>;
 
-// `words` are never users' text. Each {} in them takes the next part; parts may be left over.
+// Builds a sentence from the template `words`, which must never be user-supplied. Each {} takes the
+// next of `parts`; parts may be left over.
 Sentence say(std::string_view words, std::initializer_list<Sentence> parts = {});
 Sentence as_detail(Sentence sentence);
 

@@ -25,7 +25,7 @@ using runtime::Task;
 namespace declare {
 namespace {
 
-// For one thing. Of those who try at once, one succeeds each time.
+// The limit for one resource. Of the nodes that try concurrently, one succeeds each time.
 constexpr int kMostTries = 256;
 constexpr std::size_t kMostFaultsShown = 100;
 
@@ -51,7 +51,8 @@ class Performance {
           item_(item),
           asked_(node->metadata, caller_with(node->caller(), change)) {}
 
-    // The time of the last stop after which something is switched on, or 0.
+    // Returns the latest `stopped_ms` of a key or user that was enabled again, or 0. The caller
+    // waits until that time has passed.
     Task<Result<std::uint64_t>> run() {
         std::uint64_t resumes_ms = 0;
         for (int tried = 0; tried < kMostTries; ++tried) {
@@ -79,7 +80,8 @@ class Performance {
         return some;
     }
 
-    // It is no error that somebody else was faster.
+    // Commits one command. Losing a race is no error: the next command is planned from the new
+    // state.
     Task<Result<void>> take(proto::Command command) {
         auto keys = parts<KeysCall>();
         if (command.has_put_master_key()) {

@@ -1,5 +1,10 @@
-// Makes the store match a declaration. All changes are rehearsed first; if one is refused, none is
-// made. Several nodes may do it at once. See docs/adr/0089. Control loop.
+// The admin operation behind `hamster apply`, which makes the store match a declaration: a YAML
+// file of settings, users, keys, policies, buckets and other resources. Resources that the file
+// does not name are kept.
+//
+// All changes are first simulated (plan.h); if one would be refused, none is made. They are then
+// committed one by one, so a later failure leaves some made, and applying again continues. Several
+// nodes may apply at once (docs/adr/0089). Runs on the control loop.
 #pragma once
 
 #include <cstddef>
@@ -17,6 +22,7 @@ struct DeclarationFault;
 
 namespace hamster::admin {
 
+// Identifies one resource, such as a bucket or a user.
 struct DeclaredThing {
     std::string kind{};
     std::string name{};
@@ -29,7 +35,7 @@ struct AppliedChange {
     std::vector<std::string> lines{};
     Fields fields() { return {flattened(&thing), {"is_new", &is_new}, {"lines", &lines, kSecret}}; }
 };
-// What is kSecret here is only too long for a line of the log.
+// The fields marked `kSecret` here are not secret, only too long for a log line.
 struct AppliedDeclaration {
     std::vector<AppliedChange> changes{};
     std::vector<DeclaredThing> not_named{};
@@ -43,7 +49,8 @@ struct ApplyRequest {
     static constexpr std::size_t kMaxBodyBytes = 32U
                                                  << 20U;  // the longest file as JSON, and secrets
     std::string text{};
-    std::map<std::string, std::string> secrets{};  // by their references
+    // the values of the file's env: and file: references
+    std::map<std::string, std::string> secrets{};
     std::string source{};
     bool dry_run = false;
     bool force = false;
@@ -58,12 +65,13 @@ struct ApplyRequest {
 };
 runtime::Task<Result<AppliedDeclaration>> apply_file(WholeCall* node, ApplyRequest request);
 
-// For one that has been read: `secrets` do not count, and only a start has no `text`. kInvalid: it
-// is refused, and nothing has changed. `declaration` outlives the task.
+// Applies a declaration that is already parsed. The request's `secrets` are ignored, and an empty
+// `text` means that a node applies it at its start. Fails with `kInvalid` if the declaration is
+// refused; nothing has changed then. `declaration` must outlive the task.
 runtime::Task<Result<AppliedDeclaration>> apply_declaration(
     WholeCall* node, const transfer::Declaration* declaration, ApplyRequest request);
 
-// kInvalid, with a line for each.
+// Returns a `kInvalid` error with one line for each fault.
 Error error_of_faults(const std::string& source, std::vector<transfer::DeclarationFault> faults);
 
 }  // namespace hamster::admin

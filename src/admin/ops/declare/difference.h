@@ -1,4 +1,6 @@
-// What differs between two states of a store, in the words of its file. No text has a secret. Pure.
+// Computes the diff that `hamster apply` shows. Each resource of a store (a bucket, a user and so
+// on) is rendered as it would appear in a declaration file, and the texts before and after a change
+// are compared line by line. No text contains a secret. No I/O.
 #pragma once
 
 #include <map>
@@ -11,19 +13,19 @@
 
 namespace hamster::admin::declare {
 
-// Its kind and its name, as in DeclaredThing.
+// The kind and the name of a resource, as in `DeclaredThing`.
 using ThingName = std::pair<std::string, std::string>;
 
-// Each thing as the YAML below its name.
+// Returns for each resource the YAML below its name.
 std::map<ThingName, std::string> texts_of_things(const transfer::Declaration& all);
 
-// The fields that a thing has in the store, and about which the file is silent. Both are such
-// texts.
+// Returns the fields that a resource has in the store but that the file does not mention. `stored`
+// and `declared` are texts from texts_of_things().
 std::vector<std::string> fields_not_named(const std::string& kind, std::string_view stored,
                                           std::string_view declared);
 
-// Lines that go begin with "- ", and new ones with "+ ". Those that they are indented under begin
-// with two blanks.
+// Returns the diff. Removed lines begin with "- ", and added ones with "+ ". Their parent lines in
+// the YAML are included as context, and begin with two spaces.
 std::vector<std::string> changed_lines(std::string_view before, std::string_view after);
 
 }  // namespace hamster::admin::declare

@@ -1,4 +1,7 @@
-// The settings and identities of the store as a file for `hamster apply`.
+// The admin operation that exports the store's settings, identities and buckets as a declaration: a
+// YAML file for `hamster apply` (apply.h). Secrets are written as names of variables. The file is
+// tried against an empty store, and `warnings` says what such a store would refuse. The caller
+// needs all admin actions.
 #pragma once
 
 #include <string>

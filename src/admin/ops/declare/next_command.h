@@ -1,6 +1,10 @@
-// For each thing in a declaration: the next command that brings the store closer to it. It is asked
-// again after each command, until it has none. Each command is whole by itself, so a run may end
-// after any. Pure over a view, but for new ids and nonces; not for a loop.
+// The reconciliation step of `hamster apply` (apply.h). For one resource of a declaration,
+// next_command() compares it with a view of the metadata and returns the next Raft command that
+// brings the store closer to it. It is called again after each command, until there is none. Each
+// command leaves a valid state, so a run may stop after any of them.
+//
+// The functions have no effect except that they draw new ids and nonces. They can read many rows,
+// so do not call them on an event loop.
 #pragma once
 
 #include <google/protobuf/message.h>
@@ -23,48 +27,51 @@
 
 namespace hamster::admin::declare {
 
-// What is read once for a whole declaration, so that its cost grows in step with the file and the
-// store.
+// Indexes that are built once for a whole declaration, so that the cost of applying it is linear in
+// the sizes of the file and the store.
 struct Survey {
     iam::GrantIndex grants;
-    std::set<std::string> own_policies;  // the iam::OldGrant::holder of each that it declares
+    // the iam::OldGrant::holder of each policy that it declares
+    std::set<std::string> own_policies;
 
     static Result<Survey> of(const meta::View& view, const transfer::Declaration& declaration);
 };
 
-// What one try works with.
+// The inputs and the collected warnings of one attempt to plan a resource's command.
 struct Attempt {
     Backend* node;
     const transfer::Declaration* declaration;
     meta::View view;
     Caller caller;
-    bool is_forced;      // stored data may go, and revoked key pairs may come back
-    std::uint32_t line;  // of what is being judged; afterwards that of a fault, or of the command
+    bool is_forced;  // -force: stored data may be deleted, and revoked key pairs may come back
+    // The line of the file that is being checked; afterwards, that of the fault or the command.
+    std::uint32_t line;
     std::set<std::string> warnings{};
     bool changes_secret = false;
-    bool is_start = false;  // of a node, which must still start with the file that it had
+    bool is_start = false;  // a node is starting, and must still accept the file that it had
     bool defers_retention_limit = false;               // max-retention is set after the buckets
-    std::set<std::string> may_pass_retention_limit{};  // the buckets for whose sake that is so
+    std::set<std::string> may_pass_retention_limit{};  // the buckets that need this deferral
     std::shared_ptr<const Survey> survey{};
 
-    // For what is refused only since an earlier release, so a start only warns. With `yields`,
-    // -force makes it a warning too: a store can come to that by itself, and its export must be
-    // applied.
+    // object() reports something that earlier releases accepted. It is an error, but only a warning
+    // at a node's start. With `kToForce`, -force also makes it a warning: a store can reach that
+    // state by itself, and its export must be applicable.
     enum class Yields : std::uint8_t { kToStart, kToForce };
     iam::Outcome<> object(std::string why, Yields yields);
     // For a policy that changes: refuses what access::check_mistakes() finds. A start only warns.
     iam::Outcome<> check_mistakes(std::string_view document, access::PolicyKind kind);
 
-    // The commands between two descriptions.
+    // Returns the commands that turn `now` into `goal`.
     [[nodiscard]] std::vector<proto::Command> commands(const transfer::Description& now,
                                                        const transfer::Description& goal) const;
-    // As iam::newcomer_in(). The policies that the declaration has itself are meant for it.
+    // As iam::newcomer_in(): finds a new identity that could inherit the grants of an earlier one
+    // with its name. Grants in the declaration's own policies are intended, and are kept.
     [[nodiscard]] Result<std::optional<iam::Newcomer>> newcomer_in(
         const proto::Command& command) const;
 };
 
-// Without a body: the store has it. ChangeAccess lacks its revision. Of PutMasterKey only the name
-// counts.
+// A command without a body means that the store already matches. The caller must add the revision
+// to a ChangeAccess. Of a PutMasterKey, only the name is used.
 using Next = iam::Outcome<proto::Command>;
 
 Next next_command(Attempt& at, const transfer::DeclaredCluster& wanted);
@@ -74,15 +81,15 @@ Next next_command(Attempt& at, const transfer::DeclaredRemote& wanted);
 Next next_command(Attempt& at, const transfer::DeclaredEntity& wanted);
 Next next_command(Attempt& at, const std::string& user, const transfer::DeclaredKey& wanted);
 Next next_command(Attempt& at, const transfer::DeclaredBucket& wanted);
-// When all entities are there: roles may trust each other.
+// Checks whom a role trusts. Call it when all entities exist, because roles may trust each other.
 iam::Outcome<> check_trusted(Attempt& at, const transfer::DeclaredEntity& role);
 
 std::unexpected<iam::Fault> wrong(std::string why);
-// Also of "root".
+// Also resolves the name "root".
 iam::Outcome<std::string> id_of_user(const meta::View& view, const std::string& name);
-// Whatever their blanks, and the order of their members.
+// Compares two JSON texts, ignoring whitespace and the order of members.
 bool is_same_json(std::string_view a, std::string_view b);
-// The fields with these numbers.
+// Copies the fields whose numbers are keys of `named`.
 void copy_named(const google::protobuf::Message& from, const std::map<int, std::uint32_t>& named,
                 google::protobuf::Message* to);
 

@@ -175,7 +175,8 @@ class Planner {
         return fail(Code::kInvalid, "the store would not keep this as it is written");
     }
 
-    // Else all that refers to a faulty one would be told that it is not declared.
+    // Adds a placeholder for a faulty entity. Otherwise everything that refers to it would also be
+    // reported, as referring to something undeclared.
     void stand_in_for(const DeclaredThing& thing) {
         proto::Command command;
         Entity& entity = *command.mutable_change_access()->mutable_put();

@@ -1,5 +1,7 @@
-// Rehearses a declaration on a view: which of its things must change, in which order, and how.
-// Not for a loop.
+// The planning phase of `hamster apply` (apply.h). It simulates a declaration on a view of the
+// metadata, without committing anything, and finds which resources must change, in which order, and
+// how. It collects the faults of all resources, so that a file can be refused before the first
+// change. It can read many rows: do not call it on an event loop.
 #pragma once
 
 #include <cstdint>
@@ -12,18 +14,19 @@
 
 namespace hamster::admin::declare {
 
-// More than the settings of a bucket, which needs most.
+// The most commands for one resource. A bucket needs the most, one for each of its settings.
 inline constexpr int kMostCommandsOfThing = 32;
 
 inline constexpr const char* kSecretChanges = "~ a secret changes";  // a line of a difference
 
-// A thing of the declaration, into which it points.
+// One resource of the declaration. It points into the declaration, which must outlive it.
 struct Item {
     DeclaredThing thing;
     std::uint32_t line;
     std::function<Next(Attempt&)> plan;
 
-    // Ready to be proposed, if the caller may give what it gives.
+    // Returns the next command, ready to be proposed. Fails if it would grant a right that the
+    // caller may not grant.
     Result<proto::Command> next(Attempt& at) const;
 };
 
@@ -31,12 +34,12 @@ struct Plan {
     AppliedDeclaration answer;
     std::vector<Item> items;  // one for each of its changes
 };
-// kInvalid, with all faults.
+// Fails with `kInvalid` and a text that lists all faults.
 Result<Plan> plan_of(const Attempt& start, const std::string& source);
-// Only what plan_of() would refuse.
+// Returns only the faults for which plan_of() would refuse the declaration.
 Result<std::vector<transfer::DeclarationFault>> faults_of(const Attempt& start);
 
-// Of an answer that is not OK.
+// Returns the reason of a command's result that is not OK, as text.
 std::string why_refused(const proto::Answer& answer);
 
 }  // namespace hamster::admin::declare

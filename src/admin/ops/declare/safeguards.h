@@ -1,14 +1,16 @@
-// What a declaration may not do to a bucket, although S3 allows it. Pure.
+// Detects changes to a bucket that S3 allows but that put stored data at risk: a weaker default
+// retention, and lifecycle rules that delete more. `hamster apply` (apply.h) uses these checks so
+// that an edit of a declaration file cannot make such a change unnoticed. No I/O.
 #pragma once
 
 #include "proto/records.pb.h"
 
 namespace hamster::admin::declare {
 
-// Whether new versions would be locked less long or less hard.
+// Returns whether new versions would be locked for a shorter time, or lose COMPLIANCE mode.
 bool is_weaker(const proto::ObjectLock& next, const proto::ObjectLock& now);
 
-// A rule that may delete a version sooner than the present rules would. Null: there is none.
+// Returns a rule of `next` that may delete a version sooner than the rules of `now` would, or null.
 const proto::Lifecycle::Rule* rule_that_deletes_more(const proto::Lifecycle& next,
                                                      const proto::Lifecycle& now);
 

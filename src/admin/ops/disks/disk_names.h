@@ -1,4 +1,6 @@
-// Finds the disk that people mean. Pure.
+// Resolves the ways in which an operator can name a disk in a request: by its name, such as "n1/d3"
+// for disk 3 of node n1, by its id, or by its path. The disk operations (disks.h) use it on the
+// membership rows of the metadata. No I/O.
 #pragma once
 
 #include <map>
@@ -14,16 +16,16 @@ struct NamedDisk {
     base::NodeId node;
     base::DiskId id;
     std::string name;
-    std::string path;  // empty: its row has none
+    std::string path;  // empty if the metadata has none
 };
 
-// `typed` is "n1/d3" or an id; or "d3" or an absolute path, which mean a disk of `node`.
-// kNotFound names the disks that there are. kInvalid: two disks have that path.
+// `typed` is "n1/d3" or an id; or "d3" or an absolute path, which mean a disk of `node`. Fails with
+// `kNotFound`, listing the existing disks, or with `kInvalid` if two disks have that path.
 Result<NamedDisk> disk_named(const std::map<base::NodeId, proto::Node>& members,
                              const base::NodeId& node, const std::string& typed);
 
-// Without ".", doubled slashes and a slash at its end. kInvalid: it is not absolute, or has ".." or
-// a control character.
+// Normalizes a path by removing ".", doubled slashes and a trailing slash. Fails with `kInvalid` if
+// it is not absolute, or contains ".." or a control character.
 Result<std::string> plain_path(const std::string& path);
 
 }  // namespace hamster::admin

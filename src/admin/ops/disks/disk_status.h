@@ -1,5 +1,6 @@
-// The disks of a member as a part of the status: their rows, joined with what their node says of
-// them. Pure.
+// The status of each disk of a member, for `hamster status`, `hamster disk list` and the alarms. It
+// joins the disk's row in the metadata with the health that its node has reported, and has the
+// texts that describe a disk to people. admin/descriptions/disks.h documents the fields. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,7 @@
 
 namespace hamster::admin {
 
-// Texts are empty, and optional fields null, where the node has not said.
+// Texts are empty, and optional fields null, where the node has reported nothing.
 struct DiskStatus {
     static constexpr std::string_view kHealths[] = {"ok",      "degraded", "hangs",  "failed",
                                                     "missing", "opening",  "unknown"};
@@ -38,8 +39,8 @@ struct DiskStatus {
     std::optional<std::uint64_t> free_bytes{};
     std::optional<std::uint64_t> total_bytes{};
     bool full = false;
-    std::uint32_t slots = 0;
-    std::uint32_t slots_owed = 0;  // that have moved away, but are not copied yet
+    std::uint32_t slots = 0;       // its places for shards in the layout
+    std::uint32_t slots_owed = 0;  // assigned elsewhere, but not copied yet
     std::uint64_t blobs = 0;       // that only this disk holds
     std::uint64_t shards_to_come = 0;
     std::uint64_t bytes_to_come = 0;
@@ -48,8 +49,8 @@ struct DiskStatus {
     std::string replaces{};  // names of disks
     std::string replaced_by{};
     std::vector<std::string> same_device_as{};
-    bool mirror = false;
-    bool has_store = false;
+    bool mirror = false;     // it has a current copy of the node's metadata
+    bool has_store = false;  // the metadata store is on it
     bool unnamed = false;    // the command line of its node does not name its path
     bool read_only = false;  // it has failed, but its shards are read
 
@@ -97,8 +98,8 @@ struct DiskStatus {
 struct MirrorStatus {
     std::uint32_t wanted = 0;
     std::uint32_t current = 0;
-    std::uint32_t survives = 0;
-    std::uint32_t starts_without = 0;
+    std::uint32_t survives = 0;        // further device failures that the metadata survives
+    std::uint32_t starts_without = 0;  // further failures with which the node still starts
     std::string trouble{};
     bool wants_own_devices = false;
     std::string fast_dir{};
@@ -123,17 +124,20 @@ MirrorStatus mirror_status(const proto::MirrorHealth& told);
 std::string name_of_disk(std::string_view node, std::uint32_t number);
 bool is_out_of_use(const proto::DiskHealth& disk);
 
-// By number. Without what only the leader knows of the member, no disk counts as empty.
+// Returns the disks ordered by number. Without the data that only the leader has, no disk counts as
+// empty.
 std::vector<DiskStatus> disk_statuses(const proto::ClusterStatus::Member& member);
-// `own` is what a node sees now. It gets its part in the layout from what the leader has said.
+// Adds the disks' state in the layout, as the leader reported it, to `own`: the node's current view
+// of its disks.
 std::vector<DiskStatus> with_places(std::vector<DiskStatus> own,
                                     const std::vector<DiskStatus>& of_leader);
 
-// "n1/d3 (/mnt/disk3, /dev/sdd, serial ZX31)"
+// Returns a text such as "n1/d3 (/mnt/disk3, /dev/sdd, serial ZX31)".
 std::string whereabouts_text(const DiskStatus& disk);
-// What becomes of the shards of a disk that is down or leaves. Empty: nothing is known.
+// Says what happens to the shards of a disk that is down or being drained. Empty if nothing is
+// known.
 std::string fate_text(const DiskStatus& disk);
-// One for each device that several of these disks lie on, and one if that is not known.
+// Returns a note for each device that several of these disks share, and one if that is not known.
 std::vector<std::string> shared_device_notes(const std::vector<DiskStatus>& disks);
 
 }  // namespace hamster::admin

@@ -1,5 +1,9 @@
-// Admin operations on the disks of any member. A request names a disk as "n1/d3" or by its id; or
-// as "d3" or by its path, together with `node`. An empty `node` is the one that is asked.
+// The admin operations behind `hamster disk`: list, add, replace, drain and remove the disks of any
+// member, and overrule the verdict that a disk is dying. Work that only the disk's node can do is
+// forwarded to it (own_disks.h).
+//
+// A request names a disk as "n1/d3" or by its id; or as "d3" or by its path, together with `node`.
+// An empty `node` means the node that receives the request.
 #pragma once
 
 #include <cstdint>
@@ -36,7 +40,7 @@ struct NodeDisks {
 struct DiskList {
     std::vector<NodeDisks> nodes{};
     std::optional<LayoutStatus> layout{};
-    std::string incomplete{};  // why only the node that was asked is listed, without slots
+    std::string incomplete{};  // why only the local node is listed, without layout data
     Fields fields() {
         return {{"nodes", &nodes}, {"layout", &layout, kOrNull}, {"incomplete", &incomplete}};
     }
@@ -85,14 +89,14 @@ struct AddedDisk {
     std::string serial{};
     std::uint64_t capacity_bytes = 0;
     std::string replaces{};
-    bool unnamed = false;
+    bool unnamed = false;  // the node's command line does not name the path
     Fields fields() {
         return {{"disk", &disk},         {"disk_id", &disk_id}, {"path", &path},
                 {"device", &device},     {"serial", &serial},   {"capacity_bytes", &capacity_bytes},
                 {"replaces", &replaces}, {"unnamed", &unnamed}};
     }
 };
-// Only the control socket of the node itself may name any path: free_paths.h.
+// Only the control socket of the disk's own node may name an arbitrary path; see free_paths.h.
 runtime::Task<Result<AddedDisk>> add_disk(DiskCall* node, AddDiskRequest request);
 
 struct ReplaceDiskRequest {
@@ -108,7 +112,7 @@ struct ReplaceDiskRequest {
                 {"same_device", &same_device, kNeedsSocket}};
     }
 };
-// The old disk is removed by itself when it is empty.
+// The old disk is removed automatically once it is empty.
 runtime::Task<Result<AddedDisk>> replace_disk(DiskCall* node, ReplaceDiskRequest request);
 
 struct DrainDiskRequest {
@@ -121,7 +125,7 @@ struct DiskDrain {
     std::string disk{};
     std::string disk_id{};
     bool draining = false;
-    std::optional<DrainQuestion> question{};  // as for a node; then nothing was done
+    std::optional<DrainQuestion> question{};  // if set, nothing was done; repeat with `agreed`
     Fields fields() {
         return {{"disk", &disk},
                 {"disk_id", &disk_id},
@@ -155,7 +159,7 @@ struct DiskRemoval {
     std::string disk_id{};
     std::string path{};
     bool removed = false;
-    std::optional<LossQuestion> question{};  // then nothing was done
+    std::optional<LossQuestion> question{};  // if set, nothing was done; repeat with `agreed`
     Fields fields() {
         return {{"disk", &disk},
                 {"disk_id", &disk_id},
@@ -176,7 +180,7 @@ struct AcceptedDisk {
     std::optional<std::string> disk{};
     Fields fields() { return {{"node", &node}, {"was_degraded", &was_degraded}, {"disk", &disk}}; }
 };
-// The operator overrules the node's verdict on a disk.
+// Overrules the node's verdict that a disk is dying or has failed.
 runtime::Task<Result<AcceptedDisk>> accept_disk(DiskCall* node, AcceptDiskRequest request);
 
 }  // namespace hamster::admin

@@ -1,10 +1,12 @@
-// Which directories a caller without a shell on this machine may make a disk. A disk gets the
-// secrets of the cluster, so only those that somebody with a shell has set aside for Hamster:
+// Decides which directories a remote caller, who has no shell on this machine, may turn into a
+// disk. A disk receives the secrets of the cluster, so only directories that somebody with a shell
+// has set aside for Hamster are allowed:
 //
-// - the paths of the command line, and those at which the disks of this node were;
-// - the mount point of a free device, or `hamster` in it, if only this node's user may write there.
+// - the paths on the node's command line, and those at which its disks have been;
+// - the mount point of an unused device, or the directory `hamster` in it, if only this node's user
+//   may write there.
 //
-// Control loop. Nothing is written.
+// Runs on the control loop, and writes nothing.
 #pragma once
 
 #include <string>
@@ -15,10 +17,11 @@
 
 namespace hamster::admin {
 
-// Those of them that are empty now, ordered by path.
+// Returns the allowed directories that are empty now, ordered by path.
 runtime::Task<std::vector<FreePath>> find_free_paths(DiskControl* disks);
 
-// `path` is a plain_path(). Another path is not looked at, so the refusal tells nothing about it.
+// `path` must be a result of plain_path(). A path that is not allowed is never accessed, so the
+// refusal reveals nothing about it.
 runtime::Task<Result<void>> check_is_set_aside(DiskControl* disks, std::string path);
 
 }  // namespace hamster::admin

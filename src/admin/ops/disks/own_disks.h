@@ -1,5 +1,7 @@
-// What only the node of a disk can do, and the request with which another member asks it for that.
-// The member that was asked first has checked the permission, and writes the record. Control loop.
+// The disk operations that only the disk's own node can perform (list free paths, add a disk,
+// accept a disk), and the RPC with which another member forwards them there. The member that
+// received the admin request has already authorized it, and writes the audit record. Runs on the
+// control loop.
 #pragma once
 
 #include <optional>
@@ -13,7 +15,8 @@ struct DiskOrder {
     std::string action{};   // free, add or accept
     std::string path{};     // to add
     std::string disk_id{};  // to replace, or to accept
-    // These two are never sent: a shell on one machine gives no right to the files of another.
+    // These two are never sent, because a shell on one machine gives no right to the files of
+    // another.
     bool is_from_shell = false;
     bool same_device = false;
     Fields fields() { return {{"do", &action}, {"path", &path}, {"disk_id", &disk_id}}; }
@@ -26,9 +29,9 @@ struct DiskOutcome {
     Fields fields() { return {{"free", &free}, {"added", &added}, {"accepted", &accepted}}; }
 };
 
-// `owner` may be this node.
+// Performs the request on the node `owner`, which may be this node.
 runtime::Task<Result<DiskOutcome>> ask_owner(DiskCall* node, base::NodeId owner, DiskOrder order);
-// For cluster::kDisks.
+// Serves the RPC cluster::kDisks.
 runtime::Task<Result<std::string>> answer_disks(Backend* node, std::string payload);
 
 }  // namespace hamster::admin

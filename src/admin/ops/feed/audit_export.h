@@ -1,6 +1,7 @@
-// Admin operations on the audit export: where it writes, and how far it has come. Each answers the
-// state as it is afterwards. No answer holds a secret. The signing key is made once, and stays
-// through every change.
+// The admin operations on the audit export, which writes the audit log as signed files to a bucket
+// with object lock, in this cluster or in another S3 store. They set the destination, stop the
+// export and show its progress. Each returns the state as it is afterwards, and no response holds a
+// secret. The signing key is generated once and is kept through every change.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +13,7 @@
 
 namespace hamster::admin {
 
-// After `off`, it still names the last destination. Times are ISO 8601.
+// After a stop, it still names the last destination. Times are ISO 8601.
 struct AuditExportState {
     bool is_on = false;
     std::string bucket{};  // empty: there has never been an export
@@ -23,18 +24,18 @@ struct AuditExportState {
     bool is_virtual_hosted = false;
     bool has_ca = false;
     std::string retain{};  // 90d, 7y; empty: the default retention of the bucket
-    std::string mode{};    // GOVERNANCE or COMPLIANCE; empty: the same
+    std::string mode{};    // GOVERNANCE or COMPLIANCE; empty: the bucket's default
     std::string public_key{};
     std::uint64_t exported_to = 0;  // the sequence of the last record that has arrived
     std::optional<std::string> exported_at{};
     std::uint64_t waiting = 0;
     std::optional<std::string> waiting_since{};
-    std::uint64_t lost = 0;  // records that left the feed while they waited
+    std::uint64_t lost = 0;  // records that the change feed dropped before their export
     std::string error{};
     std::optional<std::string> failing_since{};
-    std::string stream_error{};  // of the node that was asked
-    // These two only after a change.
-    std::string locked_for{};  // COMPLIANCE 7y
+    std::string stream_error{};  // why the responding node's own records do not arrive
+    // These two are set only in the response to a change.
+    std::string locked_for{};  // the lock of the test file, such as "COMPLIANCE 7y"
     std::vector<std::string> warnings{};
     Fields fields() {
         return {{"on", &is_on},
@@ -62,8 +63,8 @@ struct AuditExportState {
 };
 runtime::Task<Result<AuditExportState>> get_audit_export(FeedCall* node, Nothing request);
 
-// It replaces all that was set. Only an empty secret means the one that is kept, if `url` and
-// `access_key_id` stay as they are.
+// Replaces the whole configuration. As the one exception, an empty secret keeps the stored one if
+// `url` and `access_key_id` are unchanged.
 struct AuditExportRequest {
     static constexpr std::string_view kModes[] = {"COMPLIANCE", "GOVERNANCE"};
     using Listed = AuditExportState;
@@ -92,9 +93,9 @@ struct AuditExportRequest {
                 {"keep_ca", &keep_ca, kIfSet}};
     }
 };
-// What is wrong with the request, whichever node is asked. Pure.
+// Validates the request as far as that is possible without a node. No I/O.
 Result<void> check_export_request(const AuditExportRequest& request);
-// Saves nothing unless a locked file could be written there.
+// Saves nothing unless a locked test file could be written to the destination.
 runtime::Task<Result<AuditExportState>> set_audit_export(FeedCall* node,
                                                          AuditExportRequest request);
 

@@ -1,5 +1,7 @@
-// The admin operation by which a bucket asks for a record of each read. The records go to the audit
-// export (feed/node_stream.h).
+// The admin operation that switches the auditing of reads on or off for a bucket, or shows the
+// setting ("look"). The change feed records only changes. The records of reads are written by each
+// node directly to the audit export (feed/node_stream.h), so nothing is recorded unless an export
+// is configured.
 #pragma once
 
 #include <string>

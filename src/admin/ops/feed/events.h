@@ -1,5 +1,8 @@
-// Admin operations that read the feed: in order for programs, and by a search for auditors. Both
-// are linearizable on any node, look at a bounded number of records, and say where to go on.
+// The admin operations that read the change feed, which has one record for each change of the
+// cluster and serves as its audit log. read_events() returns records in order, for programs that
+// consume the feed. search_audit() filters them, newest first, for auditors. Both are linearizable
+// on any node, scan a bounded number of records per call, and return the position at which to
+// continue.
 #pragma once
 
 #include <cstdint>
@@ -19,10 +22,12 @@ class FeedHead;
 
 namespace hamster::admin {
 
-// kPrecondition, with words for people, if the cluster is below the level of the feed.
+// Returns the head of the feed. Fails with `kPrecondition` if the cluster's format level is too low
+// to have a feed.
 Result<proto::FeedHead> needs_feed(const meta::View& view);
 
-// The form of feed/record_json.h, and `chain`.
+// A record in the form of feed/record_json.h, plus `chain`: a hash of this record and all before
+// it.
 struct AuditRecord {
     using Text = std::optional<std::string>;
     std::uint64_t sequence = 0;
@@ -116,7 +121,7 @@ struct FeedExtent {
                 {"max_age_seconds", &max_age_seconds}};
     }
 };
-// A few reads. Errors as needs_feed().
+// Needs only a few reads. Fails as needs_feed() does.
 Result<FeedExtent> feed_extent(const meta::View& view);
 
 inline constexpr std::uint64_t kMaxRecordsInAnswer = 1000;
@@ -127,8 +132,9 @@ struct EventsRequest {
     bool from_now = false;   // only what happens after this request
     std::string bucket{};
     std::uint64_t limit = kMaxRecordsInAnswer;
-    std::uint64_t wait_seconds = 0;  // for a record, if there is none yet
-    // Without it a break is an error, so that a program that knows of none cannot read past one.
+    std::uint64_t wait_seconds = 0;  // long polling: how long to wait if there is no record
+    // Without this, a `FeedBreak` is an error, so that a program that does not handle breaks cannot
+    // read past one.
     bool report_breaks = false;
     Fields fields() {
         return {
@@ -136,7 +142,7 @@ struct EventsRequest {
             {"limit", &limit}, {"wait_seconds", &wait_seconds}, {"report_breaks", &report_breaks}};
     }
 };
-// Why a reader cannot simply go on from its position.
+// Why a reader cannot simply continue from its position, for example because records were dropped.
 struct FeedBreak {
     std::string reason{};      // gap, recovered, ahead or unreadable
     std::uint64_t missed = 0;  // records that the reader does not get
@@ -151,10 +157,10 @@ struct FeedBreak {
     }
 };
 struct Events {
-    std::vector<AuditRecord> records{};  // oldest first
-    std::uint64_t next = 0;              // the `from` of the next request
-    bool more = false;                   // the feed goes on there already
-    std::optional<FeedBreak> broken{};  // then there are no records, and `next` is behind the break
+    std::vector<AuditRecord> records{};   // oldest first
+    std::uint64_t next = 0;               // the `from` of the next request
+    bool more = false;                    // further records are available already
+    std::optional<FeedBreak> broken{};    // if set, there are no records, and `next` is past it
     std::optional<bool> bucket_exists{};  // if the request names one
     Fields fields() {
         return {{"records", &records},
@@ -168,7 +174,7 @@ runtime::Task<Result<Events>> read_events(EventsCall* node, EventsRequest reques
 
 std::span<const std::string_view> searchable_kinds();  // with their groups
 std::span<const std::string_view> searchable_causes();
-// A record must fit all that is not empty.
+// A record must match every filter that is not empty.
 struct AuditRequest {
     std::string user{};
     std::string access_key{};
@@ -184,7 +190,7 @@ struct AuditRequest {
     std::string until{};  // before this moment; a day without a time counts as a whole
     std::uint64_t limit = 100;
     std::optional<std::uint64_t> before{};  // the `next` of the last answer
-    bool sentences = false;                 // these two ask for the fields of the same names
+    bool sentences = false;  // this and `csv` request the response fields of the same names
     bool csv = false;
     Fields fields() {
         return {{"user", &user},
@@ -207,17 +213,17 @@ struct AuditRequest {
 };
 struct AuditPage {
     std::vector<AuditRecord> records{};  // newest first
-    // Null: the search is at its end. A page without records may have one too.
+    // Null when the search has ended. A page without records may still have a next one.
     std::optional<std::uint64_t> next{};
-    std::optional<std::string> reached{};  // with `next`: the time back to which it has looked
-    std::uint64_t unreadable = 0;          // damaged records that it has passed
-    // The moments that the request has named. Send these for the next page.
+    std::optional<std::string> reached{};  // with `next`: how far back it has searched
+    std::uint64_t unreadable = 0;          // damaged records that were skipped
+    // The request's `since` and `until` as absolute times. Send these for the next page.
     std::optional<std::string> since{};
     std::optional<std::string> until{};
     FeedExtent feed{};
     std::vector<std::string> recoveries{};  // their times: records just before them may be missing
     std::optional<bool> bucket_exists{};    // if the request names one
-    // The records again. CSV has its head unless the request has `before`.
+    // The same records in other forms. The CSV has a header unless the request has `before`.
     std::optional<std::vector<Sentence>> sentences{};
     std::optional<std::string> csv{};
     Fields fields() {
@@ -234,8 +240,8 @@ struct AuditPage {
                 {"csv", &csv}};
     }
 };
-// What is wrong with the request, whichever node is asked, and whenever. Its times must be ones
-// that base::parse_moment() reads. Pure.
+// Validates the request as far as that is possible without a node and a clock. Its times must be in
+// a form that base::parse_moment() reads. No I/O.
 Result<void> check_audit_request(const AuditRequest& request);
 runtime::Task<Result<AuditPage>> search_audit(EventsCall* node, AuditRequest request);
 

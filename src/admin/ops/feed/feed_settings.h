@@ -1,5 +1,7 @@
-// The two settings that say how much the feed keeps. Whoever shortens it can wipe out their own
-// traces. So only the control socket may, and records go at once only if the request agrees.
+// Shows and changes the two cluster settings that limit the retention of the change feed: feed-size
+// and feed-age (ops/settings.h). The feed is the audit log, so whoever shortens it can erase their
+// own traces. Therefore only the control socket may lower a limit, and a change that drops records
+// at once needs `agreed` in the request.
 #pragma once
 
 #include <cstdint>
@@ -10,11 +12,12 @@
 
 namespace hamster::admin {
 
-// As they can be set again.
+// Return the limits in a form that can be set again.
 std::string feed_size_text(const proto::ClusterSettings& settings);
 std::string feed_age_text(const proto::ClusterSettings& settings);
 
-// `request` names one of the two. `settings` are those of `view`. About fifty reads at most.
+// `request` must name one of the two settings, and `settings` must be those of `view`. It does
+// about fifty reads at most.
 Result<void> change_feed_setting(const meta::View& view, const SettingRequest& request,
                                  std::uint64_t now_ms, proto::ClusterSettings* settings);
 

@@ -1,5 +1,7 @@
-// Admin operations that bring a bucket back to a past moment: see what would change, begin, watch
-// and stop. The leader does the work (feed/restore/); a bucket has one restore at a time.
+// The admin operations for the point-in-time restore of a versioned bucket: preview what would
+// change, begin, poll and stop. A restore brings each key back to its state at a past time by
+// adding a new version or a delete marker, so it can itself be undone. The Raft leader does the
+// work in the background (feed/restore/). A bucket has one restore at a time.
 #pragma once
 
 #include <cstdint>
@@ -17,14 +19,15 @@ class View;
 
 namespace hamster::admin {
 
-// Keys, by what happens to them. The last three are left as they are, and are not as they were.
+// Counts keys by their outcome. Those in the last three counts cannot be restored, and are left as
+// they are.
 struct RestoreCounts {
     std::uint64_t restored = 0;        // get their old version back, as a new one
     std::uint64_t restored_bytes = 0;  // of these versions; they count as usage, but take no space
     std::uint64_t deleted = 0;         // did not exist then, and get a delete marker
-    std::uint64_t unchanged = 0;       // are as they were already
-    std::uint64_t removed = 0;         // their version of that time was removed for good
-    std::uint64_t lost = 0;            // it cannot be read any more
+    std::uint64_t unchanged = 0;       // are already as they were
+    std::uint64_t removed = 0;         // their version of that time was permanently deleted
+    std::uint64_t lost = 0;            // their version of that time cannot be read any more
     std::uint64_t written = 0;         // changed after the restore began; 0 in a preview
     Fields fields() {
         return {{"restored", &restored}, {"restored_bytes", &restored_bytes},
@@ -37,11 +40,12 @@ struct RestoreCounts {
     [[nodiscard]] std::uint64_t keys() const { return changed() + unchanged + left_out(); }
 };
 
-// A key that is not as it was.
+// A key that differs from its state at the target time.
 struct RestoreKey {
     std::string key{};
     std::string outcome{};  // restored, deleted, removed, lost or written: as in RestoreCounts
-    // These only in a preview. Of the version of that time, if there was one:
+    // The rest is set only in a preview. These three describe the version of that time, if there
+    // was one.
     std::optional<std::string> version_id{};
     std::optional<std::string> modified{};
     std::optional<std::uint64_t> size{};
@@ -77,16 +81,19 @@ struct RestorePreview {
     RestoreCounts counts{};
     std::vector<RestoreKey> keys{};  // all of this page that are not unchanged
     std::uint64_t expiring = 0;      // restored keys that a lifecycle rule will delete within a day
-    // Restored keys whose old version has a legal hold or a running retention. The new one has not.
+    // Restored keys whose old version has a legal hold or an active retention. The new version does
+    // not inherit it.
     std::uint64_t locked_before = 0;
-    // The feed does not tell what was removed for good before this time. A key whose version was
-    // removed then gets an older one, or a delete marker. Null: the feed reaches back far enough.
+    // The change feed has no record of permanent deletions before this time. A key whose version
+    // was deleted then gets an older one, or a delete marker. Null if the feed reaches back far
+    // enough.
     std::optional<std::string> unknown_before{};
-    bool expires_old_versions = false;  // a lifecycle rule does: the time to undo it is limited
+    bool expires_old_versions = false;  // by a lifecycle rule, which limits the time to undo
     bool locks_new_versions = false;    // the bucket has a default retention
-    bool has_quota = false;             // it, or its owner. A restore may exceed it
+    bool has_quota = false;             // the bucket or its owner has one; a restore may exceed it
     std::optional<std::string> next{};
-    // Of all pages. The last one has it, if it is the only one or the request has `so_far`.
+    // The summary of all pages. The last page has it, if it is the only one or the request has
+    // `so_far`.
     std::optional<RestoreReport> report{};
     Fields fields() {
         return {{"to", &to, kRequired},
@@ -160,8 +167,8 @@ struct BeginRestoreRequest {
     std::string bucket{};
     std::string to{};
     std::string prefix{};
-    std::string asked{};              // only kept; empty: `to`
-    std::uint64_t expected_keys = 0;  // only kept, to show progress
+    std::string asked{};              // `to` as it was typed, only for display; empty: `to`
+    std::uint64_t expected_keys = 0;  // only to show progress
     Fields fields() {
         return {{"bucket", &bucket, kRequired},
                 {"to", &to, kRequired},
@@ -170,7 +177,8 @@ struct BeginRestoreRequest {
                 {"expected_keys", &expected_keys}};
     }
 };
-// If the same restore is running already, it answers that one. kConflict if another one is.
+// If the same restore is running already, it returns that one. Fails with `kConflict` if another
+// one is running.
 runtime::Task<Result<RestoreJob>> begin_restore(FeedCall* node, BeginRestoreRequest request);
 
 struct RestoreRequest {
@@ -178,17 +186,18 @@ struct RestoreRequest {
     std::string id{};  // not empty: only this restore, and a bucket that has gone is no error
     Fields fields() { return {{"bucket", &bucket, kRequired}, {"id", &id}}; }
 };
-// The one that is running, or else the last one.
+// The restore that is running, or else the last one.
 struct LastRestore {
     std::optional<RestoreJob> restore{};
     std::optional<RestoreReport> report{};
     Fields fields() { return {{"restore", &restore, kOrNull}, {"report", &report}}; }
 };
 runtime::Task<Result<LastRestore>> get_restore(FeedCall* node, RestoreRequest request);
-// What is restored stays so. Nothing happens if none is running.
+// Keys that are already restored stay so. Does nothing if no restore is running.
 runtime::Task<Result<LastRestore>> stop_restore(FeedCall* node, RestoreRequest request);
 
-// For the status, and so without prefixes and keys. Not for a loop.
+// A summary for the status, and so without prefixes and keys. Do not call restores_for_status() on
+// an event loop.
 struct RunningRestore {
     std::string bucket{};
     std::string to{};

@@ -1,5 +1,6 @@
-// How far each target of the feed is: the webhooks, and the audit export unless it is off. All of
-// it is in the metadata, so every node tells the same.
+// The delivery state of each target (consumer) of the change feed: the webhooks, and the audit
+// export unless it is off. It shows backlog, errors and lost records in the status, the metrics and
+// the alarms. It is computed from the replicated metadata, so every node reports the same.
 #pragma once
 
 #include <cstdint>
@@ -23,14 +24,15 @@ namespace hamster::admin {
 
 // The counts are of events for a webhook, and of records for the export.
 struct TargetStatus {
-    std::string name{};  // of the export: (audit)
+    std::string name{};  // the audit export is named "(audit)"
     std::string url{};   // without what may be secret in it
     std::uint64_t waiting = 0;
-    std::uint64_t oldest_seconds = 0;  // so long the first of them has waited
-    // Of the feed's size, taken from that one on. At 100 it is lost.
+    std::uint64_t oldest_seconds = 0;  // how long the oldest of them has waited
+    // The backlog as a percentage of the feed's size limit. At 100, the oldest waiting record is
+    // dropped.
     std::uint64_t feed_percent = 0;
     std::optional<std::string> last_arrived{};
-    std::string error{};  // why the next one does not arrive; empty: it does
+    std::string error{};  // why delivery fails; empty if it works
     std::uint64_t failing_seconds = 0;
     std::uint64_t skipped = 0;
     std::uint64_t lost = 0;
@@ -50,7 +52,7 @@ struct TargetStatus {
     }
 };
 
-// Not for a loop. `now_ms`: cluster time.
+// Do not call these on an event loop. `now_ms` is cluster time.
 Result<TargetStatus> target_status(const meta::View& view, const proto::FeedTarget& target,
                                    std::uint64_t now_ms);
 Result<std::vector<TargetStatus>> target_statuses(const meta::View& view, std::uint64_t now_ms);

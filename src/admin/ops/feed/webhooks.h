@@ -1,5 +1,7 @@
-// Admin operations on webhooks: the receivers to which buckets can send their events. No answer has
-// the whole URL, the token or the signing secret, except a secret that was just made.
+// The admin operations on webhooks: the named HTTP receivers to which buckets can send their event
+// notifications. They add, change, list, test and remove webhooks, and skip events that cannot be
+// delivered. No response has the whole URL, the token or the signing secret, except a signing
+// secret that was just generated.
 #pragma once
 
 #include <cstdint>
@@ -17,10 +19,11 @@ struct Context;
 
 namespace hamster::admin {
 
-// kInvalid. The error does not quote it: it may be a URL in the wrong place.
+// Fails with `kInvalid`. The error does not quote the name, which may be a secret URL in the wrong
+// argument.
 Result<void> check_webhook_name(std::string_view name);
 
-// The buckets whose rules name a webhook.
+// The buckets whose notification rules name a webhook.
 struct WebhookBuckets {
     static constexpr std::size_t kMaxNames = 100;
     std::uint64_t count = 0;
@@ -58,19 +61,20 @@ struct WebhookList {
 };
 runtime::Task<Result<WebhookList>> list_webhooks(FeedCall* node, Nothing request);
 
-// What is left out stays as it is; an empty text takes it away. A token does not follow the URL to
-// another server: it must be given again.
+// An omitted field keeps its value, and an empty string clears it. If the URL changes to another
+// server, the token is not carried over and must be given again.
 struct WebhookRequest {
     static constexpr std::string_view kDialects[] = {"aws", "minio"};
     using Listed = WebhookInfo;
     std::string name{};
     std::optional<std::string> url{};             // a new webhook needs it
-    std::optional<std::string> dialect{};         // aws, as at first, or minio
+    std::optional<std::string> dialect{};         // the event format: aws (the default) or minio
     std::optional<std::string> token{};           // for the header Authorization
     std::optional<std::string> signing_secret{};  // whsec_ and base64
-    bool make_signing_secret = false;             // instead of that: the answer has a new one
+    bool make_signing_secret = false;             // generate one and return it
     std::optional<std::string> ca{};              // PEM; the wrong file may hold a key
-    // It shows that a listing was sent back, whose `url` lacks what may be secret.
+    // Its presence shows that the client has sent back an item of a listing, whose `url` is
+    // redacted.
     std::optional<std::string> arn{};
     Caller caller = nullptr;
     Fields fields() {
@@ -89,7 +93,8 @@ struct SavedWebhook {
     std::string arn{};
     std::string shown_url{};
     std::optional<std::string> signing_secret{};  // if it was made now; it cannot be read again
-    // If the dialect has changed: their rules mean what they did in the old one, until put again.
+    // After a change of the dialect: the buckets whose rules keep their old meaning until they are
+    // put again.
     WebhookBuckets stale_buckets{};
     Fields fields() {
         return {{"name", &name},
@@ -101,7 +106,8 @@ struct SavedWebhook {
 };
 runtime::Task<Result<SavedWebhook>> add_webhook(FeedCall* node, WebhookRequest request);
 runtime::Task<Result<SavedWebhook>> change_webhook(FeedCall* node, WebhookRequest request);
-// The command of either; without a body if the webhook is so already. Any thread.
+// Builds the command that adds or changes a webhook. It has no body if nothing would change. Any
+// thread.
 Result<proto::Command> plan_webhook(const meta::View& view, const feed::Context& feed,
                                     WebhookRequest request, bool* changes_secret);
 
@@ -110,11 +116,12 @@ struct WebhookName {
     std::string name{};
     Fields fields() { return {{"name", &name, kRequired}}; }
 };
-// A test that fails is an answer, too. After one that succeeds, what waits is sent at once.
+// A failed test is a normal response, not an error. After a successful one, pending events are sent
+// at once.
 struct WebhookTest {
     bool ok = false;
-    std::string node{};        // that has sent it
-    bool node_leads = false;   // events come from the leader
+    std::string node{};        // the node that sent the test event
+    bool node_leads = false;   // it is the leader, which sends the real events
     std::uint32_t status = 0;  // 0: no answer has come
     std::string body{};        // the beginning of the answer; the receiver's text
     std::string error{};       // empty if it is ok
@@ -127,7 +134,7 @@ struct WebhookTest {
 };
 runtime::Task<Result<WebhookTest>> test_webhook(FeedCall* node, WebhookName request);
 
-// One of the two.
+// Set either `event` or `all`.
 struct SkipRequest {
     std::string name{};
     std::optional<std::uint64_t> event{};  // its sequence; it must be the oldest one that waits

@@ -1,5 +1,7 @@
-// The admin operation that lists the background work of all nodes. It needs no leader. The words
-// for people are made here, so that the command line and the console say the same.
+// The admin operation that lists the background jobs of all nodes, with their state and progress.
+// It queries the members directly and needs no leader. The texts for people are written here, so
+// that the command line and the web console show the same. This file also has the metric and the
+// alarm input about jobs.
 #pragma once
 
 #include <cstdint>
@@ -18,8 +20,8 @@ struct JobStatus {
     std::string subject{};
     std::string node{};
     std::string runs_on{};  // leader or each-node
-    bool is_chore = false;
-    std::string state{};  // stalled, failing, waiting, running or idle
+    bool is_chore = false;  // routine work, listed only on request or in trouble
+    std::string state{};    // stalled, failing, waiting, running or idle
     std::uint64_t done = 0;
     std::optional<std::uint64_t> total{};
     std::string unit{};
@@ -54,7 +56,7 @@ struct JobStatus {
 JobStatus job_status(const jobs::Status& job, std::string node);
 
 struct JobsRequest {
-    bool all = false;    // also the chores that are in no trouble
+    bool all = false;    // also list the routine jobs that are healthy
     std::string node{};  // a name; empty: all members
     Fields fields() { return {{"all", &all}, {"node", &node}}; }
 };
@@ -70,9 +72,9 @@ struct JobList {
 };
 runtime::Task<Result<JobList>> list_jobs(JobsCall* node, JobsRequest request);
 
-// The answer to cluster::kJobs.
+// Serves the RPC cluster::kJobs, with which another node collects this node's jobs.
 runtime::Task<Result<std::string>> answer_jobs(JobsCall node);
-// For the alarm, as Concerns.stalled_jobs.
+// Returns the jobs that make no progress, for `Concerns.stalled_jobs` in the health report.
 std::vector<std::string> stalled_jobs(const jobs::Runner& runner);
 // Registers their gauge. `runner` outlives every snapshot of the metrics.
 void show_jobs(base::Metrics* metrics, const jobs::Runner* runner);

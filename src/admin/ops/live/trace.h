@@ -1,5 +1,7 @@
-// The admin operation behind `hamster trace`: the requests that all nodes have served since the
-// call before. The first call only begins to watch. It needs no leader.
+// The admin operation behind `hamster trace`, which shows live the requests that all nodes serve,
+// and why one was refused. The client polls with a cursor: the first call only starts the tracing,
+// and each later one returns the matching requests since the call before. It queries the members
+// directly and needs no leader.
 #pragma once
 
 #include <array>
@@ -55,7 +57,7 @@ struct TraceRequest {
     std::string bucket{};  // also as the source of a copy
     std::string status{};  // errors, a status such as 403, or a class such as 5xx
     std::uint64_t slower_than_ms = 0;
-    std::string cursor{};  // of the answer before; empty: begin to watch
+    std::string cursor{};  // from the previous response; empty starts a trace
     Fields fields() {
         return {{"user", &user},
                 {"bucket", &bucket},
@@ -64,15 +66,15 @@ struct TraceRequest {
                 {"cursor", &cursor}};
     }
 };
-// kInvalid.
+// Fails with `kInvalid`.
 Result<s3::TraceFilter> trace_filter_of(const TraceRequest& request);
 
 struct TraceNews {
     std::vector<TracedRequest> requests{};   // the oldest first
-    std::uint64_t dropped = 0;               // fitted the filter, but came too fast
+    std::uint64_t dropped = 0;               // matched the filter, but came too fast
     std::vector<std::string> watched{};      // the nodes that have answered
-    std::vector<std::string> interrupted{};  // those of them that kept nothing for a while
-    std::vector<std::string> not_known{};    // a sentence for each other node
+    std::vector<std::string> interrupted{};  // those of them whose trace has a gap
+    std::vector<std::string> not_known{};    // a sentence for each node that has not
     std::vector<std::string> notes{};        // why the filter may match nothing
     std::string cursor{};
     Fields fields() {
@@ -84,7 +86,7 @@ struct TraceNews {
 };
 runtime::Task<Result<TraceNews>> trace_requests(TraceCall* node, TraceRequest request);
 
-// The answer to cluster::kTrace.
+// Serves the RPC cluster::kTrace, with which another node collects this node's requests.
 runtime::Task<Result<std::string>> answer_trace(TraceCall node, std::string question);
 
 }  // namespace hamster::admin

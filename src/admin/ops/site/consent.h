@@ -1,4 +1,8 @@
-// What of the first site has not followed to this one, and the operator's decisions about it.
+// The admin operations with which the operator of a second site approves or refuses changes of the
+// first site. The first site takes writes, and the second is its read-only replica. A change that
+// could weaken, expire or publish the replica's data is not replicated until it is approved there.
+// These operations list such changes, along with those that cannot be replicated, and record the
+// decisions.
 #pragma once
 
 #include <cstdint>
@@ -11,19 +15,21 @@
 namespace hamster::admin {
 
 struct ConsentItem {
-    std::string digest{};  // 32 hex digits; of all that is shown here but the state
-    // waiting:  it could weaken, expire or publish the copy; accept or refuse it
-    // conflict: it cannot follow; mend it, or refuse it
-    // refused:  a chosen difference; if it was waiting, it can still be accepted
-    // accepted: it is about to be done
-    // note:     it never follows; there is nothing to decide
+    std::string digest{};  // identifies the item: 32 hex digits, a hash of all fields but the state
+    // One of:
+    // - waiting: it could weaken, expire or publish the replica; accept or refuse it
+    // - conflict: it cannot be replicated; resolve the conflict, or refuse it
+    // - refused: the operator has chosen to differ; if it was waiting, it can still be accepted
+    // - accepted: it is about to be applied
+    // - note: it is never replicated; there is nothing to decide
     std::string state{};
     bool can_be_accepted = false;
     std::string kind{};  // bucket, user, key, group, role, policy, provider, master-key, cluster
     std::string name{};
-    std::string what{};  // of it: lifecycle, policy, object-lock, ...; empty: all of it
+    std::string what{};  // which part: lifecycle, policy, object-lock, ...; empty: all
     std::string why{};   // a sentence
-    std::string now{};   // these two for people; they may have several lines, or be empty
+    // This site's value and the first site's, for people. They may have several lines, or be empty.
+    std::string now{};
     std::string proposed{};
     std::uint64_t since_ms = 0;
     Fields fields() {
@@ -42,10 +48,12 @@ struct ConsentList {
     std::string next{};  // empty: this is the last page
     Fields fields() { return {{"items", &items}, {"next", &next}}; }
 };
-// A promoted site still lists what had not followed. Only changes of versions can be decided there.
+// A site that has been promoted still lists what was not replicated. Only changes of object
+// versions can be decided there.
 runtime::Task<Result<ConsentList>> list_consent(Call* node, ConsentQuery request);
 
-// Whole digests. kNotFound if one is not listed any more: then none is decided.
+// Names items by their whole digests. If one is not listed any more, the call fails with
+// `kNotFound` and decides none.
 struct ConsentDecision {
     std::vector<std::string> accept{};
     std::vector<std::string> refuse{};

@@ -1,4 +1,7 @@
-// Says why a site cannot do what it is asked, and what to do instead. Errors are kConflict. Pure.
+// The preconditions of the operations that pair two sites and change their roles (sites.h). The
+// first site takes writes, and the second is its read-only replica. Each error has the code
+// `kConflict`, and a text that says why this site cannot do what was requested and what to do
+// instead. No I/O.
 #pragma once
 
 #include "base/ids.h"
@@ -8,9 +11,10 @@
 
 namespace hamster::admin {
 
-// For an operation that the present role does not allow.
+// Returns the error for an operation that the site's current role does not allow.
 std::unexpected<Error> refuse_in_role(const proto::Site& site);
-// Whether the cluster `self` may become the second site by this token.
+// Checks whether the cluster `self` may become the second site with this pairing token. `is_forced`
+// allows it even if the other site may have older data.
 Result<void> judge_site_token(const proto::Site& site, const base::ClusterId& self,
                               const transfer::SiteToken& token, bool is_forced);
 

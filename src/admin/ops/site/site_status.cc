@@ -26,7 +26,7 @@ Result<SiteStatus> with_site_addresses(const meta::View& view, SiteStatus status
     return status;
 }
 
-// The second site cannot tell whether the sender that it hears is the real one.
+// The second site cannot tell whether the sender that reaches it is the real first site or a copy.
 Result<void> name_second_sender(const meta::View& view, std::uint64_t now_ms,
                                 transfer::SiteStanding* here) {
     if (!meta::is_second_site(here->site)) return {};

@@ -1,5 +1,7 @@
-// Both sites as this one knows them, and whether the second is ready to take over. All of it is in
-// the metadata, so every node tells the same.
+// The state of replication between two sites, as this site knows it, and whether the second site is
+// ready to take over. The first site takes writes, and the second is its read-only replica. The
+// status is computed from the metadata, so every node of a site reports the same. It is used by
+// `hamster site status`, the metrics and the alarms.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +20,8 @@ class View;
 
 namespace hamster::admin {
 
-// What it says of the other site is as last heard. Any text may quote that site, or a name.
+// What it says about the other site is as of that site's last report. Any text may quote that site
+// or a user's name for something.
 struct SiteStatus {
     // alone, first, second, handing_over, handed_over, taking_back or replaced
     std::string role = "alone";
@@ -29,28 +32,28 @@ struct SiteStatus {
     std::string peer_role{};
     // These three only at a first site.
     std::string peer_url{};
-    std::string remote{};  // as its links name it
+    std::string remote{};  // the name by which its replication links know the second site
     std::uint64_t bytes_per_second = 0;
 
     std::optional<std::string> last_heard{};
-    std::uint64_t silent_seconds = 0;  // since the pairing, if it was never heard
+    std::uint64_t silent_seconds = 0;  // since the last report, or else since the pairing
     bool is_silent = false;            // for too long
     std::string error{};               // why messages or versions do not arrive
     std::uint64_t failing_seconds = 0;
-    bool ended = false;  // by the other site
+    bool ended = false;  // the other site has ended the pairing
 
-    std::uint64_t buckets = 0;  // that follow
-    std::uint64_t owed = 0;     // versions, with the failed ones
+    std::uint64_t buckets = 0;  // that are replicated
+    std::uint64_t owed = 0;     // pending versions, including the failed ones
     std::uint64_t owed_bytes = 0;
     std::uint64_t failed = 0;
     std::uint64_t skipped = 0;
     std::uint64_t lag_seconds = 0;
-    bool is_sweeping = false;   // more may be owed
-    bool is_comparing = false;  // settings or identities may not have followed yet
-    std::uint64_t unversioned = 0;
+    bool is_sweeping = false;       // buckets are still being scanned, so more may be pending
+    bool is_comparing = false;      // settings or identities may not be replicated yet
+    std::uint64_t unversioned = 0;  // buckets not replicated for lack of versioning
     std::vector<std::string> unversioned_names{};  // the first ones
-    std::vector<std::string> left_out{};
-    std::uint64_t waiting = 0;  // for the consent of the second site
+    std::vector<std::string> left_out{};           // buckets that the operator has excluded
+    std::uint64_t waiting = 0;                     // changes that wait for consent (consent.h)
     std::uint64_t refused = 0;
     std::uint64_t conflicts = 0;
     std::vector<std::string> conflict_texts{};  // the first ones
@@ -59,7 +62,7 @@ struct SiteStatus {
     bool ready = false;
     bool nothing_missing = false;        // the first site has handed over, and the second knows it
     std::vector<std::string> reasons{};  // why it is not ready: sentences, with what to do
-    ReportVerdict verdict{};             // its text does not repeat them
+    ReportVerdict verdict{};             // its text does not repeat `reasons`
     // Those of the reasons that need an operator, or have lasted too long. Only for the alarms of
     // this node, so it is not among the fields.
     std::vector<std::string> overdue{};
@@ -103,8 +106,8 @@ struct SiteStatus {
     }
 };
 
-// It asks nobody, so `ready` is as last heard; get_site() makes sure. A first site reads all its
-// buckets and links: not for a loop. `now_ms`: cluster time.
+// Sends no request, so `ready` is as of the last report; get_site() confirms it. At a first site it
+// reads all buckets and links, so do not call it on an event loop. `now_ms` is cluster time.
 Result<SiteStatus> site_status(const meta::View& view, base::Metrics* metrics,
                                std::uint64_t now_ms);
 

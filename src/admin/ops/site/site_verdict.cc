@@ -108,7 +108,7 @@ void add_contact(const SiteStanding& here, const SiteStatus& status, Texts* out)
     }
 }
 
-// These end by themselves.
+// These reasons end without an operator.
 void add_delays(const SiteStatus& status, Texts* out) {
     if (!status.last_heard) return;
     if (status.owed > 0) {
@@ -158,7 +158,8 @@ void add_faults(const SiteStatus& status, const proto::SiteReport& report, Texts
             "The second site has deleted or changed versions by itself. Run `hamster site verify` "
             "at the first site, which needs release 0.15.0 or later for this.");
     }
-    // Until all is offered, a site that was the first takes every version for its own.
+    // Until the first site has offered all its versions, a former first site counts every version
+    // as one that only it has.
     const bool is_early = status.only_here > 0 && (status.is_sweeping || status.owed > 0);
     if (first.doubted_buckets() > 0 && !is_early) {
         out->push_back(fmt::format(
@@ -168,7 +169,7 @@ void add_faults(const SiteStatus& status, const proto::SiteReport& report, Texts
     }
 }
 
-// These are no faults, and are never left unsaid.
+// These are no faults, but are always reported.
 void add_notes(const SiteStatus& status, Texts* out) {
     if (!status.left_out.empty()) {
         out->push_back(

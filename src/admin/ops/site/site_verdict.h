@@ -1,4 +1,6 @@
-// The words for how two sites stand, as the CLI and the console show them. Pure.
+// Evaluates whether a second site, the read-only replica of a first site, is ready to take over. It
+// turns what this site knows of the pairing into a `SiteStatus`, with the verdict and the reasons
+// that the command line and the web console show. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -10,9 +12,10 @@
 
 namespace hamster::admin {
 
-// Without the id of this cluster, and what its remote says. `now_ms`: cluster time.
+// The caller adds the id of this cluster and the fields that come from the remote's configuration.
+// `now_ms` is cluster time.
 SiteStatus judge_sites(const transfer::SiteStanding& here, std::uint64_t now_ms);
-// What the operator must know before this site is promoted.
+// Returns sentences about what may be missing if this site is promoted now.
 std::vector<std::string> missing_at_promotion(const transfer::SiteStanding& here,
                                               std::uint64_t now_ms);
 

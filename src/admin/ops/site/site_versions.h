@@ -1,5 +1,7 @@
-// The operations of a second site about its versions: what only it has, and what may happen to them
-// without asking.
+// The admin operations of a second site (the read-only replica of a first site) on its object
+// versions. list_only_here() lists the versions that the first site does not have. An allowance
+// says, per bucket, which changes of versions are applied without the operator's consent
+// (consent.h), and whether local users may delete.
 #pragma once
 
 #include <cstdint>
@@ -36,13 +38,15 @@ struct OnlyHere {
     std::string next{};                       // empty: this is the end
     Fields fields() { return {{"total", &total}, {"versions", &versions}, {"next", &next}}; }
 };
-// Until the first site has sent all that it owes, it also names versions that both have.
+// Until the first site has sent all pending versions, the list also includes some that both sites
+// have.
 runtime::Task<Result<OnlyHere>> list_only_here(Call* node, OnlyHereQuery request);
 
-// It holds until the pairing ends.
+// An allowance holds until the pairing ends.
 struct SiteAllowance {
     std::string bucket{};
-    // These three follow without consent.
+    // Replicate without consent: lifted legal holds and shortened GOVERNANCE retention, changed
+    // tags, and public ACLs.
     bool unlocks = false;
     bool tags = false;
     bool public_acls = false;
@@ -55,7 +59,7 @@ struct SiteAllowance {
                 {"deletes", &deletes}};
     }
 };
-// Sets all four anew.
+// Replaces all four flags of the bucket.
 runtime::Task<Result<SiteAllowance>> allow_at_site(Call* node, SiteAllowance request);
 
 struct SiteAllowances {

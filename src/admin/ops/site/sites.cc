@@ -137,7 +137,8 @@ Task<Result<PairedSite>> pair_as_first(TransferCall* node, SiteStanding here,
         &remote));
     if (request.ca.empty() && remote.url() == old.url()) remote.set_ca(old.ca());
     if (!site.peer().empty()) {
-        // A new token would stop a pairing that works, or forget one that was promoted.
+        // A new token would end a pairing that works, or discard one whose second site was
+        // promoted.
         const auto answer = co_await transfer::ask_second_site(context_of(node), old, site.peer());
         if (answer && answer->result() != proto::SiteAnswer::ENDED) {
             co_return fail(Code::kConflict,
@@ -166,8 +167,9 @@ Task<Result<PairedSite>> pair_as_second(TransferCall* node, SiteStanding here,
     co_return paired;
 }
 
-// `next` has no URL if no pairing is to begin. Only a promise that nothing is missing depends on
-// the last report: a first site that keeps talking cannot hold up any other promotion.
+// `next` has no URL if no new pairing is to begin. The command is conditional on the first site's
+// last report only if `is_promise` guarantees that nothing is missing. So a first site that keeps
+// sending reports cannot delay any other promotion.
 Task<Result<PairedSite>> promote(TransferCall* node, SiteStanding here, proto::Remote next,
                                  bool is_promise) {
     proto::Remote old = remote_of(node);
@@ -213,7 +215,8 @@ Task<Result<PromotedSite>> try_promotion(TransferCall* node, proto::Remote next,
     co_return answer;
 }
 
-// Clients would wait for what does not end by itself.
+// Refuses a hand-over that could not finish without an operator, because clients cannot write until
+// it ends.
 Result<void> judge_hand_over(const SiteStanding& here, std::uint64_t now_ms) {
     const SiteStatus status = judge_sites(here, now_ms);
     if (status.last_heard && !status.ended && !status.is_silent && status.unversioned == 0 &&
@@ -301,7 +304,7 @@ Task<Result<PromotedSite>> promote_site(TransferCall* node, PromoteSiteRequest r
         CO_TRY(set_remote_address({.url = request.url, .ca = request.ca, .caller = request.caller},
                                   &next));
     }
-    constexpr int kTries = 5;  // each report that comes between refuses one
+    constexpr int kTries = 5;  // each report of the first site that comes between fails one try
     for (int i = 1;; ++i) {
         auto answer = co_await site_ops::try_promotion(node, next, request.agreed, i < kTries);
         if (answer || answer.error().code != Code::kConflict || i == kTries) co_return answer;

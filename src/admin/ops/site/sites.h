@@ -1,5 +1,10 @@
-// Admin operations that pair two sites and change their roles. A pairing gives away all data and
-// all secrets, so only who may do everything can make one, or change its address.
+// The admin operations that pair two sites for disaster recovery and change their roles. The first
+// site takes writes, and the second is its read-only replica. A promotion makes the second site
+// take writes (failover). In a hand-over, the first site stops taking writes and sends all that is
+// pending, so that the promotion loses nothing.
+//
+// A pairing gives away all data and all secrets, so only a caller with every admin right can create
+// one or change its address.
 #pragma once
 
 #include <array>
@@ -14,10 +19,12 @@
 
 namespace hamster::admin {
 
-// Before it says `ready`, it hears from the other site. That takes a second, or some if it is gone.
+// Before it reports `ready`, it waits for fresh contact with the other site. That takes a second,
+// or several if that site is down.
 runtime::Task<Result<SiteStatus>> get_site(TransferCall* node, Nothing request);
 
-// With `url` this becomes the first site, and an earlier token is void. With `token`: the second.
+// With `url`, this site becomes the first site, and any earlier token becomes invalid. With
+// `token`, it becomes the second site.
 struct PairSiteRequest {
     std::string url{};  // a wrong one may hold a password
     std::string ca{};   // PEM; the wrong file may hold a key
@@ -37,7 +44,7 @@ struct PairedSite {
     std::string role{};
     std::string token{};  // for the second site. It cannot be read again
     std::string shown_url{};
-    std::string warning{};  // it is done, but the address does not answer, or has no TLS
+    std::string warning{};  // it is done, but the address does not respond or has no TLS
     Fields fields() {
         return {{"role", &role},
                 {"token", &token, kSecret},
@@ -47,10 +54,10 @@ struct PairedSite {
 };
 runtime::Task<Result<PairedSite>> pair_site(TransferCall* node, PairSiteRequest request);
 
-// At the first site. What is left out stays as it is; the answer has no token.
+// For the first site. An omitted field keeps its value. The response has no token.
 struct SetSiteRequest {
     std::optional<std::string> url{};
-    std::optional<std::string> ca{};                  // empty: those of the system
+    std::optional<std::string> ca{};                  // empty: the system's trust store
     std::optional<std::uint64_t> bytes_per_second{};  // 0: no limit
     std::optional<std::string> accept{};  // a difference that is no fault from now on, or none
     static constexpr std::array<std::string_view, 2> kAcceptable = {"key-names", "none"};
@@ -70,7 +77,8 @@ struct UnpairedSite {
 };
 runtime::Task<Result<UnpairedSite>> unpair_site(TransferCall* node, Nothing request);
 
-// Unless nothing is missing, it only answers what may be, until it is `agreed`.
+// Unless it is certain that nothing is missing, the operation only returns what may be missing
+// until the request has `agreed`.
 struct PromoteSiteRequest {
     bool agreed = false;
     std::string url{};  // of the next second site; empty: there is none yet
@@ -94,15 +102,16 @@ struct PromotedSite {
 };
 runtime::Task<Result<PromotedSite>> promote_site(TransferCall* node, PromoteSiteRequest request);
 
-// It only begins, and can be repeated. It is done when the status says `nothing_missing`; with
-// `off`, when the role is `first`.
+// Only starts the hand-over, and is idempotent. The hand-over is done when the status has
+// `nothing_missing`. `off` cancels it, which is done when the role is `first` again.
 struct HandOverRequest {
     bool off = false;
     Fields fields() { return {{"off", &off}}; }
 };
 runtime::Task<Result<Nothing>> hand_over_site(TransferCall* node, HandOverRequest request);
 
-// At the first site, also before it is paired.
+// Excludes a bucket from replication, or with `off` includes it again. For the first site, also
+// before it is paired.
 struct LeaveOutRequest {
     std::string bucket{};
     bool off = false;

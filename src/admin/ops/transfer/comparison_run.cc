@@ -23,7 +23,8 @@ ComparisonRun::ComparisonRun(const transfer::Context* context, proto::Link link,
     if (opened && !counts_.ParseFromString(*opened)) counts_.Clear();
 }
 
-// Once another comparison was noted, this one can no longer say that all is equal.
+// The seal is bound to the link's last recorded comparison. Once another one was recorded, this one
+// can no longer conclude that all is equal.
 std::string ComparisonRun::sealed_for(const std::string& position) const {
     return fmt::format("comparison\n{}\n{}\n{}\n{}", link_.number(), link_.verified_ms(),
                        link_.epoch(), position);

@@ -1,6 +1,8 @@
-// Notes in a link what its comparison finds, so that the status knows. The caller carries a
-// comparison from page to page, and may only have the right to read. So the counts travel sealed,
-// behind the position. Control loop.
+// Records the result of comparing a bucket with its replica in the metadata row of the replication
+// link, so that the status and the alarms show it. The client drives a comparison page by page, and
+// may have only the right to read. So the running counts travel in the pagination cursor, sealed
+// (encrypted and authenticated) so that the client cannot forge them. One object serves one page,
+// on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -13,12 +15,14 @@ namespace hamster::admin {
 
 class ComparisonRun {
   public:
-    // `context` outlives it. `after`: the `next` of the answer before.
+    // `context` must outlive this object. `after` is the `next` of the previous response.
     ComparisonRun(const transfer::Context* context, proto::Link link, const std::string& after);
 
-    // For Destination::compare().
+    // Returns the cursor without the counts, for Destination::compare().
     [[nodiscard]] const std::string& position() const { return position_; }
-    // `answer` is made of `page`, and its `next` gets the counts. Both outlive the call.
+    // Adds the differences of `page` to the counts, and appends the counts to the `next` of
+    // `answer`, which was built from `page`. Commits them if they change the link's status. Both
+    // arguments must outlive the call.
     runtime::Task<void> note(const transfer::ComparedPage* page, LinkComparison* answer);
 
   private:
@@ -27,7 +31,7 @@ class ComparisonRun {
     const transfer::Context* context_;
     proto::Link link_;
     std::string position_;
-    proto::NoteComparison counts_;  // `is_whole`: so far
+    proto::NoteComparison counts_;  // its `is_whole` refers to the pages so far
 };
 
 }  // namespace hamster::admin

@@ -1,6 +1,7 @@
-// Takes over the users, keys, groups and policies of a MinIO, from the file that
-// `mc admin cluster iam export` writes. Nobody gets more rights than there, and nothing that
-// exists here is taken over. It can be repeated.
+// The admin operation that imports the users, access keys, groups and policies of a MinIO
+// deployment, from the ZIP file that `mc admin cluster iam export` writes. Nobody gets more rights
+// than they had in MinIO, and no identity that exists here independently is taken over. It can be
+// repeated.
 #pragma once
 
 #include <cstddef>

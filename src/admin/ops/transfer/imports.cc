@@ -249,7 +249,7 @@ bool is_same_import(const proto::Import& one, const proto::Import& other) {
            std::ranges::equal(one.accepted(), other.accepted());
 }
 
-// Nothing is removed that has not been shown.
+// An import removes only versions that a dry run has shown to the operator.
 Result<void> check_shown_removals(const proto::Import& wanted, const proto::Import& last) {
     if (!wanted.mirrors() || wanted.is_dry_run()) return {};
     if (last.number() == wanted.shown_by() && last.is_dry_run() && last.mirrors() &&

@@ -1,5 +1,8 @@
-// Admin operations that copy buckets from another store: begin, watch, steer, and read the report.
-// The leader does the work (transfer/import/); a cluster has one import at a time.
+// The admin operations that import buckets from another S3 store, with their versions, ids, dates
+// and locks: begin, poll, throttle and stop an import, and read its report. The Raft leader does
+// the work in the background (transfer/import/), and a cluster has one import at a time. A
+// "finding" is an entry of the report, such as a version that is missing or a setting that was not
+// kept. admin/descriptions/transfer.h documents the fields.
 #pragma once
 
 #include <cstdint>
@@ -40,19 +43,19 @@ struct ImportJob {
     std::string began{};
     std::optional<std::string> ended{};
     std::string stage{};   // survey, copy, remove or compare
-    std::string bucket{};  // where it is
+    std::string bucket{};  // the bucket that it is working on
     std::uint64_t bucket_count = 0;
     ImportCounts counts{};
     std::uint64_t findings = 0;
     std::string error{};  // what it waits for, or why it has failed
     std::optional<std::string> failing_since{};
-    std::uint64_t bytes_per_s = 0;  // these two lately
+    std::uint64_t bytes_per_s = 0;  // this and the next are recent rates
     std::uint64_t versions_per_s = 0;
     std::optional<std::uint64_t> seconds_left{};  // of this stage
     bool complete = false;                        // done; nothing is left out, missing or different
-    std::vector<std::string> accept{};     // the kinds of difference that the operator has chosen
+    std::vector<std::string> accept{};     // the kinds of difference that the operator accepts
     std::vector<std::string> undecided{};  // the others that were found
-    bool mirror = false;
+    bool mirror = false;                   // these three: as in BeginImportRequest
     bool fetch_back = false;
     bool unmarked = false;  // it also mirrors imported versions whose source is not known
     Fields fields() {
@@ -92,20 +95,21 @@ struct BeginImportRequest {
     std::string url{};
     std::string access_key_id{};
     std::string secret_access_key{};
-    std::string region{};  // empty: the source is asked
+    std::string region{};  // empty: it is requested from the source
     std::string ca{};      // PEM
     bool is_virtual_hosted = false;
     std::vector<std::string> buckets{};  // none: all
     bool dry_run = false;
     std::uint64_t limit_bytes_per_s = 0;
     std::uint32_t parallel = 0;
-    std::vector<IamItem> iam{};   // as ImportUsers has answered; the report names what was not kept
+    std::vector<IamItem> iam{};   // the result of ImportUsers; the report names what was not kept
     std::string session_token{};  // of temporary keys
     std::vector<std::string> accept{};  // kinds of difference: transfer/import/differences.h
-    // A dry run lists what the source has deleted. An import removes what `shown_by` has listed.
+    // With `mirror`, a dry run lists the versions that the source has deleted. A real import then
+    // removes those that the dry run with the number `shown_by` has listed.
     bool mirror = false;
     std::uint64_t shown_by = 0;
-    bool unmarked = false;    // also imported versions whose source is not known
+    bool unmarked = false;    // also mirror imported versions whose source is not known
     bool fetch_back = false;  // the source is a copy of the buckets here
     Caller caller = nullptr;
     Fields fields() {
@@ -129,10 +133,10 @@ struct BeginImportRequest {
                 {"fetch_back", &fetch_back}};
     }
 };
-// What can be said without the cluster and the source. Pure.
+// Validates the request as far as that is possible without the cluster and the source. No I/O.
 Result<void> check_import_request(const BeginImportRequest& request);
-// It tries the source first. If the same import is running already, that one gets these keys, and
-// is the answer. kConflict if another one is.
+// Tests the access to the source first. If the same import is running already, that one gets these
+// credentials and is returned. Fails with `kConflict` if another one is running.
 runtime::Task<Result<ImportJob>> begin_import(TransferCall* node, BeginImportRequest request);
 
 struct ImportList {
@@ -141,7 +145,8 @@ struct ImportList {
 };
 runtime::Task<Result<ImportList>> list_imports(TransferCall* node, Nothing request);
 
-// An estimate: small objects are kept as copies, and take more.
+// Whether the import fits into the free space. It is an estimate: small objects are stored as full
+// copies, and take more.
 struct ImportRoom {
     std::uint64_t free_bytes = 0;    // on the disks of all nodes that take new objects
     std::uint64_t needed_bytes = 0;  // for what is known and not copied yet, with parity
@@ -178,7 +183,7 @@ struct ImportState {
     }
 };
 runtime::Task<Result<ImportState>> get_import(TransferCall* node, ImportRequest request);
-// What is copied stays. Nothing happens if it is not running.
+// What is already copied stays. Does nothing if the import is not running.
 runtime::Task<Result<ImportState>> stop_import(TransferCall* node, ImportRequest request);
 
 struct ImportLimitRequest {
@@ -192,12 +197,12 @@ runtime::Task<Result<ImportState>> limit_import(TransferCall* node, ImportLimitR
 
 struct ImportedBucket {
     std::string name{};
-    std::string region{};      // these three at the source
+    std::string region{};      // this and the next two: as at the source
     std::string versioning{};  // never, enabled or suspended
     bool has_lock = false;
     bool was_here = false;
     bool left_out = false;         // a finding says why
-    bool lifecycle_rests = false;  // now
+    bool lifecycle_rests = false;  // its lifecycle rules are paused
     ImportCounts counts{};
     std::vector<std::string> settings{};  // that are kept
     std::string source_digest{};          // these two in hex; empty: not compared
@@ -244,7 +249,7 @@ struct ImportFinding {
 };
 struct ImportFindingsRequest {
     std::uint64_t number = 0;
-    std::uint64_t after = 0;  // so many are passed over
+    std::uint64_t after = 0;  // the number of findings to skip
     Fields fields() { return {{"number", &number}, {"after", &after, kOrNull}}; }
 };
 struct ImportFindingPage {
@@ -263,7 +268,7 @@ struct ImportReportRequest {
         return {{"number", &number}, {"as_json", &as_json}, {"after", &after, kOrNull}};
     }
 };
-// The texts of all pieces, one after the other, are the file.
+// The concatenated texts of all pieces form the report.
 struct ImportReportPiece {
     std::string text{};
     std::optional<std::string> next{};
@@ -276,8 +281,8 @@ struct WakeLifecycleRequest {
     std::string bucket{};
     Fields fields() { return {{"bucket", &bucket, kRequired}}; }
 };
-// The lifecycle rules of a bucket that an import has not completed act again. kConflict while an
-// import of it is running.
+// Resumes the lifecycle rules of a bucket, which an incomplete import has left paused. Fails with
+// `kConflict` while an import of the bucket is running.
 runtime::Task<Result<Nothing>> wake_lifecycle(TransferCall* node, WakeLifecycleRequest request);
 
 }  // namespace hamster::admin

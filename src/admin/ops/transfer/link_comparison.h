@@ -1,6 +1,7 @@
-// The comparison of a bucket with its copy: its pages, their sum, and the words for it. The console
-// gets the last two from the node. The CLI calls this itself, so it also works with a node of an
-// older release. Pure.
+// The result of verifying bucket replication, which compares a bucket with its replica in another
+// store: the differences on one page, the totals of all pages, and the verdict for people. The node
+// computes totals and verdict for the web console. The command line calls these functions itself,
+// so that it also works with a node of an older release. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -22,9 +23,9 @@ struct LinkDifference {
     std::string key{};
     std::string version_id{};
     std::string text{};
-    std::string label{};  // these two of the kind
+    std::string label{};  // `label` and `tone` depend only on the kind
     std::string tone{};   // neutral, warning or danger. The last is a fault
-    // It is shown although nobody has asked for all.
+    // True if it is shown by default, and not only when all differences are requested.
     [[nodiscard]] bool matters() const;
     Fields fields() {
         return {{"kind", &kind}, {"key", &key},     {"version_id", &version_id},
@@ -37,12 +38,14 @@ struct LinkTotals {
     std::uint64_t equal = 0;
     std::uint64_t equal_bytes = 0;
     std::map<std::string, std::uint64_t> differences{};  // by kind
-    bool can_mend = false;                               // it may help to offer all versions again
+    bool can_mend = false;                               // sending all versions again may help
 
     void add(const LinkComparison& page);
-    // The two sides are not known to be equal. What is not sent yet counts too.
+    // True unless the two sides are known to be equal. Versions that are still pending count as a
+    // fault.
     [[nodiscard]] bool has_fault() const;
-    // Its text has the counts. `is_disabled`: all rules of the link are.
+    // The verdict's text includes the counts. `is_disabled` means that all rules of the link are
+    // disabled.
     [[nodiscard]] ReportVerdict verdict(bool is_disabled) const;
     Fields fields() {
         return {{"equal", &equal},
@@ -57,15 +60,15 @@ struct LinkComparison {
     std::uint64_t equal_bytes = 0;
     std::vector<LinkDifference> differences{};
     std::string next{};  // empty: this is the end
-    // Of all pages so far, if each request has brought the totals of the page before.
+    // The totals of all pages so far, if each request has passed on the totals of the page before.
     std::optional<LinkTotals> totals{};
-    std::optional<ReportVerdict> verdict{};  // of these, at the end
+    std::optional<ReportVerdict> verdict{};  // about `totals`; only on the last page
     Fields fields() {
         return {{"equal", &equal}, {"equal_bytes", &equal_bytes}, {"differences", &differences},
                 {"next", &next},   {"totals", &totals},           {"verdict", &verdict}};
     }
 };
-// `before`: nullopt if the earlier pages are not known.
+// `before` holds the totals of the earlier pages, or nullopt if they are not known.
 LinkComparison link_comparison(const transfer::ComparedPage& page, std::optional<LinkTotals> before,
                                bool is_disabled);
 

@@ -1,5 +1,7 @@
-// How far each link of replication is, and the import that runs. All of it is in the metadata, so
-// every node tells the same.
+// The progress of each replication link, and of the running import, for the status, the metrics and
+// the alarms. A link connects a bucket here with one bucket of a remote S3 store, and exists while
+// a replication rule names both. All of this is computed from the replicated metadata, so every
+// node reports the same.
 #pragma once
 
 #include <cstddef>
@@ -27,24 +29,24 @@ struct LinkStatus {
     std::string bucket{};
     std::string remote{};
     std::string remote_bucket{};
-    std::uint64_t lag_seconds = 0;  // so long the first one has waited; failed ones do not count
-    std::uint64_t owed = 0;         // with the failed ones
+    std::uint64_t lag_seconds = 0;  // age of the oldest pending one; failed ones do not count
+    std::uint64_t owed = 0;         // pending versions, including the failed ones
     std::uint64_t owed_bytes = 0;
     std::uint64_t failed = 0;
     std::uint64_t copied = 0;
     std::uint64_t skipped = 0;
-    bool is_sweeping = false;  // it still looks for versions to copy, so more may be owed
-    bool is_disabled = false;  // all its rules are, so nothing is copied
+    bool is_sweeping = false;  // the bucket is still being scanned, so more may be pending
+    bool is_disabled = false;  // all its rules are disabled, so nothing is copied
     std::optional<std::string> last_arrived{};
-    std::string error{};  // why nothing arrives; empty: it does
+    std::string error{};  // why replication fails; empty if it works
     std::uint64_t failing_seconds = 0;
     std::uint64_t differences = 0;  // that the last comparison has found
-    bool may_differ = false;        // something has happened here since then that cannot follow
+    bool may_differ = false;        // since then, a change was made that cannot be replicated
     // It may differ, and neither the operator nor an alarm of the site accounts for that. Only for
     // the alarms of this node, so it is not among the fields.
     bool needs_comparison = false;
 
-    // As far as this side knows, clients get the same at the remote.
+    // True if, as far as this side knows, the remote bucket serves the same data.
     [[nodiscard]] bool is_up_to_date() const {
         return owed == 0 && !is_sweeping && !is_disabled && error.empty() && differences == 0 &&
                !may_differ;
@@ -73,6 +75,7 @@ struct LinkStatus {
     }
 };
 
+// A summary of the running import.
 struct ImportGlance {
     std::uint64_t number = 0;
     std::string url{};
@@ -90,13 +93,13 @@ struct ImportGlance {
     }
 };
 
-// So many are in the status of a node, and so in the metrics and the alarms.
+// The most links in the status of a node, and so in the metrics and the alarms.
 inline constexpr std::size_t kLinksInStatus = 100;
 
 bool has_only_disabled_rules(const meta::View& view, const proto::Link& link);
-// Not for a loop. `now_ms`: cluster time.
+// Do not call it on an event loop. `now_ms` is cluster time.
 LinkStatus link_status(const meta::View& view, const proto::Link& link, std::uint64_t now_ms);
-// Those that fail come first, then those with failed versions, then those that lag most.
+// Failing links come first, then those with failed versions, then those that lag most.
 Result<std::vector<LinkStatus>> worst_links(const meta::View& view, std::uint64_t now_ms);
 Result<std::optional<ImportGlance>> glance_at_import(const meta::View& view);
 // The number of the last import, if it has failed within a day and was no dry run. Else 0.

@@ -1,5 +1,6 @@
-// Admin operations on remotes: the other stores to which buckets can be replicated. No answer has
-// the secret key.
+// The admin operations that add, change, list and remove remotes. A remote is another S3 store to
+// which buckets can be replicated (replication.h), stored under a name with its URL and a key pair.
+// The secret key is stored encrypted, and is in no response.
 #pragma once
 
 #include <cstdint>
@@ -22,25 +23,26 @@ struct Context;
 
 namespace hamster::admin {
 
-// kInvalid. The error does not quote it: it may be a URL in the wrong place.
+// Fails with `kInvalid`. The error does not quote the name, which may be a secret URL in the wrong
+// argument.
 Result<void> check_remote_name(std::string_view name);
-// kConflict until the cluster has the level.
+// These fail with `kConflict` until the cluster has the format level for the feature.
 Result<void> needs_replication_level(const meta::View& view);
 Result<void> needs_level_of_sites(const meta::View& view, std::string_view what);
-// kNotFound
+// Fails with `kNotFound`.
 Result<proto::Remote> find_remote(const meta::View& view, std::string_view name);
 
 struct RemoteInfo {
     std::string name{};
     std::string url{};
-    std::string region{};  // empty: the store is asked
+    std::string region{};  // empty: it is requested from the store
     bool virtual_hosted = false;
     bool has_ca = false;
     std::string access_key_id{};
     std::uint64_t bytes_per_second = 0;  // 0: no limit
     std::string created{};
     std::uint64_t links = 0;
-    std::vector<std::string> accepted{};  // differences that are no faults
+    std::vector<std::string> accepted{};  // kinds of difference that do not count as faults
     Fields fields() {
         return {{"name", &name},
                 {"url", &url},
@@ -60,9 +62,9 @@ struct RemoteList {
 };
 runtime::Task<Result<RemoteList>> list_remotes(TransferCall* node, Nothing request);
 
-std::span<const std::string_view> acceptable_of_remotes();  // and `none`
-// What is left out stays as it is; an empty text takes it away. The key pair does not follow the
-// URL to another server: it must be given again.
+std::span<const std::string_view> acceptable_of_remotes();  // the values of `accept`, with "none"
+// An omitted field keeps its value, and an empty string clears it. If the URL changes to another
+// server, the key pair is not carried over and must be given again.
 struct RemoteRequest {
     using Listed = RemoteInfo;
     std::string name{};
@@ -74,7 +76,7 @@ struct RemoteRequest {
     std::optional<bool> virtual_hosted{};
     std::optional<std::uint64_t> bytes_per_second{};
     std::optional<std::string> session_token{};  // of temporary keys; only together with them
-    // They are added to those that are accepted. `none` first takes those away.
+    // Kinds of difference to add to the accepted ones. "none" clears those first.
     std::optional<std::vector<std::string>> accept{};
     Caller caller = nullptr;
     Fields fields() {
@@ -90,7 +92,7 @@ struct RemoteRequest {
                 {"session_token", &session_token, kSecret}};
     }
 };
-// All of the request but its name and its key pair. kInvalid.
+// Applies all of the request except its name and its key pair to `remote`. Fails with `kInvalid`.
 Result<void> set_remote_address(const RemoteRequest& request, proto::Remote* remote);
 
 struct SavedRemote {
@@ -101,7 +103,8 @@ struct SavedRemote {
 };
 runtime::Task<Result<SavedRemote>> add_remote(TransferCall* node, RemoteRequest request);
 runtime::Task<Result<SavedRemote>> set_remote(TransferCall* node, RemoteRequest request);
-// The command of either; without a body if the remote is so already. Any thread.
+// Builds the command that adds or changes a remote. It has no body if nothing would change. Any
+// thread.
 Result<proto::Command> plan_remote(const meta::View& view, const transfer::Context& context,
                                    RemoteRequest request, bool* changes_secret);
 

@@ -1,4 +1,6 @@
-// Which buckets take replicas, and from whom. Not for a loop.
+// Reads which buckets accept replicated versions from another store, and which user may send them.
+// The receiving side must opt in for each bucket, with accept_replicas() in replication.h. These
+// functions read the metadata and can block: do not call them on an event loop.
 #pragma once
 
 #include <string>
@@ -17,7 +19,7 @@ namespace hamster::admin {
 
 struct ReplicaConsent {
     std::string user{};    // who may send replicas; empty: nobody
-    bool unlocks = false;  // lifted holds and shortened GOVERNANCE retention follow
+    bool unlocks = false;  // also accept lifted legal holds and shortened GOVERNANCE retention
     Fields fields() { return {{"user", &user}, {"unlocks", &unlocks}}; }
 };
 Result<ReplicaConsent> replica_consent_of(const meta::View& view, const proto::Bucket& bucket);
@@ -27,7 +29,8 @@ struct ReceivingBucket {
     ReplicaConsent consent{};
     Fields fields() { return {{"bucket", &bucket}, flattened(&consent)}; }
 };
-// In the order of their names. `only`: the name of one bucket, or empty.
+// Returns the buckets in the order of their names. `only` is the name of one bucket, or empty for
+// all.
 Result<std::vector<ReceivingBucket>> receiving_buckets(const meta::View& view,
                                                        const std::string& only);
 

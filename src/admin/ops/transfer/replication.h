@@ -1,5 +1,8 @@
-// Admin operations on the replication of buckets: the rules and links of the site that sends, and
-// the consent of the site that receives.
+// The admin operations on bucket replication to another S3 store (a remote, see remotes.h). On the
+// sending side they add and remove rules, show the backlog, verify and repair the replica, and skip
+// versions that cannot be copied. On the receiving side, accept_replicas() lets a bucket take
+// replicas. A link connects a bucket here with one bucket of a remote, and exists while a rule
+// names both.
 #pragma once
 
 #include <cstddef>
@@ -17,7 +20,7 @@ namespace hamster::admin {
 
 struct LinkReport;
 
-// Links of a bucket. What is empty matches all.
+// Selects links of a bucket. An empty field matches all.
 struct LinkChoice {
     using Listed = LinkReport;
     std::string bucket{};
@@ -29,11 +32,11 @@ struct LinkChoice {
     }
 };
 
-// It replaces a rule that has the same destination and the same prefix, and no tags.
+// The new rule replaces one that has the same destination, the same prefix and no tag filter.
 struct ReplicationRuleRequest {
     LinkChoice link{};  // without a remote bucket: the one with the same name
     std::string prefix{};
-    bool markers = false;
+    bool markers = false;  // also replicate delete markers
     Fields fields() { return {flattened(&link), {"prefix", &prefix}, {"markers", &markers}}; }
 };
 struct AddedReplicationRule {
@@ -47,7 +50,7 @@ runtime::Task<Result<AddedReplicationRule>> add_replication(TransferCall* node,
 
 struct RemovedReplication {
     std::uint64_t rules = 0;
-    std::uint64_t owed = 0;  // versions that are not copied now
+    std::uint64_t owed = 0;  // pending versions that will not be copied now
     Fields fields() { return {{"rules", &rules}, {"owed", &owed}}; }
 };
 runtime::Task<Result<RemovedReplication>> remove_replication(TransferCall* node,
@@ -86,17 +89,19 @@ struct LinkComparisonRequest {
 };
 runtime::Task<Result<LinkComparison>> verify_replication(TransferCall* node,
                                                          LinkComparisonRequest request);
-// Every version is offered to the remote again, also those that were skipped.
+// Requests a repair: every version is offered to the remote again, including those that were
+// skipped.
 struct MendRequest {
     using Listed = LinkReport;
     LinkChoice link{};
-    // Instead of that, this key gets a version that has what is current here, or a delete marker.
+    // If set, only this key is repaired: it gets a new version with what is current here, or a
+    // delete marker.
     std::optional<std::string> uncover{};
     Fields fields() { return {flattened(&link), {"uncover", &uncover}}; }
 };
 runtime::Task<Result<Nothing>> mend_replication(TransferCall* node, MendRequest request);
 
-// Up to meta::kMaxSettled of each link.
+// Selects up to meta::kMaxSettled failed versions of each link.
 struct FailedVersionsChoice {
     LinkChoice link{};
     std::optional<std::string> key{};  // without it: all that have failed
@@ -112,9 +117,10 @@ runtime::Task<Result<SkippedVersions>> skip_replication(TransferCall* node,
 
 struct ReplicasRequest {
     std::string bucket{};
-    // Without it: the user `replication`, which is made if need be, and gets the permissions.
+    // Who may send replicas. The default is the user `replication`, which is created if necessary
+    // and is given the permissions.
     std::optional<std::string> user{};
-    bool unlocks = false;  // lifted holds and shortened GOVERNANCE retention follow
+    bool unlocks = false;  // also accept lifted legal holds and shortened GOVERNANCE retention
     bool off = false;
     Caller caller = nullptr;
     Fields fields() {
@@ -124,7 +130,7 @@ struct ReplicasRequest {
 };
 struct AcceptedReplicas {
     std::string user{};  // empty: it is off
-    // If the user was made now. The secret cannot be read again.
+    // Set only if the user was just created. The secret cannot be read again.
     std::optional<std::string> access_key_id{};
     std::optional<std::string> secret_access_key{};
     Fields fields() {

@@ -1,4 +1,6 @@
-// How an import or a comparison has ended, in the words that the CLI and the console show.
+// A result in words, with a severity, as a part of a JSON response. It says how an import or the
+// verification of a replica has ended, or whether a second site is ready. The command line and the
+// web console both show it, so they use the same words.
 #pragma once
 
 #include <string>
@@ -8,7 +10,7 @@
 namespace hamster::admin {
 
 struct ReportVerdict {
-    std::string tone{};   // ok, info, neutral, warning or danger
+    std::string tone{};   // the severity: ok, info, neutral, warning or danger
     std::string title{};  // without a full stop. It may quote another store
     std::string text{};
     Fields fields() { return {{"tone", &tone}, {"title", &title}, {"text", &text}}; }
