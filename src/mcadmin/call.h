@@ -1,6 +1,7 @@
-// What the handler of a route works with: one request whose signature and body are verified, on its
-// I/O loop. Nothing is authorized yet: the operations that a handler asks do that, as its caller,
-// and they write the records.
+// The context of one request to MinIO's admin API (`mc admin`), which Hamster serves by translating
+// it to its own admin operations. A route's handler gets it on the request's I/O loop, after the
+// signature and the body's hash are verified. Nothing is authorized yet: the admin operations that
+// the handler runs with ask() authorize the caller and write the audit records.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -15,7 +16,8 @@
 
 namespace hamster::mcadmin {
 
-inline constexpr std::string_view kVia = "mc-admin";  // in logs and records
+// names this endpoint in logs and audit records
+inline constexpr std::string_view kVia = "mc-admin";
 
 inline constexpr iam::FaultCode kInvalidArgument{"XMinioAdminInvalidArgument", 400};
 inline constexpr iam::FaultCode kBadBody{"XMinioAdminConfigBadJSON", 400};
@@ -23,11 +25,11 @@ inline constexpr iam::FaultCode kNotFound{"XMinioAdminNotFound", 404};
 inline constexpr iam::FaultCode kConflict{"XMinioAdminConflict", 409};
 inline constexpr iam::FaultCode kUnavailable{"ServiceUnavailable", 503};
 
-// A fault goes out as MinIO's JSON, with its code, status and message.
+// The result of a handler. An error is sent as MinIO's JSON, with its code, status and message.
 using Answered = runtime::Task<iam::Outcome<s3::Reply>>;
 
 s3::Reply json_reply(const boost::json::value& json);
-// kBadBody.
+// Parses a JSON object. Fails with `kBadBody`.
 iam::Outcome<boost::json::object> object_in(std::string_view text);
 
 // All pointers outlive the handler.
@@ -38,24 +40,26 @@ struct Call {
     const s3::RequestHead* head = nullptr;
     const s3::VerifiedSession* signer = nullptr;
     std::string body = {};                                 // as it was sent
-    mutable std::optional<crypto::BoxKey> body_key = {};   // it serves for the reply, too
-    mutable const admin::Operation* last_asked = nullptr;  // for the record of a refusal
+    mutable std::optional<crypto::BoxKey> body_key = {};   // cached, to encrypt the reply too
+    mutable const admin::Operation* last_asked = nullptr;  // named in the audit record of a refusal
 
     [[nodiscard]] const s3::Identity& who() const { return signer->identity(); }
-    // Of the URL. Empty: it is missing.
+    // Returns a parameter of the URL's query, or "" if it is missing.
     [[nodiscard]] std::string param(std::string_view name) const;
-    // This request as the authorizer takes it, without its parameters.
+    // Returns this request in the form that the authorizer takes, without its URL parameters.
     [[nodiscard]] s3::VerifiedQuery query(std::string_view method = "POST") const;
 
-    // AccessDenied, unless the caller may ask for this operation. It comes before open_body().
+    // Fails with AccessDenied unless the caller may run this operation. Call it before open_body().
     runtime::Task<iam::Outcome<>> admit(const admin::Operation* operation) const;
-    // Decrypts the body. kBadBody, SlowDown.
+    // Decrypts the body, which MinIO's clients encrypt with their secret key. Fails with `kBadBody`
+    // or SlowDown.
     runtime::Task<iam::Outcome<std::string>> open_body() const;
-    // Status 200 with `text`, encrypted. After open_body() it cannot fail; else SlowDown.
+    // Returns status 200 with `text`, encrypted. It can fail with SlowDown, but not after
+    // open_body().
     Answered sealed_reply(std::string text) const;
 
-    // Runs an admin operation. The fault is AccessDenied, kInvalidArgument, kNotFound, kConflict or
-    // one of the server, with the operation's message.
+    // Runs an admin operation as the caller. Fails with AccessDenied, `kInvalidArgument`,
+    // `kNotFound`, `kConflict` or a server error, with the operation's message.
     runtime::Task<iam::Outcome<boost::json::value>> ask(const admin::Operation* operation,
                                                         boost::json::value request) const;
     template <class Parts, class Request, class Answer>

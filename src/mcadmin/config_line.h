@@ -1,4 +1,5 @@
-// The text of `mc admin config`: SUBSYSTEM[:TARGET] KEY=VALUE ... Pure.
+// Parses the configuration lines that MinIO's client sends for `mc admin config`, which have the
+// form SUBSYSTEM[:TARGET] KEY=VALUE ... The routes that configure webhooks use it. No I/O.
 #pragma once
 
 #include <map>
@@ -11,12 +12,12 @@ namespace hamster::mcadmin {
 
 struct ConfigLine {
     std::string subsystem = {};
-    std::string target = {};                         // empty: it names none
-    std::map<std::string, std::string> values = {};  // of a key that is repeated, the last
+    std::string target = {};                         // empty if the line names none
+    std::map<std::string, std::string> values = {};  // the last value of a repeated key wins
 };
 
-// Clients join their arguments with spaces, so a value without quotes goes on to the next key.
-// kInvalid; it quotes nothing.
+// Clients join their arguments with spaces, so an unquoted value extends to the next key. Fails
+// with `kInvalid`; the error text never quotes the input.
 Result<ConfigLine> parse_config_line(std::string_view text);
 // The same for keys without values, as `reset` and `get` send them. Their values are empty.
 Result<ConfigLine> parse_config_keys(std::string_view text);

@@ -1,5 +1,7 @@
-// Where a request to MinIO's admin API comes in, at the address of S3. The door finds its route,
-// has its signature checked, and only then reads the body.
+// The endpoint for MinIO's admin API (/minio/admin/v3/), which is served on the S3 address so that
+// `mc admin` and other tools for MinIO work with Hamster. It finds the request's route (route.h),
+// has the signature verified, and only then reads the body and calls the route's handler. Errors
+// are returned in MinIO's JSON format.
 #pragma once
 
 #include "admin/api.h"
@@ -10,14 +12,14 @@
 
 namespace hamster::mcadmin {
 
-// What the doors of all loops share.
+// The state that the endpoints of all I/O loops share.
 struct Shared {
-    // Both outlive it.
+    // Both arguments must outlive this object.
     Shared(admin::Backend* node, const s3::Settings* settings);
 
     runtime::World* control;
-    admin::Api api;      // control loop
-    KeyQueue key_queue;  // the same
+    admin::Api api;      // use it on the control loop only
+    KeyQueue key_queue;  // use it on the control loop only
     iam::KeyMaker keys;
     const admin::RootPairs* root;
     bool allows_weak_keys;
@@ -26,7 +28,7 @@ struct Shared {
 // One per I/O loop.
 class Door final : public s3::Door {
   public:
-    // Both outlive it.
+    // Both arguments must outlive this object.
     Door(Shared* shared, s3::Context* context) : shared_(shared), context_(context) {}
     runtime::Task<s3::Reply> answer(s3::RequestHead head, s3::Visit* visit) override;
 

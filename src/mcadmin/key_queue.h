@@ -1,5 +1,7 @@
-// Derives the keys of encrypted bodies, one at a time for the whole node: each takes 64 MiB.
-// Control loop.
+// Queues the derivation of the keys with which MinIO's admin API encrypts request and response
+// bodies. A key is derived from the caller's secret key, which takes 64 MiB of memory, so the whole
+// node derives one at a time, on the thread pool. The queue is bounded per user and in total.
+// Control loop only.
 #pragma once
 
 #include <cstddef>
@@ -17,20 +19,20 @@ namespace hamster::mcadmin {
 class KeyQueue {
   public:
     static constexpr std::size_t kMostOfOneUser = 16;  // Terraform sends ten at once
-    // Some seconds of work. Others cannot keep root out.
+    // The total limit, some seconds of work. Root is exempt, so that others cannot lock it out.
     static constexpr std::size_t kMostWithoutRoot = 48;
 
     // `pool` outlives it.
     explicit KeyQueue(runtime::BlockingPool* pool) : pool_(pool) {}
 
-    // nullopt: too many wait, or memory is short.
+    // Returns nullopt if the queue is full or memory is short.
     runtime::Task<std::optional<crypto::BoxKey>> derive(base::UserId user, std::string password,
                                                         crypto::BoxRecipe recipe);
 
   private:
     runtime::BlockingPool* pool_;
     runtime::Semaphore turn_{1};
-    std::multiset<base::UserId> waiting_;  // with the one whose turn it is
+    std::multiset<base::UserId> waiting_;  // includes the one being served
 };
 
 }  // namespace hamster::mcadmin

@@ -1,4 +1,6 @@
-// The table of MinIO's admin routes that are served. Each subject lists its own rows.
+// The routing table for the part of MinIO's admin API (`mc admin`) that Hamster serves. It maps an
+// HTTP method and a path to a handler. Each subject (identities, quotas, server, webhooks) defines
+// its routes in its own file, and door.h looks requests up here.
 #pragma once
 
 #include <span>
@@ -12,10 +14,11 @@ struct Route {
     std::string_view method;
     std::string_view name;  // what follows /minio/admin/v3/
     Answered (*handler)(Call* call);
-    std::string_view parameters = {};  // of the URL, with spaces between; others are refused
+    // The allowed URL parameters, separated by spaces. Others are refused.
+    std::string_view parameters = {};
 };
 
-// Null: it is not served.
+// Returns null if the route is not served.
 const Route* find_route(std::string_view method, std::string_view name);
 
 std::span<const Route> identity_routes();

@@ -1,5 +1,7 @@
-// MinIO's service accounts: all lasting keys of a user but the one that has the user's name. An
-// empty name of a user means the caller.
+// Implements MinIO's service accounts (`mc admin user svcacct` and `mc admin accesskey`). In
+// Hamster they are all long-term access keys of a user, except the one whose id is the user's name.
+// Each function authorizes one request and plans its command or its response in the `Scene`
+// (scene.h). An empty user name means the caller.
 #pragma once
 
 #include "mcadmin/people/requests.h"
@@ -11,7 +13,7 @@ Outcome<> add_account(Scene& scene, const json::object& body);
 Outcome<> update_account(Scene& scene, const std::string& id, const json::object& body);
 Outcome<> delete_account(Scene& scene, const std::string& id);
 Outcome<> show_account(Scene& scene, const std::string& id);
-// With what `mc admin accesskey info` shows besides.
+// As show_account(), with the extra fields that `mc admin accesskey info` shows.
 Outcome<> show_access_key(Scene& scene, const std::string& id);
 Outcome<> list_accounts(Scene& scene, const std::string& user);
 Outcome<> list_access_keys(Scene& scene, Names users, bool of_all, std::string_view type);

@@ -37,7 +37,7 @@ Outcome<> check_pair(const Scene& scene, const iam::KeyPair& pair) {
                        "again needs admin:CreateKey.");
 }
 
-// All but the pair.
+// Applies all of the request to the key, except for the id and the secret.
 Outcome<> fulfil(Scene& scene, const KeyWish& wish, proto::Credential* key) {
     TRY(iam::check_key_name(*scene.view, wish.name));
     if (!iam::is_key_description(wish.description)) {
@@ -73,7 +73,8 @@ Outcome<iam::KeyPair> make_key(Scene& scene, const Entity& user, const KeyWish& 
         return iam::refuse(kKeyNotAllowed, admin::key_id_taken().message);
     *key = scene.keys->sealed(pair, user.id());
     TRY(fulfil(scene, wish, key));
-    // Without a stop, the sessions of a revoked key that had this id would work again.
+    // `stopped_ms` invalidates earlier sessions. Without it, the temporary keys of a revoked key
+    // that had this id would work again.
     TRY_ASSIGN(const auto sessions, meta::temporary_keys_from(*scene.view, pair.access_key_id, 0));
     if (!sessions.empty()) key->set_stopped_ms(scene.now_ms);
     TRY(iam::note_new_secret(*scene.view, *scene.keys, scene.who, pair, scene.now_ms, key));
@@ -87,7 +88,7 @@ Outcome<> check_not_of_root(const Scene& scene, const Entity& user) {
                        "Access Denied. Only root makes and changes keys of root.");
 }
 
-// Also behind a role.
+// True if a restricted key acts on its own user, also through an assumed role.
 bool is_limited_towards(const Scene& scene, const Entity& user) {
     return user.id() == scene.rights().person.view() && !is_unlimited(scene);
 }
@@ -165,7 +166,8 @@ Outcome<iam::KeyPair> plan_new_key(Scene& scene, const Entity& user, KeyWish wis
         return plan_user_with_key(scene, std::move(of_root), wish);
     }
     TRY(check_exists(user));
-    // One that is there never gets root's rights: somebody may have a key of it.
+    // An existing user of this name never gets root's rights: somebody may already have one of its
+    // keys.
     if (user.name() == kUserOfRoot && iam::place_of(user.inline_policies(), kPolicyOfRoot) < 0) {
         return iam::refuse(kConflict, fmt::format("Another user has the name {}, which is for the "
                                                   "service accounts of root. Rename or delete it.",
@@ -201,7 +203,7 @@ Outcome<> plan_key_change(Scene& scene, const Entity& user, const proto::Credent
         const std::string present,
         scene.keys->secrets->open(base::as_bytes(old.sealed_secret()), base::as_bytes(context)));
     const iam::KeyPair pair{old.access_key_id(), wish.secret.empty() ? present : wish.secret};
-    // By digests, so that the time tells nothing.
+    // Digests are compared, so that the timing reveals nothing about the secret.
     const bool has_new_secret = crypto::sha256(base::as_bytes(present)) !=
                                 crypto::sha256(base::as_bytes(pair.secret_access_key));
     if (has_new_secret) {

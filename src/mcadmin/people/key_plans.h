@@ -1,5 +1,7 @@
-// Makes and changes lasting keys, for users and for service accounts alike. The rules by which a
-// limited key makes no wider one are all here.
+// Plans the commands that create and change long-term access keys for `mc admin`, for MinIO's users
+// and its service accounts alike. All rules against privilege escalation by a restricted key are
+// here: a key with a policy or an expiry cannot give its own user a less restricted key. The
+// functions write their command into the `Scene` (scene.h).
 #pragma once
 
 #include "mcadmin/people/requests.h"
@@ -7,20 +9,22 @@
 
 namespace hamster::mcadmin::people {
 
-// Root has no stored keys. This user holds its service accounts, and comes with the first one.
+// Root has no stored keys. This user holds root's service accounts, and is created with the first
+// one.
 inline constexpr std::string_view kUserOfRoot = "root-service-accounts";
-// It has that name, and nobody but an administrator can have given it its rights.
+// True if the user has that name, and rights that only an administrator can have given it.
 bool stands_for_root(const Entity& user);
 
-// For a user that is being made, in the same command. The caller has authorized that.
+// Creates a user and its first key in one command. The caller must have authorized that.
 Outcome<iam::KeyPair> plan_user_with_key(Scene& scene, Entity user, const KeyWish& wish);
-// These authorize themselves. `is_own`: the caller's user needs no Allow for it.
+// These two authorize the request themselves. With `is_own`, the caller's user needs no explicit
+// Allow for it.
 Outcome<iam::KeyPair> plan_new_key(Scene& scene, const Entity& user, KeyWish wish);
 Outcome<> plan_key_change(Scene& scene, const Entity& user, const proto::Credential& old,
                           const KeyWish& wish, bool is_own);
 
 std::unexpected<iam::Fault> no_such_account();
-// Whether the key that signs has neither a policy nor an end.
+// True if the key that signed the request has neither a policy nor an expiry.
 bool is_unlimited(const Scene& scene);
 
 }  // namespace hamster::mcadmin::people

@@ -1,4 +1,7 @@
-// MinIO's canned policies, which are our managed ones.
+// Implements the `mc admin policy` requests that create, remove, show and list policies. MinIO's
+// "canned policies" are Hamster's managed IAM policies; this file translates their names and
+// documents. Requests are authorized and planned in a `Scene` (scene.h). Attaching policies is in
+// holdings.h.
 #pragma once
 
 #include "mcadmin/people/requests.h"
@@ -6,11 +9,11 @@
 
 namespace hamster::mcadmin::people {
 
-// What MinIO's clients call the policy with this ARN.
+// Returns the name by which MinIO's clients know the policy with this ARN.
 std::string name_of_arn(std::string_view arn);
-// By such a name, or by its ARN. Blank if there is none.
+// Finds a policy by such a name or by its ARN. Returns a blank() entity if there is none.
 Outcome<Entity> find_policy(const Scene& scene, const std::string& name);
-// As MinIO's clients read it.
+// Converts a stored policy document to the form that MinIO's clients can parse.
 json::object document_json(std::string_view stored);
 
 Outcome<> put_policy(Scene& scene, const std::string& name, std::string_view document);

@@ -1,5 +1,6 @@
-// Reads the bodies of MinIO's requests about identities. A member that is unknown, or of another
-// type, is refused. One that is null or empty counts as not sent, as Go's clients mean it. Pure.
+// Parses the JSON bodies of MinIO's admin requests about users, access keys, groups and policies
+// into plain structs. A JSON member that is unknown or has the wrong type is refused. One that is
+// null or empty counts as not sent, which is what clients written in Go mean by it. No I/O.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -44,7 +45,7 @@ struct PoliciesWish {
 };
 iam::Outcome<PoliciesWish> policies_wish_in(const boost::json::object& body);
 
-// The document to store, which means here what this one means in MinIO.
+// Converts a MinIO policy document to the one to store, which has the same meaning in Hamster.
 iam::Outcome<std::string> stored_form_of(std::string_view document);
 
 }  // namespace hamster::mcadmin::people

@@ -1,5 +1,8 @@
-// A request about identities over one view. Its plan authorizes it and makes its command from that
-// same view, and goes through iam::change() as those of IAM and the admin API do (docs/adr/0087).
+// Runs an `mc admin` request about users, groups, policies or keys. The request is written as a
+// `Plan`: a function that gets one view of the metadata in a `Scene`, authorizes the caller and
+// builds the command from that same view. run() commits it through iam::change(), as the IAM and
+// admin APIs do, which checks for privilege escalation and retries if another change came between
+// (docs/adr/0087).
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -17,7 +20,8 @@ using iam::Outcome;
 using proto::Entity;
 namespace json = boost::json;
 
-// What our own APIs ask for the same deed: all of `admin`, or all of `iam`.
+// The permissions that Hamster's own APIs require for the same change. The caller needs either all
+// of `admin` or all of `iam`.
 struct Need {
     struct OfIam {
         std::string action;
@@ -26,19 +30,20 @@ struct Need {
     };
     std::vector<std::string_view> admin;
     std::vector<OfIam> iam = {};                  // empty: IAM cannot do it
-    std::vector<std::string_view> in_minio = {};  // only a Deny of these counts
+    std::vector<std::string_view> in_minio = {};  // MinIO's actions; only a Deny of them counts
     bool is_own = false;                          // as in s3::QueryQuestion
 };
 
 inline bool exists(const Entity& entity) { return !entity.id().empty(); }
-// With MinIO's code.
+// Fails with MinIO's error code for a missing user, group or policy.
 Outcome<> check_exists(const Entity& entity);
-// Without an id. One without a name stands for all of its kind.
+// Returns a placeholder entity without an id. Without a name, it stands for all entities of its
+// kind.
 Entity blank(Entity::Kind kind, std::string_view name = {});
 
-// For the logs and the feed.
+// Describes the change for the log and the change feed.
 struct Deed {
-    std::string_view operation = {};  // as the admin API calls it; empty: it only reads
+    std::string_view operation = {};  // the admin API's name for it; empty for a read
     std::string target = {};
     json::object details = {};  // no secrets, and only what was accepted
 };
@@ -46,7 +51,7 @@ struct Deed {
 struct Scene : iam::Call {
     const Shared* shared = nullptr;
     std::uint32_t level = 0;
-    std::size_t step = 0;   // how many have been made for this request
+    std::size_t step = 0;   // how many steps of this request have been committed
     bool has_more = false;  // the plan is to run again, for another step
     Deed deed = {};
     json::value answer = {};
@@ -54,23 +59,25 @@ struct Scene : iam::Call {
     [[nodiscard]] const s3::Rights& rights() const { return s3::rights_of(*who); }
     [[nodiscard]] bool is_caller(const Entity& user) const;
     [[nodiscard]] bool has_admin_action(std::string_view action) const;
-    // AccessDenied.
+    // Fails with AccessDenied unless the caller has these permissions.
     [[nodiscard]] Outcome<> require(const Need& need) const;
 
-    // The case of the name counts. A blank one if there is none: it is authorized all the same, so
-    // that who may not ask does not learn whether it exists.
+    // The name is case-sensitive. Returns a blank() entity if there is none. Authorize the request
+    // with that all the same, so that an unauthorized caller does not learn whether the entity
+    // exists.
     [[nodiscard]] Outcome<Entity> find(Entity::Kind kind, std::string_view name) const;
-    // Gives a blank one its id, if its name is good and free.
+    // Gives a blank() entity its id, if its name is valid and not in use.
     [[nodiscard]] Outcome<> make(Entity* entity) const;
     void put(const Entity& entity) const { *change().mutable_put() = entity; }
 };
 
-// It runs on the pool, and again if another change came between.
+// Runs on the thread pool, and again if another change came between.
 using Plan = std::function<Outcome<>(Scene& scene)>;
 enum class Form : std::uint8_t { kEmpty, kNoContent, kJson, kSealed };
 Answered run(Call* call, Form form, Plan plan);
 
-// For an encrypted request. Who has no rights at all is refused before a key is derived.
+// For a request with an encrypted body. A caller without any rights is refused before the costly
+// key derivation.
 using PlanWithBody = std::function<Outcome<>(Scene& scene, const json::object& body)>;
 Answered run_opened(Call* call, Form form, PlanWithBody plan);
 
