@@ -342,8 +342,8 @@ Task<Result<void>> DiskSetImpl::reopen() {
     set_.resync.set_interrupted(false);
     if (!has_labels()) co_return Result<void>{};
     set_.is_starting = true;
-    // The record finds the disks that have died unnoticed, and the scrub what the start would read
-    // wrongly.
+    // Writing the set record detects disks that have died unnoticed. The scrub repairs copies that
+    // the start would otherwise read wrongly.
     auto done = co_await set_.ledger.change(nullptr);
     if (done) done = co_await set_.resync.scrub();
     if (!done) done = co_await start_set(&set_);

@@ -180,8 +180,8 @@ void Judge::look_for_slowness(std::span<const Vitals> others) {
     slowness.set_is_against_others(expected < by_itself);
 }
 
-// By what was expected when it was found slow: that the others are slow too, or gone, heals
-// nothing.
+// Compares with the latency that was expected when the disk was found slow. So the disk does not
+// count as healthy again just because the other disks have become slow too, or are gone.
 void Judge::look_for_healing() {
     const Micros expected = bounded_time(record_.slowness().expected_us());
     if (looks_slow(expected)) {

@@ -1,9 +1,9 @@
-// Decides whether a disk is dying: from the times of its probes, which are all the same small
-// write, from its errors, and from what the other nodes say about their disks. Pure. The rules and
-// their reasons: docs/internals/disks.md.
+// Decides whether a disk is dying. The inputs are the latencies of its probes (identical small
+// durable writes), its I/O errors, and the latencies that other nodes report for their disks. It
+// does no I/O; `Watch` feeds it. docs/internals/disks.md has the rules and their reasons.
 //
-// Only evidence changes the verdict. Time that other work of this node explains is no evidence,
-// neither for sickness nor for health. The baseline learns nothing while the disk counts as slow.
+// Latency that the node's own load explains counts neither for nor against the disk. The baseline
+// (the usual latency of a probe) is not updated while the disk counts as slow.
 #pragma once
 
 #include <cstddef>
@@ -20,21 +20,22 @@ namespace hamster::disks {
 
 class Judge {
   public:
-    // `interval`: between two probes. `record`: as record() was last, or empty.
+    // `interval` is the time between two probes. `record` is the last result of record(), or empty.
     Judge(runtime::Micros interval, proto::DiskRecord record);
 
-    // `others`: of the nodes that were heard a moment ago.
+    // `others` are the recent reports of the other nodes.
     void note_probe(const runtime::TimedWrite& probe, std::span<const Vitals> others);
-    // So many came since the last call. Also with 0: errors are forgiven only here.
+    // Reports the number of I/O errors since the last call. Call it also with 0, because old errors
+    // expire only here.
     void note_errors(std::uint64_t count, runtime::Time now);
     // The operator says that the disk is as it should be: its baseline is learned anew.
     void accept();
 
     [[nodiscard]] bool is_slow() const { return record_.has_slowness(); }
     [[nodiscard]] bool has_errors() const { return record_.errors() > 0; }
-    // The disk is known, and neither the last probe nor a recent error speaks against it.
+    // True if there are enough samples, the last probe was fast, and there was no recent error.
     [[nodiscard]] bool is_content() const;
-    // Why the disk counts as dying, for people; empty: it does not.
+    // Why the disk counts as dying, as a message for the operator. Empty if it is healthy.
     [[nodiscard]] std::string reason() const;
     [[nodiscard]] Vitals vitals() const;
     // What must outlive a restart.

@@ -1,6 +1,7 @@
-// The file that a node writes to measure its disk. What it writes is what it knows about the disk,
-// so that this outlives a restart. It writes two blocks in turn: a crash tears one at most.
-// docs/formats/data-directory.md. Control loop; one call at a time.
+// The file that a node writes periodically to measure the latency of a disk. The content of each
+// write is the disk's health record, so the verdict survives a restart without another write. Two
+// blocks are written alternately, so a crash tears at most one. It must be used on the control
+// loop, one call at a time. The format is in docs/formats/data-directory.md.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,7 @@
-// Watches a disk of this node: it probes it once in each interval, has the judge decide, and
-// shows the verdict in the log. What follows from the verdict is up to its owner.
-// Control loop.
+// Monitors the health of one disk of this node. A background job times a small durable write (a
+// probe) in each interval, and passes the latency and the disk's error count to `Judge`. Changes of
+// the verdict are logged and reported through a callback; acting on them is up to the owner. It
+// runs on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -21,9 +22,9 @@ namespace hamster::disks {
 class Watch {
   public:
     struct Links {
-        // Of the other disks that were heard of a moment ago.
+        // Returns the recent reports about the other disks.
         std::function<std::vector<Vitals>()> others;
-        // Called with those of this disk: by load(), and whenever they may have changed.
+        // Receives the health summary of this disk: from load(), and whenever it may have changed.
         std::function<void(const Vitals&)> tell;
     };
 
@@ -34,20 +35,22 @@ class Watch {
     // Reads the verdict from before the restart, and writes nothing. Once, before all else.
     runtime::Task<void> load();
     void start();
-    // For one of several disks. `name` is for the log. The disk fails when the file `mark` is gone:
-    // open files still take writes after somebody has emptied the directory.
+    // Call it if the node has several disks. `name` is for the log. The disk counts as failed when
+    // the file `mark` is gone, because open files still take writes after somebody has emptied the
+    // directory.
     void share_node(std::string name, std::string mark);
     // No probe begins any more. May be repeated.
     void end() { jobs_.end(); }
     runtime::Task<void> stop() { return jobs_.stop(); }
 
-    // Why the disk counts as dying, for people; empty: it does not.
+    // Why the disk counts as dying, as a message for the operator. Empty if it is healthy.
     [[nodiscard]] std::string reason() const { return judge_->reason(); }
-    // "its disk hangs" or "its disk fails" while the probes do, also on an idle node; else empty.
+    // A message if the probes hang or fail or the disk's files are gone, also on an idle node.
+    // Otherwise it is empty.
     [[nodiscard]] std::string failure() const;
     [[nodiscard]] const Judge& judge() const { return *judge_; }
-    // As Judge's; returns when that is durable. After an error it is in force all the same, until
-    // the node stops.
+    // Calls Judge::accept(), and returns when the result is durable. After an error it still
+    // applies until the node stops.
     runtime::Task<Result<void>> accept();
 
   private:
@@ -76,7 +79,7 @@ class Watch {
     jobs::Group jobs_;
 };
 
-// The gauges of a node: those of its worst disk.
+// Registers the node's disk gauges, which show the values of its worst disk.
 void show_verdicts(base::Metrics* metrics,
                    const std::function<std::vector<const Watch*>()>& watches);
 

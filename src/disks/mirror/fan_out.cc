@@ -59,7 +59,8 @@ Task<Result<void>> FanOut::count() {
     auto done = co_await run(Role::kMirror, std::move(step));
     if (done) tally_.count = next.count;
     one_count_.release(1);
-    // All are full and copy on write. They are still equal, and deleting must go on.
+    // All mirrors are full, on copy-on-write file systems. They are still equal, and deletions must
+    // remain possible.
     if (!done && done.error().code == Code::kNoSpace) done = {};
     co_return done;
 }
@@ -116,7 +117,7 @@ void FanOut::note_reshaped(const std::string& path) {
 void FanOut::note_removed(const std::string& path) {
     essentials_.erase(path);
     note_reshaped(path);
-    // A power cut can bring the content back, which is no rot.
+    // A power cut can bring the old content back, which must not be taken for corruption.
     if (auto old = tally_.sums.extract(sum_of(path))) tally_.sums[~old.key()] = old.mapped();
     for (const auto& file : open_files()) {
         if (file->path == path) file->path.clear();

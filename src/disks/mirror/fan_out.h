@@ -1,4 +1,9 @@
-// Makes one change on all disks that hold a file, and decides what its outcome is. Control loop.
+// The write path of the metadata mirrors. It performs one file operation in parallel on all disks
+// that hold the file, and combines the results into one. A disk that misses the operation loses its
+// role before the caller gets the result, so a stale copy is never taken for a current one.
+//
+// It also tracks the open files, so that `Resync` can add a mirror while the node writes.
+// `MirroredDisk` and its files are the callers. It runs on the control loop.
 #pragma once
 
 #include <functional>
@@ -16,8 +21,8 @@ struct OpenCopies {
         SeatPtr seat;
         std::shared_ptr<runtime::File> file;
     };
-    std::string path;           // empty: it has lost its name
-    Role role = Role::kMirror;  // who has it
+    std::string path;           // empty: the file was removed or replaced
+    Role role = Role::kMirror;  // the disks with at least this role hold it
     bool is_writable = false;
     std::map<std::uint32_t, Copy> copies;  // by the number of the disk
 };
@@ -28,16 +33,18 @@ class FanOut {
 
     explicit FanOut(Ledger* ledger) : ledger_(ledger) {}
 
-    // Around each change. While they are paused, all mirrors are equal.
+    // A shared lock: every change runs between enter() and leave(). pause() takes the lock
+    // exclusively until go_on(), and all mirrors are equal in that time.
     runtime::Task<void> enter() { return turns_.acquire(1); }
     void leave() { turns_.release(1); }
     runtime::Task<void> pause() { return turns_.acquire(kAllTurns); }
     void go_on() { turns_.release(kAllTurns); }
 
-    // It succeeds if it does on a mirror. The disks on which it fails lose their role, and the
-    // record says so before this returns. Only the error `shared` fails the change instead.
+    // Runs `step` on all disks with at least this role, and succeeds if it succeeds on one mirror.
+    // The disks on which it fails lose their role, which is durable in the set record before this
+    // returns. The exception is the error code `shared`: it fails the change, and demotes no disk.
     runtime::Task<Result<void>> run(Role role, Step step, std::optional<Code> shared = {});
-    // Raises the tally on all mirrors.
+    // Increments Tally::count, and writes the tally to all mirrors.
     runtime::Task<Result<void>> count();
     Tally& tally() { return tally_; }
     // The content of kEssentialFiles by path, as they were last written. The scrub restores them
@@ -48,7 +55,8 @@ class FanOut {
     // Whether run() was called since the last call.
     bool take_activity() { return std::exchange(is_active_, false); }
 
-    // What has happened, for open files, the tally, and disks that are being copied to.
+    // These report a completed operation. They update the open files, the tally, and the dirty
+    // chunks of disks that are being resynchronized.
     void note_open(const std::shared_ptr<OpenCopies>& file);
     void note_write(const std::string& path, std::uint64_t offset,
                     const std::vector<base::Bytes>& pieces);
@@ -56,9 +64,9 @@ class FanOut {
     void note_removed(const std::string& path);
     void note_renamed(const std::string& from, const std::string& to);
 
-    // While paused: opens the open files on a disk that gets this role.
+    // Opens the currently open files on a disk that gets this role. Only while paused.
     runtime::Task<Result<void>> open_on(SeatPtr seat, Role role);
-    // Closes them where they are not current any more.
+    // Closes the copies on disks that have failed or lost their role.
     void close_stale();
 
   private:

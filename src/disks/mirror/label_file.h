@@ -1,5 +1,8 @@
-// The file disk.label: which disk this is, the record of all disks, and the tally of a mirror. It
-// is overwritten in place, so a full disk can still take a record. docs/formats/disk-label.md
+// Reads and writes disk.label, the superblock of each disk of a node. It holds the disk's identity,
+// a copy of the set record (the list of all disks of the node and their roles) and, on a metadata
+// mirror, the `Tally`. The file is overwritten in place, so a full disk can still take a new
+// record. Each part is stored twice, so a torn write leaves one valid copy. The format is in
+// docs/formats/disk-label.md.
 #pragma once
 
 #include <cstdint>
@@ -12,15 +15,16 @@
 
 namespace hamster::disks {
 
-// With these a record always fits.
+// These limits ensure that a set record always fits into the label.
 inline constexpr int kMostDisksInSet = 60;
 inline constexpr std::size_t kMostPathBytes = 512;
 inline constexpr std::size_t kMostDeviceTextBytes = 128;
 
-// How far a mirror has come with all but its log, which tells that by itself.
+// Says how current a mirror is, for all files except the Raft log, whose content shows that.
 struct Tally {
-    std::uint64_t count = 0;  // of the syncs of directories. 0: it is no mirror
-    // Of small files, not all of which have a checksum: sum_of() the path, and of the content.
+    std::uint64_t count = 0;  // of directory fsyncs; 0: the disk is no mirror
+    // Checksums of the small files, since not all of them contain one. The key is sum_of() the
+    // path, and the value is sum_of() the content.
     std::map<std::uint64_t, std::uint64_t> sums;
     bool operator==(const Tally&) const = default;
 };
@@ -34,6 +38,8 @@ std::string encode_tally(const Tally& tally);
 Tally decode_tally(std::string_view bytes);
 
 bool is_later(const proto::SetRecord& a, const proto::SetRecord& b);
+// A file's "birth" is its creation time and inode number. They change when the file is copied,
+// which reveals a restored backup.
 proto::FileBirth birth_of(const runtime::Inode& inode);
 
 runtime::Task<Result<proto::DiskLabel>> read_label(runtime::Disk* disk, std::string path);
@@ -41,7 +47,7 @@ runtime::Task<Result<proto::DiskLabel>> read_label(runtime::Disk* disk, std::str
 runtime::Task<Result<std::unique_ptr<runtime::File>>> prepare_label(runtime::Disk* disk,
                                                                     proto::DiskLabel* label,
                                                                     Tally tally);
-// Atomically, in the place of any other. It sets the birth.
+// Creates the label atomically, replacing any existing one. It sets the birth.
 runtime::Task<Result<void>> create_label(runtime::Disk* disk, proto::DiskLabel label);
 
 // These four take the open file. A label is intact if both of its copies are.

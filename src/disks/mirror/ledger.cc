@@ -210,9 +210,10 @@ void Ledger::describe_seats(SetRecord* record) const {
     }
 }
 
-// A number is written only when the one before it counts. So a half-written record that an earlier
-// run has left on an absent disk is one ahead at most, and two rounds leave it behind. While the
-// disks that count change, both the old and the new ones must agree; a third round ends that.
+// A record number is written only when the previous one is committed. So a partly written record
+// that an earlier process has left on an absent disk is at most one ahead, and two rounds supersede
+// it. While the set of counted disks changes, quorums of both the old and the new set are needed,
+// as in Raft's joint consensus. A third round ends that state.
 Task<Result<void>> Ledger::commit(Change how) {
     if (failure_) co_return std::unexpected(*failure_);
     SetRecord next = record_;

@@ -1,6 +1,10 @@
-// The disks that are in use, and the record on them. A record counts when half of the disks have
-// it, and a start reads more than half: so it never believes a mirror that has missed something
-// acknowledged. Control loop. docs/internals/mirrors.md#the-record
+// A small quorum protocol among the disks of one node. Every disk's label holds the set record,
+// which lists the disks and says which of them are current mirrors of the metadata. A record is
+// committed when at least half of the disks have it, and a start must read more than half. The two
+// quorums intersect, so a start never trusts a mirror that has missed an acknowledged write.
+//
+// `Ledger` holds the open disks and the current record, and commits changes one at a time. It runs
+// on the control loop. See docs/internals/mirrors.md#the-record.
 #pragma once
 
 #include <functional>
@@ -19,6 +23,7 @@ bool suffices_to_write(const proto::SetRecord& record, const Numbers& disks);
 bool suffices_to_start(const proto::SetRecord& record, const Numbers& disks);
 // Null: none has this key.
 const Entry* entry_with(const proto::SetRecord& record, std::string_view key);
+// Copies the path and the device details of `drive` into `entry`.
 void describe(const runtime::Drive& drive, Entry* entry);
 bool share_device(const runtime::Device& a, const runtime::Device& b);
 // `seat`, and those that share a device with it, also by way of others. They count as one device.
@@ -41,21 +46,24 @@ class Ledger {
     [[nodiscard]] Seats seats(Role least = Role::kNone) const;
     // Also one that is cut off. May be null.
     [[nodiscard]] SeatPtr seat_with(std::string_view key) const;
-    // In the place of one with its key.
+    // Adds an open disk, replacing one with the same key.
     void seat(SeatPtr seat);
     void unseat(std::string_view key);
-    // It has missed a change. Nothing may be acknowledged until settle() has returned.
+    // Lowers the role of a disk that has missed a change. Nothing may be acknowledged until
+    // settle() has returned.
     void demote(const SeatPtr& seat, const Error& why, Role to = Role::kNone);
     runtime::Task<bool> make_room(SeatPtr seat) { return make_room_(std::move(seat)); }
 
     // Goes on from the newest record that was found.
     void resume(proto::SetRecord record);
-    // Brings that record to all disks, before a change() builds on it.
+    // Writes that record to all disks again, before a change() builds on it.
     runtime::Task<Result<void>> repeat();
-    // The record also takes paths, devices and mirrors from the seats. `how` may be empty.
+    // Commits a new record, as modified by `how`, which may be empty. The record also takes the
+    // current paths, devices and mirrors from the open disks.
     runtime::Task<Result<void>> change(Change how);
-    // Whether no record that a start could believe names a mirror which is none any more.
+    // True if no record that a start could choose lists a demoted disk as a mirror.
     [[nodiscard]] bool is_settled() const;
+    // Commits a new record unless is_settled().
     runtime::Task<Result<void>> settle();
     // The disks whose label is damaged. The next change() repairs them.
     runtime::Task<Seats> find_damaged_labels();
@@ -75,7 +83,7 @@ class Ledger {
     std::uint64_t run_ = 0;
     proto::SetRecord record_;
     Seats seats_;
-    Numbers believed_;  // the mirrors of the record, and of those that are being written
+    Numbers believed_;  // the mirrors of the committed record and of those in flight
     std::optional<Error> failure_;
     std::string logged_;  // since the last record: a node that waits for disks fails each second
     runtime::Semaphore one_change_{1};

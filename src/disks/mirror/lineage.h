@@ -1,6 +1,8 @@
-// Tells a disk that has only missed records from one that was used apart from the others. Numbers
-// cannot tell that: after disks were rolled back to an image, both sides count on from the same
-// number. So each record lists the processes that wrote its ancestors. Pure.
+// Distinguishes a disk that has only missed updates of the set record (the node's list of disks,
+// stored in every label) from one that was used apart from the others and has diverged. Record
+// numbers cannot show that: after some disks were rolled back to an image, both sides count on from
+// the same number. So each record lists the runs (random ids of the processes) that wrote its
+// ancestors. The functions are pure.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,8 @@
-// Verifies one file of the log, and merges its copies: each group is taken from a copy in which it
-// verifies. So mirrors that are damaged at different places repair each other. The log may append
-// to the file meanwhile. Control loop.
+// Verifies one file of the Raft log, and merges its copies on the mirror disks into one intact
+// image in memory. Each group (a batch of records with one checksum) is taken from a copy in which
+// it verifies, so mirrors that are damaged at different places can repair each other. The scrub and
+// the resynchronization use it. It only reads, and the log may append to the file meanwhile. It
+// runs on the control loop.
 #pragma once
 
 #include <optional>

@@ -1,6 +1,8 @@
-// Verifies the files from which a node would recover, on each disk that has them. Resync::scrub()
-// repairs copies that differ. This adds what a comparison cannot find: damage in the labels, in
-// the only copy, or in all copies alike. Control loop. docs/internals/mirrors.md#the-scrub
+// The periodic scrub of the files from which a node would recover (labels, identity, secrets, vote,
+// Raft log), on each disk that has them. It calls Resync::scrub(), which repairs copies that
+// differ, and adds what a comparison cannot find: damage in the labels, in the only copy, or in all
+// copies alike. It runs on the control loop while the node serves. See
+// docs/internals/mirrors.md#the-scrub.
 #pragma once
 
 #include "disks/mirror/resync.h"
@@ -12,7 +14,7 @@ class MirrorScrub {
     MirrorScrub(Ledger* ledger, FanOut* fan, Resync* resync)
         : ledger_(ledger), fan_(fan), resync_(resync) {}
 
-    // These two are DiskSet::remember_essentials() and DiskSet::scrub().
+    // These two implement DiskSet::remember_essentials() and DiskSet::scrub().
     runtime::Task<void> remember_essentials();
     runtime::Task<Result<ScrubFindings>> run();
 

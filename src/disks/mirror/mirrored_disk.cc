@@ -203,7 +203,7 @@ Task<Result<runtime::Inode>> MirroredDisk::inode(std::string path) {
     co_return of_all;
 }
 
-// Who finds no tag, because another mirror is the first one now, sets it again.
+// If another disk becomes the first mirror, the caller finds no tag there and sets it again.
 Task<Result<void>> MirroredDisk::set_tag(std::string path, std::string tag) {
     co_return co_await holder_of(path)->disk()->set_tag(path, std::move(tag));
 }

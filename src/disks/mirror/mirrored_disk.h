@@ -1,23 +1,28 @@
-// The disks of a node as one data directory. Each path goes where reach.h says. Control loop.
+// Presents the disks of a node as one data directory, like a RAID 1 at the level of files. The code
+// above it uses the ordinary runtime::Disk interface. reach.h decides by the path whether a file is
+// written to all disks, to the metadata mirrors, or only to the location of the metadata store. A
+// replicated write succeeds as long as one mirror takes it (see `FanOut`). It must be used on the
+// control loop.
 #pragma once
 
 #include "disks/mirror/fan_out.h"
 
 namespace hamster::disks {
 
-// It describes its own inode (cluster/membership/copy_files.h), which differs from disk to disk.
-// So the record has one that stands for all.
+// This file records its own inode, to detect a copied node (cluster/membership/copy_files.h). The
+// inode differs from disk to disk, so inode() returns a substitute that the set record holds.
 inline constexpr std::string_view kBirthOfNode = "disk.birth";
 
 class MirroredDisk final : public runtime::Disk {
   public:
     MirroredDisk(Ledger* ledger, FanOut* fan) : ledger_(ledger), fan_(fan) {}
 
-    // Before the first use, and while the store is closed.
+    // Sets the location of the metadata store. Call it before the first use, and later only while
+    // the store is closed.
     void place_store(SeatPtr seat) { store_ = std::move(seat); }
     [[nodiscard]] const SeatPtr& store() const { return store_; }
-    // Until this, the record names the old place: if the store cannot be rebuilt, all depends on
-    // the return of that disk.
+    // Commits the new location to the set record. Until then the record names the old one, because
+    // if the store cannot be rebuilt, the node depends on the return of that disk.
     runtime::Task<Result<void>> confirm_store();
 
     runtime::Task<Result<std::unique_ptr<runtime::File>>> open(std::string path,
@@ -45,7 +50,8 @@ class MirroredDisk final : public runtime::Disk {
   private:
     [[nodiscard]] SeatPtr first() const;
     [[nodiscard]] SeatPtr holder_of(std::string_view path) const;
-    // One at a time, so that all disks see them in the same order. `note` is called on success.
+    // Runs one directory change at a time, so that all disks see them in the same order. `note` is
+    // called on success.
     runtime::Task<Result<void>> change_names(Role role, FanOut::Step step,
                                              std::function<void()> note);
     runtime::Task<Result<void>> open_copies(std::shared_ptr<OpenCopies> open, Mode mode);
@@ -55,7 +61,8 @@ class MirroredDisk final : public runtime::Disk {
     FanOut* fan_;
     SeatPtr store_;
     runtime::Semaphore one_name_{1};
-    // Of names that lie on all disks. Only they make a sync of the top directory wait for all.
+    // Count changes of the names that exist on all disks. Only such a change makes an fsync of the
+    // top directory wait for all disks.
     std::uint64_t identity_changes_ = 0;
     std::uint64_t identity_synced_ = 0;
 };

@@ -30,7 +30,8 @@ Task<Result<void>> step_on_copy(const OpenCopies* open, SeatPtr seat, const File
 Task<Result<void>> change_copies(FanOut* fan, std::shared_ptr<OpenCopies> open, FileStep step,
                                  std::function<void(const std::string&)> note) {
     co_await fan->enter();
-    // A checkpoint can wait for space. It is not worth a mirror.
+    // A checkpoint can wait for space, so a full disk fails the write instead of losing its role as
+    // a mirror.
     std::optional<Code> shared;
     if (is_within(open->path, "checkpoints")) shared = Code::kNoSpace;
     FanOut::Step each = [&](SeatPtr seat) {

@@ -1,4 +1,7 @@
-// On which disks of a node a file of its data directory lies. Pure.
+// Decides, from the path alone, which disks of a node hold a file of its data directory: all disks,
+// the mirrors of the metadata, or just one. `MirroredDisk` routes each operation by it, and the
+// resynchronization uses it to know what to copy. The functions are pure.
+// docs/formats/data-directory.md lists the files.
 #pragma once
 
 #include <cstdint>
@@ -8,17 +11,18 @@
 namespace hamster::disks {
 
 enum class Reach : std::uint8_t {
-    kOwn,      // each disk has its own. So is all that is unknown: it is never copied or removed
+    kOwn,      // each disk has its own; also unknown files, which are never copied or removed
     kAll,      // identity and secrets
-    kMirrors,  // what the metadata is made from
+    kMirrors,  // Raft log, vote and checkpoints: enough to rebuild the store
     kStore,    // the metadata store, which exists once
 };
 
-// Of a file while it is copied from another disk.
+// Appended to the name of a file while it is copied from another disk.
 inline constexpr std::string_view kPartSuffix = ".part";
 
 Reach reach_of(std::string_view path);
-// What the node has put aside, often for its bad sectors. It runs without these files.
+// Whether the node has set this file aside for the operator, often because of bad sectors. The node
+// runs without such files.
 bool is_kept_for_people(std::string_view path);
 // The small files without which a node does not start as what it was: identity, secrets and vote.
 // Only the node writes them while it runs, and always with runtime::write_file().
@@ -42,7 +46,7 @@ bool may_hold_stores(std::string_view dir);
 // "" for a name in the top directory.
 std::string parent_of(std::string_view path);
 std::string path_in(std::string_view dir, std::string_view name);
-// Also if they are equal.
+// Whether `path` is `dir` or lies below it.
 bool is_within(std::string_view path, std::string_view dir);
 
 }  // namespace hamster::disks

@@ -13,7 +13,7 @@ using runtime::Task;
 
 namespace {
 
-// One count may have been under way at a power cut, and one at the start after it.
+// One increment may have been in flight at a power cut, and another at the start after it.
 constexpr std::uint64_t kMostTallyLag = 2;
 constexpr std::uint64_t kAlwaysComparedBytes = 256 << 20;  // of a file: seconds
 // Changes are paused when a pass had no more to do than this, or after so many passes.
@@ -103,7 +103,8 @@ bool is_as_tallied(const Tally& tally, const std::string& path, std::uint64_t su
     return known != tally.sums.end() && known->second == sum;
 }
 
-// A failure is not passed over: what the first mirror lacks is then removed from all disks.
+// A failure must not be ignored: whatever the first mirror lacks is afterwards removed from all
+// disks.
 Task<Blamed<>> restore_identity(SeatPtr mirror, Seats disks, Tally tally, const bool* is_over) {
     auto has = co_await list_tree(mirror, Reach::kAll);
     CO_TRY(has);
@@ -446,7 +447,8 @@ Task<Blamed<>> Resync::take_role(SeatPtr seat, Role role) {
 Task<Result<void>> Resync::promote(SeatPtr seat) {
     const Role before = seat->role;
     const Role role = before == Role::kNone ? Role::kIdentity : Role::kMirror;
-    auto settled = co_await ledger_->settle();  // no start may believe it while it is half made
+    // no start may trust it as a mirror while it is half copied
+    auto settled = co_await ledger_->settle();
     CO_TRY(settled);
     Blamed<> done;
     for (int pass = 0; pass < kMostPasses; ++pass) {

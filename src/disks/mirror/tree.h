@@ -1,4 +1,7 @@
-// Lists, compares, copies and removes the files that a node keeps on several disks. Control loop.
+// The file operations with which the metadata mirrors of a node are resynchronized: they list,
+// compare, copy and remove directory trees across disks. Their errors name the disk that failed, so
+// that the caller can demote the right one. Comparisons and copies end early once the flag
+// `*is_over` is set. They run on the control loop.
 #pragma once
 
 #include <expected>
@@ -8,7 +11,7 @@
 
 namespace hamster::disks {
 
-// An error, and the disk that gave it. Null: none is to blame.
+// An error, and the disk that caused it, which is null if none did.
 struct Fault {
     SeatPtr seat;
     Error error;
@@ -27,7 +30,7 @@ struct Tree {
     std::set<std::string> files;
 };
 runtime::Task<Blamed<Tree>> list_tree(SeatPtr seat, Reach reach);
-// Removes what `has` has and `keeps` has not. Then all names in both are durable.
+// Removes the names that are in `has` but not in `keeps`. Afterwards the directories are durable.
 runtime::Task<Blamed<>> prune_tree(SeatPtr seat, Tree has, Tree keeps);
 runtime::Task<Blamed<>> wipe_tree(SeatPtr seat, Reach reach);
 
@@ -46,8 +49,8 @@ struct Copying {
 };
 // A new file takes the place of the old one, atomically.
 runtime::Task<Blamed<>> replace_copy(Copying what);
-// In place, so open files see it. It writes only blocks that differ: a power cut tears nothing that
-// was right. No `chunks`: all.
+// Overwrites in place, so open files see the change. It writes only blocks that differ, so a power
+// cut cannot tear a correct block. Empty `chunks` means the whole file.
 runtime::Task<Blamed<>> patch_copy(Copying what, std::set<std::uint64_t> chunks = {});
 // These two do the same with bytes from memory, which outlive the call. The second makes a missing
 // file, and returns whether it has changed anything.

@@ -1,4 +1,7 @@
-// Which disks get the mirrors and the store, and what that survives. It does no I/O.
+// The policy that chooses which of a node's disks hold the metadata mirrors and the metadata store.
+// It also computes how many physical devices may be missing at the next start. `Keeper` carries out
+// its choices. The functions change nothing: they only check the free space and the device of each
+// disk.
 #pragma once
 
 #include "disks/mirror/ledger.h"
@@ -10,15 +13,17 @@ struct Wishes {
     std::uint64_t mirror_bytes = 0;  // what a mirror holds
 };
 
-// m + 1 of the profile that a new store with so many disks gets.
+// The default number of mirrors for a new node with so many disks: the parity shards of its default
+// erasure profile, plus one.
 std::uint32_t usual_mirrors(std::size_t disks);
 // Whether it can take so many bytes, and is not nearly full then.
 bool has_room(const Seat& seat, std::uint64_t bytes);
-// On as many devices as there are. Then: with room, not avoided, SSDs, those that are mirrors.
+// Spreads the mirrors over as many devices as possible. After that it prefers, in this order, disks
+// with free space, disks that are not avoided, SSDs, and existing mirrors.
 Seats choose_mirrors(Seats seats, std::size_t count, const Wishes& wishes);
 // Null if there are no seats.
 SeatPtr choose_store(const Seats& seats, const Wishes& wishes);
-// The disks of each device, the one with the most first.
+// Groups the disks by physical device, the largest group first.
 std::vector<Seats> by_device(const Seats& seats);
 // So many devices, whichever they are, may be missing at the next start.
 std::uint32_t devices_to_spare(const proto::SetRecord& record, const Seats& seats);

@@ -1,5 +1,7 @@
-// Disks that may hold another history of the node's metadata: those that return after they were
-// used apart from the others, and those that the record does not list any more. Control loop.
+// Handles disks that may hold a diverged history of the node's metadata: disks that return after
+// they were used apart from the others, and disks that the set record (the node's list of its
+// disks) no longer lists. Such metadata may contain changes that exist nowhere else, so it is moved
+// aside instead of overwritten, and `hamster history` can list them. It runs on the control loop.
 #pragma once
 
 #include "disks/set/parts.h"
@@ -15,7 +17,7 @@ runtime::Task<Result<void>> keep_other_history(Sight sight);
 // As DiskSet::find_former_disks().
 runtime::Task<std::vector<FormerDisk>> find_former_disks(SetParts* set, std::set<std::string> paths,
                                                          bool searches_machine);
-// Locks a former disk, and sets its metadata aside. Answers the folder.
+// Locks a former disk, and sets its metadata aside. Returns the folder that now holds it.
 runtime::Task<Result<std::string>> set_aside_on(FormerDisk disk);
 
 // Nothing can be set aside on a read-only disk, so its metadata is compared where it lies.

@@ -212,7 +212,8 @@ Task<Result<void>> check_disks_of_new_node(runtime::Drives* drives, SetOptions o
     co_return co_await check_new_store(&search, &options, std::move(found.sights));
 }
 
-// Labels with record 0 count as nothing, so all disks have one before any is a part of the store.
+// A label with record number 0 counts as an empty directory. So all disks get their labels before
+// any of them becomes part of the node.
 Task<Result<void>> found_set(SetParts* set, std::vector<Sight> sights) {
     auto done = co_await check_new_store(&set->search, &set->options, sights);
     CO_TRY(done);
@@ -239,7 +240,8 @@ Task<Result<void>> found_set(SetParts* set, std::vector<Sight> sights) {
 
 Task<Result<void>> take_back(SetParts* set, Sight sight, Entry entry) {
     if (set->working(entry.key())) co_return Result<void>{};
-    // It may have been set back meanwhile: it gets no record that still names it as a mirror.
+    // The disk may have been rolled back meanwhile, so it must not get a record that still lists it
+    // as a mirror.
     auto settled = co_await set->ledger.settle();
     CO_TRY(settled);
     auto locked = co_await lock_drive(sight.drive);

@@ -12,8 +12,8 @@ using runtime::Task;
 
 namespace {
 
-// While the node writes. A mirror that is set back further than this is known for it, even if no
-// other mirror is left.
+// The record is renewed this often while the node writes. So a mirror that is rolled back by more
+// than this is detected, even if no other mirror is left.
 constexpr runtime::Micros kRenewRecordEvery = std::chrono::minutes(1);
 // Moving the store pauses the node, so the reserve and the operator get their chance first.
 constexpr runtime::Micros kStoreBearsFullFor = std::chrono::seconds(30);

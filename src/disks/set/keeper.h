@@ -1,4 +1,7 @@
-// Keeps mirrors and store on the right disks. One call at a time. Control loop.
+// Keeps the metadata mirrors and the metadata store on the right disks of a node, as choice.h
+// chooses them. It creates missing mirrors, drops surplus ones, moves the store off a full or
+// leaving disk, and deletes leftover copies. `DiskSet` calls it on the control loop, one call at a
+// time.
 #pragma once
 
 #include "disks/set/choice.h"
@@ -16,11 +19,12 @@ class Keeper {
     [[nodiscard]] std::uint64_t checkpoint_bytes() const { return checkpoint_bytes_; }
     [[nodiscard]] bool store_must_move() const { return !shunned_.empty(); }
 
-    // While the store is closed.
+    // Chooses the location of the metadata store, and copies it there. The store must be closed.
     runtime::Task<Result<void>> place_store();
-    // A mirror goes only when those that are to stay are there. `leaving` may be null.
+    // Creates the chosen mirrors, and only then drops the others. `leaving` is a disk that is being
+    // removed, or null.
     runtime::Task<Result<void>> arrange_mirrors(SeatPtr leaving);
-    // These two as DiskSet's.
+    // These two implement the methods of `DiskSet` with the same names.
     runtime::Task<void> tend();
     runtime::Task<Result<void>> remove(Entry entry);
 

@@ -1,4 +1,7 @@
-// What the files of this folder share. Control loop.
+// The internal state of a `DiskSet`, which the functions of this folder share: the set record with
+// the open disks, the components that mirror the metadata, and the reason why each absent disk is
+// out of use. It also declares the helpers that lock and open a disk. It is private to this module,
+// and used only on the control loop.
 #pragma once
 
 #include "disks/mirror/mirrored_disk.h"
@@ -22,7 +25,7 @@ struct SetParts {
     // Null: it is out of use.
     [[nodiscard]] SeatPtr working(std::string_view key) const;
     [[nodiscard]] std::string new_key() const;
-    // Why the disk is at none of these.
+    // Records why the disk was found at none of these paths.
     void note_absence(const Entry& entry, const std::vector<Sight>& sights);
 
     runtime::World* process;
@@ -37,16 +40,18 @@ struct SetParts {
     bool is_starting = true;
     std::map<std::string, Absence> absences;  // by key
     std::vector<UnusedPath> unused;
+    // The fast directory (the optional SSD directory for the metadata store), or null.
     SeatPtr fast;
     std::string fast_trouble;
 };
 
 // kConflict: another process has it, or a call of this one still hangs there.
 runtime::Task<Result<void>> lock_drive(std::shared_ptr<runtime::Drive> drive);
-// Of a locked drive. With `fresh` it gets a new label, which has this record.
+// Opens the label of a locked drive. With `fresh`, it first creates a new label with this record.
 runtime::Task<Result<SeatPtr>> open_seat(std::shared_ptr<runtime::Drive> drive, Entry entry,
                                          std::optional<proto::SetRecord> fresh);
-// For a disk of the record that was found. What may be the newer metadata on it is kept.
+// Locks and opens a disk that the record lists. If its metadata may have diverged, that is set
+// aside first.
 runtime::Task<Result<SeatPtr>> seat_again(Sight sight, Entry entry, proto::SetRecord record);
 
 }  // namespace hamster::disks

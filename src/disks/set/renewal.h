@@ -1,5 +1,6 @@
-// Marks the labels at each start and stop, so that a later start recognizes disks that were
-// restored from an earlier backup. Control loop.
+// Rewrites the disks' label files at each start and stop of the node, so that a later start
+// recognizes disks that were restored from an earlier backup. A label records the inode of its own
+// file, and a mismatch reveals a copy. `DiskSet` calls these functions on the control loop.
 #pragma once
 
 #include "disks/set/parts.h"

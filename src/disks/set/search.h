@@ -1,5 +1,8 @@
-// Finds the disks of a node by their labels. It writes nothing. Control loop.
-// docs/internals/mirrors.md#finding-the-disks
+// Finds the disks of a node by their label files, wherever they are mounted. It begins at the paths
+// of the command line, and follows the paths in the newest set record (the list of disks in each
+// label). If that finds too few, it searches the machine's mount points. It writes nothing, and
+// gives up on a path that hangs. It runs on the control loop. See
+// docs/internals/mirrors.md#finding-the-disks.
 #pragma once
 
 #include <optional>
@@ -9,20 +12,21 @@
 
 namespace hamster::disks {
 
-// What is at a path.
+// What was found at one path.
 struct Sight {
-    // A name that keeps it from being empty; "" if there is none.
+    // Returns one name that shows that the directory is not empty, or "".
     [[nodiscard]] std::string content() const;
     [[nodiscard]] bool is_of(const proto::SetRecord& record) const {
         return label && label->record().set_id() == record.set_id();
     }
 
     std::string path;
-    std::shared_ptr<runtime::Drive> drive;  // guarded. Null: it cannot be opened or listed
-    std::optional<Error> error;             // of that, or of its label
+    // with a hang timeout. Null: it cannot be opened or listed
+    std::shared_ptr<runtime::Drive> drive;
+    std::optional<Error> error;  // from opening it, or from reading its label
     std::vector<std::string> names;
     std::optional<proto::DiskLabel> label;
-    base::NodeId node;  // these two: of hamster.format
+    base::NodeId node;  // node and format are read from hamster.format
     std::uint64_t format = 0;
 };
 
@@ -30,7 +34,8 @@ struct Survey {
     std::vector<Sight> sights;               // the named paths first
     std::optional<proto::SetRecord> record;  // the newest one
     base::NodeId node;
-    // The record knows none of the named paths: its own may lead to the original of a copy.
+    // The record lists none of the configured paths. The disks may be copies, and the paths in the
+    // record may lead to the originals.
     bool has_moved = false;
 };
 
@@ -39,12 +44,13 @@ struct Survey {
 const Entry* identify(const Sight& sight, const proto::SetRecord& record, base::NodeId node);
 // Whether a label that describes the inode `then` lies in another file now.
 bool is_other_inode(const proto::FileBirth& then, const proto::FileBirth& now);
-// For people.
+// Explains to the operator why this path is not used as a disk.
 std::string why_no_disk(const Sight& sight, const proto::SetRecord& record);
 
 class Search {
   public:
-    // `is_hasty`: it may miss slow disks, and so take an old image for the node. Never for a start.
+    // With `is_hasty` it uses short timeouts. It may then miss slow disks, and mistake an old image
+    // for the node, so a start must not set it.
     Search(runtime::Drives* drives, const SetOptions* options, bool is_hasty = false)
         : drives_(drives), options_(options), is_hasty_(is_hasty) {}
 
@@ -53,7 +59,7 @@ class Search {
     runtime::Task<std::vector<Sight>> look_at_all(std::vector<std::string> paths, Seats held = {});
     // `known`: the record of this process, if it has one.
     runtime::Task<Result<Survey>> survey(std::optional<proto::SetRecord> known, Seats held = {});
-    // On which the directory lies, or would be made.
+    // Returns the device on which the directory lies, or would be created.
     runtime::Task<Result<runtime::Device>> device_of(std::string path);
     // The directories whose label remembers a named path, and is no copy such as a backup. The
     // mounts of the paths in `except` are not touched, because they may hang.
@@ -69,8 +75,8 @@ class Search {
     [[nodiscard]] bool knows_a_named_path(const proto::SetRecord& record) const;
     runtime::Task<Survey> follow(std::vector<Sight> named, proto::SetRecord hint, Seats held);
     runtime::Task<std::vector<Hint>> hints_in(std::string place, bool is_brief);
-    // The newest one of each set, by its id. `enough`: what was seen, if the node can start with
-    // it.
+    // Returns the newest record of each disk set on the machine, by the id of the set. `enough` is
+    // what was found so far if the node can start with that, and null otherwise.
     runtime::Task<std::map<std::string, proto::SetRecord>> hints_on_machine(
         const std::vector<Sight>* enough);
     runtime::Task<Result<Survey>> search_machine(std::vector<Sight> named);

@@ -104,7 +104,8 @@ Result<std::map<std::string, const Sight*>> sights_by_key(SetParts* set,
     return found;
 }
 
-// A mirror gets each record before the next one is written. Else it was set back.
+// A mirror gets each record before the next one is written, so one that lags further was rolled
+// back.
 bool is_current_mirror(const SetRecord& record, const Entry& entry, const proto::DiskLabel& label) {
     return std::ranges::contains(record.mirrors(), entry.number()) &&
            label.record().number() + 1 >= record.number() && !has_diverged(label.record(), record);
@@ -206,7 +207,8 @@ std::unexpected<Error> too_few_disks(SetParts* set) {
                                               has_mirror ? "may be" : "is", missing));
 }
 
-// The new era outranks whatever the absent disks have. They count again when they are back.
+// The record gets a higher `era`, which outranks any record on the absent disks. They count for the
+// quorum again when they are back.
 Task<Result<void>> accept_what_is_left(SetParts* set) {
     auto ranked = co_await rank_mirrors(set->ledger.seats());
     std::ranges::stable_partition(ranked, &Standing::has_log);
@@ -333,7 +335,8 @@ Task<Result<void>> start_labelled(SetParts* set, Survey found, SetRecord newest)
     if (!has_run) returned = co_await returned_mirrors(found.sights, newest);
     auto present = co_await seat_labelled(set, found.sights, has_run, returned);
     CO_TRY(present);
-    // The start of another process would have left its record on one of any half of the disks.
+    // Half of the disks suffice for a record of this process: had another process started since, it
+    // would have left its record on at least one of them.
     const Numbers there = numbers_of(ledger.seats());
     const bool are_enough = ledger.has_written(newest) ? suffices_to_write(newest, there)
                                                        : suffices_to_start(newest, there);

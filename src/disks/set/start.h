@@ -1,11 +1,14 @@
-// From the paths of a command line to locked disks with equal mirrors. Control loop.
+// The startup of a `DiskSet`. From the paths on the command line it finds and locks the node's
+// disks, checks that a quorum of them is present, and synchronizes the mirrors of the metadata. For
+// a new node it labels the disks, and a single directory without a label is used as it is. It runs
+// on the control loop, and fails as DiskSet::open() describes.
 #pragma once
 
 #include "disks/set/parts.h"
 
 namespace hamster::disks {
 
-// Also for a set that has run, and has lost too many disks.
+// Also restarts a set that has been running and has lost too many disks.
 runtime::Task<Result<void>> start_set(SetParts* set);
 
 }  // namespace hamster::disks
