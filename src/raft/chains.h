@@ -1,9 +1,11 @@
-// The chains of a log's entries, also of those that have left it, back to where the slowest member
-// stands. By them a member that was away for long learns whether this history descends from its own
-// (docs/adr/0066). The files: docs/formats/raft-log.md. Belongs to the loop of its log.
+// Keeps the log hashes of entries that were compacted out of the Raft log, back to the position of
+// the slowest member. Each entry's hash (`chain` in the schema) covers the entry and all before it.
+// So a member that was away for long can check whether this history descends from its own
+// (docs/adr/0066). It belongs to the loop of its log. The files are described in
+// docs/formats/raft-log.md.
 //
-// A file counts only if it leads, through later files, to an entry of the log. So one of another
-// history is never believed. A file that fails costs its chains and nothing else.
+// A file is trusted only if it connects, through later files, to an entry of the log, so a file
+// from another history is never used. A damaged file loses only its own hashes.
 #pragma once
 
 #include <cstdint>
@@ -23,20 +25,21 @@ class Chains {
     Chains(runtime::Disk* disk, std::string dir, Log* log);
     runtime::Task<void> load();
 
-    // No member stands before this entry. Until the first call nothing is saved or removed.
+    // Declares that no member's position is before this entry. Until the first call nothing is
+    // saved or removed.
     void need_from(LogIndex index);
     [[nodiscard]] bool is_needed(LogIndex index) const { return index.value >= needed_; }
-    // Before the log drops entries up to this committed one.
+    // Saves the hashes up to this committed entry. Call it before the log drops those entries.
     runtime::Task<void> save_up_to(LogIndex index);
     runtime::Task<void> remove_unneeded();
 
-    // 0: not known.
+    // Returns the log hash of an entry, or 0 if it is not known.
     runtime::Task<std::uint64_t> at(LogIndex index);
-    // The newest chains that are needed and not here.
+    // Returns a request for the newest range of hashes that is needed but missing here.
     runtime::Task<std::optional<proto::ChainsRequest>> find_gap();
-    // The end of another node's gap, or nothing.
+    // Serves such a request of another node: returns the newest part of the range, or no hashes.
     runtime::Task<proto::ChainRun> read_for(proto::ChainsRequest gap);
-    // kInvalid: fewer than two chains.
+    // Stores consecutive hashes as one file. Fails with kInvalid if there are fewer than two.
     runtime::Task<Result<void>> add(proto::ChainRun run);
 
   private:
@@ -55,9 +58,9 @@ class Chains {
     [[nodiscard]] std::string path_of(const Piece& piece) const;
     // The entry is in the log, or right before it.
     runtime::Task<bool> joins_log(Link link);
-    // The files that count and begin before the log, the newest first.
+    // The trusted files that begin before the log, the newest first.
     runtime::Task<std::vector<Piece>> trail();
-    // These answer nothing if they fail.
+    // These return no hashes if they fail.
     runtime::Task<proto::ChainRun> read_piece(Piece piece);
     runtime::Task<proto::ChainRun> read_log(std::uint64_t first, std::uint64_t last);
     // The chains from `first`, or from a later entry, up to `last`.

@@ -13,7 +13,8 @@ namespace {
 
 // Messages that wait for the vote to be durable. More are lost, as messages may be.
 constexpr std::size_t kMostMessages = 4096;
-// Election times. More than a vote takes even on a slow disk: a hanging one is not waited for.
+// In election timeouts. It exceeds the time that even a slow disk needs to write a vote, but bounds
+// the wait for a disk that hangs.
 constexpr int kLongestVote = 20;
 
 }  // namespace
@@ -74,8 +75,8 @@ Core::Core(Options options, Restored restored)
 
 void Core::reset_election_timer() {
     elapsed_ = 0;
-    // Who stands while another one writes his vote takes votes from him: where all disks are slow
-    // the times must lie further apart.
+    // A node that campaigns while another candidate is still writing its vote splits the vote. So
+    // where the disks are slow, the timeouts are spread more widely.
     const auto spread = static_cast<std::uint64_t>(options_.election_ticks + 2 * vote_took_);
     timeout_ = options_.election_ticks + static_cast<int>(random_.below(spread));
 }
@@ -157,8 +158,8 @@ bool Core::step_up_to(const NodeId& from, const RaftMessage& message) {
         return true;
     }
     if (theirs == vote_.term) return true;
-    // Who is behind learns the term from the answer: a node that comes back from a partition with
-    // PreVote and CheckQuorum around it could not be told otherwise.
+    // A sender with an older term learns the current one from the response. With PreVote and
+    // CheckQuorum, a node that returns from a partition could not learn it otherwise.
     if (message.has_append()) {
         refuse_append(from, message.append());
     } else if (asks_pre) {
@@ -169,7 +170,7 @@ bool Core::step_up_to(const NodeId& from, const RaftMessage& message) {
     return false;
 }
 
-// Whoever hears a leader does not help to depose it (4.2.3), unless it hands over itself.
+// A node that has a live leader ignores vote requests (4.2.3), except during a leadership transfer.
 bool Core::is_bound_to_leader(const RaftMessage& message) const {
     if (!message.has_request_vote() || message.request_vote().by_transfer()) return false;
     if (role_ == Role::kLeader) return true;
@@ -202,9 +203,9 @@ void Core::set_vote(Term term, const NodeId& voted_for) {
     vote_is_given_ = false;
 }
 
-// Set when the entry that left two voters is committed, and so is in both logs. Ended by the next
-// one that changes the voters: the disk has forgotten it before that entry is acknowledged. While
-// this node has not caught up it stands, for it is about the log that was lost.
+// Vote::only_peer is set when the entry that left two voters is committed, and so is in both logs.
+// The next entry that changes the voters clears it, durably before that entry is acknowledged. It
+// stays unchanged while this node has not caught up, because it describes the log that was lost.
 void Core::review_only_peer() {
     if (!has_caught_up()) return;
     const auto& voters = members().voters;
@@ -364,7 +365,7 @@ Output Core::take() {
         writes_.push_back({out.write, log_.last().index, ticks_, 0});
     }
     out.reads = std::exchange(answers_, {});
-    // Nothing is said on the strength of a vote that could be forgotten.
+    // No message is sent until the term and the vote are durable.
     if (vote_ != durable_vote_ && !base::planted(base::Bug::kRaftVoteLost)) return out;
     out.messages = std::exchange(messages_, {});
     out.sends = std::exchange(sends_, {});

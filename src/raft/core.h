@@ -1,22 +1,22 @@
-// Consensus as a pure state machine: what happened goes in, what is to be done comes out. No I/O,
-// no clock, no thread; its only randomness is seeded. The driver (raft/driver) performs the
-// outputs.
+// Raft as a pure state machine: events go in, and take() returns the actions to perform. It has no
+// I/O, clock or thread, and its only randomness is seeded. The driver (raft/driver) performs the
+// actions.
 //
-// After Ongaro's thesis ("Consensus: Bridging Theory and Practice", 2014): elections 3.4 with
+// It follows Ongaro's thesis ("Consensus: Bridging Theory and Practice", 2014): elections 3.4 with
 // PreVote 9.6, CheckQuorum and leader stickiness 6.2 and 4.2.3, log replication 3.5 with pipelining
 // 10.2.1, commitment 3.6, one membership change at a time 4.1 to 4.2.2 with learners 4.2.1,
 // leadership transfer 3.10, read-index 6.4. The leader writes its disk in parallel with replication
-// (10.2.1): its own entries count once persisted() says so.
+// (10.2.1): its own entries count for the quorum once persisted() reports them.
 //
-// What the driver owes the core:
+// The driver must guarantee the following:
 // - It performs Output::vote before Output::truncate_from, and that before Output::append, and
-//   reports with vote_persisted() and persisted() when they are durable. Writes end in the order
-//   they were given.
-// - It may lose, delay, repeat and reorder messages; it never alters them.
-// - After a restart it hands in what was durable, nothing less. A node that lost its vote must not
+//   reports with vote_persisted() and persisted() when they are durable. Writes complete in the
+//   order in which they were issued.
+// - It may lose, delay, repeat and reorder messages, but never alters them.
+// - After a restart it passes in everything that was durable. A node that lost its vote must not
 //   come back under its old id.
-// - If that was broken from outside, as by a snapshot of the machine, come_back() is called as soon
-//   as it is known.
+// - If the disk was rolled back from outside, as by restoring a VM snapshot, it calls come_back()
+//   as soon as that is known.
 #pragma once
 
 #include <algorithm>
@@ -44,7 +44,7 @@ using base::NodeId;
 
 enum class Role : std::uint8_t { kFollower, kPreCandidate, kCandidate, kLeader };
 
-// Who takes part, as sets. Ids in one set only.
+// The cluster's configuration. No id is in both sets.
 struct Members {
     std::set<NodeId> voters;
     std::set<NodeId> learners;
@@ -60,17 +60,17 @@ struct Members {
 proto::Membership to_proto(const Members& members);
 // kCorrupt when an id is malformed or given twice, or nobody votes.
 Result<Members> members_from(const proto::Membership& stored);
-// Of an entry of kind CONFIGURATION. After an error nobody uses it: every replica sees the same
-// bytes.
+// Decodes an entry of kind CONFIGURATION. An entry that fails is ignored, and by every replica
+// alike, since all see the same bytes.
 Result<Members> members_of(const proto::Entry& entry);
 
 struct Options {
     NodeId self;
-    std::uint64_t seed = 1;   // another one at each start
-    int election_ticks = 10;  // an election begins after this to twice this without a leader
+    std::uint64_t seed = 1;   // must differ at each start
+    int election_ticks = 10;  // the election timeout is between this and twice this
     int heartbeat_ticks = 2;
-    std::size_t window = 16;  // appends under way to one follower
-    LogIndex floor{};         // as of Core::set_floor()
+    std::size_t window = 16;  // most appends in flight to one follower
+    LogIndex floor{};         // see Core::set_floor()
 };
 
 // What was durable when the node went down.
@@ -78,13 +78,14 @@ struct Restored {
     Vote vote;
     TermMap log;
     LogIndex applied;  // at least the log's base: known to be committed
-    // The membership at the log's base, then those of CONFIGURATION entries behind it. The first
-    // one is empty on a node that was not told yet who takes part.
+    // The membership at the log's base, then those of the CONFIGURATION entries after it. The first
+    // one is empty on a node that does not know the members yet.
     std::vector<std::pair<LogIndex, Members>> memberships;
 };
 
-// How far a node has come, durably. What Core::promised() has said once, Core::reached() is never
-// below, also after a crash: unless the node was set back in time.
+// A node's term, vote and log position, in an order in which they only advance. Core::reached()
+// never falls below an earlier result of Core::promised(), even after a crash, unless the node's
+// disk was rolled back.
 struct Mark {
     Term term;
     bool has_voted = false;
@@ -92,29 +93,30 @@ struct Mark {
     auto operator<=>(const Mark&) const = default;
 };
 
-// Append entries [first, last] behind `message` and send it; fewer when they are many. Empty when
-// first > last. Then call sent(). Answer sent() with first - 1 when they could not be read.
+// Asks the driver to add the entries [first, last] to `message` and send it. It may add fewer if
+// they are many, and adds none if first > last. Then it calls sent() with the last index that it
+// added, or with first - 1 if the entries could not be read.
 struct Send {
     proto::RaftMessage message;
     LogIndex first;
     LogIndex last;
 };
 
-// How a read asked for with read() stands.
+// The result of a read-index request that was made with read().
 struct Read {
     std::uint64_t id = 0;
-    bool confirmed = false;  // false: ask again, perhaps elsewhere
+    bool confirmed = false;  // false: retry, perhaps on another node
     LogIndex index;          // confirmed: read once this is applied
 };
 
 struct Output {
     std::optional<Vote> vote;               // to be made durable
-    std::optional<LogIndex> truncate_from;  // entries from here on go
-    std::vector<proto::Entry> append;       // then these come; without chain
-    std::uint64_t write = 0;                // of truncate_from and append, for persisted()
+    std::optional<LogIndex> truncate_from;  // the entries from here on are deleted
+    std::vector<proto::Entry> append;       // then these are appended; their log hash is not set
+    std::uint64_t write = 0;                // id of truncate_from and append, for persisted()
     std::vector<proto::RaftMessage> messages;
     std::vector<Send> sends;
-    std::vector<NodeId> snapshots;  // these need one: the log no longer reaches back to them
+    std::vector<NodeId> snapshots;  // followers whose next entries were compacted away
     std::vector<Read> reads;
 };
 
@@ -124,71 +126,76 @@ class Core {
 
     // One unit of time has passed.
     void tick();
-    // At the start: a lone voter need not wait whether somebody leads.
+    // Call it at the start: the only voter need not wait for an election timeout.
     void campaign_if_alone();
-    // Of any node; what cannot be meant for this core is dropped.
+    // Handles a message from any node, and drops one that is not addressed to this core.
     void receive(const proto::RaftMessage& message);
-    // An entry of the current term. Where it will stand, if this term's leader does not change
-    // before it is committed. nullopt: not leader, or handing over.
+    // Appends an entry of the current term, and returns the position at which it will be committed
+    // unless the leader changes first. Returns nullopt if this node is not the leader, or is
+    // transferring leadership.
     std::optional<Position> propose(proto::Entry::Kind kind, std::string payload);
-    // kUnavailable: not leader, or handing over. kConflict: another change is under way, or the
-    // leader's term has not committed yet: ask again. kInvalid: more than one voter differs, or
-    // nobody would vote.
+    // Fails with kUnavailable if this node is not the leader or is transferring leadership. Fails
+    // with kConflict, which may be retried, if another change is pending or no entry of this term
+    // is committed yet. Fails with kInvalid if more than one voter differs, or no voter would be
+    // left.
     Result<Position> propose_membership(const Members& next);
-    // A linearizable read; Output::reads has the answer, unless messages are lost. Ids are the
-    // caller's; none was used before, not even before a restart.
+    // Starts a linearizable read. The result appears in Output::reads, unless messages are lost.
+    // The caller chooses the id, and must never reuse one, not even after a restart.
     void read(std::uint64_t id);
-    // Hands leadership over once the voter has caught up; given up after an election's time.
+    // Transfers leadership once the voter has caught up. It gives up after an election timeout.
     Result<void> transfer(const NodeId& to);
-    // A leader says now how far it has committed. Otherwise that goes with its next message.
+    // Makes a leader send its commit index now, instead of with its next message.
     void tell_commit();
-    // A leader becomes a follower of its own term; who waits for it is told nothing.
+    // Makes a leader a follower in its own term, without notifying the other nodes.
     void step_down();
-    // False: this node waits to be led, and gives up an election it began. Its votes for others are
-    // not affected. True at the start.
+    // With false, this node starts no election and abandons one that it began. It still votes for
+    // others. The initial value is true.
     void set_may_campaign(bool may);
-    // This node has lost its log, and was taken out of the membership at or before `index`. Until
-    // it has that entry it neither votes nor campaigns, whatever older entries say of it.
+    // Declares that this node has lost its log, and was removed from the membership at or before
+    // `index`. Until it has that entry it neither votes nor campaigns, even if older entries list
+    // it as a voter.
     void set_floor(LogIndex index) { floor_ = index; }
 
-    // Nodes that were set back in time: core_past.cc, docs/adr/0060.
-    // This node has forgotten votes and entries of terms before `term`. Until it has caught up, its
-    // vote counts only where all voters agree, and it does not lead with a log that ends before
-    // `needed`. To be said again after a restart.
+    // Declares that this node's disk was rolled back, so that it has forgotten votes and entries of
+    // terms before `term` (core_past.cc, docs/adr/0060). Until it has caught up, its vote is
+    // "weak": it counts only if all voters agree. Nor does the node lead with a log that ends
+    // before `needed`. Call it again after a restart.
     void come_back(Term term, LogIndex needed);
-    // This entry was committed before the start. If the log has it, no leader may replace it.
+    // Declares that this entry was committed before the start. If the log has it, no leader may
+    // replace it.
     void keep(Position committed);
-    // Committed and durable here, as far as is known.
+    // The highest index that is known to be committed and durable here.
     [[nodiscard]] LogIndex kept() const { return std::max(kept_, can_apply()); }
+    // The state that this node may report to others, and its current state. See `Mark`.
     [[nodiscard]] Mark promised() const;
     [[nodiscard]] Mark reached() const;
     [[nodiscard]] const Mark& reached_at_start() const { return reached_at_start_; }
 
-    // Leads, but another voter is to take over, since this node's disk is behind the others'.
+    // True while this leader transfers leadership because its disk is far slower than the others'.
     [[nodiscard]] bool is_making_way() const { return role_ == Role::kLeader && is_making_way_; }
 
-    // What has been done of earlier outputs.
+    // These report the completion of earlier outputs.
     void vote_persisted(const Vote& vote);
     void persisted(std::uint64_t write);
     void sent(const NodeId& to, Term term, LogIndex last);
     void snapshot_sent(const NodeId& to, LogIndex index, bool installed);
-    // A leader's disk has its log up to `durable` and cannot take the rest. If no other node can
-    // know of that, the entries go as if they had never been proposed: answers from where on.
-    // nullopt: they stand. What stands is still to be written, as is, in any case, the entry that
-    // opened the term.
+    // Reports that a leader's disk has the log up to `durable` and cannot take the rest. If no
+    // other node can know the later entries, they are dropped as if they had never been proposed,
+    // and the first dropped index is returned. With nullopt they all stay. Entries that stay must
+    // still be written, and the first entry of the term always stays.
     std::optional<LogIndex> take_back(LogIndex durable);
-    // The log holds nothing up to `index` any more, which was applied.
+    // Reports that the log was compacted up to `index`, which was applied.
     void compacted(LogIndex index);
-    // The state up to `at` is durable in place of the old one, and the log on the disk is empty
-    // behind it; writes given out before are of no account. False: nothing was to be replaced, the
-    // log has all of it (needs_install() says so beforehand), and it counts as committed.
+    // Reports that a snapshot up to `at` has durably replaced the state, and that the log on disk
+    // is empty after it. Writes that were issued before no longer matter. Returns false if the log
+    // already has all these entries (needs_install() predicts this); they then count as committed.
     bool install(Position at, const Members& members);
     // Whether install() would replace anything.
     [[nodiscard]] bool needs_install(Position at) const {
         return at.index > commit_ && log_.term_at(at.index) != at.term;
     }
 
-    // Takes what is to be done now.
+    // Returns the pending actions and clears them, like etcd's Ready().
     Output take();
 
     [[nodiscard]] Role role() const { return role_; }
@@ -198,21 +205,23 @@ class Core {
     [[nodiscard]] LogIndex commit() const { return commit_; }
     // Committed and durable here: may be applied.
     [[nodiscard]] LogIndex can_apply() const { return std::min(commit_, durable_); }
-    // A write has waited for the disk for an election's time.
+    // True if a write has waited for the disk for an election timeout.
     [[nodiscard]] bool is_disk_late() const;
     [[nodiscard]] const TermMap& log() const { return log_; }
     [[nodiscard]] const Members& members() const { return memberships_.back().second; }
     [[nodiscard]] bool has_pending_membership() const {
         return memberships_.back().first > commit_;
     }
-    // Leads, and an entry of its term is committed: commit() is then no older than anybody's.
+    // True if this node leads and an entry of its term is committed. No node has a higher commit
+    // index then.
     [[nodiscard]] bool has_committed_here() const {
         return role_ == Role::kLeader && commit_ >= term_start_;
     }
     // False after the log was lost: entries may be missing that were acknowledged (Vote::rejoin).
     [[nodiscard]] bool has_caught_up() const;
-    // Where a leader has another entry than this node has committed. Consensus does not do that: it
-    // takes somebody who went on without what others had (`recover`). This node can follow no more.
+    // The index at which a leader's log conflicts with an entry that this node has committed. Raft
+    // alone cannot cause that: it takes nodes that continued without committed entries, as after
+    // `hamster recover`. This node cannot follow any more.
     [[nodiscard]] const std::optional<LogIndex>& parted_at() const { return parted_at_; }
     // How far the followers are; empty unless leading.
     [[nodiscard]] const std::map<NodeId, Progress>& progress() const { return progress_; }
@@ -288,8 +297,8 @@ class Core {
     runtime::Prng random_;
 
     Role role_ = Role::kFollower;
-    Vote vote_;                  // as it stands
-    Vote durable_vote_;          // as the disk has it: nothing is said before they agree
+    Vote vote_;                  // the current one
+    Vote durable_vote_;          // no message is sent until it equals vote_
     bool vote_is_given_ = true;  // vote_ was put into an output
     TermMap log_;
     LogIndex durable_;  // the log is durable up to here
@@ -297,20 +306,20 @@ class Core {
     std::vector<std::pair<LogIndex, Members>> memberships_;  // the last one is in force
     NodeId leader_;
     std::uint64_t ticks_ = 0;  // in all
-    int elapsed_ = 0;          // ticks since the leader was heard, or the election began
+    int elapsed_ = 0;          // ticks since the leader's last message, or the election's start
     int timeout_ = 0;          // ticks, drawn anew each time
-    int vote_ticks_ = 0;       // so long the vote has been on its way to the disk
-    int vote_took_ = 0;        // the last one did, since a leader was heard
-    int patience_ = 0;         // ticks that a candidate grants the others for theirs
+    int vote_ticks_ = 0;       // ticks for which the write of the vote has been pending
+    int vote_took_ = 0;        // ticks that the last such write took; reset by a leader
+    int patience_ = 0;         // extra ticks that a candidate waits for slow voters' disks
     // Pre-votes for the next term.
     std::set<NodeId> granted_;
-    // Votes in vote_.term, the own one first, once it is durable. Given up with the first sign of
-    // another leader, and with the log that they were given to.
+    // The votes received in vote_.term. The node's own vote is added once it is durable. They are
+    // discarded when another leader appears, or a snapshot replaces the log.
     std::set<NodeId> votes_;
     bool is_kept_from_leading_ = false;
     LogIndex floor_ = options_.floor;
 
-    // Those of granted_ and of votes_ that come from nodes which were set back.
+    // The members of granted_ and votes_ whose disks were rolled back.
     std::set<NodeId> weak_granted_;
     std::set<NodeId> weak_votes_;
     Term back_in_;                   // as of come_back()
@@ -331,7 +340,7 @@ class Core {
     std::deque<PendingRead> reads_;       // by round
     NodeId transfer_to_;
     int transfer_ticks_ = 0;
-    bool is_making_way_ = false;  // to a voter whose disk is faster
+    bool is_making_way_ = false;  // see is_making_way()
     int heartbeat_elapsed_ = 0;
     int quorum_elapsed_ = 0;
 

@@ -1,4 +1,4 @@
-// Who leads: thesis, sections 3.4, 4.2.3 and 9.6.
+// Leader election: thesis, sections 3.4, 4.2.3 and 9.6.
 #include <algorithm>
 
 #include "base/assert.h"
@@ -23,8 +23,8 @@ void Core::become_follower(Term term, const NodeId& leader) {
     reset_election_timer();
 }
 
-// Learners wait to be told. So does who was removed, but only once that is committed: the others
-// may lack an entry that the membership without it needs (4.2.2).
+// Learners never campaign. A removed voter does until its removal is committed, because the others
+// may lack an entry that the new membership needs (4.2.2).
 bool Core::may_campaign() const {
     if (is_kept_from_leading_ || is_disk_late()) return false;
     if (!has_caught_up() && (!votes_weakly() || durable_ < needed_)) return false;
@@ -33,8 +33,9 @@ bool Core::may_campaign() const {
     return memberships_[memberships_.size() - 2].second.is_voter(options_.self);
 }
 
-// A leader of this term or a later one has all entries that this node ever acknowledged, for it was
-// elected without this node; and with the entry that opened its term come all before it.
+// A leader of the term Vote::rejoin or a later one was elected without this node, so it has all
+// committed entries that this node ever acknowledged. Once this node has an entry of such a term,
+// it has all entries before it too.
 bool Core::has_caught_up() const {
     if (durable_ < floor_) return false;
     if (vote_.rejoin.value == 0 || base::planted(base::Bug::kRaftVoteUnrepaired)) return true;
@@ -87,9 +88,10 @@ void Core::ask_for_votes(bool pre, bool by_transfer) {
     }
 }
 
-// Where a voter's disk is slow, its vote comes when this node asks about the next term already. It
-// counts all the same, or the next one would come too late as well, and so on. That is safe: a vote
-// holds for its whole term, and since this node asked it has had the same log and followed nobody.
+// The vote of a node with a slow disk may arrive when this node has already begun the pre-vote for
+// the next term. It still counts, or every later vote would be too late as well. That is safe: a
+// vote holds for its whole term, and since its request this node has kept the same log and followed
+// no leader.
 void Core::win_if_elected() {
     const bool is_pre = role_ == Role::kPreCandidate;
     if (is_pre && !may_campaign()) return;  // its disk may have come to a halt since
@@ -135,8 +137,8 @@ void Core::on_request_vote(const NodeId& from, const RaftMessage& message) {
     const auto& request = message.request_vote();
     // Unless somebody leads whom this node hears: also at an equal term.
     if (is_bound_to_leader(message)) return;
-    // This node's vote is on its way to the disk and may elect somebody yet: until then nobody is
-    // to go on to the next term. Who asks will ask again.
+    // This node's vote is still being written and may yet elect a leader, so no candidate should
+    // move on to the next term. The requester will retry.
     if (request.pre() && vote_ != durable_vote_ && !vote_.voted_for.is_zero()) return;
     const Position theirs{LogIndex{request.last_index()}, Term{request.last_term()}};
     const Position& ours = log_.last();
@@ -154,7 +156,7 @@ void Core::on_request_vote(const NodeId& from, const RaftMessage& message) {
         const bool grant = may_grant && Term{message.term()} > vote_.term;
         body.set_granted(grant);
         if (grant) reply.set_term(message.term());
-        // Who asks cannot win against this log, so it need not be let go first.
+        // The requester cannot win against this log, so this node campaigns sooner itself.
         if (!is_current && leader_.is_zero() && vote_ == durable_vote_) {
             const auto soon = static_cast<std::uint64_t>(options_.election_ticks);
             timeout_ = std::min(timeout_, elapsed_ + 1 + static_cast<int>(random_.below(soon)));

@@ -1,4 +1,4 @@
-// Taking over the leader's log: thesis, sections 3.5 and 3.6.
+// The follower's side of log replication: thesis, sections 3.5 and 3.6.
 #include <algorithm>
 
 #include "base/assert.h"

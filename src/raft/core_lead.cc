@@ -36,13 +36,13 @@ void Core::tick_leader() {
     review_disk();
 }
 
-// Heartbeats need no disk. A leader whose disk hangs would stay, and so would all who wait for what
-// it has to apply, although the others go on committing. So it makes way once its oldest write has
-// taken an election's time, and four times as long as a majority of the others took for the same
-// entries. Hence:
-// - There is somebody to make way to: a lone voter stays, and so does one of two.
-// - Where all disks are equally slow the leader stays: nobody would do better.
-// - Each change of leaders for this reason comes after a commit, that of the write in question.
+// Heartbeats need no disk, so a leader whose disk hangs would stay leader. All requests that wait
+// for it to apply would hang, although the others go on committing. So it transfers leadership once
+// its oldest write has taken an election timeout, and four times as long as a majority of the
+// others took for the same entries. It follows that:
+// - A successor exists: the only voter stays leader, and so does one of two.
+// - If all disks are equally slow, the leader stays, since no other node would do better.
+// - Each such change of leader follows a commit, that of the write in question.
 void Core::review_disk() {
     HAMSTER_ASSERT(role_ == Role::kLeader);
     for (PendingWrite& write : writes_) {
@@ -221,8 +221,9 @@ void Core::on_accepted(const NodeId& from, Progress& peer, const RaftMessage::Ap
 
 void Core::on_refused(Progress& peer, const RaftMessage::AppendReply& reply) {
     const LogIndex refused{reply.refused_index()};
-    // It lacks what it has acknowledged: it was set back in time, and runs a release that does not
-    // notice. If the answer is only late, its next one says again what it has.
+    // The follower lacks entries that it has acknowledged: its disk was rolled back, and it runs a
+    // release that does not detect that. If the response is only late, the next one restores the
+    // match index.
     if (refused == peer.match && reply.index() < refused.value && peer.state != State::kSnapshot) {
         peer.match = LogIndex{};
         peer.probe_from(LogIndex{refused.value + 1});
@@ -238,7 +239,7 @@ void Core::on_refused(Progress& peer, const RaftMessage::AppendReply& reply) {
 
 void Core::advance_commit() {
     HAMSTER_ASSERT(role_ == Role::kLeader);
-    // Nor does anything count on the strength of voters whose time the disk does not know of.
+    // Nothing is committed until the term, the vote and Vote::only_peer are durable.
     if (vote_ != durable_vote_) return;
     std::vector<LogIndex> matches;
     for (const NodeId& id : members().voters) {

@@ -1,4 +1,5 @@
-// A node that was set back in time, as by a snapshot of its machine: docs/adr/0060.
+// The rules for a node whose disk was rolled back, for example by restoring a VM snapshot. See
+// docs/adr/0060.
 #include <algorithm>
 #include <set>
 
@@ -25,14 +26,16 @@ void Core::keep(Position committed) {
     }
 }
 
-// As after damage to the log (docs/adr/0011), but the log stays: others may be set back as well.
+// The node rejoins as after damage to the log (docs/adr/0011), but keeps its log, because other
+// nodes may have been rolled back as well.
 void Core::come_back(Term term, LogIndex needed) {
     HAMSTER_ASSERT(term.value > 0);
     back_in_ = term;
     needed_ = needed;
     if (term <= vote_.term) return;
-    // A leader that goes on from the past makes other entries with the same index and term as those
-    // it has forgotten. No leader could tell them apart, so whatever may be of that kind goes.
+    // A leader that continues from a rolled-back state creates new entries with the same index and
+    // term as those that it has forgotten. No leader could tell them apart, so all entries that may
+    // be of that kind are dropped.
     const bool has_led = vote_.voted_for == options_.self && log_.last().term == vote_.term;
     const LogIndex sure = std::max({commit_, kept_, has_led ? LogIndex{} : unchanged_});
     become_follower(term, NodeId{});

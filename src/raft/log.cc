@@ -120,7 +120,8 @@ runtime::Task<Result<std::unique_ptr<Log>>> Log::open_and_verify(
 
 namespace {
 
-// The first file of a log is older than the first vote. A new one would hide the loss.
+// A log's first file is created before the first vote, so a vote without a log means that the log
+// was lost. Opening would create a new file and hide the loss.
 runtime::Task<Result<void>> give_up_missing_log(runtime::Disk* disk, std::string dir) {
     auto has_files = co_await has_log_files(disk, dir);
     CO_TRY(has_files);

@@ -1,10 +1,11 @@
-// The durable Raft log of one group on this node: entries with term, index and a hash chain, on the
-// wal, and the vote beside them. Not consensus: it decides nothing. Belongs to one loop.
-// Format: docs/formats/raft-log.md.
+// The durable Raft log of this node, stored in the write-ahead log (wal/), with the vote file
+// beside it. It only stores and verifies, and makes no decision of consensus. It belongs to one
+// event loop. The format is in docs/formats/raft-log.md.
 //
-// The wal's record number is the entry's index. The chain (each entry hashes its predecessor's
-// chain and its own bytes) makes two logs that agree at one entry agree on everything before it,
-// and catches an entry that is valid by itself but in the wrong history.
+// An entry's index is its record number in the write-ahead log. Each entry also has a log hash
+// (`chain` in the schema) over its own bytes and its predecessor's hash. So two logs with the same
+// hash at one entry agree on everything before it, and an entry that is valid by itself but belongs
+// to another history is detected.
 #pragma once
 
 #include <functional>
@@ -32,7 +33,8 @@ struct Tail {
     bool operator==(const Tail&) const = default;
 };
 
-// The record of an entry: its protobuf bytes with the chain as the last field. Sets entry.chain.
+// Returns the record of an entry: its protobuf bytes with the log hash as the last field. Sets
+// entry.chain.
 std::string encode_entry(proto::Entry& entry, std::uint64_t previous_chain);
 // Verifies against the entry before it; `previous` is null where that one is not known (the oldest
 // entry kept). kCorrupt.
@@ -42,16 +44,17 @@ class Chains;
 
 class Log {
   public:
-    // Opens or creates the log in `dir` and verifies all of it. kCorrupt also when the vote file is
-    // missing beside entries, or behind them, and when there are no entries although there were,
-    // unless the next one would follow `base`: what is known to be committed.
+    // Opens or creates the log in `dir`, and verifies all of it. `base` is an entry that is known
+    // to be committed. It also fails with kCorrupt if there are entries and the vote file is
+    // missing or older than they are, and if all entries have vanished, unless the next one would
+    // follow `base`.
     static runtime::Task<Result<std::unique_ptr<Log>>> open(
         runtime::World* world, std::string dir, wal::Options options, base::Metrics* metrics,
         std::optional<Tail> base = std::nullopt);
-    // The same for a node whose entries other voters have as well. A log that does not verify is
-    // set aside and begins anew behind `base`, which is what is durably applied; the vote says so
-    // first, in a new term (Vote::rejoin). Who applied nothing gives {}. A vote that is lost stays
-    // an error: such a node has to leave the membership before it comes back.
+    // Like open(), for a node whose entries other voters have as well. A log that does not verify
+    // is set aside, and a new one begins after `base`: the last durably applied entry, or {} if
+    // there is none. Vote::rejoin is persisted first, in a new term. A lost vote is still an error:
+    // such a node must be removed from the membership before it comes back.
     static runtime::Task<Result<std::unique_ptr<Log>>> open_or_rejoin(runtime::World* world,
                                                                       std::string dir,
                                                                       wal::Options options,
@@ -65,26 +68,27 @@ class Log {
     [[nodiscard]] LogIndex first_index() const { return {wal_->first()}; }
     [[nodiscard]] LogIndex last_index() const { return {wal_->next() - 1}; }  // durable
     [[nodiscard]] Term last_term() const { return durable_.term; }
-    // What the entries behind `index` take on the disk, or all there are if those are gone.
+    // The size on disk of the entries after `index`, or of all entries if `index` was compacted.
     [[nodiscard]] std::uint64_t bytes_behind(LogIndex index) const;
     [[nodiscard]] const Vote& vote() const { return vote_; }
     // A committed entry; perhaps the one before the first.
     [[nodiscard]] const std::optional<Tail>& base() const { return base_; }
-    // Also of entries that are gone: raft/chains.h.
+    // The log hashes, also of compacted entries: see raft/chains.h.
     [[nodiscard]] Chains* chains() const { return chains_.get(); }
 
-    // A lone voter at its start: the next term, with its own vote, durable when it returns. No
-    // append may be under way. After an error the log must be opened again.
+    // For the only voter at its start: durably begins the next term, and votes for itself. No
+    // append may be in flight. After an error the log must be opened again.
     runtime::Task<Result<Term>> begin_term(base::NodeId self);
 
-    // Appends an entry of the current term (one must have begun) and returns where it stands when
-    // it is durable. Order of calls is order of indices. kIo: unknown outcome, the log is poisoned.
-    // kNoSpace: not appended; entries queued behind it fail too.
+    // Appends an entry of the current term (one must have begun), and returns its position once it
+    // is durable. Indexes follow the order of the calls. After kIo the outcome is unknown, and the
+    // log refuses further writes. After kNoSpace it was not appended, and the entries queued after
+    // it fail too.
     runtime::Task<Result<Tail>> append(proto::Entry::Kind kind, std::string payload);
-    // What a core hands out: entries from `truncate_from` on go, then `entries` come, which follow
-    // what is left; sets their chains. Durable when it returns. One write at a time. kIo: the
-    // outcome is not known, the log must be opened again. kNoSpace: a first part of the entries may
-    // have been appended; the same call again appends the rest.
+    // Performs a write of the core, durably: deletes the entries from `truncate_from` on, appends
+    // `entries`, which must follow what is left, and sets their log hashes. Only one write may run
+    // at a time. After kIo the outcome is unknown, and the log must be opened again. After kNoSpace
+    // a prefix of the entries may have been appended; the same call again appends the rest.
     runtime::Task<Result<void>> write(std::optional<LogIndex> truncate_from,
                                       std::vector<proto::Entry>* entries);
     // Durable when it returns. Terms only grow.
@@ -97,13 +101,13 @@ class Log {
     // [from, to), verified. `visit` returning an error stops.
     runtime::Task<Result<void>> read(LogIndex from, LogIndex to,
                                      std::function<Result<void>(const proto::Entry&)> visit);
-    // Whether this log is the one that `index` and `chain` were noted from, as far as the entries
-    // kept can tell. kCorrupt when it is another one or too short.
+    // Checks that the entry `index` of this log has the log hash `chain`, as far as the retained
+    // entries can show. Fails with kCorrupt if the log has another history or is too short.
     runtime::Task<Result<void>> check_follows(LogIndex index, std::uint64_t chain);
     // Entries below `index` are no longer needed.
     runtime::Task<Result<void>> drop_before(LogIndex index);
-    // Nor those up to `base`, which is an entry of this log and committed: what follows it can
-    // still be cut off.
+    // The entries up to `base`, a committed entry of this log, are no longer needed. The log
+    // remembers `base`, so that everything after it can still be truncated.
     runtime::Task<Result<void>> drop_up_to(Tail base);
     // As wal::Wal::abandon_file().
     void abandon_file(std::string_view name) { wal_->abandon_file(name); }

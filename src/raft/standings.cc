@@ -21,8 +21,8 @@ void put_mark(std::uint64_t life, const Mark& mark, proto::Mark* out) {
     out->set_index(mark.index.value);
 }
 
-// A run is judged by its start, and a turn moves only between the two. So a node cannot make up
-// for what it has forgotten by going on with others.
+// A new run is judged by its starting position, and a sequence number advances only between these
+// two nodes. So a node cannot hide a rollback by catching up with other nodes first.
 bool is_from_past(const proto::Standing& theirs, const proto::Heard& heard) {
     if (theirs.start().life() > heard.mark().life()) return false;
     if (heard.is_parted()) return true;

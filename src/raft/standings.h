@@ -1,6 +1,11 @@
-// What this node has heard of how far each other member has come, and what follows when they speak
-// again: whether one of the two was set back in time. docs/formats/raft-messages.md has the rules.
-// Pure. Messages may be lost, late or doubled.
+// Detects, from the messages between two Raft members, that the disk of one of them was rolled
+// back, for example by restoring a VM snapshot. Every message carries a stamp (`Standing` in the
+// schema) with the sender's durable term, vote and log index, and echoes what the sender last
+// received from the receiver (`Heard`). A member that is behind what it once reported was rolled
+// back.
+//
+// This class keeps that state for each peer. It does no I/O, and tolerates lost, late and
+// duplicated messages. docs/formats/raft-messages.md has the rules.
 #pragma once
 
 #include <cstdint>
@@ -16,34 +21,41 @@ class Standings {
   public:
     enum class Finding : std::uint8_t {
         kNothing,
-        kSenderIsPast,  // or its message is late: it knows which, once it gets a stamp
+        kSenderIsPast,  // or its message is late; the sender learns which from the next stamp
         kSelfIsPast,
     };
     struct Peer {
+        // The highest position that the peer has reported.
         proto::Heard heard;
-        std::uint64_t turn = 1;      // of this node, towards the peer
-        std::optional<Mark> echoed;  // what it is known to have heard of this run
-        // Where the own log ended at its last message without a finding; nullopt: none has come.
+        std::uint64_t turn = 1;      // sequence number; rises each time the peer echoes it
+        std::optional<Mark> echoed;  // this node's position in this run, as the peer echoed it
+        // The end of this node's log at the peer's last message without a finding. nullopt if there
+        // was none.
         std::optional<LogIndex> agreed_end;
     };
 
-    // At the start, and when this node has owned that it was set back. `run` was not used before.
+    // Call it at the start, and after this node has handled its own rollback. `run` is a random id
+    // that was not used before. `life` rises whenever the node returns without its metadata.
     void begin_run(std::uint64_t run, std::uint64_t life, const Mark& start);
-    // False: nothing may be sent yet, because the start of this run is not durable.
+    // Fills the stamp of an outgoing message. Returns false if nothing may be sent yet, because the
+    // start of this run is not durable.
     bool stamp(const NodeId& to, const Core& core, proto::Standing* out);
-    // Unless it is kNothing, the message must not reach the core.
+    // Checks the stamp of an incoming message. Unless the result is kNothing, the message must not
+    // reach the core.
     Finding hear(const NodeId& from, const proto::Standing& theirs, const Core& core);
 
-    // The peer has heard how far this node has come.
+    // Whether the peer has echoed this node's current position.
     [[nodiscard]] bool is_told(const NodeId& peer, const Core& core) const;
-    // This node has committed entries that it did not have when it last agreed with the peer.
+    // Whether this node has committed entries that it did not have when it last agreed with the
+    // peer.
     [[nodiscard]] bool has_gone_on(const NodeId& peer, const Core& core) const;
 
     void remember(const NodeId& peer, const proto::Heard& heard) { peers_[peer].heard = heard; }
+    // Records whether the peer and this node have committed different entries.
     void set_parted(const NodeId& peer, bool is_parted);
     [[nodiscard]] const std::map<NodeId, Peer>& peers() const { return peers_; }
     [[nodiscard]] std::uint64_t life() const { return life_; }
-    // Grows when something was heard that should outlast a restart.
+    // Rises whenever something was received that should be persisted.
     [[nodiscard]] std::uint64_t changes() const { return changes_; }
 
   private:

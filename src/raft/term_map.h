@@ -1,5 +1,6 @@
-// Which term each entry of a log has, in runs: a few words however long the log is. The core knows
-// its log by this alone; payloads stay with the driver.
+// Maps each index of a Raft log to its term. It is run-length encoded, so its size depends on the
+// number of terms and not on the length of the log. It is all that the core knows of its log; the
+// payloads stay with the driver. It is a plain value, and does no I/O.
 #pragma once
 
 #include <optional>
@@ -20,7 +21,7 @@ struct Position {
 
 class TermMap {
   public:
-    // A log that begins behind `base`: the last entry that was compacted, or {0, 0}.
+    // A log that begins after `base`, which is the last compacted entry, or {0, 0}.
     explicit TermMap(Position base = {}) : base_(base), last_(base) {}
 
     [[nodiscard]] const Position& base() const { return base_; }
@@ -31,11 +32,11 @@ class TermMap {
     // none above it.
     [[nodiscard]] Position last_not_above(LogIndex index, Term term) const;
 
-    // The entry behind the last one. Terms never fall.
+    // Appends one entry. Terms must not decrease.
     void append(Term term);
-    // `from` and all behind it go; it is above the base.
+    // Deletes `from`, which must be above the base, and all entries after it.
     void truncate_from(LogIndex from);
-    // Entries up to `index` go, which is in the log; it becomes the base.
+    // Deletes the entries up to `index`, which must be in the log and becomes the base.
     void compact_to(LogIndex index);
 
   private:

@@ -1,6 +1,7 @@
-// The small file that outlives a restart beside the log: the current term and whom this node voted
-// for in it. Losing it could elect two leaders of one term, so a missing or damaged one beside a
-// log with entries is an error, never a fresh start. Format: docs/formats/raft-log.md.
+// Raft's persistent state beside the log (etcd's HardState), and its file: the current term, and
+// the candidate that this node voted for in it. Losing it could elect two leaders in one term. So
+// if the log has entries, a missing or damaged vote file is an error, never a fresh start. The
+// format is in docs/formats/raft-log.md.
 #pragma once
 
 #include <optional>
@@ -15,8 +16,9 @@ namespace hamster::raft {
 struct Vote {
     base::Term term;         // 0: none began yet
     base::NodeId voted_for;  // zero: nobody
-    // Not zero: the log was lost once. Until it ends with an entry of at least this term, entries
-    // may be missing that this node acknowledged: it neither votes nor campaigns.
+    // Not zero if the log was once lost or rolled back. Until the log ends with an entry of at
+    // least this term, it may lack entries that this node acknowledged, so the node neither votes
+    // nor campaigns. The exceptions are `only_peer` and Core::come_back().
     base::Term rejoin{};
     // Not zero: this node and that one are the only voters, and have been since an entry that both
     // have. Whatever this node acknowledged and is committed, that one has too, since neither

@@ -1,23 +1,29 @@
-// What followers that are behind still need of the leader's log, and how fast the log may grow
-// until they have it. Pure: it is told once a tick how far everybody is.
+// Flow control for followers that lag. It decides how much of the leader's log is retained for
+// them, and how far new proposals are throttled so that they can catch up. It does no I/O: the
+// driver reports the followers' progress once per tick. See docs/adr/0020.
 //
-// Writers never wait for a learner: it catches up if it is faster than they are, and if its
-// snapshot arrives before they have added keep_bytes (docs/adr/0103).
+// Writers are never throttled for a learner. It catches up if it is faster than they are, and if
+// its snapshot arrives before they have added keep_bytes (docs/adr/0103).
 //
-// For a voter catching up always ends. Let it take r bytes a tick, of rows or of entries, and let
-// writers be as fast as they like:
-// 1. Entries behind what it has, or behind the snapshot on its way to it, are kept, up to
-//    keep_bytes. Either it comes close by itself, or half of keep_bytes fills up, or it has been
-//    behind for long. In the last two cases writers are slowed down until it is close.
-// 2. Slowed writers add the floor, and half of what the follower took of the log. While it gets a
-//    snapshot that is the floor alone: the other half of keep_bytes lasts keep_bytes / 2 / floor
-//    ticks. If that does not do, the log goes on without it and a new snapshot begins, with writers
-//    slowed down from the start and half the floor: more than twice the time, each time.
-// 3. Then the log behind it shrinks by r / 2 less the floor in each tick, until it is close.
-// So it ends for everybody who takes more than twice the floor, and whose snapshot takes no longer
-// than the last floor allows. Nobody else is waited for, nor is anybody who does not move, or whose
-// snapshots break off again and again: one sick node must not keep the others from writing. The
-// last one gets another chance now and then, for it may have been mended. docs/adr/0020.
+// A voter catches up however fast the writers are. Let it receive r bytes per tick, of a snapshot
+// or of entries, and let "the floor" be floor_bytes:
+//
+// 1. The entries after its last one, or after the snapshot that it is receiving, are retained up to
+// keep_bytes. Unless it catches up by itself, writers are throttled once half of keep_bytes is used
+// or it has lagged for long.
+//
+// 2. In each tick, throttled writers may add the floor plus half of the log bytes that the follower
+// received. During a snapshot that is the floor alone, so the other half of keep_bytes lasts
+// keep_bytes / 2 / floor ticks. If that is too short, the log is compacted and a new snapshot
+// begins, with writers throttled from the start and half the floor. So each attempt has more than
+// twice the time of the one before.
+//
+// 3. Then its lag shrinks by r / 2 - floor in each tick, until it has caught up.
+//
+// This works for every voter that receives more than twice the floor, and whose snapshot takes no
+// longer than the smallest floor allows. Writers are not throttled for any other, nor for one that
+// makes no progress or whose snapshots keep failing: one faulty node must not block the cluster's
+// writes. The latter gets another chance now and then, since it may have been repaired.
 #pragma once
 
 #include <cstdint>
@@ -34,37 +40,37 @@ namespace hamster::raft {
 struct CatchUpOptions {
     std::uint64_t keep_bytes = 0;          // of the log, for followers that are behind; 0: none
     std::uint64_t floor_bytes = 50 << 10;  // what writers may always add in a tick
-    std::uint64_t keep_for_silent_bytes = 1ULL << 30;  // at most, for who has long taken nothing
+    std::uint64_t keep_for_silent_bytes = 1ULL << 30;  // for a follower that has long been silent
 };
 
 class CatchUp {
   public:
-    // Bytes of the log behind an entry, or all there are.
+    // Returns the size of the log after an entry, or of the whole log if that entry was compacted.
     using BytesBehind = std::function<std::uint64_t(base::LogIndex)>;
 
     explicit CatchUp(const CatchUpOptions& options) : options_(options) {}
 
-    // This node leads, and a tick has passed. The log goes on from `base`.
+    // Call it on each tick while this node leads. `base` is the last compacted entry.
     void tick(const std::map<base::NodeId, Progress>& progress,
               const std::set<base::NodeId>& learners, base::LogIndex base,
               const BytesBehind& bytes_behind);
-    // This node does not lead: it knows of nobody.
+    // Forgets all followers. Call it while this node does not lead.
     void clear();
-    // The state up to `index` is on its way to a follower, which needs the entries behind it next.
+    // A snapshot up to `index` is being sent to a follower, which needs the entries after it next.
     void snapshot_began(const base::NodeId& to, base::LogIndex index);
-    // Not installed: it broke off, at whichever end.
+    // `installed` is false if the transfer failed, at either end.
     void snapshot_ended(const base::NodeId& to, bool installed);
 
-    // The log keeps this entry and all behind it; nullopt: nobody needs any.
+    // The log must retain this entry and all after it. nullopt if no follower needs any.
     [[nodiscard]] std::optional<base::LogIndex> needed() const;
-    // Whether writers may add something now; they say how much it was.
+    // Whether writers may propose now. They report the size with add().
     [[nodiscard]] bool may_add() const { return !is_slowing_ || credit_ > 0; }
     void add(std::uint64_t bytes) {
         if (is_slowing_) credit_ -= static_cast<std::int64_t>(bytes);
     }
     [[nodiscard]] bool is_slowing() const { return is_slowing_; }
-    // Whether writers who already wait to add so many bytes will be through soon enough for another
-    // one to wait behind them.
+    // Whether another writer may queue behind those that already wait to add `bytes`, or would have
+    // to wait too long.
     [[nodiscard]] bool may_wait(std::uint64_t bytes) const {
         return !is_slowing_ || bytes <= kWaitTicks * allowance_;
     }
@@ -81,11 +87,12 @@ class CatchUp {
         std::uint64_t idle_ticks = 0;    // since it took anything
         std::uint64_t silent_ticks = 0;  // the same, but a snapshot that broke off counts too
         std::uint64_t behind_ticks = 0;  // since it was close, as far as it moved
-        // Neither ends because the follower seems close: that is where a snapshot would bring it.
+        // These two are not reset when the follower seems caught up, which a snapshot in flight
+        // also makes it seem.
         std::uint32_t snapshots_failed = 0;  // in a row
-        std::uint64_t unawaited_ticks = 0;   // so long nobody waits for it, since they failed
+        std::uint64_t unawaited_ticks = 0;   // ticks left without throttling, after such failures
     };
-    // `bytes` of the log are behind what it has.
+    // `bytes` is the follower's lag in the log.
     void review(Follower& follower, base::LogIndex base, std::uint64_t bytes) const;
 
     CatchUpOptions options_;

@@ -1,4 +1,6 @@
-// Calls a function when the role, the term, the leader or the members of a core have changed.
+// Calls a function when the role, the term, the leader or the membership of a Raft core has
+// changed. The core has no callbacks, so the driver passes it to look_at() after each step, which
+// compares it with the last values. This implements DriverOptions::on_change, on the driver's loop.
 #pragma once
 
 #include <functional>

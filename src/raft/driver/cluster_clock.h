@@ -1,6 +1,8 @@
-// What time it is for the cluster: the median of its voters' clocks while this node leads, and what
-// the leader says otherwise. Each clock that was heard goes on with this node's monotonic one. Not
-// monotonic itself. Any value may come from a peer.
+// Estimates the cluster's wall-clock time, so that one node with a wrong clock does not determine
+// it. On the leader it is the median of the voters' clocks, and on a follower it is the time that
+// the leader last sent. The readings travel on Raft's append messages and their responses, and are
+// advanced by this node's monotonic clock. The result is not monotonic. It does no I/O, and
+// tolerates any value from a peer.
 #pragma once
 
 #include <cstdint>
@@ -15,8 +17,8 @@ namespace hamster::raft {
 
 class ClusterClock {
   public:
-    // What the leader stated, and what a voter or learner answered to the leader of `term`. 0 (not
-    // said) and more than 48 bits are ignored.
+    // These record the time in a leader's append, and in a follower's response to the leader of
+    // `term`. A time of 0 (not sent) or of more than 48 bits is ignored.
     void heard_leader(std::uint64_t unix_ms, runtime::Time now);
     void heard_follower(Term term, const NodeId& from, std::uint64_t unix_ms, runtime::Time now);
 
@@ -26,13 +28,14 @@ class ClusterClock {
         NodeId self;
         Term term;
     };
-    // While leading `term`. The lower one of the two in the middle. Voters not heard in this term
-    // are left out; while no majority is known, what the last leader said counts, if anything.
+    // The time while this node leads. Of an even number of clocks it takes the lower median. Voters
+    // that have not responded in this term are left out. Until a majority has, it uses the previous
+    // leader's time, if there is one.
     [[nodiscard]] std::uint64_t leading(const Asked& asked, const Members& members) const;
-    // The own clock while no leader said anything.
+    // The time on a follower. It is the node's own clock until a leader has sent a time.
     [[nodiscard]] std::uint64_t following(const Asked& asked) const;
-    // Whether a majority's clocks are known, or the leader's word. Otherwise the answer may be no
-    // better than the own clock.
+    // Whether the clocks of a majority (on the leader) or a leader's time (on a follower) are
+    // known. Otherwise the result may be no better than the node's own clock.
     [[nodiscard]] bool is_known(const Asked& asked, const Members& members, bool leads) const;
 
   private:

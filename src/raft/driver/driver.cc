@@ -15,7 +15,7 @@ using runtime::Task;
 namespace {
 
 constexpr runtime::Micros kFullDiskRetry{1'000'000};
-// Entries in memory that wait for another state, against those that wait for followers.
+// Entries that cannot be applied yet may use so many times DriverOptions::cache_bytes.
 constexpr std::uint64_t kMostWaiting = 4;
 // Committed entries that a follower has not applied. Its readers wait for them all.
 constexpr std::uint64_t kMostUnapplied = 4096;
@@ -220,8 +220,9 @@ Task<Result<void>> Driver::perform(Write* write) {
     }
 }
 
-// The disk does not take this write. A lone voter takes back what it cannot keep; true when nothing
-// of the write is left then. Any other leader makes room for one that has space.
+// Handles a write that failed because the disk is full. The only voter drops the entries that it
+// cannot store, and returns true if nothing of the write is left. Any other leader steps down, so
+// that a node with space can lead.
 bool Driver::give_way(Write* write) {
     fitness_.note_full_disk();
     writes_done_.notify_all();  // an installation does not wait for it
@@ -469,7 +470,8 @@ Task<Result<void>> Driver::replace(Tail at, Members members) {
     }
     if (fitness_.is_disk_full()) co_return fail(Code::kNoSpace, "the log waits for space");
     if (failed_ || stopping_) co_return fail(Code::kUnavailable, "the node stops");
-    // First the state, then the log: a state ahead of its log is known for what it is.
+    // The state is replaced before the log: after a crash in between, start() recognizes a state
+    // that is ahead of its log.
     auto placed = co_await machine_->install();
     CO_TRY(placed);
     fitness_.trust(core_.get());  // at once: a doubt from here on is of the new state, and stands

@@ -1,5 +1,8 @@
-// Runs a core (raft/core.h): its log and vote on the disk, its messages on a transport, its entries
-// to a state machine. Belongs to the control loop; all calls are made there.
+// Runs the pure Raft core (raft/core.h) and performs its I/O. It persists the log and the vote,
+// sends messages through a `Transport`, and applies committed entries to a `StateMachine`. The rest
+// of the node uses Raft through it: to propose commands, to wait for linearizable reads and to
+// change the membership. After a fatal error the node takes no part in Raft until its next start.
+// All calls must be made on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -29,17 +32,17 @@ namespace hamster::raft {
 class StateMachine {
   public:
     virtual ~StateMachine() = default;
-    // Committed entries, contiguous, in order, each once. For those in `wanted` a proposer of this
-    // node waits: it looks for its answer when it resumes. An error ends this node's part, unless
-    // the state was given up (distrust_state), or it is kConflict: ask again with the same ones.
-    // kNoSpace: the same, but nobody is to wait for it any longer.
-    // Answers how many it has applied. Fewer than all: it waits for its disk, and is not asked
-    // again before it calls Driver::resume_apply().
+    // Applies committed entries, which come without gaps, in order, and once each. For those marked
+    // in `wanted`, a proposer on this node waits and will fetch the result.
+    //
+    // Returns how many it has applied. Fewer than all means that it waits for its disk; it is then
+    // not called again until it calls Driver::resume_apply(). After kConflict the driver retries
+    // with the same entries. After kNoSpace it does so too, but fails the waiting proposals. Any
+    // other error is fatal, unless Driver::distrust_state() was called.
     virtual Result<std::size_t> apply(const std::vector<proto::Entry>& entries,
                                       const std::vector<bool>& wanted) = 0;
-    // Puts the snapshot that was received in place of the state, durably and at once: a crash
-    // leaves the one or the other. kNoSpace: the state is as it was. Any other error ends this
-    // node's part.
+    // Replaces the state with the received snapshot, durably and atomically. After kNoSpace the
+    // state is unchanged. Any other error is fatal.
     virtual runtime::Task<Result<void>> install() = 0;
 };
 
@@ -51,13 +54,13 @@ struct DriverOptions {
     std::uint64_t long_entry_bytes = 16 << 10;  // such an entry takes long to apply
     std::size_t max_waiting = 4096;             // proposals and reads under way
     CatchUpOptions catch_up;
-    // Role, term, leader or members changed. May look, must not call anything that acts; may be
-    // empty.
+    // Called when the role, term, leader or membership has changed. It may query the driver, but
+    // must not change it. May be empty.
     std::function<void()> on_change;
 };
 
-// A leader applies so many entries in one turn of the loop: about as long as a write to a fast disk
-// takes. Then their answers leave, and the disk gets its next work.
+// A leader applies so many entries before it yields, which takes about as long as a write to a fast
+// disk. Then their responses are sent, and the disk gets its next work.
 inline constexpr std::size_t kEntriesPerTurn = 12;
 
 // Ticks that a read waits for its confirmation.
@@ -65,81 +68,87 @@ inline std::uint64_t read_patience(const Options& core) {
     return static_cast<std::uint64_t>(2 * core.election_ticks);
 }
 
-// What the state machine has durably, and the membership then. A newcomer has neither: it waits for
-// somebody who knows it.
+// The last entry that the state machine has durably applied, and the membership at that entry. A
+// new node has neither, and waits until a leader contacts it.
 struct Applied {
     Tail at;
     Members members;
     // A snapshot was installed and nothing flushed since: the log may be older than the state.
     bool is_installed = false;
-    // As Driver::distrust_state() says; not of a lone voter.
+    // See Driver::distrust_state(). Ignored on the only voter.
     bool is_distrusted = false;
 };
 
 class Driver {
   public:
-    // Takes an open log. What it holds behind `applied` is applied as it turns out committed.
+    // Takes an open log.
     Driver(runtime::World* world, DriverOptions options, std::unique_ptr<Log> log,
            Transport* transport, StateMachine* machine, base::Metrics* metrics);
     Driver(const Driver&) = delete;
     Driver& operator=(const Driver&) = delete;
 
-    // Reads what the log holds behind `applied` and begins to take part. Once, before all else.
+    // Reads the log after `applied`, and begins to take part in Raft. Those entries are applied
+    // once they are known to be committed. Call it once, before all else.
     runtime::Task<Result<void>> start(Applied applied);
-    // Later calls answer kUnavailable, waiting ones kUnknownOutcome or kUnavailable.
+    // Later calls fail with kUnavailable, and waiting ones with kUnknownOutcome or kUnavailable.
     runtime::Task<void> stop();
-    // Before stop(), which may have to wait for install(): that one does not wait for space on the
-    // disk any more. If its state is in place already, the next start does the rest, and this node
-    // takes no part until then.
+    // Makes a running install() stop waiting for disk space. Call it before stop(), which may have
+    // to wait for install(). If the snapshot is in place already, the next start does the rest, and
+    // this node takes no part until then.
     void end_waiting() { is_ending_ = true; }
 
-    // To be awaited before a proposal of so many bytes is made: while a voter could not catch up
-    // otherwise, writers get their turns one by one. kUnavailable: that would take seconds.
+    // Await this before proposing so many bytes. It throttles writers while a voter could not catch
+    // up otherwise. Fails with kUnavailable if the wait would take seconds.
     runtime::Task<Result<void>> wait_for_followers(std::uint64_t bytes);
-    // Waits until the entry is applied here. kUnavailable: this node does not lead (or is not
-    // ready, or has too much under way), nothing was proposed. kUnknownOutcome: it may be committed
-    // or not; the term changed, or the disk failed. kNoSpace: a lone voter's disk is full, nothing
-    // was proposed.
+    // Proposes a command, and waits until its entry is applied here. The errors are:
+    // - kUnavailable: nothing was proposed, because this node does not lead, is not ready, or has
+    //   too many proposals in flight.
+    // - kUnknownOutcome: it may or may not be committed, because the term changed or the disk
+    //   failed.
+    // - kNoSpace: nothing was proposed, because the only voter's disk is full.
     runtime::Task<Result<Tail>> propose(std::string command);
-    // Waits until all that was acknowledged anywhere before the call is applied here. kUnavailable
-    // when that cannot be confirmed in time (ReadBarriers::tick). The leader may be asked a moment
-    // later: `before_asking` is called then, and what was acknowledged before that is applied, too.
+    // Waits until everything that any node acknowledged before the call is applied here. Fails with
+    // kUnavailable if that cannot be confirmed in time (ReadBarriers::tick). The read-index request
+    // may be sent a moment later. `before_asking` is called then, and what was acknowledged before
+    // that moment is applied too.
     runtime::Task<Result<void>> read_barrier(std::function<void()> before_asking = {});
-    // As Core's; waits until it is applied here.
+    // Calls Core::propose_membership(), and waits until the change is applied here.
     runtime::Task<Result<void>> change_members(Members next);
     Result<void> transfer(const NodeId& to);
     void set_floor(LogIndex index) { core_->set_floor(index); }
-    // As Core's. False: not now, nothing has changed.
+    // See Core::come_back(). Returns false, and changes nothing, if that is not possible now.
     bool come_back(Term term, LogIndex needed);
     void keep(Position committed) { core_->keep(committed); }
-    // Of a committed entry. 0: it is not kept any more, or cannot be read.
+    // Returns the log hash of a committed entry, or 0 if it is no longer kept or cannot be read.
     runtime::Task<std::uint64_t> chain_at(LogIndex index);
-    // To a voter that keeps up and is not among the `unfit`, each time to the next one: who is in
-    // doubt does not take over, and does not say so. Zero: there is none, or one is about to.
+    // Transfers leadership to a voter that keeps up and is not in `unfit`, and returns its id. Each
+    // call tries the next one, because a voter that may not campaign declines silently. Returns
+    // zero if there is none, or a transfer is in progress.
     NodeId hand_over(const std::set<NodeId>& unfit);
 
     // From the transport.
     void receive(const proto::RaftMessage& message);
-    // The entries behind `index` are kept for it. False: it does not need them, its log goes on.
+    // Retains the entries after `index` for this follower. Returns false if it no longer needs a
+    // snapshot.
     bool snapshot_began(const NodeId& to, LogIndex index);
     void snapshot_sent(const NodeId& to, LogIndex index, bool installed);
 
-    // A snapshot up to `at` was received whole. False: not needed any more; the sender is told that
-    // all is well either way. kUnavailable, kNoSpace: not now; nothing has changed.
+    // Installs a completely received snapshot up to `at`. Returns false if it is no longer needed;
+    // the sender gets a success either way. After kUnavailable or kNoSpace nothing has changed.
     runtime::Task<Result<bool>> install(Tail at, Members members);
-    // The state machine is durable up to `at`: the log may lose what is before it, as far as no
-    // follower needs it. `keep`: what is behind this entry stays on the disk all the same; an empty
-    // one: everything does.
+    // Reports that the state machine is durable up to `at`, so the log may be compacted up to
+    // there, as far as no follower needs it. The entries after `keep` stay on disk in any case. If
+    // `keep` has index 0, all entries stay.
     runtime::Task<Result<void>> flushed(Tail at, std::optional<Tail> keep = std::nullopt);
     [[nodiscard]] const Log& log() const { return *log_; }
 
     // For the cluster time, which it learns from the messages.
     [[nodiscard]] Messenger& messenger() { return messenger_; }
-    // Leads as the only voter, and all that was ever acknowledged is applied: a read needs no
-    // barrier.
+    // True if this node leads as the only voter, and everything that was ever acknowledged is
+    // applied. A read needs no barrier then.
     [[nodiscard]] bool is_alone() const;
 
-    // For people, while core() knows no leader: what is in the way, as far as this node can tell.
+    // Explains to the operator why core() knows no leader, as far as this node can tell.
     [[nodiscard]] Error why_no_leader() const { return messenger_.why_no_leader(); }
 
     // Whether its disk or its store is full, or its state distrusted.
@@ -147,17 +156,18 @@ class Driver {
     // With a dying disk this node lets the others campaign first. Once has_begun().
     void set_disk_degraded(bool is_degraded) { fitness_.set_degraded(core_.get(), is_degraded); }
 
-    // From here on there is a core().
+    // True once start() has created the core().
     [[nodiscard]] bool has_begun() const { return core_ != nullptr; }
     [[nodiscard]] const Core& core() const { return *core_; }
     [[nodiscard]] LogIndex applied() const { return applied_; }
     // See StateMachine::apply().
     void resume_apply();
-    // The state is not what the entries make of it. Nothing more is applied, until install() has
-    // put another one in its place. It votes, and its log goes on. It leads only when nobody else
-    // does for long, since it may have the longest log: then it takes no proposals and hands over.
+    // Declares that the state machine is damaged: it does not match the applied entries. Nothing
+    // more is applied until install() has replaced it. The node still votes and appends to its log.
+    // It campaigns only if there has been no leader for long, since it may have the longest log. If
+    // it wins, it takes no proposals and transfers leadership.
     void distrust_state();
-    // Something has failed for good: this node takes no part until the next start.
+    // Reports a fatal error: this node takes no part in Raft until the next start.
     void give_up(const Error& error);
     // Why this node takes no part any more.
     [[nodiscard]] const std::optional<Error>& failure() const { return failed_; }
@@ -171,7 +181,7 @@ class Driver {
     bool give_way(Write* write);
     runtime::Task<Result<Tail>> wait_for(Position at);
 
-    // Takes what the core wants done and does what needs no waiting.
+    // Takes the core's output, and performs the actions that need no waiting.
     void pump();
     runtime::Task<void> send_backlog(Send send);
     void apply_committed();
@@ -207,7 +217,7 @@ class Driver {
     bool writing_ = false;
     bool is_telling_ = false;  // tell_commit() runs
     NodeId heir_;              // the last one that hand_over() tried
-    bool installing_ = false;  // deaf and dumb meanwhile
+    bool installing_ = false;  // messages and ticks are ignored, and nothing is sent
     runtime::Signal writes_done_;
     runtime::Gate gate_;
     LaterCall next_pump_{[this] { pump(); }};

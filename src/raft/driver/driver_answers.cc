@@ -1,4 +1,5 @@
-// Applies what is committed and answers the callers that wait.
+// The part of `Driver` that applies committed entries and completes the waiting proposals and
+// reads.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -51,9 +52,9 @@ std::string reason_for(const Unconfirmed& read, const Driver& driver, const Node
                        read.is_late ? "did not answer" : "does not lead any more");
 }
 
-// Only a leader, and before a command of its own term: all of earlier terms is applied then. A lone
-// voter reads without a barrier (is_alone()), so no other node may learn of a commit that it has
-// not applied.
+// Applying may pause only on a leader, and only before a command of its own term, when all entries
+// of earlier terms are applied. The only voter reads without a barrier (is_alone()), so no other
+// node may learn of a commit that it has not applied.
 bool may_pause_before(const Entry& entry, const Core& core) {
     const Members& members = core.members();
     return core.role() == Role::kLeader && entry.term() == core.term().value &&
@@ -61,8 +62,9 @@ bool may_pause_before(const Entry& entry, const Core& core) {
            (members.voters.size() > 1 || members.learners.empty());
 }
 
-// No message leaves while an entry is applied. So followers would begin a long one only when the
-// leader is done with it, and writes that need them would wait twice.
+// Whether the commit index must be sent before this entry is applied. No message leaves while an
+// entry is applied. So followers would begin a large entry only after the leader has finished it,
+// and writes that need them would wait twice.
 bool is_to_be_told(const Entry& entry, LogIndex told, const Core& core,
                    const DriverOptions& options) {
     return entry.payload().size() >= options.long_entry_bytes && entry.index() > told.value &&

@@ -1,5 +1,7 @@
-// The newest entries of the log, in memory, for apply and for followers that keep up. They have no
-// gaps and end with the core's last entry. An entry that is not applied yet is always here.
+// Caches the newest entries of the Raft log in memory, so that the driver can apply them and send
+// them to up-to-date followers without reading the disk. The cached range has no gaps and ends with
+// the core's last entry. An entry that is not applied yet is never evicted, so the cache can exceed
+// its limit. It is used only on the driver's loop.
 #pragma once
 
 #include <cstdint>
@@ -17,11 +19,12 @@ inline std::uint64_t cost_of(const proto::Entry& entry) {
 
 class EntryCache {
   public:
-    // Applied entries go while all of them cost more than `most_bytes`.
+    // trim() evicts applied entries while the total cost exceeds `most_bytes`.
     explicit EntryCache(std::uint64_t most_bytes) : most_bytes_(most_bytes) {}
 
     void append(const std::vector<proto::Entry>& entries);
-    // The log has given these entries their chains; what is applied has them.
+    // Copies the log hashes that the log computed when it wrote these entries, so that applied
+    // entries carry them.
     void note_chains(const std::vector<proto::Entry>& written);
     void drop_from(LogIndex index);
     void trim(LogIndex applied);

@@ -1,6 +1,8 @@
-// Whether this node is fit to lead. It is not while its disk is full, while its state is not
-// trusted, while apply is stuck, or while its disk is dying. The last three count only until the
-// others have failed for long to find a leader. Pure.
+// Decides whether this node may campaign for Raft leadership, and passes that to the core. It may
+// not while its disk is full, while its state machine is marked as damaged ("distrusted"), while
+// applying entries is stuck, or while its disk is dying. The last three reasons lapse if the
+// cluster has been without a leader for four election timeouts, since this node may be the only one
+// that can win. The driver owns it. It does no I/O.
 #pragma once
 
 #include <optional>
@@ -42,7 +44,7 @@ class Fitness {
         core->set_may_campaign(!is_disk_full_ && (!holds_back() || is_needed));
     }
 
-    // The following tell the core at once.
+    // The following update the core at once.
     void note_written(Core* core) {
         if (std::exchange(is_disk_full_, false)) tell(core);
     }
@@ -63,7 +65,8 @@ class Fitness {
     void set_store_full(Core* core, bool is_full) {
         if (std::exchange(is_store_full_, is_full) != is_full) tell(core);
     }
-    // The leader hands over to this node. It knows of the dying disk, and has nobody better.
+    // The leader is transferring leadership to this node. It knows of the dying disk, and has no
+    // better candidate.
     void note_asked_to_lead(Core* core) {
         if (!is_degraded_ || is_distrusted_) return;
         ticks_unled_ = most_ticks_unled_ + 1;

@@ -1,5 +1,6 @@
-// Calls a function after what else its loop has to do now: once, however often that was asked for
-// in the meantime. One loop.
+// Defers a function call until the event loop has run its other ready work, and merges all requests
+// that were made meanwhile into one call. The Raft driver uses it so that a burst of proposals
+// shares its messages. The owner spawns run(), and calls all methods on that loop.
 #pragma once
 
 #include <functional>
@@ -26,6 +27,7 @@ class LaterCall {
         asked_.notify_all();
     }
 
+    // Schedules the call.
     void ask() {
         is_due_ = true;
         asked_.notify_all();

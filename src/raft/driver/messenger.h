@@ -1,5 +1,8 @@
-// Sends the core's messages. It fills appends with entries, from memory or from the disk, and it
-// keeps the cluster's clock, whose readings travel on these messages. Control loop.
+// Sends the Raft core's messages through a `Transport`, the interface that the network layer
+// implements. The core knows only the terms of its entries, so `Messenger` fills each append with
+// the entries, from the cache or from the log on disk. It also keeps the cluster's clock
+// (cluster_clock.h), whose readings travel on these messages. The driver owns it, and uses it on
+// the control loop.
 #pragma once
 
 #include <cstdint>
@@ -19,11 +22,11 @@ class Transport {
   public:
     virtual ~Transport() = default;
     virtual void send(proto::RaftMessage message) = 0;
-    // Begins to stream the state to a follower whose entries are gone from the log, says up to
-    // where with Driver::snapshot_began(), and reports with Driver::snapshot_sent(). At most one at
-    // a time for each follower.
+    // Starts to stream a snapshot to a follower whose next entries were compacted. It reports the
+    // snapshot's index with Driver::snapshot_began(), and the outcome with Driver::snapshot_sent().
+    // At most one runs for each follower.
     virtual void send_snapshot(const NodeId& to) = 0;
-    // Whether another node is likely to get what is sent. Only for what people are told.
+    // Whether the node is probably reachable. Used only for error messages.
     [[nodiscard]] virtual bool reaches(const NodeId& node) const = 0;
 };
 
@@ -38,15 +41,15 @@ class Messenger {
           cache_(cache),
           self_(self),
           message_bytes_(message_bytes) {}
-    // Before this only the time may be asked for.
+    // Before this call, only the cluster time may be queried.
     void begin(Core* core) { core_ = core; }
 
     void post(proto::RaftMessage message);
     // Whether one message takes all of its entries, and the cache has them.
     [[nodiscard]] bool fits_at_once(const Send& send) const;
     void send_from_cache(Send send);
-    // Fills the message from the disk, and answers its last entry: for finish(). An error leaves it
-    // without entries.
+    // Fills the message from the disk, and returns the index of its last entry, for finish(). An
+    // error leaves it without entries.
     runtime::Task<Result<LogIndex>> load(Send* send);
     // Posts an append that ends with `last`, unless the term has changed.
     void finish(Send send, LogIndex last);
@@ -59,7 +62,7 @@ class Messenger {
     // False: cluster_time_ms() may be no better than this node's own clock. True whenever a leader
     // has committed in its term.
     [[nodiscard]] bool knows_cluster_time();
-    // As Driver's.
+    // See Driver::why_no_leader().
     [[nodiscard]] Error why_no_leader() const;
 
   private:

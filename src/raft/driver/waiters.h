@@ -1,5 +1,7 @@
-// Callers that wait for the driver: for their proposal, for a read barrier, or for their turn to
-// write. Each waiter lives in the frame of its caller, and gets exactly one answer. Control loop.
+// The three queues in which callers wait for the Raft driver: for their proposal to be applied, for
+// a linearizable read to be confirmed, or for their turn while writes are throttled. Each waiter
+// lives in the coroutine frame of its caller, and is completed exactly once. They are used only on
+// the control loop.
 #pragma once
 
 #include <cstdint>
@@ -29,26 +31,27 @@ class Proposals {
     [[nodiscard]] std::size_t size() const { return waiters_.size(); }
     // Whether a caller on this node waits for exactly this entry.
     [[nodiscard]] bool is_awaited(const proto::Entry& entry) const;
-    // A waiter is answered by its own entry, index and term, or told that the outcome is unknown.
+    // Completes the waiters at these indexes: with success if the entry has their term, and
+    // otherwise with kUnknownOutcome.
     void answer(const std::vector<proto::Entry>& applied);
-    // Those that stand at `from` or behind it.
+    // Fails the waiters at `from` and after it.
     void give_up(const Error& error, LogIndex from = {});
 
   private:
     std::map<LogIndex, Waiter*> waiters_;
 };
 
-// Reads share questions to the core. A question answers only for the reads that waited when it was
-// asked. Who comes while one is under way waits for the next, at most until the next tick: a
-// question may get lost.
+// Batches linearizable reads into read-index requests to the core. A request covers only the reads
+// that were waiting when it was made. A read that arrives while one is in flight waits for the next
+// request, but at most until the next tick, since a request may get lost.
 class ReadBarriers {
   public:
     struct Waiter {
         std::function<void()> before_asking;    // may be empty
-        std::optional<std::uint64_t> question;  // its id, once it is asked
-        NodeId asked;                           // who was to answer it; zero: nobody led
+        std::optional<std::uint64_t> question;  // the id of its request, once that is made
+        NodeId asked;                           // the leader at that time; zero: none was known
         std::optional<LogIndex> index;          // once confirmed
-        std::uint64_t ticks = 0;                // since it came, was asked again, or was confirmed
+        std::uint64_t ticks = 0;                // since it arrived, was retried, or was confirmed
         int repeats = 0;
         std::optional<Result<void>> outcome;
         runtime::Event done;
@@ -56,25 +59,25 @@ class ReadBarriers {
     // The outcome of a read that was refused, or has waited too long.
     static Error not_confirmed();
 
-    // Ids begin anywhere: a late answer to an earlier life of this node must not confirm a read of
-    // this one.
+    // `first_id` should be random: a late response to a request from before a restart must not
+    // confirm a new read.
     explicit ReadBarriers(std::uint64_t first_id) : next_id_(first_id) {}
 
     void add(Waiter* waiter) { waiters_.push_back(waiter); }
     [[nodiscard]] std::size_t size() const { return waiters_.size(); }
-    // Whether reads wait for a question, and none is under way.
+    // Whether reads wait for a request, and none is in flight.
     [[nodiscard]] bool is_question_due() const {
         return !under_way_ && !waiters_.empty() && !waiters_.back()->question;
     }
-    // The id of the question that is due. It is to be asked at once.
+    // Returns the id of the request that is due. The caller must make it at once.
     std::uint64_t begin_question(const NodeId& leader);
-    // What the core says about a question.
+    // Records the core's response to a request.
     void note(const Read& read);
-    // Answers those that are confirmed and applied.
+    // Completes the reads whose confirmed index is applied.
     void answer(LogIndex applied);
-    // A tick has passed. Gives up those that have waited for more than `most_ticks`. But who waits
-    // for `far_leader` stays a few times, since the links may be slow. Returns their questions:
-    // these are to be asked again, and the first answer counts.
+    // Fails the reads that have waited for more than `most_ticks`. But reads that wait for the
+    // remote leader `far_leader` are retried a few times, since the network may be slow. Returns
+    // the ids of the requests to send again; the first response counts.
     std::set<std::uint64_t> tick(std::uint64_t most_ticks, const NodeId& far_leader);
     void give_up(const Error& error);
 
@@ -83,7 +86,7 @@ class ReadBarriers {
 
     std::vector<Waiter*> waiters_;  // in the order in which they came
     std::uint64_t next_id_;
-    std::optional<std::uint64_t> under_way_;  // the question that the next one waits for
+    std::optional<std::uint64_t> under_way_;  // the request in flight
 };
 
 // The error of a writer that is refused. It should ask again, but not at once.
@@ -96,7 +99,8 @@ class WriterQueue {
 
     // kUnavailable, with kWritersWait: the turn would come too late.
     runtime::Task<Result<void>> wait_for_turn(std::uint64_t bytes);
-    // A node that does not lead lets all of them in: they get their error when they propose.
+    // Admits as many writers as the throttle allows. A node that does not lead admits all of them:
+    // they get their error when they propose.
     void let_in(bool leads);
 
   private:

@@ -1,4 +1,6 @@
-// What the core wants on the disk, in its order. Pure.
+// The queue of disk writes that the Raft core has issued and the driver has yet to perform. They
+// stay in order, and consecutive appends are merged, so that they share one fsync (group commit).
+// The queue itself does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +13,7 @@
 
 namespace hamster::raft {
 
+// The parts of one `Output` of the core that must be made durable, in this order.
 struct Write {
     std::optional<Vote> vote;
     std::optional<LogIndex> truncate_from;
@@ -22,7 +25,7 @@ class WriteQueue {
   public:
     void push(Write write) { writes_.push_back(std::move(write)); }
     [[nodiscard]] bool empty() const { return writes_.empty(); }
-    // The first write. Those behind it go along, as far as they only append: one sync for all.
+    // Removes the first write, merged with the following ones that only append.
     Write pop();
     // Entries from this one on are not to be written any more.
     void drop_from(LogIndex index);
