@@ -1,8 +1,8 @@
-// The small lane: whole small shards, and the seals that end large ones, packed into pre-written
-// segments. Whatever waits while one durable write is on its way shares the next (group commit);
-// the next segment is prepared in the background. One write is in flight at a time, so every
-// record that precedes a valid group in its segment was acknowledged or given up.
-// Control loop.
+// The write path for small records of the shard store. It packs whole small shards, and the seal
+// records that complete large shards, into preallocated segment files (the "small lane"). Records
+// that queue up during one durable write share the next one (group commit), and the next segment is
+// prepared in the background. Only one write is in flight, so every record before a valid group in
+// its segment was either acknowledged or failed. It runs on the control loop.
 #pragma once
 
 #include <deque>
@@ -25,9 +25,10 @@ struct Append {
     std::uint64_t sealed_ms = 0;
     std::optional<Geometry> large;  // of a seal
     Mode mode = Mode::kNew;
-    // A move: takes effect only if the shard's row still has this sequence.
+    // Set for a move by compaction, which takes effect only if the shard's index row still has this
+    // sequence number.
     std::optional<std::uint64_t> replaces;
-    // Set once `done` is: true: it is in the index; false: a move that came too late.
+    // Valid once `done` is set. True if the record is in the index, false if a move came too late.
     Result<bool> outcome = false;
     runtime::Event done;
 };
@@ -41,10 +42,10 @@ class SmallLane {
 
     void start();
     void stop();  // appends queued before it still happen; the gate waits for them
-    // kAlreadyExists, kNoSpace, kIo, kUnavailable. At most one record of a shard is on its way: a
-    // second one waits and looks again.
+    // Returns when the record is durable and indexed. Fails with kAlreadyExists, kNoSpace, kIo or
+    // kUnavailable. At most one record of a shard is in flight; a second one waits for it.
     runtime::Task<Result<bool>> append(std::shared_ptr<Append> record);
-    // There may be space again.
+    // Retries to prepare the next segment. Call it when there may be space again.
     void retry_prepare();
     // Segments started since the last call: how much a crash would have to scan.
     std::uint32_t take_rollovers() { return std::exchange(rollovers_, 0); }

@@ -1,10 +1,12 @@
-// Rewrites one sparse sealed segment: its live records are appended elsewhere and become durable
-// there before the index lets go of the old ones; then the segment is dead and gets reclaimed.
-// Memory: about one group (1 MiB) or one write in flight. Races with remove() and read(): a move
-// takes effect only if the row has not changed; a reader that lost the old place looks again.
-// Damage travels along: a slice that fails verification is moved with the hash it failed, so it
-// stays exactly as corrupt as it was. What the disk cannot read stays where it is, since it may be
-// readable later. Control loop; one at a time.
+// Compacts the shard store, one sparsely used sealed segment file at a time. Its live records are
+// appended elsewhere, and are durable there before the index drops the old ones. The segment is
+// then dead and gets reclaimed. It holds about one group commit (1 MiB) or one write in memory, and
+// runs on the control loop, one call at a time.
+//
+// It may race with remove() and read(): a move takes effect only if the index row has not changed,
+// and a reader that finds the old location gone retries. A slice that fails verification is moved
+// with its old checksum, so it stays detectably corrupt. What the disk cannot read stays in place,
+// since it may be readable later.
 #pragma once
 
 #include "shards/appender.h"
@@ -49,7 +51,7 @@ class Compactor {
     bool running_ = false;
 };
 
-// The seal of a shard with this geometry.
+// Builds the seal record, which completes a large shard and lists its extents.
 std::shared_ptr<Append> make_seal(ShardId id, const Geometry& geometry, std::uint64_t sealed_ms);
 
 }  // namespace hamster::shards

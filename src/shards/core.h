@@ -1,5 +1,7 @@
-// What the parts of one shard store share. Everything here belongs to the control loop, except
-// where a member's own header says otherwise.
+// The state that the components of one disk's shard store share: the index, the table of segment
+// files, the open files, the accounting of space and the counters for new ids. `StoreImpl` owns it,
+// and the write paths, compaction and recovery hold a pointer to it. Everything here belongs to the
+// control loop, unless a member's own header says otherwise.
 #pragma once
 
 #include <functional>
@@ -59,21 +61,22 @@ struct Core {
     runtime::Signal sync_ended;
     runtime::Semaphore write_budget{share.write_bytes};
     std::set<ShardId> damaged;      // for Store::take_damaged()
-    bool is_index_suspect = false;  // the next start knows of its damage
+    bool is_index_suspect = false;  // a marker file tells the next start to check it
     bool stopping = false;
     std::uint32_t next_segment = 1;
     std::uint64_t next_sequence = 1;
 
     [[nodiscard]] Change change() { return {index.get(), &table, &meters}; }
-    // A durable write of so many small records has ended well.
+    // Records a successful durable write of so many small records.
     void note_written(std::uint64_t bytes, runtime::Time begun, std::uint64_t records);
-    // Makes durable what had been written to it when its `syncs_begun` was `after`; those who wait
-    // share a sync. The kernel tells a failure only once, so each sync of a segment in use must go
-    // through here: then it fails all who had written something.
+    // Makes durable what had been written to the segment when its `syncs_begun` was `after`.
+    // Concurrent callers share an fsync. The kernel reports a write-back error only once, so every
+    // fsync of a segment in use must go through here, which fails all its writers.
     runtime::Task<Result<void>> sync(SegmentRef segment, OpenFile file, std::uint64_t after);
     [[nodiscard]] bool lies_on_hard_disk() const;
     void note_damaged(ShardId id);
-    // Takes it out of use after a failed write. Logged and counted, unless the disk was only full.
+    // Stops all writing to the segment after a failed write. That is logged and counted, unless the
+    // disk was only full.
     void poison(Segment* segment, const Error& error);
 };
 

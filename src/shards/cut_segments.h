@@ -1,6 +1,7 @@
-// Finds at a start the shards that lie behind the end of their segment's file, or in zeros at its
-// end: a copy that broke off may have its full size. They stay in the index, since their other
-// slices are good, and are noted as damaged. Control loop.
+// Detects truncated segment files when the shard store starts. It finds the shards that lie beyond
+// the end of their file, or in a run of zeros at its end, since an interrupted copy may have the
+// full size. These shards stay in the index, because their other slices may be good, and are
+// reported for repair through Store::take_damaged(). It runs on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +11,8 @@
 
 namespace hamster::shards {
 
-// After the replay, before segments are sealed. `sizes`: of the files of all segments.
+// Call it after the replay, before the segments are sealed. `sizes` has the file size of each
+// segment.
 runtime::Task<Result<void>> find_cut_shards(Core* core,
                                             std::map<std::uint32_t, std::uint64_t> sizes);
 

@@ -1,4 +1,6 @@
-// The directory of the segments, and the names of the files in it.
+// The directory that holds a shard store's segment files, the append-only files into which shards
+// are packed. This header defines the names of the files, and a wrapper for the directory's fsync
+// that counts failures, so that the creator of a file can tell whether its name is durable.
 #pragma once
 
 #include <cstdint>
@@ -20,12 +22,13 @@ struct SegmentName {
 std::optional<SegmentName> parse_segment_name(std::string_view name);
 // A file still being made; recovery removes it.
 inline constexpr std::string_view kNewSuffix = ".new";
-// Made before the first segment: a directory without it is not the one the segments are in.
+// Created before the first segment. A directory without it is not the store's, for example because
+// the disk is not mounted.
 inline constexpr std::string_view kMarkFile = "segments.here";
 
-// The directory of the segments. A failed sync of it may have dropped the names that others made
-// and not synced yet, and their next sync would succeed all the same: so a name counts as durable
-// only if no sync failed between its making and the end of its own. Control loop.
+// A failed fsync of the directory may drop names that other tasks have created, and their own fsync
+// would then succeed all the same. So a name counts as durable only if failures() has not changed
+// between its creation and the end of its own fsync. Used on the control loop.
 class Directory {
   public:
     Directory(runtime::World* world, std::string path) : world_(world), path_(std::move(path)) {}

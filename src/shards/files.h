@@ -1,6 +1,7 @@
-// The open files of segments: a bounded number, however many segments there are. The one that was
-// not used for longest is closed for the next; one that somebody holds is never closed under him.
-// Files are opened on the control loop; any loop takes those that are open.
+// An LRU cache of open segment files, which bounds the file descriptors of a shard store however
+// many segments it has. When the limit is reached, the least recently used file is closed, but
+// never one that a caller still holds. Files are opened on the control loop, and any loop may take
+// one that is open.
 #pragma once
 
 #include <cstddef>
@@ -16,12 +17,12 @@
 
 namespace hamster::shards {
 
-// Hold it for one operation, or for changes together with the sync that makes them durable: a sync
-// through another descriptor need not tell that they failed. Whoever holds one must not wait for
-// another.
+// Hold it for one operation, or for writes together with the fsync that makes them durable: an
+// fsync through another descriptor need not report their failure. A holder must not wait for a
+// second file, which could deadlock.
 using OpenFile = std::shared_ptr<runtime::File>;
 
-// Where the bytes of a segment are, open or not. Segments that use a file in turn share it.
+// The file of a segment, open or not. A recycled segment shares it with its predecessor.
 class SegmentFile {
   public:
     explicit SegmentFile(SegmentName name) : name_(name) {}
@@ -44,7 +45,8 @@ using SegmentFileRef = std::shared_ptr<SegmentFile>;
 
 class Files {
   public:
-    // The lanes hold three for as long as they write to them; the others serve everybody else.
+    // The write paths hold three files open while they append to them. The others serve all other
+    // users.
     static constexpr std::size_t kLeast = 5;
 
     // At most `limit` files are open at a time.
@@ -55,12 +57,13 @@ class Files {
     // it. A file that is being deleted gives either.
     runtime::Task<Result<OpenFile>> open(SegmentFileRef file);
 
-    // Control loop, from here on.
-    // A new file, counted like the others, that open() does not know yet.
+    // The following methods are for the control loop only.
+    //
+    // Creates a file that counts against the limit, but that open() does not know yet.
     runtime::Task<Result<OpenFile>> create(std::string path);
-    // open() finds it from now on.
+    // Adds an open file to the cache, so that open() finds it.
     void adopt(const SegmentFileRef& file, OpenFile open);
-    // Its name is gone. The space comes back once nobody holds it any more.
+    // Drops a deleted file from the cache. Its space is freed once no caller holds it.
     void forget(const SegmentFileRef& file);
     void set_limit(std::size_t limit);
     void open_only_to_read() { mode_ = runtime::Disk::Mode::kRead; }
@@ -83,8 +86,8 @@ class Files {
     std::size_t limit_;
     Meters* meters_;
     runtime::Disk::Mode mode_ = runtime::Disk::Mode::kReadWrite;
-    // Each open file has a copy: so a place is free as soon as the file is closed, wherever that
-    // is.
+    // Each open file holds a copy, so the use count is the number of open files, on whichever
+    // thread they are closed.
     const std::shared_ptr<const char> places_ = std::make_shared<char>();
     runtime::Semaphore turn_{1};
     std::mutex mutex_;

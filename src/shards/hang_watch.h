@@ -1,6 +1,7 @@
-// Whether the disk hangs: somebody waits for a write, and none has ended for a while. How long one
-// writer waits would not say that: on a busy disk it waits behind others. Control loop, except
-// hangs(): any.
+// Detects a hanging disk for the shard store. The disk hangs if a writer is waiting and no write at
+// all has completed for a second. The waiting time of a single writer would not show that, because
+// on a busy disk it queues behind others. hangs() may be called from any thread, and the rest only
+// on the control loop.
 #pragma once
 
 #include <atomic>
@@ -23,7 +24,7 @@ class HangWatch {
         HAMSTER_ASSERT(waiting_ > 0);
         if (--waiting_ == 0) since_us_ = kNobodyWaits;
     }
-    // A write or a sync has ended, for whomever.
+    // Records that any write or fsync has completed.
     void wrote(runtime::Time now) {
         if (waiting_ > 0) since_us_ = now.us;
     }

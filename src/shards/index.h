@@ -1,14 +1,14 @@
-// The index: where each shard lies. Derived from the segments and kept in a kv::Store without its
-// own log: recovery replays what segments hold beyond each one's indexed end.
-// Reads from any loop. Changes on the control loop, through Change, which keeps each segment's
-// bookkeeping in step with the rows, atomically.
+// The index of a shard store, which maps each shard to its location in the segment files. It is
+// derived data, kept in a kv::Store without a write-ahead log: recovery replays what each segment
+// holds beyond its indexed end. Any loop may read it. Changes are made on the control loop through
+// `Change`, which updates the rows and the counters of their segments atomically. The keys are:
 //   r | blob | slot               -> Row
 //   x | segment | blob | slot     -> nothing: the shard has an extent in that large segment
 //   s | segment                   -> SegmentRow
-//   h | segment | offset          -> epoch, length: freed, to be punched
+//   h | segment | offset          -> generation, length: a freed range, to be hole-punched
 //   u | segment | from | to       -> a range that a start could not read: unread.h
-//   t                             -> stamps, if it lies on another drive: index_tie.h
-//   p | partition, and n          -> the sum of its shards, and a stamp: partition_sums.h
+//   t                             -> stamps, if the index is on another drive: index_tie.h
+//   p | partition, and n          -> the digest of its shards, and a stamp: partition_sums.h
 //   m                             -> format version
 #pragma once
 
@@ -29,7 +29,9 @@
 
 namespace hamster::shards {
 
-// The record of the small lane that makes a shard exist: its one slice, or its seal.
+// The location of a shard's commit record, the record in a small segment that makes the shard
+// exist. It is the only slice of a small shard, or the seal record that lists the extents of a
+// large one.
 struct Home {
     std::uint32_t segment = 0;
     std::uint32_t offset = 0;
@@ -41,7 +43,7 @@ struct Row {
     std::uint64_t sequence = 0;
     std::uint64_t sealed_ms = 0;
     Home home;
-    std::optional<Geometry> large;  // nullopt: the home record is the slice
+    std::optional<Geometry> large;  // nullopt: the commit record holds the whole shard
     bool operator==(const Row&) const = default;
 
     [[nodiscard]] std::uint64_t bytes() const { return large ? large->bytes : home.length; }
@@ -51,6 +53,7 @@ struct Row {
     }
 };
 
+// The persisted fields of a `Segment`.
 struct SegmentRow {
     Lane lane = Lane::kSmall;
     bool sealed = false;
@@ -84,34 +87,38 @@ class Index {
           std::shared_ptr<runtime::Drive> drive)
         : world_(world), drive_(std::move(drive)), store_(std::move(store)) {}
 
-    // No loop may ever wait for a guarded drive. For any other it may while the store starts.
+    // A guarded drive has a timeout because it may hang, and no event loop may ever block on it. On
+    // any other drive a loop may block while the store starts.
     [[nodiscard]] bool is_guarded() const { return drive_ != nullptr && drive_->is_guarded(); }
-    // Runs `fn`, which may use the reads that block.
+    // Runs `fn`, which may use the blocking reads, on the thread pool if the drive is guarded.
     template <class Fn>
     runtime::Task<std::invoke_result_t<Fn>> off_loop(Fn fn) const {
         if (!is_guarded()) co_return fn();
         co_return co_await runtime::run_blocking(&world_->pool, std::move(fn));
     }
-    // The same for an `fn` as kv::read() takes it. The loop waits for no drive of any kind.
+    // The same for an `fn` that kv::read() accepts. The loop blocks on no drive of any kind.
     template <class Fn>
     runtime::Task<std::invoke_result_t<Fn>> read(Fn fn) const {
         return is_guarded() ? off_loop(std::move(fn)) : kv::read(&world_->pool, std::move(fn));
     }
-    // kUnavailable: only fetch() can tell.
+    // Reads the row from memory. Fails with kUnavailable if that needs the disk: use fetch() then.
     [[nodiscard]] Result<std::optional<Row>> peek(ShardId id) const;
     // The row as it was at some time during the call.
     runtime::Task<Result<std::optional<Row>>> fetch(ShardId id) const;
-    // While the result lives, current() and Change::lookup() of these need no disk. Control loop.
+    // Pins rows in memory. While the result of hold() lives, current() and Change::lookup() of
+    // these shards need no disk. Control loop only.
     struct HeldRow;
     using Held = std::vector<std::shared_ptr<HeldRow>>;
     runtime::Task<Result<Held>> hold(std::span<const ShardId> ids);
     [[nodiscard]] Result<std::optional<Row>> current(ShardId id) const;
-    // Before many changes: returns when they need not wait for a flush. Control loop.
+    // Call it before many changes. It returns when they would not have to wait for a flush. Control
+    // loop only.
     runtime::Task<void> await_room() const;
 
     [[nodiscard]] kv::Store* store() const { return store_.get(); }
     [[nodiscard]] PartitionSums& sums() { return sums_; }
-    // After kIo the store takes no write until it is opened again. So a guarded drive is cut off.
+    // After kIo the store accepts no write until it is reopened, so this takes a guarded drive out
+    // of use.
     void note_write(const Result<void>& written) const;
     // The reads from here on may block.
     [[nodiscard]] Result<std::optional<Row>> get(ShardId id) const;
@@ -168,8 +175,8 @@ class Change {
     void drop_hole(const Hole& hole);
     // Every row about the segment itself. It must hold nothing live.
     void drop_segment(std::uint32_t segment);
-    // Makes it visible; answers the ranges of large segments it freed (rows for them are written).
-    // kIo: nothing changed.
+    // Applies the change, and returns the ranges of large segments that it freed, for which it also
+    // writes rows. After kIo nothing has changed.
     Result<std::vector<Hole>> commit();
 
   private:

@@ -1,18 +1,19 @@
-// Finds out at a start whether the index is whole, so that recovery can rebuild it before anything
-// is freed by it. A small index is read at every start, a large one after a run that met damage in
-// it. Control loop.
+// Checks the integrity of the shard index when the store starts, so that recovery can rebuild a
+// damaged index before any space is freed on its word. A small index is read completely at every
+// start. A large one is read only if the previous run met damage in it and left a marker file. It
+// runs on the control loop.
 #pragma once
 
 #include "shards/core.h"
 
 namespace hamster::shards {
 
-// kCorrupt: it is not.
+// Fails with kCorrupt if the index is damaged.
 runtime::Task<Result<void>> check_index(Core* core);
-// Counts the sums of the partitions if the index lacks them, or an older release has changed it.
-// True: it has. kCorrupt: the index lacks rows.
+// Recomputes the digests of the partitions (partition_sums.h) if the index lacks them, or an older
+// release has changed it, and returns whether it did. Fails with kCorrupt if the index lacks rows.
 runtime::Task<Result<bool>> renew_sums(Core* core);
-// If a read has met damage: leaves a note for the next start, once.
+// If a read has met damage, writes the marker file for the next start, once.
 runtime::Task<void> note_index_damage(Core* core);
 
 }  // namespace hamster::shards

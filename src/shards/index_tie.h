@@ -1,7 +1,8 @@
-// Ties an index on another drive to its segments. Either drive can be set back, or used without the
-// other, and an index that does not fit would hide shards or free their space. After each flush,
-// and before anything is freed by it, the segments' disk gets a new random stamp that the flushed
-// index has named in advance. Control loop.
+// Verifies that a shard index on a separate drive belongs to the current state of its segment
+// files. Either drive can be rolled back, or used without the other, and a mismatched index would
+// hide shards or free their space. So the index stores a random stamp in advance, and after each
+// flush, before any space is freed, that stamp is written to the disk of the segments. If the
+// stamps do not match at a start, the index is rebuilt. It runs on the control loop.
 #pragma once
 
 #include <map>
@@ -13,17 +14,18 @@ namespace hamster::shards {
 
 class IndexTie {
   public:
-    // `home`: where the index would be on the disk of `world`.
+    // `home` is the directory that the index would have on the disk of the segments. It holds the
+    // stamp.
     IndexTie(runtime::World* world, std::string home) : world_(world), home_(std::move(home)) {}
 
-    // At a start, before the index is changed. Removes an index in `home`, which would go stale.
-    // kCorrupt: `index` is not new, and not of this state of the disk.
+    // Call it at a start, before the index is changed. It removes an index in `home`, which would
+    // go stale. Fails with kCorrupt if `index` is neither new nor matches the stamp.
     runtime::Task<Result<void>> begin(Index* index, bool is_new);
-    // kCorrupt: the index knows records that the disk does not have yet.
+    // Fails with kCorrupt if the index refers to records that the disk does not have.
     runtime::Task<Result<void>> check_newest(Files* files,
                                              const std::map<std::uint32_t, SegmentRow>* rows,
                                              const SegmentTable::Map* segments);
-    // After a flush; one at a time.
+    // Writes the next stamp. Call it after each flush, one call at a time.
     runtime::Task<Result<void>> advance(Index* index);
     // One of the checks has failed.
     [[nodiscard]] bool was_broken() const { return was_broken_; }

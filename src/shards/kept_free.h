@@ -1,4 +1,6 @@
-// How much of a disk no body gets, so that metadata, deletes and compaction can go on. Pure.
+// Computes the space of a disk that is reserved, and never given to object data, so that metadata
+// writes, deletes and compaction still work when the disk is otherwise full. It is 5 % of the disk,
+// but at least 64 MiB and at most 1 GiB.
 #pragma once
 
 #include <algorithm>

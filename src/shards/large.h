@@ -1,7 +1,9 @@
-// The large lane: slices of large shards, each a record of whole blocks, in contiguous extents of
-// large segments. LargeLane hands out room; LargeWrite streams one shard (or the part of one that
-// compaction moves) into it. Nothing here makes a shard exist: its seal in the small lane does.
-// Control loop.
+// The write path for shards of several slices (the "large lane"). Each slice is a record of whole
+// blocks, and a shard's records form contiguous extents in large segment files. `LargeLane`
+// allocates the extents, `LargeWrite` streams one shard into them (or the part of one that
+// compaction moves), and `WriteTurns` schedules the writes on a hard disk. The shard exists only
+// once its seal record, which lists the extents, is durable in a small segment. It runs on the
+// control loop.
 #pragma once
 
 #include <atomic>
@@ -19,14 +21,16 @@ namespace hamster::shards {
 
 class LargeWrite;
 
-// The order of the writes of all shards. On a hard disk they take turns: one shard is written in a
-// long run while the slices of the others gather, and shards that end together share one sync.
-// Then one write runs at a time: those of several threads would overtake each other.
-// Invariant: while a shard waits in the line, a write is in flight, whose end serves the line.
+// Schedules the writes of all large shards. On a hard disk they take turns, to avoid seeks: one
+// shard is written in a long run while the slices of the others are buffered, and shards that end
+// together share one fsync. Only one write runs at a time then, since writes from several threads
+// would be reordered. Invariant: while a shard waits in the queue, a write is in flight, whose
+// completion calls serve().
 class WriteTurns {
   public:
     static constexpr std::size_t kMostQueued = 64 * std::size_t{kMaxSpan};  // bytes of one shard
-    // One turn of all who wait. Well below the time after which a body gives up a disk.
+    // The time in which every waiting shard gets one turn. It is well below the timeout after which
+    // the writer of an object gives up on a disk.
     static constexpr runtime::Micros kRound = std::chrono::milliseconds(500);
 
     explicit WriteTurns(Core* core) : core_(core) {}
@@ -35,6 +39,7 @@ class WriteTurns {
     void note_device(const runtime::File* file) {
         is_slow_ = runtime::is_on_slow_device(file).value_or(core_->is_rotational);
     }
+    // Whether shards take turns, which they do only on a slow device.
     [[nodiscard]] bool are_taken() const { return is_slow_ && rate_ < kFastestRate; }
     // Whether the disk can write in one round what has gathered.
     [[nodiscard]] bool has_room() const;
@@ -43,9 +48,10 @@ class WriteTurns {
     void serve();
     void begin_write();
     void end_write(std::uint64_t bytes);
-    // Before the last sync of a shard of so many bytes: waits a little for those that end soon.
+    // Call it before the last fsync of a shard of so many bytes. It waits briefly for shards that
+    // end soon, so that they share the fsync.
     runtime::Task<void> await_company(std::uint64_t bytes);
-    // A shard is whole, and waits for its last writes; and these have ended.
+    // These enclose the time in which a complete shard waits for its last writes.
     void begin_drain() { ++draining_; }
     void end_drain();
 
@@ -58,7 +64,7 @@ class WriteTurns {
     std::optional<runtime::Time> turn_begun_;
     std::size_t in_flight_ = 0;     // writes
     std::size_t draining_ = 0;      // shards
-    std::uint64_t departures_ = 0;  // from await_company(): one takes all others along
+    std::uint64_t departures_ = 0;  // returns from await_company(); one releases all waiters
     runtime::Signal changed_;
     std::uint64_t rate_ = 150;  // bytes per microsecond while writes are in flight
     runtime::Time counted_until_;
@@ -75,8 +81,8 @@ class LargeLane {
         std::uint64_t offset = 0;
         std::uint64_t length = 0;
     };
-    // Room for `least` bytes at least, `want` if the segment has it, in multiples of `least`. The
-    // segment is pinned for the caller. kNoSpace, kIo.
+    // Reserves at least `least` bytes, and up to `want` if the segment has them, in multiples of
+    // `least`. The segment is pinned for the caller. Fails with kNoSpace or kIo.
     runtime::Task<Result<Room>> reserve(std::uint64_t least, std::uint64_t want);
 
     WriteTurns turns;
@@ -110,9 +116,9 @@ class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
 
     // The next slice; `hash` is what its header will say. Waits while too much is in flight.
     runtime::Task<Result<void>> add(base::Buffer slice, std::uint64_t hash);
-    // Everything added is durable; what was reserved and not used is given back.
+    // Makes everything that was added durable, and releases unused reserved space.
     runtime::Task<Result<void>> drain();
-    // The seal is in the index (or failed, and give_up() was called): lets go of the segments.
+    // Unpins the segments. Call it once the seal record is in the index; give_up() calls it too.
     void unpin();
     // Frees everything written. Nothing may be in flight.
     void give_up();

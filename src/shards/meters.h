@@ -1,4 +1,6 @@
-// What the store counts. Written by the control loop (corrupt slices by any), read by any.
+// The metrics of one disk's shard store. It keeps the store's own totals for Store::stats(), and
+// adds them to the gauges that all stores of the node share. The control loop writes them, except
+// that any loop may count a corrupt slice. Any loop may read them.
 #pragma once
 
 #include <atomic>

@@ -1,9 +1,13 @@
-// The sum of the shards of each partition, in memory and in rows of the index. Invariant: while
-// are_known(), each is the sum of that partition's rows of shards. Both change in one batch.
+// Keeps a digest (`ShardSum`) of the shards that this disk holds in each partition, a group of
+// blobs that is placed as a whole. With it, a partition can be compared with the metadata without
+// listing its shards. The digests are in memory and in rows of the index. Invariant: while
+// are_known(), each matches the index rows of its partition's shards, because both change in one
+// batch.
 //
-// An older release changes shards and not their sums. But no shard comes or goes without a change
-// in the row of its segment. So one row, the stamp, ties the sums to the rows of the segments.
-// Control loop; at a start, any one thread.
+// An older release changes shards without updating the digests, but every such change also changes
+// the row of a segment. So one more row, the stamp, holds a checksum over the digests and the
+// segment rows, and reveals stale digests. It is used on the control loop, and during a start by
+// any one thread.
 #pragma once
 
 #include <cstdint>

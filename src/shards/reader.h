@@ -1,4 +1,7 @@
-// Reads and verifies slices. Any loop.
+// The read path of the shard store. It looks up where a slice (a piece of a shard, up to 256 KiB)
+// lies, reads its record from the segment file, and verifies both the checksum and the address in
+// the record's header. It takes no lock against compaction: if the slice moves meanwhile, the read
+// is retried. Any loop may call it.
 #pragma once
 
 #include "shards/core.h"
@@ -8,7 +11,7 @@ namespace hamster::shards {
 // Where one slice lies.
 struct SlicePlace {
     std::uint32_t segment = 0;
-    std::uint64_t epoch = 0;  // 0: not known (small lane), any
+    std::uint64_t epoch = 0;  // the segment's generation; 0 for small segments: any
     std::uint32_t offset = 0;
     std::uint32_t length = 0;
     Lane lane = Lane::kSmall;
@@ -17,10 +20,11 @@ struct SlicePlace {
 };
 // nullopt: the shard has no such slice.
 std::optional<SlicePlace> locate(const Row& row, std::uint32_t stripe);
-// The record that makes the shard exist.
+// Locates the commit record, which makes the shard exist.
 SlicePlace locate_home(const Row& row);
 
-// A slice and up to `more` behind it, as far as they lie in a row. Empty if it is alone.
+// The range to read ahead: a slice and up to `more` after it, as far as they are contiguous. It is
+// empty if no slice follows.
 runtime::FileRange locate_run(const Row& row, std::uint32_t stripe, std::uint32_t more);
 
 struct SliceRead {
@@ -29,18 +33,18 @@ struct SliceRead {
     bool header_ok = false;  // intact, and of this record and place
     bool payload_ok = false;
 };
-// Reads the record once, from the open file of its segment. Damage is told by the flags; kIo by the
-// result.
+// Reads the record once, from the open file of its segment. Damage is reported in the flags, and a
+// device error as kIo.
 runtime::Task<Result<SliceRead>> read_record(OpenFile file, std::shared_ptr<const Segment> segment,
                                              SlicePlace place, ShardId id, std::uint32_t stripe,
                                              runtime::FileRange ahead = {});
 
-// The verified payload. What the index says may go stale while the file is read (the slice was
-// moved, the file recycled or deleted): then it looks again. kNotFound, kCorrupt (counted, logged),
-// kIo; kUnavailable: its file cannot be opened now.
+// Returns the verified payload. It retries if the index entry goes stale during the read, because
+// the slice was moved or the file recycled or deleted. Fails with kNotFound, kCorrupt (counted and
+// logged), kIo, or kUnavailable if the file cannot be opened now.
 runtime::Task<Result<base::Buffer>> read_slice(Core* core, ShardId id, std::uint32_t stripe,
                                                Ahead ahead);
-// The same of the record that makes the shard exist.
+// The same for the shard's commit record.
 runtime::Task<Result<base::Buffer>> read_home(Core* core, ShardId id);
 
 }  // namespace hamster::shards

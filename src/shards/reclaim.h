@@ -1,7 +1,8 @@
-// Gives space back, in the background: punches what removed shards left in large segments,
-// recycles dead small segments, deletes dead large ones. An index without the shards is made
-// durable first, so that a crash does not leave rows that point at reclaimed space.
-// Control loop.
+// Frees the disk space of removed shards in the background. It punches holes where they lay in
+// large segment files. Segments without live records ("dead" ones) are recycled if they are small,
+// and otherwise deleted. It flushes the index first, so that a crash does not bring back rows that
+// point at reclaimed space; only a disk that is too full for the flush is reclaimed without it. It
+// runs on the control loop.
 #pragma once
 
 #include <vector>
@@ -22,18 +23,19 @@ class Reclaimer {
 
     // Ranges that a committed Change freed (their rows are written), or found by recovery.
     void add(std::vector<Hole> holes);
-    // A segment may have died.
+    // Notes that a segment may have lost its last live record.
     void note_death() { dirty_ = true; }
     void note_removals(std::size_t shards) { removals_ += shards; }
     [[nodiscard]] bool has_work() const { return dirty_ || !holes_.empty(); }
     [[nodiscard]] std::uint64_t pending_bytes() const { return pending_bytes_; }
     // One round: everything that is pending now.
     runtime::Task<void> run();
-    // Flushes the index; the failure is logged and answered.
+    // Flushes the index. A failure is logged and returned.
     runtime::Task<Result<void>> flush();
 
     // A dead small segment to put to use again; nullptr: none.
     SegmentRef take_recyclable();
+    // Returns a segment whose recycling has failed. It will be deleted.
     void give_back(SegmentRef segment);
 
   private:

@@ -1,6 +1,8 @@
-// The on-disk record of a segment: an 80-byte header and a payload. Pure; any thread.
-// Format: docs/formats/segments.md. The header names its own address (segment, epoch, offset) and
-// carries the payload's hash, so stale, misdirected and damaged bytes all fail verification.
+// The on-disk format of the records in a segment file, the append-only file into which shards are
+// packed. A record is an 80-byte header and a payload. The header contains its own address
+// (segment, generation, offset) and the payload's hash, so stale, misdirected and damaged bytes all
+// fail verification. The functions are pure and thread-safe. The format is in
+// docs/formats/segments.md.
 #pragma once
 
 #include <cstdint>
@@ -21,8 +23,9 @@ inline constexpr std::uint32_t kHeaderBytes = 80;
 // Where records begin: two copies of the segment's own header, one block each, come first.
 inline constexpr std::uint32_t kSegmentStart = 2 * base::kBlock;
 
-// Small: whole shards and seals, packed, header before payload. Large: one slice per record in
-// whole blocks, header behind the payload, so that a read lands in the caller's buffer.
+// The two kinds of segment. A small one packs whole small shards and seal records, each with the
+// header before the payload. A large one has one slice per record, in whole blocks, with the header
+// after the payload, so that a read lands directly in the caller's buffer.
 enum class Lane : std::uint8_t { kSmall = 1, kLarge = 2 };
 
 enum class Kind : std::uint8_t {
@@ -78,7 +81,8 @@ struct Extent {
     bool operator==(const Extent&) const = default;
 };
 
-// What a seal says, and the index repeats.
+// The size and the extents of a large shard. Its seal record holds them, and the index repeats
+// them.
 struct Geometry {
     std::uint64_t bytes = 0;        // payload of the shard
     std::uint32_t slice_bytes = 0;  // of every slice but the last
@@ -90,7 +94,7 @@ struct Geometry {
     [[nodiscard]] std::uint32_t slice_length(std::uint64_t stripe) const;
     // Bytes extents[i] takes in its segment; `first_stripe` is its first slice.
     [[nodiscard]] std::uint64_t extent_span(std::size_t i, std::uint64_t first_stripe) const;
-    // Sizes fit each other: what decoding accepts.
+    // Whether the sizes are consistent. Decoding accepts nothing else.
     [[nodiscard]] bool is_sound() const;
 };
 

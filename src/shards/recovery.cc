@@ -312,8 +312,9 @@ std::optional<std::uint64_t> Recovery::epoch_without_header(SegmentName name,
     const bool is_in_doubt = name.lane == Lane::kSmall && head.has_bad_blocks && !head.first_record;
     if (is_in_doubt) in_doubt_.push_back(name.id);
     if (has_row) return state->second.epoch;
-    // The start that can read the true one takes the file for recycled, and replays all of it.
-    // With an epoch that can be guessed, a client's bytes could pose as records.
+    // A later start that can read the true generation treats the file as recycled, and replays all
+    // of it. The substitute is random, because with a guessable generation a client's bytes could
+    // pose as records.
     if (is_in_doubt) return core_->world->random.next();
     return std::nullopt;
 }
@@ -331,7 +332,7 @@ bool Recovery::is_retired(const Segment& segment, const SegmentRow& row) const {
            row.end > kSegmentStart;
 }
 
-// A small segment of another epoch was recycled; large ones never are.
+// A small segment of another generation was recycled; large ones never are.
 Result<void> Recovery::check_missing() const {
     std::uint64_t missing = 0;
     std::string first;

@@ -1,8 +1,11 @@
-// Start-up: opens the index and the segments, replays what the segments hold beyond the index,
-// and leaves every old segment sealed; an index that is missing or damaged is rebuilt from the
-// segments. Segments that the index needs and that are not there stop it: most likely a disk is not
-// mounted, and dropping their rows would be final. Unreadable sectors do not stop it (unread.h).
-// Control loop, before anything else of this store runs: so a step may also run on the pool.
+// Crash recovery of a shard store. It opens the index and the segment files, replays the records
+// that the index lacks, and seals every existing segment against further appends. An index that is
+// missing or damaged is rebuilt from the segments.
+//
+// It fails if segments that the index refers to are missing: most likely a disk is not mounted, and
+// dropping their rows would be irreversible. Unreadable sectors do not stop it (see unread.h). It
+// runs on the control loop before anything else of this store, so a step may also run on the thread
+// pool.
 #pragma once
 
 #include <map>
@@ -72,11 +75,12 @@ class Recovery {
     std::uint64_t replayed_ = 0;
     Unread unread_{core_};
     std::vector<Hole> holes_;              // as the index has them
-    std::vector<std::uint32_t> in_doubt_;  // small segments whose epoch cannot be read
-    std::map<std::uint32_t, SegmentFileRef> without_epoch_;  // large ones: a seal may tell it
-    std::map<std::uint32_t, SegmentRow> states_;             // as the index has them
-    std::map<std::uint32_t, SegmentRef> opened_;             // files found
-    std::map<std::uint32_t, std::uint64_t> size_;            // of those files
+    std::vector<std::uint32_t> in_doubt_;  // small segments whose generation cannot be read
+    // large ones; a seal record may supply it
+    std::map<std::uint32_t, SegmentFileRef> without_epoch_;
+    std::map<std::uint32_t, SegmentRow> states_;   // as the index has them
+    std::map<std::uint32_t, SegmentRef> opened_;   // files found
+    std::map<std::uint32_t, std::uint64_t> size_;  // of those files
 };
 
 }  // namespace hamster::shards

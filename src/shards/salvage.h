@@ -1,4 +1,6 @@
-// Reads what can be read of a file with unreadable sectors. Any loop.
+// Reads as much as possible of a segment file that has unreadable sectors. A read that fails is
+// retried once, and then repeated block by block, so that one bad sector does not cost the records
+// around it. Recovery, compaction and the scrub read segments through it. Any loop may call it.
 #pragma once
 
 #include <cstddef>
@@ -11,8 +13,8 @@ namespace hamster::shards {
 
 using BadBlocks = std::set<std::uint64_t>;  // their offsets in one file
 
-// As File::read(), but blocks that answer kIo read as zeros and are added to `bad`. Those that are
-// in it are not tried again. `offset` is a multiple of kBlock.
+// Like File::read(), but blocks that fail with kIo read as zeros and are added to `bad`. Blocks
+// that are in it already are not tried again. `offset` is a multiple of kBlock.
 runtime::Task<Result<std::size_t>> salvage(runtime::File* file, std::uint64_t offset,
                                            base::MutableBytes out, BadBlocks* bad);
 

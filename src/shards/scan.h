@@ -1,8 +1,9 @@
-// Finds the records of a small segment in its bytes. Pure; any thread.
-// Records are packed inside a group write; group writes start on block boundaries. Whatever does
-// not verify (padding, a torn tail, damage, the file's previous use) is passed over, and the scan
-// takes up again at the next header. A header counts only with its own address and the
-// segment's random epoch in it, so payload bytes and stale bytes are never taken for records.
+// Parses the records of a small segment (a file of packed small shards) from its bytes, without the
+// index. Records are packed inside a group commit, and each group starts on a block boundary.
+// Whatever does not verify (padding, a torn tail, damage, data from before the file was recycled)
+// is skipped, and the scan resumes at the next header. A header counts only if it contains its own
+// address and the segment's random generation, so payload bytes and stale bytes are never taken for
+// records. The function is pure and thread-safe; `Window` does the I/O for it.
 #pragma once
 
 #include <cstdint>

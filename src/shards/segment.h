@@ -1,6 +1,8 @@
-// Segments: the append-only files that shards are packed in, and the table of all of them.
-// A Segment's identity and file may be used from any loop; its bookkeeping belongs to the control
-// loop.
+// Segments are the append-only files into which a shard store packs its shards. Small segments hold
+// whole small shards and commit records, and large ones hold the slices of large shards. This
+// header has the in-memory state of a segment, the table of all segments, and the functions that
+// create and recycle their files. Any loop may use a segment's identity and file, but its counters
+// belong to the control loop.
 #pragma once
 
 #include <algorithm>
@@ -27,27 +29,28 @@ struct Segment {
 
     const std::uint32_t id;
     const Lane lane;
+    // Random, and new each time that the file is put to use, so that old records do not verify.
     const std::uint64_t epoch;
     const SegmentFileRef file;  // Files opens it
 
     // Control loop only, from here on.
-    // Of the segment that a lane writes to, or will next: open as long as there may be more to
-    // write, so that a write never fails for want of a descriptor.
+    // Set for the segment that is appended to, or will be next. It keeps the file open, so that a
+    // write never fails for lack of a descriptor.
     OpenFile writing;
     std::uint64_t end = kSegmentStart;  // records lie below; small lane: scanned and indexed
     std::uint64_t disk = 0;             // bytes allocated
     std::uint64_t live = 0;             // bytes of records the index points at
-    std::uint64_t records = 0;          // of them, homes of shards
+    std::uint64_t records = 0;          // number of shards whose commit record is here
     std::uint64_t last_sequence = 0;
     std::uint64_t syncs_begun = 0;  // by Core::sync(), one at a time
     std::uint64_t syncs_ended = 0;
-    std::optional<bool> is_sparse;  // as its header says, once that was asked
+    std::optional<bool> is_sparse;  // from its header; nullopt until that is read
     Code poisoned_by = Code::kIo;
     std::uint32_t pins = 0;  // unfinished writers with an extent here; unread.h
-    bool sealed = false;     // gives no more room; large: reserved extents are still filled
+    bool sealed = false;     // takes no new records; reserved extents are still filled
     bool poisoned = false;   // a write failed: never written again
-    bool dying = false;      // dead, and on its way to recycling or deletion
-    bool stuck = false;      // compaction met damage it must not pass over
+    bool dying = false;      // has no live record, and awaits recycling or deletion
+    bool stuck = false;      // is damaged, so it is neither compacted nor recycled
 };
 using SegmentRef = std::shared_ptr<Segment>;
 
@@ -73,9 +76,9 @@ class SegmentTable {
     Map map_;  // changed under mutex_
 };
 
-// Tells when readers that go through segments roughly in order are served better by reading a whole
-// stretch: after as many reads in it as take the same time. So few, scattered reads stay small.
-// Any loop.
+// Decides on read-ahead for readers that go through the segments roughly in order. It reads a whole
+// stretch once the stretch has had so many single reads as would take the same time, so few,
+// scattered reads stay small. Any loop may use it.
 class Sweep {
   public:
     static constexpr std::uint64_t kStretchBytes = 4 << 20;
@@ -114,7 +117,7 @@ class Sweep {
 runtime::Task<Result<SegmentRef>> create_segment(runtime::World* world, Files* files,
                                                  SegmentName name, std::uint64_t prewrite,
                                                  std::uint64_t sequence);
-// Puts a dead small segment to use again under a new epoch.
+// Reuses the file of a dead small segment under a new generation.
 runtime::Task<Result<SegmentRef>> recycle_segment(runtime::World* world, Files* files,
                                                   SegmentRef old, std::uint64_t sequence);
 
@@ -122,8 +125,8 @@ runtime::Task<Result<SegmentRef>> recycle_segment(runtime::World* world, Files* 
 struct SegmentHead {
     // The intact copy of its own header; of two different ones the younger.
     std::optional<Header> header;
-    // Only without that, in the small lane: the header of the first record, which has the epoch
-    // too. Further on, a client's bytes could pose as one.
+    // Set only without that, in a small segment: the header of the first record, which has the
+    // generation too. Later records are not used, because a client's bytes could pose as one.
     std::optional<Header> first_record;
     bool has_bad_blocks = false;
 };

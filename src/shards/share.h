@@ -1,5 +1,6 @@
-// What one store may use of the memory and the files that all stores of a node have. Each has its
-// own part, so that one whose disk hangs keeps nothing from the others. Pure.
+// Divides a node's budgets of memory and open files among its shard stores, of which there is one
+// for each disk. Each store gets a fixed part instead of drawing from a common pool, so that a
+// store whose disk hangs cannot starve the others. The function is pure.
 #pragma once
 
 #include <algorithm>

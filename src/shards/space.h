@@ -1,5 +1,8 @@
-// When to refuse new shards for lack of space, and when to take them again. Control loop;
-// is_full() from any.
+// Tracks the free space of a shard store's disk, and decides when new shards are refused. The store
+// counts as full when the free space falls below the reserve, when an allocation has failed, or
+// when the index cannot be written. It accepts shards again only with some margin, so that the
+// state does not flap. is_full() may be called from any thread, and the rest only on the control
+// loop.
 #pragma once
 
 #include <atomic>
@@ -20,14 +23,16 @@ class Space {
     [[nodiscard]] bool is_full() const { return full_; }
     // Full, or less than twice the reserve is free.
     [[nodiscard]] bool is_short() const { return full_ || is_near_reserve_; }
-    // Asks the disk again, if 100 ms have passed or more than a MiB was taken since the last time.
+    // Queries the free space again if 100 ms have passed, or a MiB was written, since the last
+    // time. `taken` is the size of the next write.
     void refresh(std::uint64_t taken = 0);
     void set_reserve(std::uint64_t bytes) { reserve_ = bytes; }
     // The disk refused an allocation.
     void ran_out();
-    // A prepared segment became free for reuse: room without asking the disk.
+    // A preallocated segment has become reusable, so there is space without a new allocation.
     void gained();
-    // After a flush that found no space the index takes no rows, also if the disk has space again.
+    // Reports whether the index accepts writes. After a flush that found no space it may refuse
+    // them, even if the disk has space again.
     void note_index(bool takes_rows);
 
   private:

@@ -16,8 +16,8 @@ namespace hamster::shards {
 namespace {
 
 constexpr runtime::Micros kTick = std::chrono::milliseconds(100);
-// Freed space waits for company, because each round flushes the index; unless there is much of it
-// or the disk is full.
+// Freed space is reclaimed in batches, because each round flushes the index. It is reclaimed sooner
+// if there is much of it, or the disk is full.
 constexpr runtime::Micros kReclaimEvery = std::chrono::seconds(1);
 constexpr std::uint64_t kReclaimBytes = 64 << 20;
 // Small segments begun since the last index flush: bounds what a restart must scan.

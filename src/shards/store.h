@@ -1,7 +1,12 @@
-// One disk's shard store: verified slices, packed into append-only segments.
-// Durable when a call returns; every slice is verified on every read, its address included.
-// The index (kv) is derived: lost or stale, it is rebuilt by scanning. Formats:
-// docs/formats/segments.md. Methods may be called from any loop of the node.
+// The shard store of one disk: the interface through which the rest of the node writes, reads and
+// removes shards. A shard is one erasure-coded piece or copy of a blob, identified by the blob's id
+// and its slot (its number in the code). It consists of slices of up to 256 KiB, which are packed
+// into append-only segment files.
+//
+// A shard is durable when put() or Writer::finish() returns. Every read verifies the slice's
+// checksum and address. The index is derived data, and is rebuilt from the segments if it is lost
+// or stale. Any loop of the node may call the methods, unless they say otherwise. The formats are
+// in docs/formats/segments.md.
 #pragma once
 
 #include <algorithm>
@@ -38,7 +43,8 @@ enum class Mode : std::uint8_t {
     kReplace,  // it is read until the new one is finished, which then takes its place in one step
 };
 
-// What a reader is going to read next. A hard disk fetches it now, while its head is there.
+// A read-ahead hint: what the caller will read next. A hard disk fetches it now, without another
+// seek.
 struct Ahead {
     static constexpr std::uint32_t kLongestRun = 64;  // slices; a seek adds a fourteenth to them
 
@@ -46,7 +52,8 @@ struct Ahead {
     bool neighbours = false;   // the shards that were written at about the same time
     bool operator==(const Ahead&) const = default;
 
-    // For slice `at` of `count` that are read in order: the first of each `run` names the others.
+    // The hint for slice `at` of `count` that are read in order. The first slice of each `run`
+    // requests the rest of that run.
     static Ahead in_runs(std::uint32_t at, std::uint32_t count, std::uint32_t run) {
         return {.slices = at % run == 0 ? std::min(run, count - at) - 1 : 0};
     }
@@ -76,8 +83,9 @@ struct Options {
     bool is_read_only = false;
 };
 
-// For an index on another drive than its segments. It is rebuilt if it does not fit them: when it
-// has changed its place, or one of the two was set back. If that drive fails, open the store anew.
+// Places the index on another drive than its segments. It is rebuilt if it does not match them:
+// when it has moved, or one of the two drives was rolled back. If that drive fails, open the store
+// again.
 struct IndexPlace {
     runtime::Disk* disk = nullptr;  // outlives the store; null: beside the segments
     std::string dir;                // on `disk`, of this store alone; made if absent
@@ -109,16 +117,16 @@ struct SegmentShards {
     // Of a small segment, which was read.
     std::uint64_t read_bytes = 0;
     std::vector<ShardInfo> sound{};     // small shards that verify, removed ones too
-    std::vector<ShardInfo> doubtful{};  // shards whose home should lie here and did not verify
+    std::vector<ShardInfo> doubtful{};  // shards whose commit record here did not verify
 };
 
 // Of a blob whose shards have this size. It is the same for all slots.
 std::uint64_t hash_of_shards(const base::BlobId& blob, std::uint64_t bytes, std::uint32_t slices);
 
-// Stands for a set of shards with their sizes. Sums can be added and subtracted, so whoever changes
-// a set keeps its sum without reading it. Two sets with the same sum are the same, but for one
-// chance in 2^60: blob ids are random, and no client chooses them. Stored:
-// docs/formats/segments.md.
+// An order-independent digest of a set of shards with their sizes. Digests can be added and
+// subtracted, so one can be kept up to date without reading the set. Different sets collide with a
+// chance of one in 2^60, since blob ids are random and no client chooses them. The stored form is
+// in docs/formats/segments.md.
 struct ShardSum {
     std::uint64_t shards = 0;
     std::uint64_t hash = 0;
@@ -173,9 +181,9 @@ class Store {
     // file cannot be opened now, which says nothing about the slice.
     virtual runtime::Task<Result<base::Buffer>> read(ShardId id, std::uint32_t stripe,
                                                      Ahead ahead = {}) = 0;
-    // Reads and verifies the record that makes the shard exist: what a scrub must look at beside
-    // the slices, because a lost index is rebuilt from it. kNotFound, kCorrupt (counted and
-    // logged), kIo, kUnavailable.
+    // Reads and verifies the shard's commit record, which makes it exist. A scrub must check it
+    // besides the slices, because a lost index is rebuilt from it. Fails with kNotFound, kCorrupt
+    // (counted and logged), kIo or kUnavailable.
     virtual runtime::Task<Result<void>> verify_home(ShardId id) = 0;
     // Idempotent: absent shards are fine. Space is reclaimed in the background. Works on a full
     // disk.
@@ -185,8 +193,8 @@ class Store {
     // Up to `limit` finished shards in id order, starting after `after` (nullopt: the first).
     [[nodiscard]] virtual Result<std::vector<ShardInfo>> list(std::optional<ShardId> after,
                                                               std::size_t limit) const = 0;
-    // find() and list() block while the disk reads. These four never block a loop on a guarded
-    // drive.
+    // find() and list() block while the disk reads. The next four never block a loop on a drive
+    // that is guarded against hanging.
     virtual runtime::Task<Result<std::optional<ShardInfo>>> look_up(ShardId id) = 0;
     virtual runtime::Task<Result<std::vector<ShardInfo>>> page(std::optional<ShardId> after,
                                                                std::size_t limit) = 0;
@@ -196,21 +204,21 @@ class Store {
     virtual runtime::Task<Result<std::vector<ShardInfo>>> shards_of(std::vector<BlobId> blobs) = 0;
     // As find(), but kUnavailable where it would have to wait for the drive.
     [[nodiscard]] virtual Result<std::optional<ShardInfo>> peek(ShardId id) const = 0;
-    // Of the first segment with a number of `from` or more; nullopt: there is none. Small segments
-    // count only below `small_below`. A pass from 0 meets each shard and seal that is there all the
-    // time, except those in the small lane that a compaction verifies meanwhile.
+    // Lists the first segment with a number of `from` or more, or returns nullopt. Small segments
+    // count only below `small_below`. A pass from 0 visits each shard and seal record that exists
+    // throughout, except those in small segments that a compaction verifies meanwhile.
     virtual runtime::Task<Result<std::optional<SegmentShards>>> list_segment(
         std::uint32_t from, std::uint32_t small_below = UINT32_MAX) = 0;
     // The number that the next new segment gets. Control loop.
     [[nodiscard]] virtual std::uint32_t next_segment() const = 0;
-    // Of the shards that list() would name in the partition now. Reads nothing. Control loop.
+    // The digest of the partition's shards. It needs no I/O. Control loop only.
     [[nodiscard]] virtual ShardSum sum_of(std::uint16_t partition) const = 0;
     // Options::stores has changed. Control loop.
     virtual void share_among(std::size_t stores) = 0;
     // Options::reserve_bytes has changed. Control loop.
     virtual void keep_free(std::uint64_t bytes) = 0;
-    // Up to `limit` shards that a start or a compaction has found cut off, unreadable or damaged,
-    // each once. Whether anybody needs them is not known here. Control loop.
+    // Returns up to `limit` shards that recovery or compaction has found truncated, unreadable or
+    // damaged, each once. The store does not know whether they are still needed. Control loop only.
     virtual std::vector<ShardId> take_damaged(std::size_t limit) = 0;
     // Rewrites at most one sparse segment; false when there was none. Driven by the reconciler.
     virtual runtime::Task<Result<bool>> compact_one() = 0;

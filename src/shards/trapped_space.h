@@ -1,7 +1,7 @@
-// Finds large segments whose holes have freed nothing: btrfs frees a range that was allocated at
-// once only as a whole. Older releases made such segments, and so does a copy from another kind of
-// file system. Compaction moves their shards into sparse segments. Control loop; one call at a
-// time.
+// Finds large segment files in which hole punching has freed nothing. That happens on btrfs, which
+// frees a preallocated range only as a whole. Such segments come from older releases, or from a
+// copy from another kind of file system. Compaction then moves their shards into sparse segments.
+// It runs on the control loop, one call at a time.
 #pragma once
 
 #include <cstdint>
@@ -22,8 +22,9 @@ class TrappedSpace {
     runtime::Task<void> read_headers();
 
     Core* core_;
-    // Snapshots keep what a rewrite frees, and rewriting all would fill the disk. So the next one
-    // waits until more is free than before the last, or until this time.
+    // File system snapshots retain what a rewrite frees, so rewriting all segments could fill the
+    // disk. The next rewrite therefore waits until more is free than before the last one, or until
+    // this time.
     std::uint64_t free_before_ = 0;
     runtime::Time waits_until_{INT64_MIN};
 };

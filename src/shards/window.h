@@ -1,4 +1,6 @@
-// Walks the records of a small segment's file, a bounded window at a time. Control loop.
+// Iterates over the records of a small segment file (packed small shards), without the index. It
+// reads the file 1 MiB at a time, skips whatever does not verify (see scan.h), and treats
+// unreadable blocks as zeros. Recovery, compaction and the scrub use it, on the control loop.
 #pragma once
 
 #include <optional>
