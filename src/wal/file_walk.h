@@ -1,5 +1,7 @@
-// Feeds the files of a log to a Replay (recovery.h), block by block where the device fails. It
-// changes nothing. Private to the room.
+// Reads the files of a write-ahead log in order, and feeds their bytes to a `Replay` (recovery.h),
+// which decides what the log contains. Where a read fails it continues block by block, so that only
+// the unreadable blocks are missing. It changes nothing on disk. Opening and salvaging a log both
+// use it; it is private to this module.
 #pragma once
 
 #include <cstdint>
@@ -17,8 +19,9 @@ struct WalkedFile {
     bool has_trailer = false;
 };
 
-// `epochs`: ascending. `file_bytes`: of files that do not say it. A file whose header is damaged is
-// left out. The caller asks Replay::check_end().
+// `epochs` are the numbers of the files, ascending. `file_bytes` is the size of files whose header
+// does not state one. A file whose header is damaged is left out. The caller must call
+// Replay::check_end() afterwards.
 runtime::Task<Result<std::vector<WalkedFile>>> walk_files(runtime::Disk* disk, std::string dir,
                                                           std::vector<std::uint64_t> epochs,
                                                           std::uint64_t file_bytes, Replay* replay);

@@ -1,7 +1,8 @@
-// The files of one log directory: naming, making the next one, recycling the oldest.
-// Names: <epoch, 16 hex digits>.wal is part of the log; .free waits to be recycled; .new is being
-// made and is removed when found. Directory changes are made one at a time, oldest file first, each
-// durable before the next, so that a crash never leaves a hole in the numbering.
+// Manages the files in the directory of a write-ahead log: it recovers them when the log opens,
+// preallocates the next one, and recycles the oldest. A file named <number in 16 hex digits>.wal is
+// part of the log, a .free file waits to be reused, and a .new file is being created and is removed
+// when found. Directory changes are made one at a time, oldest file first, each durable before the
+// next, so that a crash never leaves a gap in the numbering. It is private to this module.
 #pragma once
 
 #include <cstdint>
@@ -23,20 +24,22 @@ struct LogFile {
     std::uint64_t size = 0;   // as far as it can be used
     bool has_groups = false;  // at least one group is durable in it
     std::unique_ptr<runtime::File> file;
-    std::string_view flaw{};  // what is wrong at `size`, a literal; empty: it ends there
+    std::string_view flaw{};  // a literal that says what is wrong at `size`; empty: nothing
 };
 
 std::string file_name(std::uint64_t epoch);  // without the directory
 std::optional<std::uint64_t> epoch_of(std::string_view name);
 
-// Durably says at `offset`, behind its groups, whether the log goes on in the next file.
+// Durably writes (`is_left`) or erases the trailer at `offset`, after the file's groups. It says
+// that the log continues in the next file.
 runtime::Task<Result<void>> set_trailer(const LogFile* file, std::uint64_t offset, bool is_left);
 
-// Durably says that the groups up to `number`, which end at `end`, are whole.
+// Durably writes the sync mark, which says that the groups up to `number`, ending at `end`, are
+// complete.
 runtime::Task<Result<void>> set_receipt(const LogFile* file, std::uint64_t end,
                                         std::uint64_t number);
 
-// What opening found. `files` have contiguous epochs; the last may be prepared but unused.
+// What opening found. `files` have consecutive numbers; the last may be prepared but unused.
 struct Recovered {
     Replay replay;
     std::vector<std::shared_ptr<LogFile>> files;
@@ -55,12 +58,14 @@ class Files {
     runtime::Task<Result<std::shared_ptr<LogFile>>> make(std::uint64_t epoch);
     // Takes a file out of the log: kept for reuse, or removed when enough are.
     runtime::Task<Result<void>> recycle(std::uint64_t epoch);
-    // The same for one with a flaw. The last such file stays, so that no other gets its sectors.
+    // The same for a damaged file. The last such file is kept under another name, so that no other
+    // file gets its bad sectors.
     runtime::Task<Result<void>> retire(std::uint64_t epoch);
 
   private:
     runtime::Task<Result<void>> make_dirs();
-    // Epochs of the log's files in order; removes leftovers and remembers free files.
+    // Returns the numbers of the log's files in order. It removes leftovers and remembers free
+    // files.
     runtime::Task<Result<std::vector<std::uint64_t>>> take_inventory();
     runtime::Task<Result<Recovered>> recover(std::vector<std::uint64_t> epochs);
     runtime::Task<Result<std::unique_ptr<runtime::File>>> blank_file(std::string name);

@@ -1,9 +1,11 @@
-// The bytes of a log file: pure encoding and decoding, no I/O. docs/formats/wal.md.
+// Encodes and decodes the files of the write-ahead log, without I/O. The format is in
+// docs/formats/wal.md.
 //
-// A file is one header block and then groups. A group is what one durable write carried: it begins
-// on a block boundary, holds whole records, and is the unit that can be torn. Every checksum is
-// seeded with the file's epoch and random salt and with the offset, so neither a record of the
-// file's earlier life, nor one written to the wrong place, nor bytes a client chose can pass.
+// A file is one header block followed by groups. A group is the content of one durable write (group
+// commit): it begins on a block boundary, holds whole records, and is the unit that can be torn.
+// Every checksum is seeded with the file's number, its random salt and the offset. So no stale
+// record of a recycled file, no misdirected write and no bytes that a client chose can pass
+// verification.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +24,7 @@ inline constexpr std::size_t kRecordAlign = 8;
 
 struct FileHeader {
     std::uint64_t epoch = 0;  // the file's number in the log; the first is 1, never reused
-    std::uint64_t salt = 0;   // random per life of the file
+    std::uint64_t salt = 0;   // random; new each time that the file is reused
     std::uint64_t bytes = 0;  // of the file; 0: an earlier release made it
 
     bool operator==(const FileHeader&) const = default;
@@ -34,14 +36,16 @@ void encode_file_header(const FileHeader& header, base::MutableBytes block);
 // kCorrupt when it does not verify, kUnsupported when it does but its version is not ours.
 Result<FileHeader> decode_file_header(base::Bytes block);
 
-// The block behind the last group of a file that the log has left: the next file exists.
+// The trailer is the block after the last group of a finished file. It says that the next file
+// exists.
 void encode_trailer(std::uint64_t seed, std::uint64_t offset, base::MutableBytes block);
 bool is_trailer(base::Bytes bytes, std::uint64_t seed, std::uint64_t offset);
 
-// The last block of the file in use: the groups up to this number were whole and durable.
+// The sync mark is in the last block of the current file. It says that the groups up to `number`
+// were complete and durable, so damage to them is not a torn write.
 void encode_receipt(std::uint64_t seed, std::uint64_t offset, std::uint64_t number,
                     base::MutableBytes block);
-// 0: there is none.
+// Returns the group number, or 0 if there is no sync mark.
 std::uint64_t parse_receipt(base::Bytes bytes, std::uint64_t seed, std::uint64_t offset);
 
 enum class RecordKind : std::uint32_t {

@@ -1,6 +1,8 @@
-// Reads that tell damage from other failures. What the device fails to read several times in a row
-// is kCorrupt, like wrong bytes. A file that cannot be opened is not: that may be for want of
-// descriptors or rights.
+// Reads that retry, and that distinguish damage from other failures. If the device fails a read
+// three times in a row, the error is kCorrupt, so callers handle a bad sector like a wrong
+// checksum. A file that cannot be opened is not reported as corrupt, because the cause may be a
+// lack of descriptors or permissions. The log, the Raft vote and the metadata mirrors are read this
+// way.
 #pragma once
 
 #include <cstdint>

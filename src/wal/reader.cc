@@ -1,4 +1,4 @@
-// Reading back: the other half of Writer.
+// The read path of `Writer`.
 #include <algorithm>
 #include <utility>
 

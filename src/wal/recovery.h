@@ -1,13 +1,15 @@
-// What a set of log files says, decided from their bytes alone: no I/O, so that any bytes can be
-// fed to it. The files are fed in order of epoch; each through one FileScan.
+// The recovery logic of the write-ahead log: it decides from the bytes of the files which records
+// exist, and whether any are lost. It does no I/O, so any bytes can be fed to it. The files are fed
+// in the order of their numbers, each through one `FileScan`.
 //
-// The rule: only one group is ever being written, so only the last one can be torn. A place where a
-// group should stand and none verifies is the end of the log, unless a group that was written later
-// exists, or a receipt for that one: then something acknowledged is damaged. Group numbers, which
-// count across files, tell a file that was left early from one whose last groups are gone.
+// Only one group (the records of one durable write) is ever being written, so only the last one can
+// be torn. The first position at which no group verifies is therefore the end of the log. But if a
+// later group exists, or a sync mark says that this one was complete, acknowledged data is damaged.
+// Group numbers count across files, which distinguishes a file that was ended early from one whose
+// last groups are lost.
 //
-// Only bytes that were read can show that no group stands in a place. Where they are cut off or
-// cannot be read the end is in doubt, until a later group has the next number.
+// Only bytes that were read can prove that there is no group. Where a file is truncated or
+// unreadable, the end stays in doubt until a later group has the next number.
 #pragma once
 
 #include <algorithm>
@@ -42,7 +44,7 @@ class Index {
     void add(const GroupRef& group, std::uint32_t records);  // group.first_seq == next()
     void drop_from(std::uint64_t seq);
     void reset(std::uint64_t seq);
-    // True when no record >= seq lives in a file of this epoch or an earlier one.
+    // True when no record >= seq lives in the file with this number or an earlier one.
     [[nodiscard]] bool all_below(std::uint64_t epoch, std::uint64_t seq) const;
     void forget_file(std::uint64_t epoch);  // the oldest one
 
@@ -56,12 +58,13 @@ class Index {
 class Replay {
   public:
     Replay() = default;
-    // Goes on behind damage, with a new index(). Those that have ended go to `stretches`.
+    // For salvaging: continues after damage with a new index(), and appends the finished ones to
+    // `stretches`.
     explicit Replay(std::vector<Index>* stretches) : stretches_(stretches) {}
 
     // Groups may be missing here.
     void note_doubt(std::string why);
-    // Groups are missing here. kCorrupt, unless it goes on behind damage.
+    // Groups are missing here. Fails with kCorrupt, unless it is salvaging.
     Result<void> note_damage(std::string why);
     // A part of the next group stands here.
     void note_torn(std::string where) { torn_ = std::move(where); }
@@ -86,8 +89,8 @@ class Replay {
     Index index_;
 };
 
-// Walks one file. Ask want(), read that range (fewer bytes only at the end of the file), feed() it;
-// until done().
+// Scans one file. Until done(), call want(), read that range (fewer bytes only at the end of the
+// file), and feed() it.
 class FileScan {
   public:
     // Bytes asked for at once, unless one group is longer.
@@ -104,7 +107,8 @@ class FileScan {
     void note_unreadable(std::uint64_t offset) { unreadable_.insert(offset); }
     [[nodiscard]] const std::set<std::uint64_t>& unreadable() const { return unreadable_; }
     Result<void> feed(base::Bytes bytes);
-    // Once done(): tells the replay if the end is in doubt. `whole_bytes`: the file had so many.
+    // Call it once done(). It reports to the replay if the end is in doubt. `whole_bytes` is the
+    // size with which the file was created.
     void judge_end(std::uint64_t whole_bytes);
     [[nodiscard]] bool has_trailer() const { return has_trailer_; }
 

@@ -1,4 +1,6 @@
-// Reads what is left of a log that does not open. It changes nothing.
+// Reads the intact records of a write-ahead log that is too damaged for Wal::open(). Unlike a
+// normal recovery it scans on after damage, so the records that the caller needs can be read if the
+// damage lies before them. It changes nothing on disk.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +13,8 @@ namespace hamster::wal {
 
 using VisitRecord = std::function<Result<void>(std::uint64_t, base::Bytes)>;
 
-// Visits record `after` if it is there, and those that follow it, up to the next damage. True: none
-// that follows it is missing, all damage lies before them. `file_bytes`: as in Options.
+// Visits record `after` if it exists, and those that follow it, up to the next damage. Returns true
+// if none that follows it is missing. `file_bytes` is as in Options.
 runtime::Task<Result<bool>> salvage(runtime::Disk* disk, std::string dir, std::uint64_t file_bytes,
                                     std::uint64_t after, VisitRecord visit);
 

@@ -1,6 +1,7 @@
-// Checksummed, append-only log of numbered records with group commit, on recycled, pre-written
-// files. Knows nothing of Raft: the record is bytes; sequence numbers are contiguous.
-// Belongs to one loop. Format: docs/formats/wal.md.
+// The write-ahead log: an append-only log of checksummed records, with group commit, in
+// preallocated files that are recycled. The Raft log is stored in it, but it knows nothing of Raft:
+// a record is bytes with a sequence number, and the numbers have no gaps. Records can be dropped at
+// either end. It belongs to one event loop. The format is in docs/formats/wal.md.
 #pragma once
 
 #include <cstdint>
@@ -26,10 +27,10 @@ inline constexpr std::uint64_t kMaxRecordBytes = 8ULL << 20;
 
 class Wal {
   public:
-    // Opens or creates the log in `dir` and recovers: a torn tail (a write that was never
-    // acknowledged) is dropped; whatever may have cost an acknowledged record (wrong bytes, a block
-    // that cannot be read, a file that is cut or missing) answers kCorrupt and names file and
-    // offset; files written by a newer version answer kUnsupported.
+    // Opens or creates the log in `dir`, and recovers it. A torn tail (a write that was never
+    // acknowledged) is dropped. Whatever may have cost an acknowledged record (wrong bytes, an
+    // unreadable block, a truncated or missing file) fails with kCorrupt, naming file and offset.
+    // Files of a newer version fail with kUnsupported.
     static runtime::Task<Result<std::unique_ptr<Wal>>> open(runtime::World* world, std::string dir,
                                                             Options options,
                                                             base::Metrics* metrics);
@@ -39,8 +40,8 @@ class Wal {
     // first() moves by whole files when records are dropped at the front.
     [[nodiscard]] virtual std::uint64_t first() const = 0;
     [[nodiscard]] virtual std::uint64_t next() const = 0;
-    // Where a record stands, in bytes of the log's files, from an arbitrary origin: the difference
-    // between two is what lies between them. Of next(): where the log ends.
+    // The byte position of a record, from an arbitrary origin, so only differences have a meaning.
+    // For next() it is the end of the log.
     [[nodiscard]] virtual std::uint64_t place_of(std::uint64_t seq) const = 0;
 
     // Appends one record and returns its number once it is durable. Calls that overlap share a

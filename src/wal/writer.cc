@@ -11,7 +11,7 @@
 namespace hamster::wal {
 namespace {
 
-// Long against one durable write, so that few appends find a receipt in their way.
+// Long compared with one durable write, so that few appends have to wait for a sync mark.
 constexpr runtime::Micros kReceiptAfter = std::chrono::milliseconds(250);
 constexpr runtime::Micros kReceiptAgain = std::chrono::seconds(10);  // on a full disk
 
@@ -152,7 +152,7 @@ runtime::Task<void> Writer::run() {
         if (!queue_.empty()) {
             co_await write_group();
         } else if (stop_.is_requested()) {
-            // Who has only looked at the log changes nothing.
+            // A log that was only read is left unchanged.
             if (has_written_ && owes_receipt()) co_await write_receipt();
             co_return;
         } else if (owes_receipt() && world_->clock.now() >= receipt_at_) {
@@ -189,7 +189,7 @@ runtime::Task<void> Writer::write_receipt() {
     }
 }
 
-// The last block is for the receipt, or the trailer.
+// The last block is for the sync mark, or the trailer.
 std::uint64_t Writer::room_for_groups() const {
     return std::max(log_.back()->size - base::kBlock, offset_) - offset_;
 }

@@ -1,10 +1,11 @@
-// The log itself: one writer task, group commit. Private to the room; made by Wal::open().
+// The implementation of `Wal`: one writer task with group commit. It is private to this module, and
+// created by Wal::open().
 //
-// Appends queue up. The writer takes what has queued while its last write was in flight, serialises
-// it into one aligned buffer and writes that durably with a single call; it starts the next write
-// before the tasks that waited for the last one run again, so the disk never waits for them.
-// When the log has become quiet it writes one receipt: from then on the last group cannot pass for
-// torn.
+// The writer takes the appends that queued up while its last write was in flight, serializes them
+// into one aligned buffer (a group), and writes that durably with a single call. It starts the next
+// write before the tasks that waited for the last one resume, so the disk never waits for them.
+// When the log is idle it writes a sync mark, after which damage to the last group can no longer be
+// mistaken for a torn write.
 #pragma once
 
 #include <deque>
@@ -67,11 +68,12 @@ class Writer final : public Wal {
     [[nodiscard]] bool owes_receipt() const { return !poisoned_ && receipt_ + 1 < next_number_; }
     runtime::Task<void> watch_for_quiet();
     runtime::Task<void> write_receipt();
-    // Writes what fits into one group and answers it.
+    // Writes what fits into one group, and completes its appends.
     runtime::Task<void> write_group();
     runtime::Task<Result<void>> advance();  // to the next file
     runtime::Task<void> prepare(std::uint64_t epoch);
-    // Moves the next group's records from queue_ to group_; answers those that cannot go.
+    // Moves the next group's records from queue_ to group_, and completes those that cannot be
+    // written.
     std::uint64_t take_group();
     [[nodiscard]] std::uint64_t room_for_groups() const;  // in the file that is written to
     Result<void> admit(const Pending& item) const;
@@ -99,8 +101,8 @@ class Writer final : public Wal {
     std::deque<std::shared_ptr<LogFile>> ready_;  // prepared for later
     std::uint64_t offset_ = 0;                    // in log_.back(): of the next group
     std::uint64_t next_number_ = 1;
-    std::uint64_t receipt_ = 0;   // the last group that has one
-    runtime::Time receipt_at_{};  // not before
+    std::uint64_t receipt_ = 0;   // the last group that a sync mark covers
+    runtime::Time receipt_at_{};  // the earliest time for the next sync mark
     bool has_written_ = false;    // a group, since the start
     std::deque<Pending*> queue_;
     std::uint64_t queued_bytes_ = 0;
