@@ -1,5 +1,6 @@
-// What stands in for a store that cannot be used: every read and write answers the same error. So
-// nobody takes rows that are lost for rows that never were.
+// A placeholder for a key-value store that cannot be used. Every read and write fails with the
+// error that it was created with, and it reports itself as damaged. Unlike an empty store, it never
+// lets a caller mistake lost rows for rows that never existed.
 #pragma once
 
 #include <memory>
@@ -10,7 +11,7 @@ namespace hamster::kv {
 
 std::unique_ptr<Store> absent_store(Error why);
 
-// Drops all that it is given.
+// A batch that discards all writes.
 class AbsentBatch final : public Batch {
   public:
     void put(std::string_view /*key*/, std::string_view /*value*/) override {}

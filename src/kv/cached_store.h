@@ -1,6 +1,7 @@
-// A store with a RowCache in front of it. Every answer is the one that the store behind it would
-// give; only errors are not repeated for rows that were read before. Iterators pass the cache by.
-// All readers between two writes share one snapshot. Private to the room.
+// A wrapper that puts a `RowCache` in front of a key-value store; open() adds it. Every read
+// returns what the inner store would, except that a cached row is still served when the inner store
+// would now fail. Iterators bypass the cache. All readers between two writes share one snapshot. It
+// is private to this module.
 #pragma once
 
 #include <cstdint>

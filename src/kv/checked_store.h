@@ -1,6 +1,8 @@
-// A store whose scans are not trusted (docs/adr/0055). After an iterator has moved, it seeks the
-// same place anew, which asks every level of the store again. If the two disagree, the scan ends
-// with kCorrupt and the store is damaged. No later seek clears an error. Private to the room.
+// A wrapper that detects scans which silently miss rows, as a faulty storage library can cause
+// (docs/adr/0055); open() adds it. After an iterator has moved, it seeks the same position again,
+// which consults every level of the LSM tree anew. If the two results differ, the scan ends with
+// kCorrupt and the store counts as damaged. A later seek does not clear the error. It is private to
+// this module.
 #pragma once
 
 #include <memory>

@@ -1,7 +1,10 @@
-// Keeps reads that need the disk off the loops (docs/adr/0102). A loop tries its reads inside a
-// WarmOnly. If one of them is cold, all that came of them is dropped, and the pool does them again.
+// Keeps key-value reads that need the disk ("cold" reads) off the event loops, without a thread
+// switch for those that are in memory (docs/adr/0102). A loop first tries its reads inside a
+// `WarmOnly` scope, in which a cold read fails at once. If that happens, all results are discarded,
+// and the thread pool repeats the reads.
 //
-// Invariant: a cold read leaves no trace. It is no damage, and no cache remembers it.
+// Invariant: a refused read leaves no trace. It does not count as damage, and no cache remembers
+// it.
 #pragma once
 
 #include <type_traits>
@@ -12,8 +15,8 @@
 
 namespace hamster::kv {
 
-// While it lives, no read of a store on this thread waits for a disk: it answers kUnavailable.
-// Never across a co_await, and not within another one.
+// While it lives, a read of a store on this thread fails with kUnavailable instead of waiting for a
+// disk. It must not be held across a co_await, or nested.
 class WarmOnly {
   public:
     WarmOnly();
@@ -21,16 +24,18 @@ class WarmOnly {
     WarmOnly(const WarmOnly&) = delete;
     WarmOnly& operator=(const WarmOnly&) = delete;
 
-    // True: nothing counts that was made of the reads, for somebody may have passed over the error.
+    // True if a read was refused. Discard all results then, because some code may have ignored the
+    // error.
     [[nodiscard]] bool was_cold() const { return was_cold_; }
 
-    // The rest is about the one of this thread, if it has any.
+    // The static methods refer to this thread's scope, if it has one.
     [[nodiscard]] static bool is_on();
     // A store has refused a read.
     static void note_cold();
     // kUnavailable if was_cold().
     static Result<void> check();
-    // Before a step that cannot be taken back: check(), and after a success reads may wait again.
+    // Call it before an irreversible step. It runs check(), and after a success reads may block
+    // again.
     static Result<void> end();
 
   private:

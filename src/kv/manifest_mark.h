@@ -1,6 +1,7 @@
-// RocksDB takes a manifest that is cut short for one whose last write was torn: it opens an older
-// state, and deletes the newer tables. So the name of an empty file says how much of the manifest
-// was synced. The mark itself is not synced: it may say less, never more. Private to the room.
+// Detects a truncated RocksDB MANIFEST file. RocksDB mistakes truncation for a torn last write: it
+// opens an older state, and deletes the newer tables. So an empty marker file beside the manifest
+// records in its name how many bytes were synced. The marker itself is not synced, so it may state
+// too few bytes, but never too many. It is private to this module.
 #pragma once
 
 #include <rocksdb/file_system.h>
@@ -10,11 +11,12 @@
 
 namespace hamster::kv {
 
-// `manifest`: its path. A mark that cannot be made is done without.
+// Records that `bytes` of the manifest at this path are synced. A failure is ignored.
 void mark_manifest(rocksdb::FileSystem* files, const std::string& manifest, std::uint64_t bytes);
-// Before a manifest is begun: a start that failed may have used its name.
+// Removes the marker before a manifest is created, since a failed start may have used the same
+// name.
 rocksdb::IOStatus unmark_manifest(rocksdb::FileSystem* files, const std::string& manifest);
-// Corruption: it is shorter than its mark says.
+// Returns Corruption if the manifest is shorter than its marker says.
 rocksdb::IOStatus check_manifest(rocksdb::FileSystem* files, const std::string& manifest);
 
 }  // namespace hamster::kv

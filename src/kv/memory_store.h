@@ -1,6 +1,7 @@
-// The store in memory, for simulation. Everything lives in an immutable balanced tree that shares
-// its nodes between points in time: a snapshot is a pointer, a write never disturbs a reader.
-// flush() writes the whole content to one file. Private to the room.
+// The in-memory implementation of `Store`, which stands in for RocksDB in the simulator. All rows
+// live in an immutable balanced tree whose versions share their nodes, so a snapshot is a pointer,
+// and a write never disturbs a reader. flush() writes the whole content to one file on the
+// simulated disk. It is private to this module.
 #pragma once
 
 #include <atomic>
@@ -58,7 +59,7 @@ class MemoryStore final : public Store {
     std::unique_ptr<Batch> batch() override;
     Result<void> write(Batch& batch) override;
     [[nodiscard]] Result<std::optional<std::string>> get(std::string_view key) const override;
-    // Not for a quarter of the keys, so that the simulator takes both ways.
+    // Fails for a quarter of the keys, so that the simulator also exercises the callers' slow path.
     [[nodiscard]] Result<std::optional<std::string>> peek(std::string_view key) const override;
     [[nodiscard]] bool is_behind() const override;
     std::shared_ptr<const Snapshot> snapshot() const override;

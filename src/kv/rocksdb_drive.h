@@ -1,7 +1,8 @@
-// RocksDB on a drive. Its files are reached through the open directory, so nothing is written to a
-// path that was unmounted. Once the drive is guarded, each system call runs on the drive's threads
-// and ends with IOFenced at its cut-off, and flushes and compactions have threads of their own.
-// Private to the room.
+// A rocksdb::Env that does RocksDB's file I/O through a runtime::Drive, so that a hanging or
+// unmounted disk cannot block the node. Files are reached through the drive's open directory, so
+// nothing is written to a bare mount point. Once the drive is guarded (has a hang timeout), each
+// system call runs on the drive's own threads, and fails with IOFenced when the drive is cut off.
+// Flushes and compactions then have their own threads too. It is private to this module.
 #pragma once
 
 #include <rocksdb/env.h>
@@ -13,14 +14,14 @@
 
 namespace hamster::kv {
 
-// With the guards of rocksdb_files.h. Null: `drive` is null, or no real one.
+// The result includes the checks of rocksdb_files.h. It is null if `drive` is null or simulated.
 std::unique_ptr<rocksdb::Env> env_on_drive(std::shared_ptr<runtime::Drive> drive);
 
 // For options that have such an `env`.
 void tune_for_drive(rocksdb::Options* options);
 
-// In the property bag of a table's FileOptions: it is read from the device, if the file system can
-// do that. Such a file is for one thread.
+// Put this key into the property bag of a table's FileOptions to bypass the page cache (O_DIRECT),
+// if the file system allows it. Only one thread may use such a file.
 inline constexpr const char* kPastPageCache = "hamster.past_page_cache";
 
 }  // namespace hamster::kv

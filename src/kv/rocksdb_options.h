@@ -1,4 +1,6 @@
-// How RocksDB is set up. ADR 0056 says which faults that avoids. Private to the room.
+// Builds the rocksdb::Options with which every store is opened: caches, memtables, compaction and
+// integrity checks. rocksdb_options.cc gives the reasons for the settings, and ADR 0056 says which
+// faults of RocksDB they avoid. It is private to this module.
 #pragma once
 
 #include <rocksdb/options.h>

@@ -1,6 +1,7 @@
-// An erased row stays in RocksDB as a tombstone, and each scan steps over it until a compaction
-// takes it to the last level. This finds the ranges where that costs time, and compacts them
-// (docs/adr/0096). It never changes what a read answers. Private to the room.
+// Keeps scans fast after many deletes. A deleted row stays in RocksDB as a tombstone, and each scan
+// steps over it until a compaction takes it to the last level. `TombstoneMeter` counts these steps
+// for each iterator, and `TombstoneSweeper` compacts the key ranges in which they cost much time
+// (docs/adr/0096). That never changes the result of a read. It is private to this module.
 #pragma once
 
 #include <rocksdb/db.h>
@@ -39,7 +40,7 @@ class TombstoneSweeper {
     explicit TombstoneSweeper(rocksdb::Options* options);
     // Breaks off all background work of the store, which must be closed next.
     ~TombstoneSweeper();
-    // Before anything is noted. `may_write` is asked before each compaction.
+    // Call it before the note_ methods. `may_write` is called before each compaction.
     void start(rocksdb::DB* db, std::function<bool()> may_write);
 
     void note_erase(std::string_view key);
@@ -49,7 +50,7 @@ class TombstoneSweeper {
     class Borders;
     struct Sample {
         std::string key;
-        std::uint64_t erased = 0;  // in its table, when it was last looked at
+        std::uint64_t erased = 0;  // deletes with this first key byte, at the last check
     };
 
     void wake();  // under the mutex

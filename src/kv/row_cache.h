@@ -1,9 +1,11 @@
-// Remembers rows that are read again and again, and also that a row is absent. Private to the room.
+// A cache of frequently read rows of a key-value store, which also caches that a row is absent. It
+// is safe for readers with snapshots of different ages. Any thread may use it, with one writer at a
+// time. It is private to this module (see cached_store.h).
 //
 // The writes of a store are numbered from 1, and state N is what the store holds after write N.
-// Invariant: a row that is kept since state N is the same in N and in every later state that a
+// Invariant: a row that is cached since state N is the same in N and in every later state that a
 // reader can have. For that, a write calls forget() before it changes the store, and keep() refuses
-// what was read in a state before such a write. Any thread; one writer at a time.
+// what was read in a state before such a write.
 #pragma once
 
 #include <array>
@@ -33,7 +35,7 @@ class RowCache {
     // It takes memory only for the rows that it has, and at most `most_bytes`.
     explicit RowCache(std::uint64_t most_bytes) : part_bytes_(most_bytes / kParts) {}
 
-    // False: it does not know the row in this state.
+    // Returns false on a cache miss.
     [[nodiscard]] bool find(const Key& key, std::uint64_t state, Value* value,
                             Kept kept = Kept::kValue);
     // `value` was read in `state`. A row is kept when it is offered for the second time: most rows

@@ -1,7 +1,7 @@
-// A note is a few bytes that a reader has worked out from a large row, so that the next reader need
-// not. It lies in the cache of rows, and only snapshots in which the row is unchanged find it. It
-// may be forgotten at any time; a snapshot that is not of a store from open() keeps none. Any
-// thread.
+// Lets readers cache a few bytes that they have derived from a large row (a "note"), so that the
+// next reader need not read and parse the row again. The note lives in the store's row cache, and
+// only snapshots in which the row is unchanged find it. It may be evicted at any time, and only
+// snapshots of a store from open() keep notes. Any thread may call these functions.
 #pragma once
 
 #include <optional>

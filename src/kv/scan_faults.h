@@ -1,6 +1,6 @@
-// Makes scans of the store in memory miss rows without an error, as a faulty library does. Point
-// reads still find these rows. It also makes rows cold, and writes stall. For tests and the
-// simulator.
+// Fault injection for the in-memory store, used by tests and the simulator. It can make scans miss
+// rows without an error, as a faulty storage library does, while point reads still find them. It
+// can also make reads seem to need the disk, and writes stall. Pass it in Options::scan_faults.
 #pragma once
 
 #include <cstdint>
@@ -13,14 +13,14 @@ class ScanFaults {
   public:
     enum class Fault : std::uint8_t {
         kNone,
-        kEnds,   // the scan ends in front of the row
-        kSkips,  // it goes on behind the row
+        kEnds,   // the scan ends before the row
+        kSkips,  // the scan skips the row
     };
-    // Asked each time that an iterator is about to stand on a row. Empty: no faults.
+    // Called each time that an iterator is about to land on a row. Empty: no faults.
     std::function<Fault(std::string_view key)> at_row;
-    // Asked at each get and each move within a WarmOnly (cold_reads.h). Empty: all is in memory.
+    // Whether a read inside a WarmOnly scope (cold_reads.h) would need the disk. Empty: never.
     std::function<bool(std::string_view key)> is_cold;
-    // The answer of Store::is_behind(). Empty: false.
+    // The result of Store::is_behind(). Empty: false.
     std::function<bool()> is_behind;
 };
 

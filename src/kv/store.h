@@ -1,7 +1,9 @@
-// Ordered key-value store, bytes to bytes, lexicographic. Two implementations that pass the same
-// conformance tests: RocksDB (production) and in memory (simulation).
-// No write-ahead log: what was written since the last flush() may be gone after a crash, always as
-// a whole suffix of write() batches. Callers replay their own log from what they find.
+// The ordered key-value store that holds the metadata and the shard indexes. Keys and values are
+// bytes, and keys sort lexicographically. Two implementations pass the same conformance tests:
+// RocksDB for production, and one in memory for the simulator.
+//
+// It has no write-ahead log. What was written since the last flush() may be lost in a crash, always
+// as a suffix of whole write() batches, and callers replay their own log from what they find.
 #pragma once
 
 #include <atomic>
@@ -48,19 +50,22 @@ class Snapshot {
   public:
     virtual ~Snapshot() = default;
     [[nodiscard]] virtual Result<std::optional<std::string>> get(std::string_view key) const = 0;
-    // Sees only the keys below `end`; empty: all. Name the end of a range here: else the step
-    // behind its last row goes through all rows that were erased behind it, which may be millions.
-    // In a store from open(), a second read confirms each move (checked_store.h).
+    // Sees only the keys below `end`, or all if it is empty. Always pass the end of a range here.
+    // Otherwise the step past its last row goes through all tombstones after it, which may be
+    // millions. In a store from open(), a second read confirms each move (checked_store.h).
     [[nodiscard]] virtual std::unique_ptr<Iterator> iterate_below(std::string_view end) const = 0;
     [[nodiscard]] std::unique_ptr<Iterator> iterate() const { return iterate_below({}); }
-    // Several times faster: only the end is confirmed. For scans by which nothing is deleted, or
-    // whose rows are checked against a sum.
+    // Like iterate_below(), but several times faster, because only the end of the scan is
+    // confirmed. Use it only if nothing is deleted as a result of the scan, or if its rows are
+    // checked against a checksum.
     [[nodiscard]] virtual std::unique_ptr<Iterator> skim_below(std::string_view end) const {
         return iterate_below(end);
     }
-    // A hint: get() has lately found a large value there. An iterator shows it without a copy.
+    // A hint that get() has recently found a large value at this key. An iterator can read it
+    // without a copy.
     [[nodiscard]] virtual bool is_large(std::string_view /*key*/) const { return false; }
-    // The reader has found that rows are missing. A store from open() is damaged from then on.
+    // Reports that the reader has found rows missing. A store from open() counts as damaged from
+    // then on.
     virtual void note_damage() const {}
     [[nodiscard]] virtual bool is_store_damaged() const { return false; }
 };
@@ -75,22 +80,22 @@ class Store {
     // Visible to later reads when it returns; durable only after a flush().
     virtual Result<void> write(Batch& batch) = 0;
     [[nodiscard]] virtual Result<std::optional<std::string>> get(std::string_view key) const = 0;
-    // As get(), but it never waits for the disk. kUnavailable: only get() can tell.
+    // Like get(), but fails with kUnavailable instead of waiting for the disk.
     [[nodiscard]] virtual Result<std::optional<std::string>> peek(std::string_view key) const {
         return get(key);
     }
-    // Whether a write() may soon have to wait for the disk. For the writer, who asks until it is
-    // not.
+    // Whether a write() may soon stall because flushes or compactions lag. The writer polls this
+    // until it is false.
     [[nodiscard]] virtual bool is_behind() const { return false; }
-    // Changes Options::cache_bytes, as far as blocks take it.
+    // Resizes the block cache.
     virtual void resize_cache(std::uint64_t /*bytes*/) {}
     virtual std::shared_ptr<const Snapshot> snapshot() const = 0;
     // Everything written before the call is durable when it returns. kNoSpace, kIo.
     virtual runtime::Task<Result<void>> flush() = 0;
     // Reads everything on the disk. kCorrupt, kIo: a part of it is damaged.
     virtual runtime::Task<Result<void>> verify() = 0;
-    // The files with all that is flushed. They stay as long as the result, which must be destroyed
-    // before the store. Blocking; any thread.
+    // Returns the files that hold all flushed data. They are not deleted while the result lives,
+    // which must be destroyed before the store. It blocks, and any thread may call it.
     [[nodiscard]] virtual Result<std::shared_ptr<TableSet>> pin_tables() const {
         return fail(Code::kUnsupported, "this store has no table files");
     }
@@ -115,14 +120,17 @@ struct Options {
     std::uint64_t write_buffer_bytes = 16ULL << 20;  // memtable; flushed when full
     int open_tables = 512;                           // table files kept open
     Stalls* stalls = nullptr;  // grows with each stall, and outlives the store; may be null
-    // The store in memory only: flush() first reads what it wrote before, as RocksDB does when it
-    // merges tables, and meets the damage there.
+    // The remaining options are for the in-memory store only.
+    //
+    // flush() first reads what it wrote before, and so finds damage, as a compaction of RocksDB
+    // does.
     bool reads_at_flush = false;
-    // The same: a wrong checksum is met by verify(), as that of a table which nobody reads.
+    // A wrong checksum does not fail open(), but is found by verify(), like damage in a table that
+    // nobody reads.
     bool opens_damaged = false;
-    // The same: it grows by one with each row that is read. Outlives the store; null: none.
+    // Counts the rows that are read. It must outlive the store; may be null.
     std::uint64_t* rows_read = nullptr;
-    // The same: it makes scans miss rows. Outlives the store; null: none.
+    // Injects faults. It must outlive the store; may be null.
     ScanFaults* scan_faults = nullptr;
 };
 

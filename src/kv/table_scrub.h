@@ -1,6 +1,8 @@
-// Verifies the checksum of each block of a store's tables, so that damage is found where nobody
-// reads (docs/adr/0098). A pass begins after each start, and again after each rest. It takes the
-// tables in a random order: a node that never ends a pass still comes to all. Private to the room.
+// A background scrub of a RocksDB store. On its own thread and at a throttled rate, it verifies the
+// checksum of every block of the table (SST) files, so that damage is also found in rows that
+// nobody reads (docs/adr/0098). A pass begins shortly after each start, and repeats after a pause.
+// It takes the tables in random order, so a node that never finishes a pass still covers all of
+// them over time. It is private to this module.
 #pragma once
 
 #include <rocksdb/db.h>

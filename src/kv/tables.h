@@ -1,5 +1,7 @@
-// A store as its files: a manifest, and tables that never change. Copies of them are the same
-// store, and can be read under any names. Only a store on RocksDB has them. docs/adr/0100
+// Access to a RocksDB store as a set of files: a manifest, and table (SST) files that never change.
+// Checkpoints and snapshots of the metadata copy these files instead of the rows. A copy is a
+// complete store, and `TableReader` reads it in place, whatever its files are named. The in-memory
+// store has no such files. See docs/adr/0100.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +17,7 @@ namespace hamster::kv {
 struct TableFile {
     std::uint64_t number = 0;  // by which the manifest knows it
     std::uint64_t bytes = 0;
-    std::uint64_t id = 0;  // a store that is made anew uses numbers again, but not these
+    std::uint64_t id = 0;  // unique even across stores, which reuse numbers
     std::string name;
 };
 
@@ -31,7 +33,8 @@ std::string table_name(std::uint64_t number);
 runtime::Task<Result<void>> write_manifest(runtime::Disk* disk, std::string dir,
                                            std::string manifest);
 
-// A set and where it lies. Made on the loop of `disk`, used on any thread.
+// A set of files and their directory. It is created on the loop of `disk`, and may be used on any
+// thread.
 struct PlacedTables {
     PlacedTables(runtime::Disk* disk, const std::string& dir, std::shared_ptr<const TableSet> files)
         : path(disk->real_path(dir)), drive(disk->drive_of(dir)), set(std::move(files)) {}
@@ -40,6 +43,7 @@ struct PlacedTables {
     std::shared_ptr<const TableSet> set;
 };
 
+// Iterates over the keys that may differ between two sets of files.
 class KeyChanges {
   public:
     virtual ~KeyChanges() = default;
@@ -48,14 +52,16 @@ class KeyChanges {
                               const std::function<Result<void>(std::string_view)>& visit) = 0;
 };
 
-// The rows of a set. It changes no file, and confirms no scan. All calls block. kCorrupt, kIo.
+// Reads the rows of a set of files. It changes no file, and does not confirm scans as
+// checked_store.h does. All calls block, and may fail with kCorrupt or kIo.
 class TableReader : public Snapshot {
   public:
     static Result<std::unique_ptr<TableReader>> open(PlacedTables tables);
-    // The checksum of each block.
+    // Verifies the checksum of each block.
     [[nodiscard]] virtual Result<void> verify(const TableFile& table) const = 0;
-    // Reads the tables that only one of the two has, for each key that was written, lost or altered
-    // since `before`. Not for those that only a range erases. Both outlive the result.
+    // Finds each key that was written, lost or altered since `before`, by reading the tables that
+    // only one of the two sets has. It misses keys that only a range delete erases. Both readers
+    // must outlive the result.
     [[nodiscard]] virtual std::unique_ptr<KeyChanges> changes_since(
         const TableReader& before) const = 0;
 };
