@@ -1,4 +1,7 @@
-// The host or the zone of each disk, as a number. Pure; any thread. Private to the room.
+// Numbers the failure domains (hosts or zones) of the disks, so that the placement code can count
+// how many slots of a partition share a domain. A slot is the position of one shard. may_go()
+// computes from such counts how many domains may fail. The code is pure and thread-safe, and
+// private to this module.
 #pragma once
 
 #include <algorithm>
@@ -14,8 +17,8 @@
 
 namespace hamster::placement {
 
-// So many of the groups with these numbers of slots may go, the largest first, without losing more
-// than `spare` slots.
+// Returns how many domains may fail in the worst case without losing more than `spare` slots.
+// `counts` has the number of slots in each domain.
 inline std::uint32_t may_go(std::vector<std::uint32_t> counts, std::uint32_t spare) {
     std::ranges::sort(counts, std::greater());
     std::uint32_t groups = 0;

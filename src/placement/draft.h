@@ -1,4 +1,7 @@
-// A table in the making. Private to the room; one thread.
+// The working copy of a placement table while compute() (layout.h) builds it, and the steps that
+// transform it. A "place" is one slot of one partition, and a "node" here is one disk. The draft
+// tracks who holds each place now, who held it in the previous table, and the load of each node. It
+// is private to this module, and used by one thread.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +17,8 @@ namespace hamster::placement {
 using PlaceIndex = std::uint32_t;
 inline constexpr GroupIndex kNobody = UINT32_MAX;
 
-// Which places a step may change: those that are new anyway, or also those that would count as
-// moved. Pinned ones never.
+// Which places a step may change: only those that are newly assigned anyway, or also those whose
+// change moves data. Pinned places never change.
 enum class Scope : std::uint8_t { kNew, kAll };
 
 class Draft {
@@ -33,9 +36,10 @@ class Draft {
 
     [[nodiscard]] GroupIndex at(PlaceIndex place) const { return at_[place]; }
     [[nodiscard]] bool is_pinned(PlaceIndex place) const { return pinned_[place]; }
-    // Whether its node has it from the table before: to take it away is a movement.
+    // Whether its node already had it in the previous table, so that taking it away moves data.
     [[nodiscard]] bool is_kept(PlaceIndex place) const { return at_[place] == before_[place]; }
-    // Whose it was in the table before; kNobody: nobody's who may hold now.
+    // Its node in the previous table. kNobody if there was none, or that node may no longer hold
+    // data.
     [[nodiscard]] GroupIndex before(PlaceIndex place) const { return before_[place]; }
     [[nodiscard]] bool is_in(Scope scope, PlaceIndex place) const {
         return !is_pinned(place) && (scope == Scope::kAll || !is_kept(place));
@@ -45,7 +49,7 @@ class Draft {
     [[nodiscard]] std::uint32_t load(GroupIndex node, std::uint32_t slot) const {
         return slot_load_[node * width() + slot];
     }
-    // More or fewer places than the share of the node rounded up or down; of one slot.
+    // The node's target number of places, rounded down and up: in total, and in each slot.
     [[nodiscard]] std::uint32_t least(GroupIndex node) const { return wanted_[node].least; }
     [[nodiscard]] std::uint32_t most(GroupIndex node) const { return wanted_[node].most; }
     [[nodiscard]] std::uint32_t slot_least(GroupIndex node) const {
@@ -53,26 +57,27 @@ class Draft {
     }
     [[nodiscard]] std::uint32_t slot_most(GroupIndex node) const { return wanted_[node].slot_most; }
     [[nodiscard]] Cost cost(std::uint16_t partition, GroupIndex node) const;
-    // How close `node` in `place` would stand to others of its zone, or else its host: 0 to nobody,
-    // more the lower the slots. What is in `place` and in `except` now does not count.
+    // A penalty for putting `node` into `place` when other nodes of its zone, or of its host, are
+    // in the partition. It is 0 if there are none, and higher the lower their slots are. The
+    // current holders of `place` and `except` do not count.
     [[nodiscard]] std::uint32_t closeness(PlaceIndex place, GroupIndex node,
                                           PlaceIndex except) const;
     [[nodiscard]] std::uint32_t closeness(PlaceIndex place, GroupIndex node) const {
         return closeness(place, node, place);
     }
 
-    void give(PlaceIndex place, GroupIndex node);  // it is nobody's
-    void take(PlaceIndex place);                   // it is somebody's
+    void give(PlaceIndex place, GroupIndex node);  // the place must be unassigned
+    void take(PlaceIndex place);                   // the place must be assigned
     void pass(PlaceIndex place, GroupIndex node) {
         take(place);
         give(place, node);
     }
-    void swap(PlaceIndex one, PlaceIndex other);  // of one partition, both are somebody's
+    void swap(PlaceIndex one, PlaceIndex other);  // two assigned places of one partition
 
     // The spread of a partition without what is in `place`.
     void load_spread_without(PlaceIndex place, Spread& spread) const;
 
-    [[nodiscard]] Table table() const;  // every place is somebody's
+    [[nodiscard]] Table table() const;  // every place must be assigned
 
   private:
     struct Wanted {
@@ -97,9 +102,9 @@ class Draft {
 
 // The steps of compute(), in this order.
 
-// Takes back what breaks the spread, as little as possible.
+// Unassigns as few places as possible so that no zone or host has too many slots of a partition.
 void free_crowded(Draft& draft);
-// Gives every place that is nobody's to the node of the lowest cost that is not ahead of its share.
+// Gives every unassigned place to the node with the lowest cost that is not ahead of its share.
 void fill(Draft& draft);
 // Passes places on until every node has its share rounded up or down, as far as the spread allows.
 void balance(Draft& draft);

@@ -1,4 +1,7 @@
-// Tables as bytes, for the log: docs/formats/layout.md. Pure; any thread.
+// Serializes a placement table (table.h), which maps each slot of each partition to a disk, so that
+// it can be replicated through the Raft log. The encoding is canonical: equal tables have equal
+// bytes. decode() validates its input fully. The functions are pure and thread-safe. The format is
+// in docs/formats/layout.md.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +16,7 @@ namespace hamster::placement {
 // the largest index.
 inline constexpr std::size_t kMaxEncodedTable = std::size_t{1} << 20U;
 
-// A table without flaw, of at most kMaxNodes nodes. Equal tables have equal bytes.
+// The table must be valid (see flaw_of()) and have at most kMaxNodes nodes.
 std::string encode(const Table& table);
 // kCorrupt: not what encode() writes. kUnsupported: a newer version.
 Result<Table> decode(base::Bytes bytes);

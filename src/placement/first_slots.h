@@ -1,5 +1,7 @@
-// compute() spreads all slots of a partition. A blob that is narrower than the table uses only the
-// first ones, of which one host may have too many. Pure; any thread.
+// Reorders the disks within partitions for blobs that have fewer shards than the placement table
+// has slots. compute() spreads all slots of a partition over hosts and zones, but such a blob uses
+// only the first slots, and one host may hold too many of those. The functions are pure and
+// thread-safe.
 #pragma once
 
 #include <set>
@@ -11,14 +13,16 @@
 
 namespace hamster::placement {
 
-// Swaps slots within partitions, so that blobs of each of the profiles survive a zone, or else a
-// host. Nothing is swapped for a profile that cannot in every partition. As many places as possible
-// stay as in `previous`. No profile is wider than the table.
+// Swaps slots within partitions, so that blobs of each of the erasure profiles survive the loss of
+// a zone, or else of a host. Nothing is swapped for a profile for which that is not possible in
+// every partition. As many places as possible stay as in `previous`. No profile may be wider than
+// the table.
 Table spread_first_slots(Table table, const Table& previous, std::span<const Node> disks,
                          std::vector<Profile> profiles);
 
-// A blob is stored anew only where all its `width` slots work. If hardly any partition has none of
-// the `lost` disks in these slots, this swaps `disks` in for them, in up to a quarter of all.
+// A blob is re-encoded only into a partition whose first `width` slots all work. If fewer than 1/16
+// of the partitions are free of `lost` disks in these slots, this swaps working `disks` in from
+// later slots, until a quarter are.
 Table clear_first_slots(Table table, std::span<const Node> disks, const std::set<DiskId>& lost,
                         std::uint32_t width);
 

@@ -1,6 +1,7 @@
-// Which profile some disks get when the operator has chosen none, and what it survives on them. The
-// layout and `hamster plan` both ask here. Why: docs/adr/0079-slots-name-disks.md. Pure, and makes
-// no table: a millisecond for 60 disks. Any thread.
+// Chooses the erasure profile (k data and m parity shards) for a set of disks when the operator has
+// set none, and computes how many hosts and zones may fail with it. Both the cluster's layout and
+// `hamster plan` use it. It builds no placement table, so it takes only a millisecond for 60 disks.
+// The functions are pure and thread-safe. The reasons are in docs/adr/0079-slots-name-disks.md.
 #pragma once
 
 #include <cstdint>
@@ -12,18 +13,19 @@
 
 namespace hamster::placement {
 
-// Whether two of the disks that may hold belong to one node.
+// Whether any node has more than one disk that may hold data.
 bool has_node_with_several(std::span<const Node> disks);
 
-// At least one disk may hold. While each node has one disk, it is profile_for() their number,
-// unless `current` is a profile for several disks that still fits and is better.
-// `current` stays as long as it fits and no other survives more, or is wider and holds more. A
-// profile in which the `stored_bytes` of objects find no room is chosen only if they find none in
-// any.
+// At least one disk must be able to hold data. If each node has one disk, the result is
+// profile_for() their number, unless `current` is a multi-disk profile that still fits and is
+// better. `current` stays as long as it fits, and no other profile survives more failures, or is
+// wider and stores more. A profile without space for the `stored_bytes` of objects is chosen only
+// if none has enough.
 Profile automatic_profile(std::span<const Node> disks, std::optional<Profile> current = {},
                           std::uint64_t stored_bytes = 0);
 
-// So many may be lost at once, whichever they are, in any table that is as wide as the profile.
+// How many zones, and how many hosts, may fail at once, whichever they are, in any table that is as
+// wide as the profile.
 struct Survival {
     std::uint32_t zones = 0;
     std::uint32_t hosts = 0;

@@ -1,19 +1,21 @@
-// The next table: which nodes hold which partitions. Pure and deterministic, in integers only: the
-// same inputs give the same table on every machine, whatever the order of the nodes. Any thread.
-// How it is done and why: docs/adr/0016-placement.md. A node of this room is a disk of the cluster.
+// Computes the placement table, which assigns each slot (shard position) of each partition (group
+// of blobs) to a disk. In this module a "node" is one disk, and a "place" is one slot of one
+// partition. The computation is pure, thread-safe and uses only integers, so the same inputs give
+// the same table on every machine, whatever the order of the nodes. docs/adr/0016-placement.md has
+// the method and its reasons.
 //
-// What holds of a table, the stronger rule first:
-//  1. No node is twice in a partition; a node that may not hold has no place.
-//  2. Pinned places stay.
-//  3. Spread: a zone has at most as many slots of a partition as it must when the slots are dealt
-//     out as evenly as the numbers of nodes allow (with Z zones of enough nodes: width / Z, rounded
-//     up); inside a zone the same for hosts. Nodes without a zone count as one zone all together,
-//     a node without a host as a host of its own.
-//  4. Load: places are proportional to weight as far as 3 allows; what a zone, a host or a node
-//     cannot take goes to the others by their weights. A node gets its share rounded up or down.
-//  5. Movement: as few places change their node as 1 to 4 allow. A node that keeps a partition
-//     keeps its slot.
-//  6. Slots: the places of a node are spread evenly over the slots, as far as 5 allows.
+// A table obeys these rules, the strongest first:
+//   1. No node is twice in a partition; a node that may not hold data has no place.
+//   2. Pinned places stay.
+//   3. Spread: a zone has at most as many slots of a partition as it must when the slots are
+//      distributed as evenly as the numbers of nodes allow (with Z zones of enough nodes:
+//      width / Z, rounded up); inside a zone the same for hosts. Nodes without a zone count as one
+//      zone all together, a node without a host as a host of its own.
+//   4. Load: places are proportional to weight as far as 3 allows; what a zone, a host or a node
+//      cannot take goes to the others by their weights. A node gets its share rounded up or down.
+//   5. Movement: as few places change their node as 1 to 4 allow. A node that keeps a partition
+//      keeps its slot.
+//   6. Slots: the places of a node are spread evenly over the slots, as far as 5 allows.
 #pragma once
 
 #include <cstdint>
@@ -30,23 +32,28 @@ inline constexpr std::size_t kMaxNodes = 4096;
 // A leaf of the tree of zones and hosts: one disk.
 struct Node {
     DiskId id;
-    std::string zone;          // empty: nobody said; such nodes count as one zone
+    std::string zone;          // empty: not set; all such nodes count as one zone
     std::string host;          // empty: not known; counts as a host of its own
     std::uint64_t weight = 0;  // capacity in bytes; 0: not known, taken for the mean of the others
     bool may_hold = true;      // false: draining, leaving or removed; it loses all its places
-    base::NodeId node{};       // whose disk it is; zero: it is the only one. Several need a `host`
+    // The cluster node that owns the disk, or zero if this is its only disk. The disks of a node
+    // with several need a `host`.
+    base::NodeId node{};
 
     [[nodiscard]] base::NodeId owner() const {
         return node.is_zero() ? base::node_of_first(id) : node;
     }
 };
 
-// About 0.1 s for 100 nodes and a width of 6, 4 s for 1000 and a width of 16: not for a control
-// loop. The table after `previous` (nullptr: none yet) for these nodes; ids unique and not zero, at
-// most kMaxNodes. Width 1 to kMaxWidth. Nodes of `previous` that are not among `nodes` may not
-// hold. Slots of `previous` at and above `width` are dropped. `pinned`: places of `previous` that
-// keep their node unless it may not hold; those without a node or above the width do not count.
-// kPrecondition: fewer than `width` nodes may hold. The result has a node in every slot.
+// Computes the table that follows `previous` (nullptr if there is none) for these nodes. Every slot
+// of the result has a node. It takes about 0.1 s for 100 nodes and a width of 6, and 4 s for 1000
+// and a width of 16, so do not call it on the control loop.
+//
+// Ids must be unique and not zero, with at most kMaxNodes nodes and a width of 1 to kMaxWidth.
+// Nodes of `previous` that are not among `nodes` lose their places, and its slots at and above
+// `width` are dropped. `pinned` are places of `previous` that keep their node unless it may not
+// hold data; those without a node or above the width are ignored. Fails with kPrecondition if fewer
+// than `width` nodes may hold data.
 Result<Table> compute(const Table* previous, std::span<const Node> nodes, std::uint32_t width,
                       std::span<const Place> pinned = {});
 

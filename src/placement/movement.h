@@ -1,4 +1,7 @@
-// What changes between two tables, for status and for tests. Pure; any thread.
+// Measures how much data moves between two placement tables, for status reports and for tests. The
+// unit is the "place", one slot of one partition, and a "node" here is one disk. It also computes a
+// lower bound on the movement that a new set of disks requires. The functions are pure and
+// thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -16,8 +19,8 @@ struct Movement {
         std::uint32_t lost = 0;    // dropped slots count here
         bool operator==(const Change&) const = default;
     };
-    std::vector<Change> nodes;     // ascending ids, without those to which nothing happens
-    std::uint32_t places = 0;      // that have a node, and another one than before
+    std::vector<Change> nodes;     // ascending ids, without the unchanged ones
+    std::uint32_t places = 0;      // that are assigned to a different node than before
     std::uint32_t partitions = 0;  // with at least one such place
     bool operator==(const Movement&) const = default;
 };

@@ -1,4 +1,7 @@
-// Storage profiles: an object is k data shards and m parity shards. Pure; any thread.
+// The erasure profiles that Hamster supports. A profile k+m stores an object as k data shards and m
+// parity shards, of which any k suffice. This header has the default profile for each number of
+// nodes, and converts profiles to and from text for the operator. The functions are pure and
+// thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -17,13 +20,13 @@ using erasure::Profile;
 // The tested ones, the narrowest first: 1+0, 1+1, 2+1, 2+2, 3+2, 4+2, 6+2, 6+3, 8+3.
 std::span<const Profile> supported_profiles();
 bool is_supported(Profile profile);
-// Whether profile_for() can answer it. Releases before 0.16.0 know no others.
+// Whether profile_for() can return it. Releases before 0.16.0 know no others.
 bool is_on_node_ladder(Profile profile);
 
-// The ladder for so many active nodes with one disk each, at least 1 (else: ladder.h). 1+0 for 1,
-// 1+1 for 2, 2+1 for 3 and 4, 3+2 for 5, 4+2 from 6 on.
+// The default for so many active nodes (at least 1) with one disk each: 1+0 for 1, 1+1 for 2, 2+1
+// for 3 and 4, 3+2 for 5, and 4+2 from 6 on. For nodes with several disks, see ladder.h.
 Profile profile_for(std::size_t active_nodes);
-// What small blobs have instead: whole copies that bear the same losses.
+// The profile of small blobs: whole copies that survive as many losses as `profile`.
 Profile small_copies(Profile profile);
 
 std::string to_string(Profile profile);  // "4+2"

@@ -1,9 +1,10 @@
-// Weighted rendezvous hashing in integers. Pure; any thread. Private to the room.
+// Weighted rendezvous hashing in integer arithmetic, with which the placement ranks the disks
+// ("nodes") for a partition. The functions are pure and thread-safe, and private to this module.
 //
-// A node's cost for a partition is -log2(u) / weight, with u a hash of both taken as a fraction of
-// one. The node with the lowest cost is each node with a probability proportional to its weight,
-// and what nodes there are besides does not change a node's cost. log2 is computed digit by digit
-// by squaring, with 24 binary digits behind the point, exactly alike on every machine.
+// A node's cost for a partition is -log2(u) / weight, where u is a hash of both, taken as a
+// fraction of one. Each node has the lowest cost with a probability proportional to its weight, and
+// its cost does not depend on the other nodes. log2 is computed digit by digit by squaring, with 24
+// fractional bits, so the result is identical on every machine.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
-// The table partition -> nodes, as a value: slot i of a partition is on its i-th node. Pure; any
-// thread. How a table is made: layout.h; how it is stored: encoding.h.
+// The placement table, as a plain value. Every blob belongs to one partition, and its shard i is
+// stored on the disk in slot i of that partition. In this module a "node" is one disk. The
+// functions are pure and thread-safe. layout.h computes a table, and encoding.h serializes it.
 #pragma once
 
 #include <compare>
@@ -33,7 +34,7 @@ struct Table {
 
     bool operator==(const Table&) const = default;
 
-    // Every slot of every partition with nobody.
+    // A table in which every slot is unassigned.
     static Table of_width(std::uint32_t width);
 
     [[nodiscard]] std::span<const DiskId> of(std::uint16_t partition) const;
@@ -47,7 +48,8 @@ struct Table {
     [[nodiscard]] std::size_t index_of(Place place) const;
 };
 
-// Why the table is none: size or width wrong, a node twice in a partition. nullopt: it is one.
+// Returns why the table is invalid (a wrong size or width, or a node twice in a partition), or
+// nullopt if it is valid.
 std::optional<std::string> flaw_of(const Table& table);
 
 // `by` takes exactly the places of `old`; nothing else changes. kPrecondition when a partition

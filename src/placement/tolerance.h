@@ -1,4 +1,6 @@
-// What may fail. Pure; any thread.
+// Computes the fault tolerance of a placement: how many zones, hosts or cluster nodes may fail at
+// once while every object stays readable. It evaluates the worst case over all partitions of an
+// actual table. `Node` (layout.h) describes one disk. The functions are pure and thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -16,10 +18,10 @@ struct Tolerance {
     bool operator==(const Tolerance&) const = default;
 };
 
-// Of objects of the profile k+m, whose shards are in slots 0 .. k+m-1: the smallest over all
-// partitions. k >= 1, k+m <= width. A slot with nobody, or with a node that is not among `nodes`,
-// counts as lost already. Zones and hosts as in layout.h; a name of a host is one machine, in
-// whichever zone.
+// The tolerance of objects with the profile k+m, whose shards are in slots 0 .. k+m-1. It needs k
+// >= 1 and k+m <= width. A slot that is unassigned, or whose disk is not among `nodes`, counts as
+// lost already. Zones and hosts are as in layout.h, but one host name is one machine, in whichever
+// zone.
 Tolerance tolerance(const Table& table, std::span<const Node> nodes, std::uint32_t k,
                     std::uint32_t m);
 

@@ -1,9 +1,11 @@
-// Zones, hosts and nodes as a tree, with the share of each. Pure; any thread. Private to the room.
+// The hierarchy of failure domains (cluster, zones, hosts, disks) as a tree, with the share of the
+// placement table that each should hold. In this module a "node" is one disk, and a "place" is one
+// slot of one partition. The code is pure and thread-safe, and private to this module.
 //
-// A group is a node, a host, a zone or the whole cluster. What the rules of layout.h ask of the
-// spread is: of each partition a group has at least `least` and at most `most` slots. They are its
-// share of a partition rounded down and up, so the loads that are asked for and the spread never
-// contradict each other: some table meets both (a flow through a tree with whole bounds).
+// A group is any vertex of the tree. The spread rule of layout.h demands that a group has at least
+// `least` and at most `most` slots of each partition. These are its share of a partition rounded
+// down and up, so the target loads and the spread never contradict each other: some table meets
+// both (a flow through a tree with integer bounds).
 #pragma once
 
 #include <cstdint>
@@ -18,7 +20,7 @@ namespace hamster::placement {
 // Shares are counted in 2^-24 places.
 inline constexpr std::uint32_t kPlaceBits = 24;
 inline constexpr std::uint64_t kOnePlace = std::uint64_t{1} << kPlaceBits;
-// Of each partition.
+// The share that equals one slot of every partition.
 inline std::uint64_t one_slot() { return kOnePlace * base::partitions(); }
 // Rounding down or up does not see differences smaller than this: shares are this exact.
 inline constexpr std::uint64_t kInexact = kOnePlace / 64;
@@ -70,8 +72,9 @@ class Tree {
     std::vector<Group> groups_;
 };
 
-// One partition while it is dealt out: who may still come without breaking the spread. It can be
-// completed whenever every step was allowed. Cheap: three steps up the tree for each node.
+// Tracks one partition while its slots are assigned, and says which nodes may still be added
+// without breaking the spread. If every step was allowed, the partition can be completed. Each node
+// costs three steps up the tree.
 class Spread {
   public:
     explicit Spread(const Tree& tree);
@@ -79,7 +82,8 @@ class Spread {
     void clear();  // nobody has a slot
     [[nodiscard]] bool has(GroupIndex node) const { return needed_[node] != 0; }
     [[nodiscard]] bool may_add(GroupIndex node) const;
-    // `node` has no slot yet. Allowed or not: pinned places are not asked.
+    // `node` must have no slot yet. It is added even if may_add() is false, as pinned places
+    // require.
     void add(GroupIndex node);
 
   private:

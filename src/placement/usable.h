@@ -1,5 +1,7 @@
-// How much of the nodes' capacity large objects can fill. Shards of one object lie on different
-// nodes, hosts and zones, so a node that is much larger than the others is never filled. Pure.
+// Estimates how much of the disks' capacity large objects can fill with an erasure profile. The
+// shards of one object must lie on different disks, and are spread over hosts and zones, so a disk
+// that is much larger than the others is never filled. In this module a "node" is one disk. The
+// function is pure.
 #pragma once
 
 #include <cstdint>

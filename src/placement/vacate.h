@@ -1,5 +1,7 @@
-// Gives the places of one disk to others, and changes no other place. Unlike compute() it may do a
-// part: with fewer disks than slots, many partitions still have a disk to spare. Pure; any thread.
+// Reassigns the places (slots of partitions) of one disk to other disks, and changes no other place
+// in the placement table. Unlike compute() it may succeed in part: even with fewer disks than
+// slots, many partitions still have a disk that they do not use yet. The function is pure and
+// thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -11,16 +13,16 @@
 namespace hamster::placement {
 
 struct Vacated {
-    // Why the disk keeps places; of several reasons the last one here.
+    // Why the disk keeps some places. Of several reasons, the last in this list is reported.
     enum class Obstacle : std::uint8_t { kNone, kTooFewDisks, kSpread, kNoRoom };
     Table table;
     Obstacle obstacle = Obstacle::kNone;
 };
 
-// Those of `disks` that may hold take the places, the emptiest first. Blobs of the `profiles`
-// survive as many hosts and zones afterwards as with the disk.
-// `shard_bytes` lie on all places together. Nothing moves if a disk would be filled above 90 %, and
-// above the fullest one now.
+// Those of `disks` that may hold data take the places of `gone`, the emptiest first. Blobs of the
+// `profiles` survive as many host and zone failures afterwards as before. `shard_bytes` is the
+// total size of all shards. Nothing moves if a disk would be filled above both 90 % and the
+// currently fullest disk.
 Vacated vacate(const Table& table, std::span<const Node> disks, const DiskId& gone,
                std::span<const Profile> profiles, std::uint64_t shard_bytes);
 
