@@ -41,8 +41,8 @@ Result<proto::MasterKey> find(const meta::View& view, const std::string& name) {
     return fail(Code::kNotFound, shown(name) + " does not exist");
 }
 
-// A forgotten flag must not put new keys into the data directory: who wants them there again says
-// with -old-master-key where they were.
+// A forgotten flag must not put new master keys into the data directory. An operator who wants them
+// there again names the previous key service with -old-master-key.
 Result<void> check_stays_outside(const meta::View& view, const std::string& name,
                                  const crypto::KeyWrappers& wrappers) {
     TRY_ASSIGN(const auto key, view.master_key(name));
@@ -226,7 +226,7 @@ Result<bool> KeyRing::encrypts_all(const meta::View& view) const {
     TRY_ASSIGN(const auto own, view.master_key(""));
     const bool has_key = own && !own->versions().empty();
     if (wrappers_.present != nullptr) return has_key || do_all_have_wrapper_;
-    // A node that was started without its master key must not store objects as they come.
+    // A node that was started without its master key must not store objects unencrypted.
     return has_key && !own->versions().rbegin()->outside().empty();
 }
 

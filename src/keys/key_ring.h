@@ -1,7 +1,11 @@
-// The master keys, which seal the keys of encrypted bodies (docs/formats/encryption.md). They lie
-// in the metadata, sealed under the cluster secret or wrapped outside of the cluster. Each has
-// versions: the newest is for new bodies, and older ones stay until nothing needs them. A key that
-// is wrapped outside is opened at its first use, and then kept in memory.
+// The master keys for server-side encryption. Each encrypted object body has its own data key,
+// which is stored "sealed" (encrypted) under a master key; see docs/formats/encryption.md. The
+// master keys are stored in the metadata, themselves either sealed under the cluster secret or
+// wrapped by an external key service.
+//
+// Each master key has versions. The newest one seals new data keys, and older ones stay until
+// nothing needs them. An externally wrapped key is unwrapped ("unlocked") at its first use, and
+// then cached in memory. Each method says on which threads it may be called.
 #pragma once
 
 #include <atomic>
@@ -24,20 +28,20 @@
 
 namespace hamster::keys {
 
-// Whose key seals that of a body.
+// The key under which a body's data key is sealed.
 struct Sealer {
     std::string master;                       // a name in the ring; empty: the cluster's own
-    std::optional<crypto::Key256> clients{};  // instead: the client's, which is kept nowhere
+    std::optional<crypto::Key256> clients{};  // instead: the client's key (SSE-C), never stored
 };
 
-// A version of a master key that this node cannot open.
+// A version of a master key that this node cannot decrypt.
 struct LockedVersion {
     std::string name;
     std::uint32_t number = 0;
-    std::string why;  // for people
+    std::string why;  // a message for the operator
 };
 
-// How the master keys stand on this node.
+// The state of the master keys on this node.
 struct KeySurvey {
     std::vector<LockedVersion> locked;
     std::string lack;                       // why it cannot encrypt new objects; empty: it can
@@ -63,20 +67,22 @@ class KeyRing {
 
     // Any thread.
     [[nodiscard]] crypto::KeySource& random() const { return *random_; }
-    // Master keys are wrapped outside of the cluster.
+    // The external key service that wraps new master keys, or null if there is none.
     [[nodiscard]] const crypto::KeyWrapper* wrapper() const { return wrappers_.present.get(); }
     [[nodiscard]] const crypto::KeyWrappers& wrappers() const { return wrappers_; }
-    // Who brings a master key of their own wants it used for everything, unless somebody has
-    // decided otherwise: once all nodes can open what it protects.
+    // Whether all new objects are encrypted. An explicit setting decides. Without one, configuring
+    // an external master key turns it on, as soon as all nodes have that key.
     [[nodiscard]] Result<bool> encrypts_all(const meta::View& view) const;
     void note_all_have_wrapper(bool do_all) { do_all_have_wrapper_ = do_all; }
 
-    // Whether wrapper() opens another node's KeyServiceState::sample. Control loop.
+    // Checks that wrapper() can unwrap another node's KeyServiceState::sample, which shows that
+    // both use the same key. Control loop only.
     runtime::Task<Result<void>> try_sample(std::string sample) const;
 
     static constexpr std::uint32_t kNewest = 0;  // no version has this number
-    // Makes sure that this node has opened a version of a master key, whatever becomes of the
-    // others. Any loop. kUnavailable: it cannot do so now, and the context says what to do.
+    // Makes sure that this node has decrypted this one version of a master key. Any loop may call
+    // it. If that is not possible now, it fails with kUnavailable and a message that says what to
+    // do.
     runtime::Task<Result<void>> unlock(meta::View view, std::string master,
                                        std::uint32_t number = kNewest) const;
     // Tries the same for all of them. Control loop.
@@ -87,23 +93,27 @@ class KeyRing {
     // Why one of them is not open here; empty: all are.
     [[nodiscard]] std::string locked(const meta::View& view) const;
 
-    // These three want the master key unlocked, else they fail with kUnavailable.
-    // Under the newest version that this node knows. kNotFound: there is no such master key.
+    // The next three need the master key unlocked, and fail with kUnavailable otherwise.
+    //
+    // Encrypts a data key under the newest version that this node knows. Fails with kNotFound if
+    // there is no such master key.
     [[nodiscard]] Result<proto::Seal> seal(const Sealer& sealer,
                                            const crypto::Key256& secret) const;
-    // `clients`: null if the client has sent none. kCorrupt: it was sealed under another key.
+    // Decrypts a data key. `clients` is the client's SSE-C key, or null. Fails with kCorrupt if it
+    // was sealed under another key.
     [[nodiscard]] Result<crypto::Key256> open(const meta::View& view, const proto::Seal& seal,
                                               const crypto::Key256* clients) const;
-    // The same key under the newest version that `view` has. kNotFound.
+    // Encrypts the same data key under the newest version that `view` has. May fail with kNotFound.
     [[nodiscard]] Result<proto::Seal> reseal(const meta::View& view, const proto::Seal& seal) const;
 
-    // Any loop. The master key is about to seal something: unlocks it. Makes the cluster's own one
-    // if `view` has none.
+    // Call it before seal(), from any loop. It unlocks the master key, and creates the cluster's
+    // own one if `view` has none.
     runtime::Task<Result<void>> prepare(meta::View view, std::string master = {});
     // kAlreadyExists, kNotFound.
     runtime::Task<Result<void>> create(std::string name, meta::Group* through = nullptr);
-    // kPrecondition: bodies need a version that does not open here. `is_lost` goes on in spite of
-    // that: such a version stays, and its bodies are sealed again if it ever opens.
+    // Adds a new version. Fails with kPrecondition if bodies need a version that cannot be unlocked
+    // here. `is_lost` overrides that: such a version stays, and its data keys are resealed if it is
+    // ever unlocked.
     runtime::Task<Result<void>> rotate(std::string name, bool is_lost = false,
                                        meta::Group* through = nullptr);
 
@@ -120,7 +130,7 @@ class KeyRing {
         const std::string& name, const proto::MasterKey::Version& version) const;
     // The version that `seal` names, if it is in newest_.
     [[nodiscard]] std::optional<crypto::HmacKey> remembered(const proto::Seal& seal) const;
-    // It has been open here, and nothing has failed to open. Who seals unlocks a newer version.
+    // Whether the key has been unlocked here, and no unlocking has failed.
     [[nodiscard]] bool is_in_use(const std::string& master) const;
     // Empty: it is open, or has not been tried yet.
     [[nodiscard]] std::string why_locked(const std::string& name,
@@ -151,7 +161,7 @@ class KeyRing {
     const crypto::KeyWrappers wrappers_;
     runtime::World* control_;
     std::atomic<bool> do_all_have_wrapper_ = false;
-    mutable runtime::Semaphore unlocking_{1};  // one question to a key service at a time
+    mutable runtime::Semaphore unlocking_{1};  // one request to a key service at a time
     mutable std::mutex mutex_;
     // What was wrapped outside, by its wrapped form. Guarded by mutex_.
     mutable std::map<std::string, Opened> opened_;
@@ -163,8 +173,8 @@ class KeyRing {
         std::optional<std::uint64_t> seen_at{};  // Group::master_key_changes(), see present()
     };
     mutable std::map<std::string, Newest> newest_;
-    // Why unwrapping failed last, and when: a service that does not answer is not asked all the
-    // time.
+    // Why and when unwrapping failed last, so that a service that does not respond is not called
+    // all the time.
     struct Failure {
         Error error;
         runtime::Time at;

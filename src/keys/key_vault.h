@@ -1,4 +1,7 @@
-// Wraps master keys with the transit engine of HashiCorp Vault or OpenBao.
+// Protects the cluster's master keys with the transit engine of HashiCorp Vault or OpenBao. Vault
+// wraps (encrypts) a key before it is stored in the metadata, and unwraps it when a node needs it.
+// The wrapper also renews its Vault token (vault_token.h) when the node calls keep_access(). It
+// must be used on one event loop.
 #pragma once
 
 #include <memory>

@@ -1,4 +1,6 @@
-// Requests to HashiCorp Vault or OpenBao, and what the environment says about reaching it. One
+// A small HTTP client for HashiCorp Vault or OpenBao, through which the master keys are wrapped and
+// the Vault token is renewed. It also reads the connection settings from a URL and from Vault's
+// usual environment variables. Each request has a timeout. A `VaultApi` must be used on one event
 // loop.
 #pragma once
 
@@ -24,13 +26,13 @@ struct VaultSettings {
     std::string key;
     std::string token;
     std::string token_file;      // wins over `token`
-    std::string token_variable;  // that has named the token or its file
+    std::string token_variable;  // the environment variable that gave the token or its file
     std::string name_space;
     http::ClientOptions client;
 };
 
-// `url`: https://HOST:PORT/MOUNT/KEY. Reads VAULT_TOKEN, VAULT_TOKEN_FILE, VAULT_NAMESPACE and
-// VAULT_CACERT; for the old Vault, the same with OLD_ in front of them win.
+// `url` is https://HOST:PORT/MOUNT/KEY. Reads VAULT_TOKEN, VAULT_TOKEN_FILE, VAULT_NAMESPACE and
+// VAULT_CACERT. For the old Vault, the same variables with the prefix OLD_ take precedence.
 Result<VaultSettings> vault_settings(const std::string& url, VaultRole role,
                                      const Environment& env);
 
@@ -40,7 +42,8 @@ struct VaultAnswer {
 
     // body[outer][inner]; null: there is none.
     [[nodiscard]] const boost::json::value* find(const char* outer, const char* inner) const;
-    // For a status other than 200. kUnavailable: it may do better soon; else kDenied.
+    // The error for a status other than 200: kUnavailable if a retry may succeed, and kDenied
+    // otherwise.
     [[nodiscard]] Error refusal() const;
 };
 
@@ -49,7 +52,7 @@ class VaultApi {
     explicit VaultApi(VaultSettings settings) : settings_(std::move(settings)) {}
     [[nodiscard]] const VaultSettings& settings() const { return settings_; }
 
-    // A file is read each time: agents replace it.
+    // Returns the token. A token file is read each time, because Vault Agent may replace it.
     runtime::Task<Result<std::string>> token(runtime::World* world) const;
     // `path`: below /v1/. Without a body it is a GET. Always with the same `world`, which outlives
     // this. Ends in bounded time.

@@ -1,6 +1,7 @@
-// What is known about the life of one token of Vault: when to renew it, and when its end is an
-// alarm. Times are whole seconds of a clock that never jumps. Pure.
-// https://developer.hashicorp.com/vault/docs/concepts/tokens
+// Tracks the lifetime of one Vault token, and decides when to renew it, when to check it again, and
+// when its expiry is near enough for an alarm. It does no I/O: `VaultToken` passes in Vault's
+// responses. Times are whole seconds of a monotonic clock. See
+// https://developer.hashicorp.com/vault/docs/concepts/tokens.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +9,7 @@
 
 namespace hamster::keys {
 
-// Of auth/token/lookup-self.
+// From the response to auth/token/lookup-self.
 struct VaultTokenFacts {
     std::optional<std::int64_t> ttl_s;  // nullopt: it never ends
     bool is_renewable = false;
@@ -18,7 +19,8 @@ struct VaultTokenFacts {
 
 class VaultLease {
   public:
-    // `is_in_file`: an agent may replace it shortly before its end.
+    // `is_in_file`: the token comes from a file, in which an agent may replace it shortly before it
+    // expires.
     VaultLease(bool is_in_file, std::int64_t now_s) : is_in_file_(is_in_file), born_s_(now_s) {}
 
     void note_facts(const VaultTokenFacts& facts, std::int64_t now_s);
@@ -26,14 +28,14 @@ class VaultLease {
     void note_renewal_refused(std::int64_t now_s);
 
     [[nodiscard]] bool is_renewal_due(std::int64_t now_s) const;
-    // The life to ask for.
+    // The TTL to request in a renewal.
     [[nodiscard]] std::int64_t increment_s() const;
     // When to ask Vault again.
     [[nodiscard]] std::int64_t next_look_s(std::int64_t now_s, bool has_failed) const;
 
-    // Unless it is renewed. nullopt: never, or not known.
+    // When the token expires unless it is renewed. nullopt if never, or not known.
     [[nodiscard]] std::optional<std::int64_t> end_s() const { return end_s_; }
-    // An end that no renewal puts off, if it is near enough for an alarm.
+    // The expiry that no renewal can postpone, if it is near enough for an alarm.
     [[nodiscard]] std::optional<std::int64_t> alarming_end_s(std::int64_t now_s) const;
 
   private:

@@ -1,5 +1,6 @@
-// Renews the token of Vault, and warns when it will end or has ended. A running node has its keys
-// in memory, so without the warning only the next start would fail. One loop.
+// Keeps the node's Vault token alive: it renews the token, and raises an alarm when the token is
+// about to expire or is refused. A running node has its master keys in memory, so without the alarm
+// the problem would show only when the next start fails. It must be used on one event loop.
 #pragma once
 
 #include <cstdint>
@@ -16,18 +17,20 @@ class VaultToken {
     // `api` outlives it.
     explicit VaultToken(VaultApi* api) : api_(api) {}
 
-    // Does what is due. One call at a time.
+    // Reads, checks and renews the token, as far as that is due. Call it periodically, one call at
+    // a time.
     runtime::Task<void> keep(runtime::World* world);
 
-    // Empty: there is none.
+    // The text of the alarm, or "" if there is none.
     [[nodiscard]] const std::string& alarm() const { return alarm_; }
     // As KeyServiceState::token_end_ms.
     [[nodiscard]] std::uint64_t end_ms() const { return end_ms_; }
-    // Vault took it when it was last asked, and no number of uses limits it.
+    // Whether Vault accepted the token at the last check, and the token has no limit on its number
+    // of uses.
     [[nodiscard]] bool is_free_to_use() const { return lease_ && !failure_ && !counts_uses_; }
 
   private:
-    // True: it is another one than before.
+    // Returns true if the token has changed.
     runtime::Task<Result<bool>> read_token(runtime::World* world);
     // kDenied: Vault does not take the token.
     runtime::Task<Result<void>> look(runtime::World* world);
@@ -39,9 +42,9 @@ class VaultToken {
     VaultApi* api_;
     std::string token_;
     std::optional<VaultLease> lease_;  // of token_
-    bool counts_uses_ = false;         // each question would use one up
-    bool is_hidden_ = false;           // its policy does not let it look at itself
-    std::optional<Error> failure_;     // of the last look
+    bool counts_uses_ = false;         // it has a use limit, which each request would consume
+    bool is_hidden_ = false;           // its policy does not allow lookup-self
+    std::optional<Error> failure_;     // of the last check
     unsigned failures_ = 0;            // in a row
     std::int64_t read_at_s_ = 0;
     std::int64_t look_at_s_ = 0;
