@@ -1,4 +1,7 @@
-// Linear combinations of slices, and the choice of the kernel that computes them.
+// Applies a matrix over GF(2^8) to byte buffers (slices), which is the one operation behind both
+// Reed-Solomon encoding and reconstruction. `Combination` precomputes the multiplication tables for
+// a matrix, and runs a kernel (kernel.h) on them. This header also detects which SIMD kernels the
+// processor supports. `Codec` and `Plan` (codec.h) are its users.
 #pragma once
 
 #include <cstddef>

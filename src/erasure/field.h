@@ -1,5 +1,6 @@
-// Arithmetic in GF(2^8) with the polynomial x^8 + x^4 + x^3 + x^2 + 1 (0x11D), the field of
-// docs/formats/erasure.md. For building matrices: the bytes of slices go through the kernels. Pure.
+// Arithmetic in the Galois field GF(2^8) with the polynomial x^8 + x^4 + x^3 + x^2 + 1 (0x11D), on
+// which the Reed-Solomon code is built (docs/formats/erasure.md). These simple constexpr functions
+// serve to build matrices and tables. Bulk data goes through the kernels (kernel.h) instead.
 #pragma once
 
 #include <cstdint>

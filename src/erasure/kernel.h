@@ -1,7 +1,8 @@
-// Private to the room: the inner loops over the bytes of slices, for several instruction sets,
-// chosen at run time. All give the same bytes. The files of the wide kernels are compiled with
-// flags the running processor may not honour, so they include nothing that could leave an inline
-// function behind for others to link.
+// The inner loops of Reed-Solomon coding, which multiply and add byte buffers in GF(2^8). There is
+// one kernel for each instruction set, chosen at run time, and all give the same bytes. The SIMD
+// kernels are compiled with flags that the running processor may not support, so their files must
+// include nothing that could leave an inline function for other code to link. It is private to this
+// module.
 #pragma once
 
 #include <stddef.h>

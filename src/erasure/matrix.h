@@ -1,4 +1,6 @@
-// Small dense matrices over GF(2^8), and the generator matrix of the code. Pure.
+// Small dense matrices over GF(2^8), and the generator matrix of the Reed-Solomon code. `Codec`
+// encodes with the generator's parity rows, and reconstructs by inverting the rows of the slices
+// that survive. A `Matrix` is a plain value, and wrong dimensions are caught by assertions.
 #pragma once
 
 #include <cstddef>

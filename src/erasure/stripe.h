@@ -1,5 +1,7 @@
-// How the body of a blob is cut into stripes and slices, and the slices of one stripe as buffers.
-// docs/formats/erasure.md describes it. Pure; any thread.
+// Defines how an object's body is split for erasure coding, and encodes, reconstructs and joins its
+// stripes in memory. A stripe is the part of the body that is encoded at one time. It consists of k
+// data slices and m parity slices, and the slices with the same number (slot) form one shard. The
+// functions do no I/O and are thread-safe. See docs/formats/erasure.md.
 //
 // A body is cut into stripes of k * slice_bytes. In the last stripe, of L bytes, each slice has
 // ceil(L / k) bytes, so the body is padded with zeros at its end, by fewer than k bytes. An empty
@@ -92,7 +94,7 @@ class StripeBuilder {
 // and of a size that slices of 32 bits can hold. It is copied once.
 std::vector<base::Buffer> cut(base::Bytes data, std::uint32_t k);
 // Adds the m parity slices to the k data slices, which are not copied and must be equally long.
-// With k = 1 that copies the body m times: a caller who only sends slices can send the one he has.
+// With k = 1 that copies the body m times, which a caller that only sends the slices can avoid.
 std::vector<base::Buffer> with_parity(const Codec& codec, std::vector<base::Buffer> data);
 // Both: the k+m slices of a stripe.
 std::vector<base::Buffer> encode_stripe(const Codec& codec, base::Bytes data);
