@@ -40,7 +40,7 @@ constexpr Flag with_choices(std::string_view choices, Flag flag) {
 // An older spelling of a subcommand, or of one of its flags. Handlers see only the present one.
 struct Alias {
     std::string_view verb;
-    std::string_view old;  // "-detach", or the words of a verb
+    std::string_view old;  // "-detach", or the words of a subcommand
     // The flag that `old` means. An old subcommand turns it on, or passes its operand as the value.
     std::string_view flag = {};
 
@@ -116,7 +116,7 @@ class Args {
 struct Match {
     const Verb* verb = nullptr;
     std::size_t words = 0;          // of the command line, that named it
-    const Flag* implied = nullptr;  // by an old spelling of the verb
+    const Flag* implied = nullptr;  // by an old spelling of the subcommand
 };
 
 // Finds the longest subcommand that `words` start with. The error suggests what was probably meant.

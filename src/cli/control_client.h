@@ -40,7 +40,8 @@ template <class Answer>
 struct Reply : Answer {
     boost::json::value as_sent;
 
-    // A list in the answer, element for element as the typed one. Empty if there is none.
+    // Returns a list of the response as raw JSON, in the order of the typed one. Empty if there is
+    // none.
     [[nodiscard]] boost::json::array list_as_sent(std::string_view name) const {
         const boost::json::value* const list = as_sent.get_object().if_contains(name);
         return list != nullptr && list->is_array() ? list->get_array() : boost::json::array();

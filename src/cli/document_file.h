@@ -1,6 +1,6 @@
-// Reads a JSON document that is named on the command line, such as an IAM policy or a JSON Web Key
-// Set, so that a subcommand can send it to the node. It checks only the size and the encoding; the
-// node decides whether the content is valid.
+// Reads a small text file that is named on the command line, such as an IAM policy, a JSON Web Key
+// Set or a CA certificate, usually to send it to the node. It checks only the size and the
+// encoding, not whether the content is valid.
 #pragma once
 
 #include <string>

@@ -17,7 +17,8 @@
 
 namespace hamster::console {
 
-// `site`, `context` and the authenticator of `visit` outlive the reply; the rest does not.
+// `site` (the console's shared state), `context` and the authenticator of `visit` outlive the
+// reply; the rest does not.
 struct Call {
     const Site* site = nullptr;
     s3::Context* context = nullptr;

@@ -24,7 +24,7 @@ struct Site {
     bool s3_has_tls = false;
     const admin::NodeFacts* facts = nullptr;
     iam::KeyMaker keys = {};
-    iam::Fetch fetch = {};  // asks OpenID providers
+    iam::Fetch fetch = {};  // sends requests to OpenID providers
     Attempts* attempts = nullptr;
     SignOns* sign_ons = nullptr;
     // The memory that running ZIP downloads hold, in bytes.

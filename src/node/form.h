@@ -32,6 +32,8 @@ class Forming {
 
     // Before the cluster port opens.
     runtime::Task<Result<void>> load();
+    // Returns what the cluster port needs to respond to peers: the key derived from the join
+    // secret, and whether this node is still forming.
     cluster::PeerDesk::Setting desk();
     // When it returns, clients may be served, now and after every later start.
     runtime::Task<Result<void>> wait(cluster::Cluster* cluster, objects::DataPath* data_path,

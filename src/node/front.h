@@ -25,8 +25,9 @@ namespace hamster::node {
 
 class Front {
   public:
-    // All pointers must outlive the front; `world` is that of its loop. With `site` it serves the
-    // console instead of S3. Without `mc_admin`, MinIO's admin API is off.
+    // All pointers must outlive the front end, and `world` is that of its loop. With `site`, the
+    // console's shared state, it serves the console instead of S3. Without `mc_admin`, MinIO's
+    // admin API is off.
     Front(runtime::World* world, objects::Service* objects, const s3::Settings* settings,
           base::Metrics* metrics, keys::KeyRing* keys, const admin::HealthChecks* checks,
           const admin::RootPairs* root, meta::Group* metadata, const admin::Identities* identities,

@@ -19,10 +19,10 @@ namespace hamster::cli {
 Error why_no_answer(const Endpoint& endpoint, const admin::Operation& operation,
                     const Error& error);
 
-// The answer is not the JSON of a node.
+// For a response that is not the JSON of a node's admin API.
 Error why_no_node(const Endpoint& endpoint, const http::Answer& answer);
 
-// A node has answered 401 or 403. `unix_ms` is the time of this machine.
+// For a node's response with status 401 or 403. `unix_ms` is the time of this machine.
 Error why_denied(const Endpoint& endpoint, const http::Head& head, const admin::Failure& failure,
                  std::uint64_t unix_ms);
 

@@ -1,7 +1,8 @@
-// The verbs of object lock. `retention report` lists the locked versions of a bucket and who got
-// past a lock, a page at a time, so memory does not grow with what is stored. `retention release`
-// lets versions be deleted again after the metadata went back. `accept-time` lets locks count time
-// that the clocks leapt over, and `reset-dates` sets dates back after a clock was ahead.
+// The subcommands of object lock. `retention report` lists the locked versions of a bucket and who
+// bypassed a lock, a page at a time, so memory does not grow with what is stored. `retention
+// release` allows deleting versions again after the metadata was rolled back. `accept-time` lets
+// locks count time that the clocks jumped over, and `reset-dates` sets dates back after a clock was
+// ahead.
 #include <fmt/format.h>
 
 #include <boost/json/serialize.hpp>

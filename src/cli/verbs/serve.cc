@@ -42,7 +42,7 @@ using runtime::real::Loops;
 
 namespace {
 
-// Control loop, but for nothing: signals are delivered there too.
+// Used on the control loop only, where signals are delivered too.
 struct Serving {
     runtime::real::Supervisor supervisor;
     std::unique_ptr<node::Service> service = nullptr;
@@ -125,8 +125,8 @@ Task<void> watch_files_until_end(runtime::Clock* clock, Serving* serving,
     }
 }
 
-// A core would put keys and bodies onto a disk. Where cores go to a program, the limit does not
-// count, but the filter does: it leaves out all memory. See core(5).
+// A core dump would write keys and object data to a disk. Where cores are piped to a program, the
+// size limit does not apply, but the dump filter does: it leaves out all memory. See core(5).
 void forbid_cores() {
     const rlimit none{0, 0};
     const bool is_limited = ::setrlimit(RLIMIT_CORE, &none) == 0;

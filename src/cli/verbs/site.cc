@@ -191,7 +191,8 @@ bool hand_over_needs_verify(const admin::SiteStatus& site) {
            });
 }
 
-// While clients still write. The node notes each difference, and then refuses the hand-over.
+// Runs while clients can still write. The node records each difference, and then refuses the
+// hand-over.
 Result<void> compare_before_hand_over(const Args& args, Terminal& terminal) {
     TRY_ASSIGN(const SiteReply site, ask(args, admin::get_site));
     if (site.role != "first" || site.ended || site.is_silent) return {};

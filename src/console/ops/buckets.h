@@ -37,9 +37,10 @@ struct BucketStock {
     }
 };
 
+// The summary of one bucket that the page shows.
 struct BucketCard {
     std::string name;
-    bool may_list = false;  // the prefix that was asked for; in a list of buckets the empty one
+    bool may_list = false;  // the requested prefix; in a list of buckets, the whole bucket
     // Without `may_list`: the prefixes below that the caller can list, and those where the caller
     // can only read or write.
     std::vector<std::string> prefixes;
@@ -162,7 +163,8 @@ struct BucketDetails {
                 {"may", &may}};
     }
 };
-// NoSuchBucket. A caller without any right is not refused, and learns only that the bucket exists.
+// Fails with NoSuchBucket. A caller without any permission is not refused, and learns only that the
+// bucket exists.
 runtime::Task<iam::Outcome<BucketDetails>> describe_bucket(Call* call, BucketRequest request);
 
 }  // namespace hamster::console

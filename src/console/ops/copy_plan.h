@@ -25,7 +25,7 @@ struct CopyPlanRequest {
     std::string key;
     std::string version;  // empty: the current one
     std::string to_bucket;
-    std::string to_key;  // empty: only the first four fields of the plan are answered
+    std::string to_key;  // empty: only the first four fields of the plan are set
     bool moves = false;  // the source will be deleted
     admin::Fields fields() {
         return {{"bucket", &bucket, admin::kRequired},
@@ -41,7 +41,7 @@ struct CopyPlan {
     std::string etag;
     std::string state;              // changes with all that the caller may read of the source
     std::string mark;               // for x-hamster-if-mark; empty: format level too low
-    bool needs_client_key = false;  // SSE-C: nothing else is answered
+    bool needs_client_key = false;  // SSE-C: no further field is set
     std::map<std::string, std::string> headers;
     std::vector<std::string> concerns;  // `concerns` in web/src/texts.ts explains each
     // For a multipart copy, which inherits nothing from its source. With the same part sizes it

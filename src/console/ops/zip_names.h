@@ -18,7 +18,7 @@ class ZipNames {
   public:
     // A name that is taken gets a number: "a (2).txt".
     std::string of_file(std::string_view path);
-    // `path` and the answer end with a slash. Empty: the archive has this folder already.
+    // `path` and the result end with a slash. Empty: the archive has this folder already.
     std::string of_folder(std::string_view path);
 
     // About what it keeps in memory.
@@ -29,7 +29,7 @@ class ZipNames {
         bool is_folder = false;
         std::uint32_t number = 2;  // the first that may be free
     };
-    // Both answer the whole path.
+    // Both return the whole path.
     std::string add(const std::string& folder, const std::string& name, bool is_folder);
     std::string add_folders(std::string_view path);
 

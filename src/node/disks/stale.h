@@ -2,10 +2,10 @@
 // remaining disks may be older than what the node has acknowledged.
 //
 // A single-node cluster continues as after any recovery: it keeps shards that its metadata does not
-// know, and puts a hold on buckets with object lock. A member first contacts the others. If they
-// have a leader, it rejoins with their metadata. Otherwise, if there are other voters, its vote
-// counts only in unanimous elections until it has caught up. Runs on the control loop, before the
-// metadata is opened.
+// know, and blocks the deletion of versions in buckets with object lock until the operator releases
+// them. A member first contacts the others. If they have a leader, it rejoins with their metadata.
+// Otherwise, if there are other voters, its vote counts only in unanimous elections until it has
+// caught up. Runs on the control loop, before the metadata is opened.
 #pragma once
 
 #include "node/node.h"

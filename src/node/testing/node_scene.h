@@ -1,5 +1,6 @@
-// One whole node in the simulator, and a client of its three ports (tests only). Rows can be put
-// into its store directly, and those that it reads are counted.
+// A test fixture that runs one whole node in the simulator, with an HTTP client for its three
+// ports. Tests can put rows into its metadata store directly, and count the rows that the node
+// reads.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -63,7 +64,7 @@ inline int status_of(const std::string& answer) {
         base::parse_u64(answer.substr(std::min<std::size_t>(9, answer.size()), 3)).value_or(0));
 }
 
-// Empty: the answer has none.
+// Empty if the response has none.
 inline std::string element_of(const std::string& answer, const std::string& name) {
     const std::size_t open = answer.find("<" + name + ">");
     if (open == std::string::npos) return {};
