@@ -1,5 +1,7 @@
-// A BodyReader that reads the next buffers of another one in the background, while its caller still
-// sends the last one. The buffers come in order, and only a few are held.
+// Adds read-ahead to a `BodyReader` (service.h). A background task fetches the next buffers while
+// the caller is still sending the last one. The read path uses it for long encrypted or compressed
+// bodies, so that decoding overlaps with sending. Buffers are returned in order, and only a few are
+// held. Use the reader on one event loop.
 #pragma once
 
 #include <cstddef>
@@ -14,8 +16,8 @@ namespace hamster::objects {
 // Buffers that are ready or being made, beside the one that the reader has.
 inline constexpr std::size_t kBuffersAhead = 2;
 
-// Asks `body` in a task of `gate`, which belongs to the caller's loop. The reader can be destroyed
-// at any time; `body` and `lease` go when the read that is under way has ended.
+// Reads `body` in a task of `gate`, which must belong to the caller's loop. The reader may be
+// destroyed at any time; `body` and `lease` are released when the running read has ended.
 std::unique_ptr<BodyReader> ahead_reader(std::unique_ptr<BodyReader> body, runtime::Gate* gate,
                                          Lease lease);
 

@@ -1,6 +1,7 @@
-// The hash of a whole body, as the row of its blob stores it (docs/formats/erasure.md). It does not
-// depend on how the body is cut, so a body that is stored anew can be compared with the old blob.
-// Pure.
+// Computes the hash of a whole body, which the row of its blob stores (docs/formats/erasure.md).
+// The hash does not depend on the erasure profile. So when a body is stored again, as in
+// re-encoding, the new blob can be verified against the old one before it replaces that. Nothing
+// here does I/O.
 #pragma once
 
 #include <algorithm>
@@ -30,10 +31,10 @@ class BodyHash {
     std::uint64_t hash_ = 0;
 };
 
-// What a body that was stored anew is beside the old one.
+// The result of comparing a body that was stored again with the old blob.
 enum class Likeness : std::uint8_t {
-    kSame,     // as far as the old one has a hash
-    kUnknown,  // the new one has none: whoever stored it did not know yet that all members know it
+    kSame,     // equal, or the old blob has no hash
+    kUnknown,  // the new blob has no hash: its writer still assumed an older format level
     kOther,
 };
 inline Likeness compare(std::uint64_t hash, const proto::Blob& old) {

@@ -1,5 +1,8 @@
-// The three memory budgets of the data path (budget.h), and how a request waits for room in one.
-// Together they bound the memory of bodies on this node, however many clients there are. Any loop.
+// The three memory budgets of the data path (budget.h): for clients' bodies, for slices served to
+// other nodes, and for rebuilding missing slices. Together they bound the memory that object data
+// takes on this node, however many clients there are. They are separate so that requests cannot
+// deadlock on each other's memory. A request waits a few seconds for room, then fails. Any event
+// loop may use it.
 #pragma once
 
 #include <cstdint>
@@ -12,14 +15,14 @@
 
 namespace hamster::objects {
 
-// The least share of a body that streams in, a stripe if that is more: the slice being read, and
-// those the shard writer has not yet made durable. Bytes.
+// The least memory, in bytes, that a streaming upload reserves; a stripe if that is more. It covers
+// the slice being read and those that are not yet durable.
 inline constexpr std::uint64_t kStreamBytes = 1ULL << 20;
-// Slices in the making for other nodes, all together; their requests wait a moment, then fail. A
-// share of their own: bodies that wait for another node never hold the memory it waits for. Bytes.
+// The budget, in bytes, for slices being read for other nodes. It is separate so that a body that
+// waits for another node never holds the memory that this node's responses need.
 inline constexpr std::uint64_t kServedBytes = 32ULL << 20;
-// Slices from which others are rebuilt, all together. A share of their own for the same reason: who
-// has a part of a stripe never waits for readers that wait for the rest of theirs. Bytes.
+// The budget, in bytes, for slices from which others are rebuilt. It is separate so that a reader
+// with a partial stripe never waits for readers that wait for the rest of theirs.
 inline constexpr std::uint64_t kRebuildBytes = 64ULL << 20;
 
 class BodyMemory {
@@ -39,8 +42,8 @@ class BodyMemory {
 
     // Waits up to a few seconds for room; kUnavailable then.
     runtime::Task<Result<void>> grow(Lease* lease, std::uint64_t bytes);
-    // The same in bodies(), for who needs a second share of `next` bytes at once. It waits until
-    // both fit: else first shares could fill the budget, and all wait for their second.
+    // Like grow() in bodies(), for a caller that will need a second lease of `next` bytes. It waits
+    // until both fit, or first leases could fill the budget while all wait for their second.
     runtime::Task<Result<void>> grow_first(Lease* lease, std::uint64_t bytes, std::uint64_t next);
 
   private:

@@ -1,15 +1,14 @@
-// Sends one body to the disks of its slots. Each slot has a lane, which delivers its slices in
-// order, to a store of this node or to another node. Memory is leased for all slices that are under
-// way.
+// Sends one body to the disks of its slots, for `WritePath`, and computes its parity on the way.
+// Each slot (shard number) has a "lane", a queue that delivers its slices in order to a local disk
+// or to another node. Memory is leased for all slices in flight. Use it only on the event loop that
+// created it.
 //
 // finish() succeeds only when every remaining lane has made its shard durable, and at least
-// floor_of() lanes remain, on two hosts if the target names hosts. Otherwise the write fails and
-// its shards are given up. A lane is dropped:
+// floor_of() lanes remain (the write quorum), on two hosts if the target names hosts. Otherwise the
+// write fails and its shards are abandoned. A lane is dropped:
 // - when its node or its disk fails;
-// - when it holds up the body although enough other lanes could go on;
+// - when it stalls the body although enough other lanes could continue;
 // - when its disk hangs and a new attempt would find other disks.
-//
-// Used on the loop that made it.
 #pragma once
 
 #include <atomic>
@@ -40,14 +39,13 @@ inline constexpr std::uint64_t kStripesInFlight = 3;
 // Slices of one lane on their way to another node at once, after the first one, which opens the
 // shard there.
 inline constexpr std::size_t kLaneWindow = 2;
-// A lane that has taken nothing for so long is dropped, if the body waits for it and enough others
-// wait as well.
+// A lane without progress for this long is dropped, if the body waits for it and enough other lanes
+// are idle.
 inline constexpr runtime::Micros kStall = std::chrono::seconds(3);
-// The same if its node says that its disk hangs, however few lanes are left then. That is known by
-// now: the node needs a second to see it, and is asked each second.
+// The same if its node reports that the disk hangs, however few lanes are left then. By this time
+// the report is in: the node needs a second to notice, and is probed each second.
 inline constexpr runtime::Micros kHang = std::chrono::seconds(2);
-// So often a node that has nothing to take for now is told that more will come: well within
-// IncomingWrites::kIdle.
+// How often an idle lane sends a keepalive. It is well within IncomingWrites::kIdle.
 inline constexpr runtime::Micros kKeepWriteInterval = std::chrono::seconds(15);
 
 class BodyWrite final : public Watched, public std::enable_shared_from_this<BodyWrite> {
@@ -74,10 +72,10 @@ class BodyWrite final : public Watched, public std::enable_shared_from_this<Body
     void add(std::vector<base::Buffer> data, bool is_last);
     // The body ended with the stripe before.
     void add_end();
-    // After the last stripe: waits until it is durable on all lanes, or on enough of them. Answers
-    // the slots that are missing, bit by bit.
+    // Call after the last stripe. Waits until the body is durable on all lanes that remain, and
+    // returns a bit mask of the slots that are missing.
     runtime::Task<Result<std::uint64_t>> finish();
-    // Instead, or afterwards: nothing of it is to stay, on any node. Does not wait for it.
+    // Aborts the write, before or after finish(), and has its shards deleted in the background.
     void give_up();
 
     void on_tick(runtime::Time now) override;

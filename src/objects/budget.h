@@ -1,5 +1,7 @@
-// A limit on the memory of bodies, and leases of shares of it. The leases never add up to more than
-// the limit. Any loop: one atomic counter, no locks.
+// A memory limit (`MemoryBudget`) and RAII reservations from it (`Lease`). The data path uses them
+// to bound the memory of the bodies in flight; see body_memory.h. They only count bytes and
+// allocate nothing, and the leases never add up to more than the limit. A budget is thread-safe and
+// lock-free; each lease has a single owner.
 #pragma once
 
 #include <atomic>
@@ -55,8 +57,8 @@ class Lease {
         bytes_ = bytes;
         return true;
     }
-    // The same for what only makes things faster: half of the budget stays free, so that
-    // bodies which are under way for long leave others room to begin.
+    // Like grow_to(), for optional memory such as read-ahead. Half of the budget must stay free, so
+    // that long transfers leave room for others to begin.
     bool widen_to(std::uint64_t bytes) {
         if (bytes <= bytes_) return true;
         if (!budget_->try_take(bytes - bytes_, budget_->limit() / 2)) return false;

@@ -1,5 +1,8 @@
-// Builds the parts of the data path, starts them and stops them. It has no logic of its own. A part
-// knows only the parts that are declared above it here.
+// The data path of a node: all that stores and reads the bodies of objects, locally and on other
+// nodes. This class implements `Service` (service.h) by constructing the parts, starting and
+// stopping them, and forwarding calls; it has no logic of its own. A part depends only on the parts
+// that are declared above it here. Call start() before the first request, and await stop() before
+// destroying it.
 #pragma once
 
 #include <cstdint>
@@ -36,7 +39,7 @@ class DataPath final : public Service {
 
     // Once, before any request. `repair` must live until stop() has returned. Control loop.
     void start(Repair* repair);
-    // Before an orderly stop(), while other nodes are still served: Departure::run().
+    // Before a graceful stop(): waits, while still serving, until no other node needs this one.
     runtime::Task<bool> drain(runtime::Micros limit) { return departure_.run(limit); }
     // After the last request. Ends all that runs in node().background(), and the reconciler.
     // Control loop.

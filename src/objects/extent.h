@@ -1,4 +1,7 @@
-// Maps a byte range of an object to the blobs, stripes and slices that hold it. Pure.
+// Maps a byte range of an object to the blobs, stripes and slices that hold it, for the read path.
+// An object consists of parts, each stored as a blob. A blob is erasure-coded in stripes, and each
+// stripe has one slice in every shard. An extent is a byte range of one blob. Nothing here does
+// I/O.
 #pragma once
 
 #include <cstddef>
@@ -17,12 +20,13 @@
 
 namespace hamster::objects {
 
-// For each slot, whom to ask for its shard, in order; nobody if it is known to be missing.
+// For each slot, the disks to read its shard from, in order; empty if the shard is known to be
+// missing.
 using Holders = std::vector<std::vector<base::DiskId>>;
 
 // What the metadata says about a blob that is read: how it is cut, and where its shards lie.
 struct BlobMap {
-    base::BlobId id;  // that the shards bear; parts may call it by another
+    base::BlobId id;  // the id of its shards; a part may name it by another
     Shape shape;
     proto::Blob row;
     Holders holders;  // empty: there are no other disks

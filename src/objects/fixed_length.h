@@ -1,13 +1,15 @@
-// What a BodySource may be besides: one that fails rather than give more or fewer bytes than it has
-// announced. Its last slice is then known before its end is read, so a long body becomes durable
-// while its last digests are computed. If these are wrong, its shards are removed.
+// An optional interface of a `BodySource` that fails rather than return more or fewer bytes than it
+// has announced. The write path then knows the last slice before it has read the end of the source.
+// So a long body can become durable while its last checksums are still being computed. If they turn
+// out wrong, its shards are deleted.
 #pragma once
 
 #include <cstdint>
 
 namespace hamster::objects {
 
-// The digests of shorter bodies wait for company until their end is read.
+// Only longer bodies are finished early. The digests of shorter ones are batched until their end is
+// read.
 inline constexpr std::uint64_t kLeastBytesToSealEarly = 4ULL << 20;
 
 class FixedLength {

@@ -1,6 +1,7 @@
-// For a body that is stored but whose commit was refused because the layout had changed: brings its
-// shards to the nodes of the new layout, or stores it anew. The old shards are given up only when
-// the new ones are durable. Any loop.
+// Handles an upload whose commit was refused because the layout had changed while its shards were
+// written. It has the disks of the new layout fetch the shards, or else stores the body again, so
+// that the caller can retry the commit. The old shards are abandoned only when the new ones are
+// durable. Any event loop may call it; the pointers must outlive it.
 #pragma once
 
 #include "objects/layout_table.h"

@@ -1,5 +1,6 @@
-// A copy of the layout in memory, for choosing where new blobs go. It may be a moment old. That is
-// safe: a commit names the layout version that its shards were written under, and is refused if the
+// An in-memory cache of the layout, the table that assigns the shards of each partition to disks.
+// The write path uses it to choose where new blobs go. It may be slightly stale. That is safe: a
+// commit names the layout version that its shards were written under, and is refused if the
 // partition has changed since (docs/adr/0015).
 #pragma once
 
@@ -25,7 +26,7 @@ namespace hamster::objects {
 struct MemberDisks {
     std::vector<base::DiskId> leaving{};  // draining or dead, or their node leaves; in id order
     std::map<base::DiskId, std::uint32_t> hosts{};  // of all of them; equal numbers for one host
-    bool has_several = false;                       // some node has
+    bool has_several = false;                       // some node has several disks
     bool operator==(const MemberDisks&) const = default;
 };
 
@@ -35,7 +36,7 @@ class LayoutTable {
     // `partitions`: the disks of each, or one entry that holds for all of them.
     LayoutTable(std::uint64_t version, erasure::Profile profile,
                 std::vector<std::vector<base::DiskId>> partitions, MemberDisks members = {});
-    // As a view has it. Lets others have the loop now and then.
+    // Reads the table from a view, yielding to other tasks periodically.
     static runtime::Task<Result<std::shared_ptr<const LayoutTable>>> read(runtime::World* world,
                                                                           meta::View view);
 
@@ -57,7 +58,7 @@ class LayoutTable {
     [[nodiscard]] bool has_hosts_of_disks() const { return has_hosts_of_disks_; }
     // 0 for a disk of no member.
     [[nodiscard]] std::uint32_t host_of(const base::DiskId& disk) const;
-    // Of the cluster: it only rises, so it may be that of a moment ago.
+    // The cluster's format level. It only rises, so a stale value is safe.
     [[nodiscard]] std::uint32_t level() const { return level_; }
     // leaving() as a view has it.
     static Result<std::vector<base::DiskId>> leaving_of(const meta::View& view);
@@ -82,14 +83,14 @@ class LayoutCache {
         const std::lock_guard lock(mutex_);
         return table_;
     }
-    // True for one caller at a time once the table is old: it shall look again, and then put().
+    // Once the table is stale, returns true to one caller, which must read it again and call put().
     bool wants_refresh(runtime::Time now) {
         const std::lock_guard lock(mutex_);
         if (table_ && (refreshing_ || now - read_at_ < kFresh)) return false;
         refreshing_ = true;
         return true;
     }
-    // The table is known to be old.
+    // Marks the table as stale.
     void age() {
         const std::lock_guard lock(mutex_);
         read_at_ = {INT64_MIN / 2};

@@ -1,5 +1,7 @@
-// The disks of this node that are in use. They come and go while requests run: whoever works with
-// one holds its pointer, and lets it go soon after the disk is out. Any thread, except where said.
+// The registry of this node's disks that are in use, each with its shard store. Disks are added and
+// taken out while requests run. So a user of a disk holds its shared pointer, and must release it
+// soon after is_out() becomes true, because the store cannot be closed before that. It is
+// thread-safe, except where a comment requires the control loop.
 #pragma once
 
 #include <atomic>
@@ -29,7 +31,8 @@ class LocalDisk {
     // What slices that other nodes read from this disk may take of BodyMemory::served().
     const std::shared_ptr<MemoryBudget> served;
 
-    // Taken out of use, or cut off. Its errors then say nothing about a shard.
+    // Whether it was taken out of use, or its I/O was cut off. Its errors then say nothing about a
+    // shard.
     [[nodiscard]] bool is_out() const;
     // Calls wait for it, and none has ended for a second.
     [[nodiscard]] bool hangs() const;
@@ -54,8 +57,8 @@ class LocalDisks {
                      runtime::Drive* drive = nullptr, std::string name = "d1");
     // From now on the disk is down, as a node can be. Does nothing if it is out. Control loop.
     void take_out(const base::DiskId& disk);
-    // After take_out(): until nobody holds its pointer, the caller neither. Then its store can be
-    // stopped. A drive that hangs must be cut off first. Control loop.
+    // Call after take_out(). Waits until nobody, including the caller, holds the disk's pointer;
+    // then its store can be stopped. A drive that hangs must be cut off first. Control loop only.
     runtime::Task<void> wait_until_unused(base::DiskId disk, runtime::Clock* clock);
     // The node has other disks than its first one, even if none of them is in use.
     void note_several() { has_several_ = true; }

@@ -1,6 +1,7 @@
-// This node as all parts of the data path see it: its metadata, its disks, its id, its way to
-// other nodes, and whether it is stopping. It knows none of those parts. Any loop, except where
-// said.
+// The state of this node that all parts of the data path share: its metadata, its disks, its id,
+// its transport to other nodes, and whether it is stopping. It also tells whether any node or disk
+// of the cluster is believed to be up. It depends on none of those parts. `Options` is the data
+// path's configuration. Any event loop may use it, except where a comment says otherwise.
 #pragma once
 
 #include <chrono>
@@ -28,7 +29,8 @@ struct Options {
     // All bodies in flight on this node together, bytes. Requests wait a moment for room, then
     // fail with kUnavailable; read-ahead shrinks first.
     std::uint64_t body_memory_bytes = 256ULL << 20;
-    // What a reader on another node has open is kept this long after it said so last (pins.h).
+    // A blob that another node reads is protected for this long after its last keep message
+    // (pins.h).
     std::uint64_t reader_lease_ms = kReaderLeaseMs;
     // Of encrypted bodies; outlives the data path. Null: there are none.
     const keys::KeyRing* keys = nullptr;
@@ -40,7 +42,8 @@ struct Options {
     Remote* remote = nullptr;
     // Whether requests of clients wait in a queue on this node. Any thread. Empty: never.
     std::function<bool()> is_overloaded{};
-    // As limit::Limiter::delays(). Any thread. Empty: repair minds no clients, of any node.
+    // See limit::Limiter::delays(). Any thread. If empty, repair does not yield to clients of any
+    // node.
     std::function<limit::Delays(bool disturbs)> delays{};
 };
 

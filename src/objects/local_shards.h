@@ -1,6 +1,7 @@
-// What the data path does to finished shards of this node, for its own requests and for those of
-// other nodes: look them up, have them restored, give them up. It never removes a shard of a blob
-// that the metadata knows. Any loop, except where said.
+// The data path's operations on completed shards on this node's disks, for its own requests and for
+// those of other nodes: read them, look them up, have them repaired, and delete those of an aborted
+// upload. It never deletes a shard of a blob that the metadata knows. Any event loop may call it,
+// except where a comment says otherwise.
 #pragma once
 
 #include <vector>
@@ -33,7 +34,7 @@ class LocalShards {
     void note_suspect(const base::DiskId& disk, const shards::ShardId& shard);
     // Repair::pull(), from any loop.
     runtime::Task<Result<void>> restore(base::DiskId disk, BlobPlace blob, base::Slot slot);
-    // kConflict: the blob was committed, and its shard stays.
+    // Deletes a shard of an aborted upload. Fails with kConflict if the blob was committed.
     runtime::Task<Result<void>> remove_unnamed(base::DiskId disk, shards::ShardId shard);
     // The same; an error is only logged.
     runtime::Task<void> discard(base::DiskId disk, shards::ShardId shard);

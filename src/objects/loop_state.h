@@ -1,6 +1,7 @@
-// The background tasks of the data path, loop by loop: read-ahead, slices on their way to other
-// nodes, and the timer of watch.h. A task stays on the loop of the request that started it, and the
-// node waits for all of them when it stops.
+// The data path's state for each event loop: the gate of its background tasks (read-ahead, slices
+// on their way to other nodes), its flow-control windows, and the shared timer of watch.h. A task
+// stays on the loop of the request that started it, so this state needs no locks. The node waits
+// for all these tasks when it stops.
 #pragma once
 
 #include <deque>
@@ -17,8 +18,8 @@
 
 namespace hamster::objects {
 
-// Bytes that may still be sent to a node or to one of its disks, or asked of it, by requests of one
-// kind.
+// Identifies a flow-control window, which limits the bytes in flight to or from a node, or one of
+// its disks, for one kind of request.
 struct WindowKey {
     base::NodeId node;
     base::DiskId disk;  // zero: all disks of the node

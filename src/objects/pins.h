@@ -1,10 +1,13 @@
-// Tables of the blobs that are being read. The collector removes no shard of such a blob.
+// Tables of the blobs that are being read ("pinned"). The garbage collector deletes no shard of
+// such a blob, so a download can finish even if its object is deleted meanwhile.
 //
-// - PinTable: blobs that readers of this node have open, wherever the shards lie.
-// - AwayTable: those of them with shards on other nodes. KeepSender tells these nodes.
-// - KeptTable: blobs that other nodes have lately said they read.
+// - `PinTable`: blobs that readers on this node have open, wherever the shards are.
+// - `AwayTable`: those of them with shards on other nodes, which `KeepSender` notifies.
+// - `KeptTable`: blobs that other nodes have recently reported reading, each for the time of a
+//   lease.
 //
-// All loops of a node share the tables. Each has a mutex, which is never held across a suspension.
+// All event loops of a node share the tables. Each has a mutex, which is never held across a
+// suspension.
 #pragma once
 
 #include <compare>
@@ -90,20 +93,20 @@ class AwayTable {
     std::map<AwayBlob, std::uint32_t> readers_;
 };
 
-// Remembers what is kept for a lease after the last mention, and up to a step longer. In
-// generations, so that nothing has to be searched for what has expired. They are short: what a
-// generation lets go reaches the collector all at once, and after re-encoding that is every old
-// copy.
+// Remembers each blob for one lease after its last mention, and up to one step longer. Blobs are
+// grouped in generations by expiry, so that nothing has to be searched. Generations are short,
+// because all that one releases reaches the collector at once, and after re-encoding that is every
+// old copy.
 class KeptTable {
   public:
     static constexpr int kStepsOfLease = 12;
-    // 6 MB or so. Further blobs go into a Bloom filter of their generation, of 1 MiB. It never
-    // forgets one, and keeps a few that nobody reads: at 100,000 blobs a second, one in fifteen.
-    // Each generation errs about other blobs, so those only wait a little longer.
+    // About 6 MB. Further blobs go into a Bloom filter of 1 MiB for their generation. It has no
+    // false negatives, and at 100,000 blobs a second one false positive in fifteen. Each generation
+    // has different false positives, so those blobs only wait a little longer.
     static constexpr std::size_t kMaxBlobs = 128 * 1024;
 
-    // `after_start`: everything is kept at first, because what other nodes said to the process
-    // before this one is forgotten.
+    // With `after_start` every blob counts as pinned for the first lease, because the keep messages
+    // that the previous process received are lost.
     KeptTable(runtime::Time now, runtime::Micros lease, bool after_start);
 
     void keep(const std::vector<base::BlobId>& blobs, runtime::Time now);

@@ -1,6 +1,7 @@
-// The rules for where a new blob goes. A blob's id decides its partition, and so its disks. Ids are
-// random, so the writer draws ids until the disks of one are up and none of them is leaving
-// (docs/adr/0015, 0080). Pure.
+// The rules for choosing the disks of a new blob. A blob's id determines its partition, and the
+// layout maps that to disks. Ids are random, so the writer draws ids until it finds one whose disks
+// are all up and not being drained, or else takes the best (docs/adr/0015, 0080). The functions are
+// pure; `TargetChooser` supplies the ids and the health of the disks.
 #pragma once
 
 #include <cstdint>
@@ -25,8 +26,8 @@ struct Target {
     std::uint64_t layout_version = 0;
     std::vector<base::DiskId> disks;  // slot i
     std::uint64_t missing = 0;        // bit i: its disk is down, the slot is left out
-    bool keeps_hash = false;          // all members know what the hash of a body is
-    // Of the layout, if all members know the mark of a blob that is narrower.
+    bool keeps_hash = false;          // the format level allows storing the body's hash
+    // The layout's profile, if the format level allows marking a blob as narrower than that.
     std::optional<erasure::Profile> widens_to{};
     // Of slot i, for copies that could otherwise end up on one host. Empty: it does not matter.
     std::vector<std::uint32_t> hosts{};

@@ -1,7 +1,8 @@
-// Opens bodies for reading. A range is mapped to blobs (extent.h) and these to stripes; a
-// StripeFetch gets each stripe. The first stripe is in hand before open() returns. Others are read
-// ahead, but only after a read had to wait. The blobs are pinned while a reader may still need
-// their shards, so that no node collects them. Any loop.
+// Opens the bodies of objects for reading. A range is mapped to blobs (extent.h) and these to
+// stripes; a `StripeFetch` gets each stripe, and the bytes are then decrypted and decompressed as
+// needed. The first stripe is in memory before open() returns. Others are read ahead, but only
+// after a read had to wait. The blobs are pinned (pins.h) while a reader may still need their
+// shards, so that no node garbage-collects them. Any event loop may call it.
 #pragma once
 
 #include <memory>
@@ -35,9 +36,9 @@ class ReadPath {
     // As open_blob(), but it gives the plain bytes.
     runtime::Task<Result<std::unique_ptr<BodyReader>>> open_plain(meta::View view,
                                                                   meta::BlobEntry blob);
-    // Stored bytes of extents that have been looked up, at least one. `only`: of the one extent of
-    // an encrypted read. If that is a single piece, it is decrypted at once, and nothing of `only`
-    // is left to come.
+    // Opens the stored bytes of one or more extents whose blobs have been looked up. `only` is
+    // given for an encrypted read of one extent. If that is a single piece, it is decrypted at
+    // once, and `only` then expects no more bytes.
     runtime::Task<Result<std::unique_ptr<BodyReader>>> open_extents(std::vector<Extent> extents,
                                                                     Opening* only = nullptr);
 

@@ -1,6 +1,7 @@
-// Decides whether a blob can be read now, from the disks that are up and the damage that is known.
-// The counts of the status, `can-stop`, the listings and the comparisons all ask here, so that they
-// cannot contradict each other. Pure.
+// Decides whether a blob is readable, temporarily unavailable or lost, from the number of its
+// shards that are intact or may come back. The counts of `hamster status`, `can-stop`, the listings
+// and the comparisons all use this one rule, so that they cannot contradict each other. A pure
+// function.
 #pragma once
 
 #include <cstdint>

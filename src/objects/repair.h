@@ -1,6 +1,7 @@
-// What the data path needs from the reconciler, which lies above it and implements this. The data
-// path itself never restores a shard and never removes one that the metadata names. Control loop,
-// except where said.
+// The interface through which the data path requests repairs and reports damaged shards. The
+// reconciler implements it; that module lies above this one, so it cannot be included here. The
+// data path itself never restores a shard and never deletes one that the metadata names. Call it on
+// the control loop, except where a comment says otherwise.
 #pragma once
 
 #include <string>
@@ -25,7 +26,7 @@ class Repair {
     virtual runtime::Task<Result<std::string>> serve_remove(std::string payload) = 0;
     // A shard of this node was found damaged, or missing where it was looked for. Any loop.
     virtual void note_suspect(const base::DiskId& disk, const shards::ShardId& shard) = 0;
-    // Corrects `found`, which the index of shards says, by the damage that is known.
+    // Adjusts `found`, the state according to the shard index, for the damage that is known.
     [[nodiscard]] virtual Holding holding_of(const base::DiskId& disk, const shards::ShardId& shard,
                                              Holding found) const = 0;
     // Ends its background work, if it has any, and waits for it.

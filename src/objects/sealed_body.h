@@ -1,6 +1,7 @@
-// Encrypts and decrypts bodies as streams. A body is encrypted before it is cut into shards, and
-// decrypted after they are joined again. So repair, moves and scrub need no key. Format:
-// docs/formats/encryption.md.
+// Encrypts ("seals") and decrypts ("opens") the bodies of objects as streams. A body is encrypted
+// in pieces of fixed size, each with its own authentication tag, so that a range can be read. That
+// happens before erasure coding, so repair, moves and scrub need no key. The format is in
+// docs/formats/encryption.md. Use each source or reader on one event loop.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +26,7 @@ class SealingSource final : public BodySource {
     runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override;
     // Of the plaintext, so far.
     [[nodiscard]] std::uint64_t size() const { return size_; }
-    // After the end.
+    // The tag that authenticates the body's length. Valid after the end has been read.
     [[nodiscard]] std::string length_tag() const;
 
   private:
@@ -57,7 +58,7 @@ class SealingSource final : public BodySource {
     std::uint64_t size_ = 0;
 };
 
-// What of an extent is to be given out, once its pieces are decrypted.
+// The state of decrypting one extent: which pieces come next, and which of their bytes to return.
 struct Opening {
     std::optional<crypto::Key256> key;  // nullopt: it is not encrypted
     std::uint64_t number = 0;           // of the next piece
@@ -66,8 +67,8 @@ struct Opening {
     std::uint64_t take = 0;
     std::optional<crypto::BodyCipher> cipher = {};  // of the key; made when it is needed
 };
-// Widens the extent of an encrypted blob to whole pieces. kCorrupt: the blob is longer or shorter
-// than it was; of a single short piece, its reader says so.
+// Widens the extent of an encrypted blob to whole pieces. Fails with kCorrupt if the blob's length
+// has changed; for a single short piece, decrypting it detects that instead.
 Result<Opening> open_extent(Extent* extent, const proto::Blob& blob, const crypto::Key256& key);
 
 // Whether `stored` is all that `opening` waits for, and one piece, as every small body is.

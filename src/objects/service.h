@@ -1,8 +1,10 @@
-// What S3 needs of the data path: store a body, open a body. DataPath (data_path.h) implements it.
+// The interface through which the S3 layer stores and reads the bodies of objects. `DataPath`
+// (data_path.h) implements it.
 //
-// Any node can take a body and serve any object. The shards of a blob lie on the disks that the
-// layout names (docs/adr/0015). A body is durable when store() returns, and becomes visible only
-// when a metadata command names it. Every byte that a reader returns has been verified.
+// Any node can accept a body and serve any object. A body is stored as an immutable, erasure-coded
+// blob, whose shards are on the disks that the layout names (docs/adr/0015). It is durable when
+// store() returns, and becomes visible only when a metadata command names it. Every byte that a
+// reader returns has been verified.
 #pragma once
 
 #include <cstdint>
@@ -20,9 +22,9 @@
 
 namespace hamster::objects {
 
-// Where a body comes from. Fills whole buffers as far as the body goes; 0 at its end, which it
-// answers only after everything about the body has been verified (length, signatures, checksums):
-// a body that fails verification ends in an Error and is never committed.
+// The input of an upload. read() fills the whole buffer unless the body ends. It returns 0 at the
+// end, but only after the body has been verified (length, signatures, checksums). A body that fails
+// verification ends in an error, and is never committed.
 class BodySource {
   public:
     virtual ~BodySource() = default;
@@ -64,19 +66,19 @@ class Service {
         BodySource* source, std::optional<std::uint64_t> size_hint,
         const keys::Sealer* sealer = nullptr,
         proto::Compression::Mode mode = proto::Compression::OFF) = 0;
-    // After a commit was refused because the layout had changed: has the nodes that the slots moved
-    // to fetch their shards, or stores the body anew when it is too wide for the layout. Answers
-    // what is to be committed instead, maybe another blob; kUnavailable when too few nodes could,
-    // and then the body is to be discarded.
+    // Call it after a commit was refused because the layout had changed. It has the new disks of
+    // the slots fetch their shards, or stores the body again if it is too wide for the layout.
+    // Returns what to commit instead, which may be another blob. After kUnavailable, discard the
+    // body.
     virtual runtime::Task<Result<StoredBody>> follow_layout(StoredBody body) = 0;
     // Gives up a stored body at once instead of waiting for the orphan scan. Only for a body whose
     // command was definitely refused; never after kUnknownOutcome.
     virtual runtime::Task<void> discard(StoredBody body) = 0;
-    // Opens `range` of the concatenated parts; the first bytes are already in hand when it
-    // returns, so a status sent afterwards is true. While the reader lives its blobs are not
-    // collected. The view must be the one the parts were read from. kUnavailable when too many
-    // holders are out of reach; the context names one. `clients`: the key that the client has sent,
-    // needed until this returns.
+    // Opens `range` of the concatenated parts. The first bytes are in memory when it returns, so
+    // the caller can safely send a success status. The blobs are not garbage-collected while the
+    // reader lives. `view` must be the one that the parts were read from. Fails with kUnavailable
+    // if too many disks are unreachable; the context names one. `clients` is the SSE-C key, needed
+    // until this returns.
     virtual runtime::Task<Result<std::unique_ptr<BodyReader>>> open(
         meta::View view, std::vector<proto::Part> parts, ByteRange range,
         const crypto::Key256* clients = nullptr) = 0;

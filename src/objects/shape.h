@@ -1,5 +1,7 @@
-// The shape of a blob: its size and how it is cut into stripes and slices (erasure/stripe.h). A
-// Shape that shape_of() returns has been checked. Pure; any thread.
+// The shape of a blob: its size, and how it is cut into stripes and slices for k data and m parity
+// shards (erasure/stripe.h). This file also has the rules for which k and m a body of a given size
+// gets, and for how many shards a write needs. A `Shape` that shape_of() returns has been
+// validated. The functions are pure.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +13,7 @@
 
 namespace hamster::objects {
 
-// Profiles with more data shards came with nodes of several disks.
+// The largest k for stores in which every node has one disk.
 inline constexpr std::uint32_t kWidestPlainK = 4;
 
 struct Shape {
@@ -48,8 +50,8 @@ erasure::Profile profile_of(std::uint64_t size, const proto::Reencode& wanted);
 // Whether a re-encoding is for this blob.
 bool is_to_be_reencoded(const proto::Blob& blob, const proto::Reencode& wanted);
 
-// A blob counts as stored with so many shards at least: it can lose one more and still be read,
-// unless it has no parity at all.
+// The write quorum: the fewest shards with which a blob counts as stored. It can then lose one more
+// and still be read, unless it has no parity at all.
 constexpr std::uint32_t floor_of(erasure::Profile profile) {
     return profile.m == 0 ? profile.k : profile.k + 1;
 }

@@ -1,8 +1,9 @@
-// Asks every disk which shards of a blob it has. A shard may lie where the layout does not say:
-// on a drained disk, on the one that had its slot before, or anywhere after a recovery. So reads
-// and repair search before they give up (docs/adr/0061).
+// Queries every disk of the cluster for the shards of a blob. A shard may be where the layout does
+// not say: on a drained disk, on the disk that had its slot before, or anywhere after a recovery.
+// So reads and repair search before they give up (docs/adr/0061).
 //
-// One request is under way to each disk at most. Searches that begin meanwhile share the next.
+// At most one request to each disk is in flight. Searches that begin meanwhile are batched into the
+// next.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +29,7 @@ class ShardSearch {
     struct Found {
         std::vector<BlobPlace::Shard> shards;  // that may be there, whole or not
         std::optional<Error> unknown;          // kUnavailable: why there may be more
-        std::uint64_t mark = 0;                // changes when an answer does
+        std::uint64_t mark = 0;                // a hash of all responses, to detect a change
     };
 
     // The pointers outlive it.

@@ -1,6 +1,7 @@
-// Writes one shard into the store of a disk, slice by slice. The shard is durable when add() of its
-// last slice returns. A ShardWrite that is destroyed before that leaves nothing behind. A shard of
-// one small slice is packed with others, and shares their sync.
+// Writes one shard to the shard store of a local disk, slice by slice, for uploads on this node and
+// from others. The shard is durable when add() of its last slice returns. A `ShardWrite` that is
+// destroyed before that leaves nothing behind. A shard that consists of one small slice is written
+// together with others, and shares their fsync.
 #pragma once
 
 #include <cstdint>

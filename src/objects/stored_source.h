@@ -1,4 +1,7 @@
-// Turns a BodyReader into a BodySource, so that a stored body can be stored anew.
+// Adapts a `BodyReader` to a `BodySource` (service.h), so that a stored body can be fed back into
+// the write path. Re-encoding uses it, and so does an upload that must be stored again after a
+// change of the layout. It holds one buffer of the reader at a time, and passes the reader's errors
+// on.
 #pragma once
 
 #include <cstdint>

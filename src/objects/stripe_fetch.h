@@ -1,10 +1,11 @@
-// Fetches the wanted bytes of one stripe. It asks for the data slices that hold them. When one of
-// these fails or is slow, it fetches other slices until it has any k, and rebuilds the wanted ones
-// from them. Of copies (k = 1) it asks for the nearest first. A dying disk is asked only when the
-// others do not suffice. Before it gives up, it searches all disks.
+// Fetches the wanted bytes of one stripe, for the read path. It requests the data slices that hold
+// them. When one of these fails or is slow, it requests other slices as well (a hedged read) until
+// it has any k, and rebuilds the wanted ones from them. Of full copies (k = 1) it tries the nearest
+// first. A dying disk is read only when the others do not suffice. Before it gives up, it searches
+// all disks.
 //
 // Every slice is verified, with its address, on its disk and again after the network. So the result
-// is the right bytes or an Error. Used on the loop that made it.
+// is the right bytes or an error. Use it only on the event loop that created it.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +29,7 @@
 
 namespace hamster::objects {
 
-// A slice that takes longer is asked for elsewhere as well, one way or another.
+// If a slice takes longer, another copy or further slices are requested as well.
 inline constexpr runtime::Micros kHedgeAfter = std::chrono::milliseconds(150);
 
 // The part of a slice, in place.
@@ -51,10 +52,10 @@ class StripeFetch final : public Watched, public std::enable_shared_from_this<St
 
     StripeFetch(const Context* context, LoopState* loop, StripeRead read);
 
-    // What was asked for, in pieces of at most one slice; the reader's lease covers the data slices
-    // that it touches. Once. kUnavailable: too few slices can be had now, but more may be there;
-    // kCorrupt: too few are left. The context says why. `before_waiting`: called if the slices
-    // are not all at hand at once; may be empty.
+    // Returns the wanted bytes, in pieces of at most one slice. Call it once; the caller's lease
+    // must cover the data slices. Fails with kUnavailable if too few slices are reachable now but
+    // more may exist, and with kCorrupt if too few are left. `before_waiting`, if set, is called if
+    // the slices are not all available at once.
     runtime::Task<Result<std::vector<base::Buffer>>> run(std::function<void()> before_waiting);
 
     void on_tick(runtime::Time now) override;

@@ -1,5 +1,7 @@
-// Gives a new blob its id and its disks. It applies the rules of placing.h to the current layout
-// and to what is known about the health of the disks. Any loop.
+// Chooses the id and the disks of a new blob, for the write path. It applies the rules of placing.h
+// to the cached layout and to what `PeerHealth` knows about the disks, so that an upload that
+// cannot succeed is refused before its body is read. Any event loop may call it; the pointers must
+// outlive it.
 #pragma once
 
 #include <array>

@@ -1,6 +1,7 @@
-// A shared timer for the writes and reads of one loop that wait for other nodes. One task calls
-// on_tick() of all of them, and runs only while there are any. That costs less than a timer for
-// each slice. One loop.
+// A periodic timer that all writes and reads of one event loop share while they wait for other
+// nodes, to detect stalls and to hedge slow reads. One task calls on_tick() on all of them, and
+// runs only while there are any. That costs less than a timer for each slice. It is not
+// thread-safe; `LoopState` has one list for each loop.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +14,7 @@
 
 namespace hamster::objects {
 
-// How often they look.
+// The interval between two calls of on_tick().
 inline constexpr runtime::Micros kTick = std::chrono::milliseconds(50);
 
 class Watched {
@@ -26,7 +27,8 @@ class Watched {
 class WatchList {
   public:
     [[nodiscard]] bool empty() const { return watched_.empty(); }
-    // Whether one looks now: set by who starts it, cleared by it when the list is empty.
+    // Whether the ticking task runs. Its starter sets this, and the task clears it when the list is
+    // empty.
     bool has_ticker = false;
 
     std::uint64_t add(Watched* watched) {
@@ -51,7 +53,8 @@ class WatchList {
     std::uint64_t next_ = 0;
 };
 
-// On the list while it lives. Shares it, because in a simulated crash it may go after the loop.
+// Keeps an entry on the list while it lives. It shares ownership of the list, because in a
+// simulated crash it may be destroyed after the loop.
 class Watch {
   public:
     Watch(std::shared_ptr<WatchList> list, Watched* watched)

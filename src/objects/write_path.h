@@ -1,7 +1,8 @@
-// Stores bodies. A small body is one slice, copied to the disks of its slots. A longer one goes
-// stripe by stripe: while the disks make one stripe durable, the next is read from the client.
-// store() returns a body only when enough of its shards are durable (floor_of() in shape.h). Any
-// loop.
+// Stores the bodies of objects: compresses and encrypts them if requested, chooses their disks, and
+// writes their shards. A small body is one slice, of which each slot gets a full copy. A longer one
+// is erasure-coded stripe by stripe: while the disks write one stripe, the next is read from the
+// client. store() succeeds only when a quorum of the shards is durable (floor_of() in shape.h). Any
+// event loop may call it.
 #pragma once
 
 #include <cstdint>
@@ -53,7 +54,7 @@ class WritePath {
                                                    std::uint64_t expected, Width width);
     runtime::Task<Result<StoredBody>> stream(BodySource* source, erasure::StripeBuilder* stripe,
                                              BodyWrite* write, std::uint64_t expected);
-    // What was sealed of a body.
+    // What is recorded of a body that was written completely.
     struct Sealed {
         std::uint64_t size = 0;
         std::uint64_t missing = 0;  // slots, bit by bit

@@ -1,17 +1,20 @@
-// The reconciler of one node: the jobs that make its disks match the metadata.
+// The reconciler of one node: the background jobs that make the shards on its disks match the
+// metadata.
 //
-// - walker.h finds missing, damaged and moving shards, and repairer.h restores them;
-//   repair_jobs.h runs them.
-// - collector.h removes garbage, and orphans.h other shards that nothing needs.
+// - walker.h finds missing, damaged and moving shards, and repairer.h restores them; repair_jobs.h
+//   runs them.
+// - collector.h deletes the shards of unreferenced blobs, and orphans.h other shards that nothing
+//   needs.
 // - scrub.h reads all shards to find damage.
-// - reencode.h stores blobs anew in another profile; resealer.h follows a rotated master key.
-// - expirer.h carries out lifecycle rules; usage_counter.h keeps the usage counted.
-// - compaction.h rewrites segments that have become sparse.
-// - disks/ holds what each disk has for itself: a walk, a scrub, orphans and compaction.
+// - reencode.h stores blobs again in another erasure profile; resealer.h rewraps data keys after a
+//   master key was rotated.
+// - expirer.h applies lifecycle rules; usage_counter.h keeps the usage counters complete.
+// - compaction.h rewrites segment files that have become sparse.
+// - disks/ has the state that exists for each disk: a scan, a scrub, orphans and compaction.
 // - losses/ reports on objects that are at risk or lost, and helps with lost ones.
 //
-// Each job runs at its own pace. All work follows from the metadata and the index of shards, so a
-// crash loses no work that is still to be done. Control loop, except where said.
+// Each job runs at its own pace. All work follows from the metadata and the shard index, so a crash
+// loses no pending work. Use it on the control loop, except where a comment says otherwise.
 #pragma once
 
 #include <cstdint>

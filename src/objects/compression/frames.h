@@ -1,5 +1,7 @@
-// The frames of a compressed body, and their table (docs/formats/compression.md). Pure; any thread,
-// one at a time.
+// The format of a compressed body (docs/formats/compression.md). The body is cut into frames of 256
+// KiB, each compressed with zstd on its own if that pays. A table of offsets and hashes follows
+// them, so that a range can be read without decompressing the rest. `Packer` compresses and
+// `Unpacker` decompresses. They do no I/O; any thread may use one, but only one at a time.
 #pragma once
 
 #include <algorithm>
@@ -26,11 +28,12 @@ constexpr std::uint64_t frame_table_bytes(std::uint64_t plain_size) {
 // Takes the frames of one body, in order.
 class Packer {
   public:
-    // Of the next frame. Looks at a sample, in a microsecond or two.
+    // Estimates from a sample whether the next frame is compressible, in a microsecond or two.
     [[nodiscard]] bool is_worth_a_try(base::Bytes plain) const;
-    // What is to be stored in place of `plain`; it has been unpacked and compared. Empty: `plain`.
+    // Adds a frame, compressing it if `tries`. Returns the bytes to store, verified by
+    // decompressing them, or an empty buffer if `plain` is to be stored as it is.
     base::Buffer add(base::Bytes plain, bool tries);
-    // If not, the body is a plain one and gets no table.
+    // Whether any frame was compressed. If not, the body is stored plain, without a table.
     [[nodiscard]] bool has_packed() const { return stored_size_ < plain_size_; }
     [[nodiscard]] base::Bytes table() const { return base::as_bytes(table_); }
     [[nodiscard]] std::uint64_t plain_size() const { return plain_size_; }
@@ -48,8 +51,8 @@ class Packer {
     bool was_last_packed_ = false;
 };
 
-// Makes a range of the plain bytes out of stored ones. It trusts none of these: what it gives has
-// been verified, and all else is kCorrupt. It is not to be used after an error.
+// Produces a range of the plain bytes from the stored ones. It does not trust its input: all output
+// is verified, and anything else is kCorrupt. Do not use it after an error.
 class Unpacker {
   public:
     // `framed_size`: frames and table. `wanted` is not empty, and lies within `plain_size`.
@@ -58,13 +61,14 @@ class Unpacker {
 
     // The stored bytes to read now, which go to step() in this order.
     [[nodiscard]] std::vector<ByteRange> ranges() const;
-    // Then ranges() has only a part of the table. After one step(), it has the frames.
+    // If true, ranges() covers only a part of the table. After one step() it covers the frames.
     [[nodiscard]] bool must_look_up() const;
     // What step() takes next; may be 0.
     [[nodiscard]] std::size_t step_bytes() const;
     // What zstd must make in that step.
     [[nodiscard]] std::size_t work_bytes() const;
-    // The first step takes the table and gives nothing. Each other gives what is wanted of a frame.
+    // The first step consumes the table and returns nothing. Each other returns the wanted part of
+    // a frame.
     Result<base::Buffer> step(base::Buffer stored);
     [[nodiscard]] bool is_done() const { return next_ > last_; }
     // The most that it holds, with what goes in and comes out.

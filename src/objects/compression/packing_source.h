@@ -1,4 +1,7 @@
-// Compresses a body on its way in. While no frame shrinks, the bytes pass without a copy.
+// A `BodySource` that compresses another one during an upload, in the format of frames.h.
+// `WritePath` puts it before encryption and erasure coding. Large frames are compressed on the
+// blocking pool. While no frame shrinks, the bytes pass through without a copy. Use it on the event
+// loop of the request.
 #pragma once
 
 #include <cstdint>

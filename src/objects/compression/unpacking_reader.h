@@ -1,5 +1,7 @@
-// Unpacks a body on its way out. All its parts come through one reader of stored bytes, which pins
-// them, reads ahead and decrypts.
+// A `BodyReader` that decompresses a body during a download (frames.h). `ReadPath` describes each
+// extent (a byte range of one blob) with unpacking_of(), and opens one reader for the stored bytes
+// of all of them. That reader pins the blobs, reads ahead and decrypts; this one wraps it. Damaged
+// frames give kCorrupt. Use it on the event loop of the request.
 #pragma once
 
 #include <cstdint>
@@ -22,9 +24,9 @@ struct Unpacking {
     base::BlobId blob;
 };
 Result<Unpacking> unpacking_of(const Extent& plain);
-// Adds what must be read for it now, in bytes that are decrypted but not unpacked.
+// Appends the ranges of compressed (but decrypted) bytes that must be read next for `plain`.
 void add_framed_extents(const Extent& plain, const Unpacking& unpacking, std::vector<Extent>* out);
-// For one that must_look_up(). `stored` has its extents.
+// Reads the frame table of an extent that must_look_up(). `stored` reads its ranges.
 runtime::Task<Result<void>> look_up_frames(BodyReader* stored, Unpacking* unpacking);
 
 // `stored` has the extents of all of them. The first bytes are verified when it returns.

@@ -1,6 +1,7 @@
-// The disks that failed to take a shard a moment ago: they were full, failed or hang, or their node
-// was gone, stuck or stopping. New bodies avoid them for some seconds if there is a choice; reads
-// do not. Local disks can be among them. Any thread; the mutex is held for a moment.
+// Remembers the disks that recently failed to accept a shard: they were full, failed or hang, or
+// their node was unreachable, timed out or is stopping. New bodies avoid them for some seconds if
+// there is a choice; reads do not. Local disks can be among them. `PeerHealth` owns it. It is
+// thread-safe, and holds its mutex only briefly.
 #pragma once
 
 #include <algorithm>
@@ -18,8 +19,8 @@ class AvoidedDisks {
     static constexpr runtime::Micros kFull = std::chrono::seconds(10);
     static constexpr runtime::Micros kFailing = std::chrono::seconds(10);
     static constexpr runtime::Micros kGone = std::chrono::seconds(1);
-    // So long a full disk gets nothing even if there is no choice. Every node is asked each second,
-    // so this one has room again unless it is heard to be full.
+    // For this long a full disk gets nothing, even if there is no other choice. Every node is
+    // probed each second, so after this time the disk has room unless it was reported full again.
     static constexpr runtime::Micros kSurelyFull = std::chrono::seconds(3);
     // A node that stops says so each second.
     static constexpr runtime::Micros kStopping = std::chrono::seconds(5);

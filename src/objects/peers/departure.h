@@ -1,7 +1,7 @@
-// How a node stops without failing the requests of other nodes. It tells each of them that it
-// stops. They send it no new body if they have another place, and answer whether a running request
-// still needs it. Only they know that: a slow upload may not have sent its first slice yet. Control
-// loop.
+// Lets a node shut down gracefully, without failing the requests that run on other nodes. It tells
+// each of them repeatedly that it is stopping. They send it no new body if they have an
+// alternative, and respond whether a running request still needs it. Only they know that: a slow
+// upload may not have sent its first slice yet. Use it only on the control loop.
 #pragma once
 
 #include <map>
@@ -17,7 +17,8 @@ class Departure {
     Departure(LocalNode* node, PeerHealth* health, const ShardServer* server)
         : node_(node), health_(health), server_(server) {}
 
-    // Until no other node needs this one, `limit` at most. False: one still does.
+    // Waits until no other node needs this one, for at most `limit`. Returns false if one still
+    // does.
     runtime::Task<bool> run(runtime::Micros limit);
 
   private:

@@ -1,5 +1,6 @@
-// Which node has which disk, and which of their disks the other nodes use. A disk never changes its
-// node, so the rows are read only for one that is new here. Any loop.
+// A cache of which node has which disk, and of the disks that the other nodes report as in use. The
+// layout names disks, so the data path needs this to find the node to send a request to. A disk
+// never moves to another node, so the metadata is read only for an unknown disk. It is thread-safe.
 #pragma once
 
 #include <map>
@@ -18,7 +19,8 @@ class DiskOwners {
     // The pointers outlive it.
     DiskOwners(meta::Group* metadata, runtime::Clock* clock) : metadata_(metadata), clock_(clock) {}
 
-    // Right for each disk of a view that was taken on this node. Else node_of_first().
+    // Correct for every disk in a view that was taken on this node. For others it is
+    // node_of_first().
     [[nodiscard]] base::NodeId node_of(const base::DiskId& disk) const;
     // Whether the node has other disks than its first one.
     [[nodiscard]] bool has_several(const base::NodeId& node) const;
@@ -30,7 +32,7 @@ class DiskOwners {
     [[nodiscard]] std::vector<base::DiskId> in_use(const base::NodeId& node) const {
         return of_silent(node, runtime::Micros::min());
     }
-    // The disks that it used, if it has said nothing for so long.
+    // Returns the node's disks in use if it has not reported for `silence`, and otherwise none.
     [[nodiscard]] std::vector<base::DiskId> of_silent(const base::NodeId& node,
                                                       runtime::Micros silence) const;
 

@@ -1,5 +1,7 @@
-// Encodes and decodes the requests and answers of RemoteMethod. A decoder checks all that it reads,
-// and returns an error for bad bytes. Pure. Formats: docs/formats/object-requests.md.
+// Encodes and decodes the messages that nodes exchange about shards (`RemoteMethod` in remote.h). A
+// slice carries a checksum that also covers its address. A "keep" request pins blobs that are being
+// read; without blobs it serves as a health probe. Every decoder validates its input and returns an
+// error for bad bytes. The functions are pure; the formats are in docs/formats/object-requests.md.
 #pragma once
 
 #include <cstddef>
@@ -56,12 +58,13 @@ Result<std::vector<base::BlobId>> decode_keep(std::string_view payload);
 // A keep request that names no blob, and says that its sender is overloaded.
 std::string encode_overloaded();
 bool says_overloaded(std::string_view payload);
-// One that asks how clients fare beside the sender's repair, and its answer. kInvalid, kTooLarge.
+// A keep request that asks whether the sender's repair delays clients, and its response. Errors:
+// kInvalid, kTooLarge.
 std::string encode_repairing(bool disturbs);
 std::optional<bool> says_repair_disturbs(std::string_view payload);  // nullopt: it does not ask
 std::string encode_delays(limit::Delays delays);
 Result<limit::Delays> decode_delays(std::string_view payload);
-// The same for a sender that stops.
+// A keep request that says that its sender is shutting down.
 std::string encode_stopping();
 bool says_stopping(std::string_view payload);
 
@@ -95,9 +98,10 @@ struct Intake {
     bool hangs = false;       // its disk finishes no write
     disks::Vitals disk{};
     bool is_stopping = false;
-    std::optional<bool> needs_asker{};  // only for one that stops; older releases do not say
-    // Those that are in use, if it has others than its first. The first four fields mean nothing
-    // then.
+    // whether a request still needs the stopping sender; absent in older releases
+    std::optional<bool> needs_asker{};
+    // The disks in use, if the node has more than its first. The first four fields are then
+    // meaningless.
     std::optional<std::vector<DiskIntake>> several{};
     bool operator==(const Intake&) const = default;
 };
@@ -109,7 +113,7 @@ std::string encode_abandon(const shards::ShardId& shard, const base::DiskId& dis
 // kInvalid, kTooLarge.
 Result<shards::ShardId> decode_abandon(std::string_view payload, base::DiskId* disk = nullptr);
 
-// A blob, and where its shards lie, for who may not have its row yet.
+// A blob's shape and shard locations, for a receiver that may not have its row yet.
 struct BlobPlace {
     base::BlobId blob;
     Shape shape;

@@ -1,4 +1,6 @@
-// What a node has of one shard: its answer to RemoteMethod::kLookUp.
+// The state of one shard on one disk, as a node reports it in response to RemoteMethod::kLookUp. It
+// comes from the shard index and from damage that is already known; the shard is not read. Reads,
+// repair and the listing of objects at risk use it to find out where a blob's shards are.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,7 @@
-// The unfinished shards that other nodes are writing to this node. Slices are written in stripe
-// order, also when they arrive out of order. A write whose sender goes silent is given up, so a
-// sender that dies leaves nothing behind. Control loop.
+// Tracks the unfinished shards that other nodes are writing to this node, for `ShardServer`. Slices
+// are written in stripe order, even when they arrive out of order. A write whose sender goes silent
+// is aborted after a timeout, so a sender that dies leaves nothing behind. Use it only on the
+// control loop.
 #pragma once
 
 #include <cstddef>
@@ -36,13 +37,13 @@ class IncomingWrites {
     IncomingWrites(runtime::World* control, const LocalDisks* disks)
         : control_(control), disks_(disks) {}
 
-    // One slice; of the last one it answers when the shard is durable. kConflict: it is not the
-    // next one, or the write was given up; kUnavailable: too many, or its disk is out of use; the
-    // errors of the store, which end the write.
+    // Writes one slice. For the last one it returns when the shard is durable. Fails with kConflict
+    // if the slice is out of sequence or the write was aborted, with kUnavailable if there are too
+    // many writes or the disk is out of use, or with an error of the store, which ends the write.
     runtime::Task<Result<void>> put(base::NodeId from, VerifiedWrite put);
     // Gives a write up that is not finished. False when there is none.
     bool abandon(base::NodeId from, shards::ShardId shard);
-    // The writer waits for its client. False when there is no such write.
+    // A keepalive from a writer that waits for its client. Returns false if there is no such write.
     bool keep(base::NodeId from, shards::ShardId shard);
     // Gives up what has been silent for too long, or has lost its disk; now and then.
     void sweep();

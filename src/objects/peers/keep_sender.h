@@ -1,5 +1,7 @@
-// Tells other nodes again and again which of their blobs are being read here. A node does not
-// collect such a blob for Options::reader_lease_ms after it has heard this (KeptTable in pins.h).
+// Renews the leases on blobs that this node reads from other nodes. It periodically sends each of
+// them a "keep" message with the blobs that are open here. The receiver does not garbage-collect
+// such a blob for Options::reader_lease_ms afterwards (`KeptTable` in pins.h), so a long download
+// survives the deletion of its object.
 #pragma once
 
 #include <memory>
@@ -14,7 +16,7 @@ class KeepSender {
   public:
     explicit KeepSender(const LocalNode* node) : node_(node) {}
 
-    // The blobs are named to their holders while the result lives. Any loop.
+    // The blobs are included in keep messages for as long as the result lives. Any loop.
     std::unique_ptr<const AwayPins> pin(std::vector<AwayBlob> blobs);
     // Until the node stops. Control loop.
     runtime::Task<void> run();

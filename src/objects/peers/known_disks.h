@@ -1,6 +1,7 @@
-// What each member, this node too, has said last about its disks. That one is degraded counts until
-// it says the opposite. Any thread. While no disk is degraded, the questions of reads and writes
-// take no lock.
+// The latest health figures (latency, and whether it is degraded) that each member, including this
+// node, has reported for its disks. `PeerHealth` uses them to steer reads and writes away from
+// dying disks. A disk stays degraded until its node reports otherwise. It is thread-safe. While no
+// disk is degraded, reads and writes only call has_degraded(), which takes no lock.
 #pragma once
 
 #include <algorithm>

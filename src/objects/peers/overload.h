@@ -1,6 +1,7 @@
-// Which nodes are overloaded, this one included, so that background work can leave them alone. An
-// overloaded node tells all others each second. What is not said again is forgotten, so a node that
-// dies or runs an older release holds nothing back. Any loop, except where said.
+// Tracks which nodes are overloaded, including this one, so that background work can avoid
+// burdening them. A node is overloaded while client requests wait in its queues, and then tells all
+// others each second. A report expires unless it is repeated, so a node that dies or runs an older
+// release throttles nothing. Any event loop may use it, except where a comment says otherwise.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
-// Which disks can take a new shard now, and which are dying, the local ones included. It follows
-// from failed writes and from a probe of every member each second. All of it is a guess that only
-// steers where bodies go: a wrong guess costs a retry or a refusal, never data. Any loop, except
-// where said.
+// Tracks which disks of the cluster, including the local ones, can accept a new shard now and which
+// are dying. It learns this from failed writes and from probing every member each second. All of it
+// is only a hint that steers writes and reads: a wrong one costs a retry or a refused request,
+// never data. Any event loop may use it, except where a comment says otherwise.
 #pragma once
 
 #include <atomic>
@@ -19,7 +19,7 @@
 
 namespace hamster::objects {
 
-// How good it is to ask a disk for a slice; the best first.
+// The preference for reading a slice from a disk, best first.
 enum class ReadRank : std::uint8_t { kHere, kUp, kDegraded, kDown };
 
 class PeerHealth {
@@ -30,7 +30,8 @@ class PeerHealth {
     [[nodiscard]] bool takes_shards(const base::DiskId& disk) const;
     // Why it is not.
     [[nodiscard]] Error why_left_out(const base::DiskId& disk) const;
-    // Whether it may take one all the same, and would hold up no body if it did not.
+    // Whether a disk that is avoided may accept a shard anyway, and would not stall the body if it
+    // failed.
     [[nodiscard]] bool is_worth_a_try(const base::DiskId& disk) const;
     [[nodiscard]] bool has_space(const base::DiskId& disk) const;
     // Whether it has space and works.
@@ -50,7 +51,7 @@ class PeerHealth {
     // As Service::refuses_bodies().
     [[nodiscard]] bool refuses_bodies() const;
 
-    // What this node answers to a probe.
+    // This node's response to a probe.
     [[nodiscard]] Intake intake() const;
     // Why this node takes no new shards, now or a moment ago; empty: some disk does.
     [[nodiscard]] std::string refusal() const;

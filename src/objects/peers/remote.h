@@ -1,5 +1,7 @@
-// The interface through which the data path reaches other nodes, and the kinds of requests. The
-// cluster room implements it. The bytes that are sent: exchange.h.
+// The interface through which the data path sends requests about shards to other nodes, and the
+// list of those requests. It keeps this module independent of the transport: the cluster module
+// implements it. exchange.h encodes the payloads, and `ShardServer` handles them on the receiving
+// node.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +17,7 @@
 
 namespace hamster::objects {
 
-// The numbers are sent; one is never reused.
+// These numbers are part of the wire format, and are never reused.
 enum class RemoteMethod : std::uint16_t {
     kReadSlice = 1,  // bulk: an answer is as long as a slice
     kKeep = 2,
@@ -34,15 +36,16 @@ class Remote {
     [[nodiscard]] virtual bool has_others() const { return true; }
     // The other members, as far as this node knows. Control loop.
     [[nodiscard]] virtual std::vector<base::NodeId> others() const = 0;
-    // Whether the node was in order when it was last heard of. A guess: for who has a choice. Any
-    // loop.
+    // Whether the node responded at the last contact. Only a hint, for callers that have a choice.
+    // Any loop.
     [[nodiscard]] virtual bool is_up(base::NodeId node) const = 0;
     // What ShardServer::serve() of `holder` answers, its errors included. Any loop; resumes on the
     // caller's. Must end in bounded time: kUnavailable or kTimeout when the holder is out of reach.
     virtual runtime::Task<Result<std::string>> call(base::NodeId holder, RemoteMethod what,
                                                     std::string payload) = 0;
-    // The same for kReadSlice and kPutSlice, without copies, over a connection of the caller's own
-    // `loop`. Nullopt: it has none to that node now, and `request` is as it was.
+    // Like call() for kReadSlice and kPutSlice, without copies, over a connection of the caller's
+    // own `loop`. Returns nullopt, and leaves `request` unchanged, if that loop has no such
+    // connection now.
     virtual std::optional<runtime::Task<Result<base::Parcel>>> call_directly(
         const runtime::Executor& /*loop*/, base::NodeId /*holder*/, RemoteMethod /*what*/,
         base::Parcel* /*request*/) {

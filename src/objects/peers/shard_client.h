@@ -1,6 +1,7 @@
-// Asks other nodes for something about shards; ShardServer answers there. A slice that comes back
-// is verified before it is returned. Slices under way to or from one node are bounded by a window,
-// and so are those of one of its disks. Any loop, except where said.
+// The client for requests about shards on other nodes: write and read slices, abandon or look up
+// shards, and have a disk fetch one. `ShardServer` is the other side. A slice that is read is
+// verified before it is returned. Flow-control windows bound the bytes in flight for each node and
+// for each of its disks. Any event loop may call it, except where a comment says otherwise.
 #pragma once
 
 #include <atomic>
@@ -20,8 +21,8 @@
 
 namespace hamster::objects {
 
-// What is on its way to one other node, or was asked of it, by requests of one kind: far below what
-// a connection queues, so that nothing is refused for lack of room there. Bytes.
+// The bytes in flight to or from one node, for one kind of request. It is far below what a
+// connection queues, so that nothing is refused for lack of room there.
 inline constexpr std::size_t kWindowBytes = 8UL << 20;
 // Each loop has its share of it, and at least so much.
 inline constexpr std::size_t kLeastWindowBytes = 1UL << 20;

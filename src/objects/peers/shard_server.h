@@ -1,5 +1,7 @@
-// Answers what other nodes ask about shards of this node; ShardClient asks. The last slice of a
-// shard is acknowledged only when the whole shard is durable here.
+// Serves the requests of other nodes (`ShardClient`) about the shards on this node's disks: reads,
+// writes, look-ups, pins and deletions. The transport has authenticated the sender before. The last
+// slice of a shard is acknowledged only when the whole shard is durable here. Requests may arrive
+// on any event loop; the pointers must outlive this object.
 #pragma once
 
 #include <string>
@@ -20,10 +22,9 @@ class ShardServer {
     ShardServer(const LocalNode* node, LocalShards* local, PeerHealth* health, Overload* overload,
                 BodyMemory* memory, base::Metrics* metrics);
 
-    // What another node asks of this one, after it has shown who it is: the far end of
-    // Remote::call(). Any loop; ends in bounded time. None may be under way any more when the data
-    // path stops. kNotFound, kCorrupt, kIo, kNoSpace: of the slice; kInvalid, kTooLarge, kConflict,
-    // kUnsupported: of the request; kUnavailable.
+    // Handles one request from Remote::call(), on any loop and in bounded time. None may be running
+    // when the data path stops. Errors about the slice: kNotFound, kCorrupt, kIo, kNoSpace. About
+    // the request: kInvalid, kTooLarge, kConflict, kUnsupported. Otherwise kUnavailable.
     runtime::Task<Result<std::string>> serve(base::NodeId from, RemoteMethod what,
                                              std::string payload);
     // The same for kReadSlice and kPutSlice, without copies: the far end of
