@@ -1,4 +1,7 @@
-// What all readers of the feed work with. The parts outlive them. Control loop.
+// The options and the parts of the node that the consumers of the change feed share. The change
+// feed has one record for each change of the cluster, in order; webhooks, the audit export and
+// point-in-time restores work from it. The Context owns none of these parts, which must outlive the
+// consumers. Use it on the control loop.
 #pragma once
 
 #include <chrono>
@@ -36,7 +39,7 @@ struct Context {
     Options options = {};
     const jobs::Outlet* outlet = nullptr;
     // Set by Readers.
-    runtime::Gate* gate = nullptr;  // for all that they spawn; only while it is open
+    runtime::Gate* gate = nullptr;  // for the tasks that consumers spawn, while it is open
     NodeStream* node_stream = nullptr;
     jobs::Group* group = nullptr;
 

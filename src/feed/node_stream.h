@@ -1,9 +1,10 @@
-// The records of one node that do not pass through apply: refused requests, sign-ins and reads.
-// They wait here, in memory, until the audit export takes them.
+// A node's buffer for audit records that are not in the change feed, because they change no
+// metadata: refused requests, sign-ins and reads. They wait here, in memory, until the audit export
+// takes them.
 //
-// Each record is either kept or counted in a LEFT_OUT record. What is kept is bounded in bytes per
-// day and in memory, for each lane apart: so nobody fills the locked bucket, and no lane crowds out
-// another. Any loop.
+// Records are sorted into classes ("lanes"), each with its own limits on bytes per day and on
+// memory. So nobody can fill the export's locked bucket, and no class crowds out another. A record
+// over the limit is dropped, but counted in a LEFT_OUT record. It can be used from any event loop.
 #pragma once
 
 #include <array>
@@ -25,10 +26,12 @@ struct Lane {
     std::string_view name;  // in metrics, and the `value` of its LEFT_OUT records
     proto::FeedRecord::Kind kind;
     std::uint64_t bytes_per_day;
-    std::uint64_t bytes_at_once;  // after a quiet time
+    std::uint64_t bytes_at_once;  // the burst that is allowed after a quiet time
     std::uint64_t bytes_held;
-    bool is_shared_out;  // one user or address gets only a part
+    bool is_shared_out;  // whether one user or address gets only a part of the limit
 };
+// In these names, "strangers" are callers without a valid signature, and "links" are presigned
+// URLs.
 inline constexpr std::array<Lane, 7> kLanes{{
     {"strangers_refused", proto::FeedRecord::REFUSED, 4 << 20, 512 << 10, 512 << 10, true},
     {"users_refused", proto::FeedRecord::REFUSED, 64 << 20, 8 << 20, 4 << 20, true},
@@ -39,12 +42,13 @@ inline constexpr std::array<Lane, 7> kLanes{{
     {"users_reads", proto::FeedRecord::READ, 16ULL << 30, 1 << 30, 32 << 20, false},
 }};
 
-// What a record counts as: no less than its line in an exported file.
+// Returns the bytes that a record is charged: at least the length of its line in an exported file.
 std::uint64_t cost_of(const proto::FeedRecord& record);
 
 class NodeStream final : public s3::AuditSink {
   public:
-    // Ms since 1970, and ms of a clock that never leaps. Any loop.
+    // Milliseconds since 1970, and milliseconds of a monotonic clock. Both are called from any
+    // loop.
     struct Clocks {
         std::function<std::uint64_t()> cluster_ms;
         std::function<std::uint64_t()> steady_ms;
@@ -52,22 +56,23 @@ class NodeStream final : public s3::AuditSink {
     // `metrics` outlives it.
     NodeStream(Clocks clocks, base::Metrics* metrics);
 
-    // It is on while `target` is an export that is on. What it holds stays until it is taken.
-    // Reads of the export's files get no record, or a program that reads each new file would cause
-    // the next one.
+    // Enables the buffer if `target` is an enabled audit export, and disables it otherwise.
+    // Buffered records stay until they are taken. Reads of the export's own files get no record, or
+    // a program that reads each new file would cause the next one.
     void follow(const proto::FeedTarget& target);
     void note(s3::Standing standing, proto::FeedRecord record) override;
 
     // The cost of what take() would give; 0: nothing.
     [[nodiscard]] std::uint64_t held_bytes() const;
-    // All that it holds, in the order of arrival, and then a LEFT_OUT record for each lane that has
-    // left some out. They are regular (meta/schema/feed.h), and have no sequence.
+    // Removes and returns all records in the order of arrival, followed by a LEFT_OUT record for
+    // each lane that has dropped some. They are normalized (meta::make_regular() in
+    // meta/schema/feed.h), and have no sequence number yet.
     std::vector<proto::FeedRecord> take();
 
   private:
     static constexpr std::size_t kShares = 64;  // users and addresses are hashed to these
     struct Account {
-        // Bytes are paid for with time: until when that is spent.
+        // A token bucket, kept as the time until which the lane's rate is used up.
         std::uint64_t paid_at_us = 0;
         std::array<std::uint64_t, kShares> share_paid_at_us = {};
         std::uint64_t held = 0;

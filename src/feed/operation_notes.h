@@ -1,6 +1,7 @@
-// Gives a record to admin operations that have made no command, such as a scrub. The operation has
-// happened by then, so it neither fails nor waits long for its record: while the cluster has no
-// leader, the record waits in memory. Control loop.
+// Adds a record to the change feed for admin operations that commit no metadata command of their
+// own, such as a scrub, so that the audit log shows them. The operation has already happened by
+// then, so it neither fails nor waits long for its record: while the cluster has no leader, the
+// record waits in memory. Use it on the control loop.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +21,7 @@ class OperationNotes {
     // `context` outlives it.
     explicit OperationNotes(const Context* context) : context_(context) {}
 
-    // Returns when the record is in the feed, or after kWaitMs. Below level 11 it does nothing.
+    // Returns when the record is in the feed, or after kWaitMs. Does nothing below format level 11.
     runtime::Task<void> note(proto::Caller caller, std::string subject);
 
   private:

@@ -1,4 +1,6 @@
-// What the readers of the feed can be told. Tests and the simulator shorten the times.
+// The intervals, timeouts and batch sizes of the consumers of the change feed: the audit export,
+// point-in-time restores and webhooks. They reach the consumers as a part of feed::Context. Tests
+// and the simulator shorten the times.
 #pragma once
 
 #include <cstddef>
@@ -9,20 +11,22 @@
 namespace hamster::feed {
 
 struct Options {
-    std::uint64_t look_every_ms = 1000;  // for targets, restores, and records that are too old
-    // Of the audit export: the least time between two rounds, unless very much waits. A stranger
-    // can cause a file of the node's stream each time.
+    // how often to poll for targets, restores and expired records
+    std::uint64_t look_every_ms = 1000;
+    // The audit export's least time between two rounds, unless the backlog is large: for the feed,
+    // and for a node's own records (node_stream.h). An unauthenticated client can cause a file of
+    // the latter in each round.
     std::uint64_t export_every_ms = 10'000;
     std::uint64_t node_stream_every_ms = 60'000;
-    // That one command of a restore changes, at most. No other command applies meanwhile.
+    // The most keys that one command of a restore changes. No other command is applied meanwhile.
     std::size_t restore_step_keys = 200;
-    // Of webhooks. The leader looks so often whether its metadata has changed, if there is one.
+    // How often the leader checks its metadata for new events, if there is a webhook.
     std::uint64_t webhook_poll_ms = 50;
-    std::uint64_t answer_within_ms = 30'000;  // a receiver, for each request
+    std::uint64_t answer_within_ms = 30'000;  // timeout of each request to a webhook
     std::uint64_t first_retry_ms = 100;       // it doubles with each failure
     std::uint64_t longest_retry_ms = 15'000;
-    std::uint64_t move_cursor_every_ms = 200;  // at most
-    http::Proxies proxies;                     // on the way to targets
+    std::uint64_t move_cursor_every_ms = 200;  // least time between two commits of a cursor
+    http::Proxies proxies;                     // for requests to webhooks and other stores
 };
 
 }  // namespace hamster::feed

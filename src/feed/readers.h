@@ -1,5 +1,7 @@
-// The parts of a node that work from the feed, and their jobs. All that they have done is in the
-// metadata, so a crash or another leader loses nothing. Control loop.
+// Owns and starts a node's consumers of the change feed (the ordered record of all changes of the
+// cluster): the audit export, point-in-time restores and webhooks. It also runs the job that trims
+// old records. The consumers keep their progress in the metadata, so a crash or a change of leader
+// loses nothing. Use it on the control loop.
 #pragma once
 
 #include <memory>
@@ -21,15 +23,16 @@ class Readers {
     Readers& operator=(const Readers&) = delete;
 
     void start();
-    // Once, also without start(). It does not wait for a receiver.
+    // Call it exactly once, even without start(). It does not wait for a webhook's response.
     runtime::Task<void> stop();
     [[nodiscard]] const Context& context() const { return context_; }
     [[nodiscard]] Restores& restores() { return restores_; }
     [[nodiscard]] Exporter& exporter() { return *exporter_; }
-    // For the entrances of the node.
+    // Where the node's endpoints report refused requests, sign-ins and reads.
     [[nodiscard]] s3::AuditSink* audit_sink() { return &node_stream_; }
     [[nodiscard]] OperationNotes& operation_notes() { return operation_notes_; }
-    // Tells the node's stream and the exporter of the export, as this node knows it now.
+    // Passes the audit export's settings, as this node knows them now, to the NodeStream and the
+    // Exporter.
     void follow_export();
 
   private:

@@ -1,4 +1,6 @@
-// Which records of the feed a reader wants. Pure.
+// Selects records of the change feed for a search of the audit log (search.h): by user, operation,
+// bucket, key, kind of change and more. It also has helpers that read the arguments of an operation
+// from a record's `details`, which are JSON. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +15,7 @@
 
 namespace hamster::feed {
 
-// Some kinds of records, and groups of them as auditors ask for them.
+// A set of record kinds. It can also hold named groups of kinds, such as "delete" or "access".
 class KindChoice {
   public:
     // kInvalid says which names there are. No names: all records.
@@ -27,9 +29,9 @@ class KindChoice {
     std::vector<bool (*)(const proto::FeedRecord&)> groups_;
 };
 
-// A record must fit all that is not empty.
+// A record must match every field that is not empty.
 struct RecordFilter {
-    // These three in any case of letters, as names in IAM.
+    // These three ignore case, like names in IAM.
     std::string user = {};     // or the role, or the person behind a role or behind sudo
     std::string subject = {};  // or the policy or group that it gets or loses; or its user
     std::string operation = {};
@@ -42,7 +44,8 @@ struct RecordFilter {
     KindChoice kinds = {};
 
     [[nodiscard]] bool passes(const proto::FeedRecord& record) const;
-    // Bytes that each record has which passes; may be empty.
+    // Returns bytes that every matching record contains, so that a search can skip others without
+    // parsing them. It may be empty.
     [[nodiscard]] std::string_view telltale() const;
 };
 

@@ -1,9 +1,11 @@
-// The one JSON form of a record, for the admin API and for exported files. It loses nothing: the
-// record that is read from it has the bytes that were hashed. Pure.
+// Converts a record of the change feed to and from its one JSON form, which the admin API and
+// exported audit files use. The conversion is lossless: a record that is parsed from JSON
+// serializes to the same bytes that went into the hash chain. No I/O.
 //
-// The keys are the names of the fields; a time `x_ms` is `x`, in ISO 8601. Enums have their names
-// (record_names.h), version ids are as S3 shows them, other ids are hexadecimal. What is 0, false
-// or empty is left out, except `sequence`, `time`, `kind`, `cause`, and `size` beside an `etag`.
+// The keys are the names of the protobuf fields; a time `x_ms` becomes `x`, in ISO 8601. Enums have
+// their names (record_names.h), version ids are as S3 shows them, and other ids are hexadecimal.
+// What is 0, false or empty is left out, except `sequence`, `time`, `kind`, `cause`, and `size`
+// beside an `etag`.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -13,9 +15,10 @@
 
 namespace hamster::feed {
 
-// `record` is regular (meta::make_regular).
+// `record` must be normalized by meta::make_regular().
 boost::json::object record_json(const proto::FeedRecord& record);
-// kInvalid, with the key, unless record_json() would write exactly these keys and values.
+// Fails with kInvalid, naming the key, unless record_json() would write exactly these keys and
+// values.
 Result<proto::FeedRecord> record_from_json(const boost::json::object& json);
 
 }  // namespace hamster::feed

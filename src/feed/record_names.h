@@ -1,5 +1,6 @@
-// The names that people and JSON use for the enums of a record, in both directions. A released name
-// never changes: exported files hold it. Pure.
+// Converts the enums in a record of the change feed to and from the names that the command line and
+// JSON use, such as "object-put". A name must never change once it is released, because exported
+// audit files contain it.
 #pragma once
 
 #include <optional>
@@ -21,7 +22,7 @@ std::optional<proto::Cause> cause_named(std::string_view name);
 std::optional<proto::RetentionMode> retention_named(std::string_view name);
 std::optional<proto::LegalHold> hold_named(std::string_view name);
 
-// False: only the stream of a node has records of this kind.
+// False for the kinds that change no metadata, which only a node's own stream has (node_stream.h).
 inline bool is_in_feed(proto::FeedRecord::Kind kind) { return kind < proto::FeedRecord::REFUSED; }
 std::vector<std::string_view> names_of_kinds_in_feed();
 std::vector<std::string_view> names_of_causes();

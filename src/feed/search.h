@@ -1,6 +1,7 @@
-// Finds records in the feed. There is no index: a call looks at the records in their order, stops
-// after a bounded amount of work, and says where the next call goes on. Calls that follow each
-// other so skip no record and repeat none. Not for a loop.
+// Searches the change feed, which is the audit log, for records that match a filter. There is no
+// index: a call scans the records in order, stops after a bounded amount of work, and says where
+// the next call should resume. A series of such calls skips no record and repeats none. It blocks,
+// so do not call it on an event loop.
 #pragma once
 
 #include <cstddef>
@@ -30,7 +31,7 @@ struct FoundRecords {
 
 struct Sequences {
     std::uint64_t from = 0;
-    std::uint64_t end = 0;  // the first one behind them
+    std::uint64_t end = 0;  // exclusive
 };
 
 Result<FoundRecords> search(const meta::View& view, const RecordFilter& filter, Sequences among,

@@ -1,5 +1,7 @@
-// Seals and opens the secrets of a target. They lie in the metadata only under the cluster secret.
-// Any thread.
+// Encrypts ("seals") and decrypts the secrets of a target of the change feed, that is, of a webhook
+// or the audit export. These are its URL, token, secret access key or signing key. The metadata
+// holds them only encrypted with the cluster's secret, and bound to the target's name. It can be
+// called on any thread.
 #pragma once
 
 #include "base/result.h"
@@ -15,7 +17,8 @@ void seal_secrets(const crypto::SecretRing& ring, crypto::KeySource* nonces,
 Result<proto::TargetSecrets> open_secrets(const crypto::SecretRing& ring,
                                           const proto::FeedTarget& target);
 
-// For a change of the target. Secrets that are lost or damaged are empty, so they can be set again.
+// For changing a target: lost or damaged secrets are returned as empty, so that they can be set
+// again.
 Result<proto::TargetSecrets> remaining_secrets(const crypto::SecretRing& ring,
                                                const proto::FeedTarget& target);
 

@@ -1,6 +1,7 @@
-// A file of the audit export: a head, records with their chains, and a signature of all that. Its
-// bytes and its name follow from its content alone, so to write it again changes nothing. Pure.
-// Format: docs/formats/audit-files.md.
+// Writes and parses the files of the audit export. A file is JSON Lines: a header, records of the
+// change feed that each carry their value of the hash chain (`chain`), and a signature over all of
+// that. Its bytes and its name follow from its content alone, so writing it again is idempotent. No
+// I/O. The format is in docs/formats/audit-files.md.
 #pragma once
 
 #include <cstddef>
@@ -22,15 +23,17 @@ inline constexpr std::string_view kAuditFileEnding = ".jsonl";
 
 struct FileHead {
     std::string cluster = {};  // its id in hex
-    std::string node = {};     // these two of the stream of a node; empty: the feed
+    std::string node = {};     // with `run`, identifies a node's own stream; empty for the feed
     std::string run = {};
-    std::uint64_t first = 0;  // the file has all records from here
-    std::uint64_t last = 0;   // to here
+    std::uint64_t first = 0;  // sequence number of the first record
+    std::uint64_t last = 0;   // of the last record, inclusive
     std::string chain_before = {};
-    // So many records from this sequence on had left the feed before they were exported; 0: none.
+    // A gap: so many records from this sequence number on were trimmed from the feed before they
+    // were exported; 0: none.
     std::uint64_t gap_from = 0;
     std::uint64_t gap_records = 0;
-    // A recovery undid the records from one sequence on, and went on with the other; 0: none.
+    // A recovery discarded the records from `undone_from` on, and continued at `resumed_at`; 0:
+    // none.
     std::uint64_t undone_from = 0;
     std::uint64_t resumed_at = 0;
     std::string public_key = {};
@@ -46,8 +49,8 @@ std::string head_line(const FileHead& head);
 std::string record_line(const proto::FeedRecord& record, std::string_view chain);
 std::string signature_line(std::string_view signature);
 
-// Each takes only the one spelling that is written above, else kInvalid. kUnsupported: the file has
-// a later version.
+// Each accepts only the exact text that the functions above write, and otherwise fails with
+// kInvalid. kUnsupported means that the file has a later format version.
 Result<FileHead> head_in_line(std::string_view line);
 struct ChainedRecord {
     proto::FeedRecord record;
@@ -68,7 +71,7 @@ class FileBuilder {
     // It sets `first`, `last` and `public_key` itself.
     explicit FileBuilder(FileHead head);
 
-    // Regular, and with the next sequence.
+    // The record must be normalized (meta::make_regular()), and have the next sequence number.
     void add(const proto::FeedRecord& record);
     [[nodiscard]] bool is_full() const { return lines_.size() >= kFullAuditFileBytes; }
     [[nodiscard]] std::uint64_t last() const { return head_.last; }

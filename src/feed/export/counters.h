@@ -1,4 +1,6 @@
-// The metrics of one stream of the audit export.
+// The metrics of the audit export: files written, and failures to write one. The label `stream`
+// tells the two writers apart: "feed" for the cluster's change feed (exporter.h), and "node" for a
+// node's own records (stream_export.h). The base::Metrics registry owns the counters.
 #pragma once
 
 #include "base/metrics.h"

@@ -1,6 +1,6 @@
-// The bucket that the audit export writes to, in this cluster or in another store. It is asked
-// before each file whether that will be locked: no file is written that anybody could delete at
-// once. No file is written over. Control loop.
+// The bucket to which the audit export writes its files, in this cluster or in another S3 store.
+// Before each file it checks that Object Lock will protect it, so no file is written that somebody
+// could delete at once. No file is overwritten. Use it on the control loop.
 #pragma once
 
 #include <chrono>
@@ -15,13 +15,13 @@
 
 namespace hamster::feed {
 
-// s3://BUCKET/PREFIX, and the other store if there is one. For people.
+// Returns s3://BUCKET/PREFIX and the store that has it, as text for the operator.
 std::string place_of_export(const proto::FeedTarget& target);
 // Whether both write to the same bucket and prefix of the same store.
 bool is_same_place(const proto::FeedTarget& one, const proto::FeedTarget& other);
 
 inline constexpr runtime::Micros kFilePatience = std::chrono::minutes(2);  // 4 MiB on a slow line
-// For the last files of a destination that is given up.
+// The timeout for the last files to a destination that is being replaced or turned off.
 inline constexpr runtime::Micros kLastFilePatience = std::chrono::seconds(5);
 
 class Destination {
@@ -30,8 +30,9 @@ class Destination {
     Destination(const Context* context, proto::FeedTarget target, const crypto::Key256& seed,
                 std::optional<s3client::Store> store);
 
-    // `name` is below the prefix, and stands for these bytes alone: if it is there, that is
-    // success. Answers how the file is locked. An error names the place, and is for people.
+    // Writes a file, and returns the retention that protects it. `name` is relative to the prefix,
+    // and must identify these exact bytes, so a file that exists already counts as success. An
+    // error names the destination, and is worded for the operator.
     runtime::Task<Result<proto::ObjectLock>> write(std::string name, std::string bytes,
                                                    runtime::Time deadline);
     // Requests to another store fail from now on.
@@ -39,7 +40,7 @@ class Destination {
 
     [[nodiscard]] const proto::FeedTarget& target() const { return target_; }
     [[nodiscard]] const crypto::SigningKey& key() const { return key_; }
-    // That the store has named in a refusal; may be empty.
+    // The region that the store has named when it refused a request; may be empty.
     [[nodiscard]] const std::string& wanted_region() const { return wanted_region_; }
 
   private:
@@ -54,7 +55,7 @@ class Destination {
     std::string wanted_region_;
 };
 
-// Opens destinations, and knows all that are in use, so that a node that stops waits for none.
+// Opens destinations and tracks those in use, so that a stopping node can abort all their requests.
 class Destinations {
   public:
     explicit Destinations(const Context* context) : context_(context) {}

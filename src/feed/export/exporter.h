@@ -1,7 +1,10 @@
-// The audit export of one node. The leader writes the feed, and every node its own stream.
+// A node's part of the audit export, which writes the audit log as signed files to a bucket with
+// Object Lock. The leader exports the cluster's change feed, and every node exports its own stream
+// of refused requests, sign-ins and reads (stream_export.h).
 //
-// The cursor moves only behind a file that the bucket has. So after a crash or a change of leader
-// records may be written again, but none is passed over unless a file declares it. Control loop.
+// The export's cursor in the metadata advances only after the bucket has the file. So after a crash
+// or a change of leader records may be written twice, but none is skipped unless a file declares
+// the gap. Use it on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -23,25 +26,28 @@ class Exporter {
     Exporter& operator=(const Exporter&) = delete;
 
     void start();
-    // If the export was set anew, it does not wait for the end of a back-off.
+    // Wakes the jobs if the export's settings have changed, so that they do not wait out a backoff.
     void follow(const proto::FeedTarget& target);
-    // When the node has answered its last request, and can still commit. It gives the node's stream
-    // two seconds, and then ends all requests to another store. Also without start().
+    // Call it at shutdown, after the node has served its last request and while it can still
+    // commit; even without start(). It gives the node's stream two seconds to be written, and then
+    // aborts all requests to another store.
     runtime::Task<void> finish();
 
-    // Writes a small file there, and answers how that is locked. If `target` has no region, it gets
-    // the one that the store names. `target` outlives the task.
+    // Tests a destination by writing a small file, and returns the retention that protects it. If
+    // `target` has no region, it gets the one that the store names. `target` must outlive the task.
     runtime::Task<Result<proto::ObjectLock>> try_out(proto::FeedTarget* target,
                                                      proto::TargetSecrets secrets);
-    // For a destination that has just been given up: its last file is to say who did that. Both as
-    // they were before. On any node.
+    // Writes the remaining records to a destination that has just been replaced or turned off, so
+    // that its last file shows who did that. Pass both arguments as they were before the change.
+    // Runs on any node.
     runtime::Task<Result<void>> take_leave(proto::FeedTarget target, proto::FeedCursor cursor);
 
     // Why this node cannot write its own stream; empty: it can.
     [[nodiscard]] const std::string& stream_error() const { return stream_.error(); }
 
   private:
-    // Asked before each file, with the last sequence that is written.
+    // Called before each file with the last sequence number written. Returning false ends the
+    // round.
     using GoesOn = std::function<bool(std::uint64_t)>;
 
     jobs::Step step(jobs::Job* job);

@@ -1,5 +1,7 @@
-// Checks one file of the audit export by itself. It passes only if every byte is as it was signed.
-// Else the chain tells which record is the first that is wrong. Pure.
+// Verifies one file of the audit export (audit_file.h) on its own, to detect tampering. The file
+// passes only if every byte is as it was signed. Otherwise the hash chain shows which record is the
+// first wrong one, and the result says what happened to it. verifier.h checks many files against
+// each other. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -26,10 +28,10 @@ struct Finding {
         kResaved,
         kNewerFormat,
         kUnreadable,
-        // Of files together.
+        // Found by comparing files.
         kMissing,
         kConflict,
-        // What the cluster has declared itself.
+        // Not tampering: a signed file itself declares these.
         kGap,
         kRecovery,
     };
@@ -44,6 +46,7 @@ struct Finding {
 // For JSON. A released name never changes.
 std::string_view name_of(Finding::Kind kind);
 
+// A file that has passed the check.
 struct SoundFile {
     FileHead head = {};
     std::vector<std::string> chains = {};  // of each record
@@ -51,7 +54,7 @@ struct SoundFile {
     std::uint64_t last_ms = 0;
 };
 
-// `keys`: the public keys that are trusted; none: the one that the file names.
+// `keys` are the trusted public keys. If there are none, the key that the file names is trusted.
 std::expected<SoundFile, Finding> check_file(std::string_view bytes,
                                              std::span<const std::string> keys);
 

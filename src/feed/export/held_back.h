@@ -1,5 +1,7 @@
-// The audit export while the outlet is shut. The feed keeps its records. Those of the node's stream
-// are in memory, so a stop puts them into a file: docs/formats/data-directory.md. Control loop.
+// Keeps audit records while the egress gate (jobs::Outlet) is closed, so that the audit export
+// cannot reach another store. The change feed keeps its records anyway. But those of the node's own
+// stream (node_stream.h) are only in memory, so at shutdown they are saved to the file
+// `audit.unsent` (docs/formats/data-directory.md), and exported later. Use it on the control loop.
 #pragma once
 
 #include <vector>
@@ -8,11 +10,11 @@
 
 namespace hamster::feed {
 
-// The export is on, and not into a bucket of this cluster.
+// Whether the export is on, and goes to a bucket outside this cluster.
 Result<bool> exports_elsewhere(const meta::View& view);
 bool is_export_held_back(const Context& context);
 
-// Behind those that are in the file already.
+// Appends the records to those that the file already has.
 runtime::Task<Result<void>> keep_unsent(runtime::Disk* disk,
                                         std::vector<proto::FeedRecord> records);
 // None if the file is missing. If it is damaged, the log says so.

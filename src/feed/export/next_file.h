@@ -1,6 +1,7 @@
-// Cuts the feed, and the stream of a node, into signed files. Within a file each record follows the
-// one before it. Whatever lies between two files of the feed is declared in the head of the later
-// one. It reads many rows and computes: for the pool.
+// Builds the next signed file of the audit export, from the cluster's change feed or from a node's
+// own stream of records (node_stream.h). Within a file, sequence numbers are consecutive. A gap or
+// a recovery between two files of the feed is declared in the header of the later one. It reads
+// many rows and computes hashes, so run it on the thread pool.
 #pragma once
 
 #include <cstdint>
@@ -15,22 +16,22 @@
 
 namespace hamster::feed {
 
-// With the records behind `done_to`. nullopt: there are none.
+// Returns a file with the records after the sequence number `done_to`; nullopt if there are none.
 Result<std::optional<SignedFile>> next_feed_file(const meta::View& view,
                                                  const base::ClusterId& cluster,
                                                  std::uint64_t done_to,
                                                  const crypto::SigningKey& key);
 
-// One run of a node's stream: a chain of its own, from sequence 1. A record keeps its sequence from
-// add() on, so files that are tried again never disagree.
+// One run of a node's stream, with its own hash chain that starts at sequence number 1. A record
+// keeps its number from add() on, so a retried file never contradicts an earlier attempt.
 class StreamRun {
   public:
     StreamRun(const base::ClusterId& cluster, std::string node, std::string run);
 
-    // Regular ones.
+    // The records must be normalized (meta::make_regular()).
     void add(std::vector<proto::FeedRecord> records);
     [[nodiscard]] std::size_t waiting() const { return records_.size(); }
-    // Only while some wait.
+    // Call it only while records are waiting.
     [[nodiscard]] SignedFile next_file(const crypto::SigningKey& key) const;
     void note_written(const SignedFile& file);
 

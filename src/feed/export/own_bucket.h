@@ -1,6 +1,7 @@
-// Writes a file of the audit export into a bucket of this cluster, by the same steps as a PUT: so
-// encryption, default retention and quotas act as for any object. No policy is asked. The object
-// belongs to the owner of the bucket, and its record has the cause EXPORT. Control loop.
+// Writes a file of the audit export into a bucket of this cluster. It takes the same steps as an S3
+// PUT, so encryption, default retention and quotas apply as to any object, but no policy is
+// evaluated. The object belongs to the bucket's owner, and its record in the change feed has the
+// cause EXPORT. Use it on the control loop.
 #pragma once
 
 #include <optional>
@@ -11,7 +12,7 @@
 
 namespace hamster::feed {
 
-// Both answer as the same calls of s3client::Client.
+// Both return what the corresponding calls of s3client::Client would.
 runtime::Task<s3client::Outcome<std::optional<proto::ObjectLock>>> lock_of_own_bucket(
     const Context* context, std::string bucket);
 runtime::Task<s3client::Outcome<>> put_into_own_bucket(const Context* context, s3client::Put put);

@@ -1,7 +1,7 @@
-// Writes the stream of this node (feed/node_stream.h) to the destination of the audit export. The
-// stream lives in memory, so each start of the node, and each new destination, has a run of its
-// own. Records are taken only when the earlier ones are written: so memory is bounded. Control
-// loop.
+// Exports this node's own audit records (refused requests, sign-ins and reads; feed/node_stream.h)
+// to the destination of the audit export. These records exist only in memory, so each start of the
+// node, and each new destination, begins a new "run" with its own hash chain. New records are taken
+// only when the earlier ones are written, which bounds memory. Use it on the control loop.
 #pragma once
 
 #include <memory>

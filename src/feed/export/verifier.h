@@ -1,7 +1,7 @@
-// Checks files of the audit export together: that each is sound, that those of one stream agree
-// where they meet or overlap, and that none is missing between others. Only what a sound file says
-// is believed. Names and the order of the files mean nothing. It keeps about a KiB for each file,
-// and no record. Pure.
+// Verifies a set of exported audit files, for `hamster audit verify`. Each file must be valid by
+// itself ("sound", see file_check.h), files of one stream must agree where they meet or overlap,
+// and none may be missing between others. Only the contents of sound files are trusted; file names
+// and order mean nothing. It keeps about a KiB for each file, and no records. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -47,9 +47,9 @@ class Verifier {
     // As for check_file().
     explicit Verifier(std::vector<std::string> keys) : keys_(std::move(keys)) {}
 
-    // First for all files, with their first kMaxAuditHeadBytes.
+    // Call this first for every file, with its first kMaxAuditHeadBytes.
     void announce(std::string_view beginning);
-    // Then for each one.
+    // Then call one of these two for each file.
     void check(std::string name, std::string_view bytes);
     void add_unreadable(std::string name, std::string why);
     [[nodiscard]] Verdict finish() &&;
@@ -65,15 +65,16 @@ class Verifier {
         std::string chain;     // empty: no sound file has told it yet
         std::size_t file = 0;  // the first that did
     };
-    // The records that the head of a damaged file names. That excuses nothing: it only tells in
-    // which finding they are reported as not proven.
+    // The records that the header of a damaged file names. That header is not trusted: it only
+    // decides under which finding the records are reported as unproven.
     struct Damaged {
         std::uint64_t first = 0;
         std::uint64_t last = 0;
         std::size_t finding = 0;
     };
     struct Stream {
-        // At the two ends of each file. A chain covers all before it, so these are enough.
+        // The hash chain's values at both ends of each file. A value covers all records before it,
+        // so these are enough.
         std::map<std::uint64_t, Claim> claims;
         std::vector<File> files;
         std::vector<Damaged> damaged;

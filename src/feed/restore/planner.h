@@ -1,8 +1,10 @@
-// Decides what a restore does with each key, a page of keys at a time. The preview and the restore
-// itself both follow it. It only reads. Any thread, one at a time; not for a loop.
+// Plans a point-in-time restore of a bucket, one page of keys at a time: which earlier version each
+// key gets back, or whether it gets a delete marker. The preview and the restore itself use the
+// same plan. It only reads the metadata, but blocks: use it from one thread at a time, and not on
+// an event loop.
 //
-// Where the feed tells that the version of that time has gone, the key stays as it is: it gets
-// neither an older version nor a delete marker.
+// If the change feed shows that a key's version of that time was permanently deleted, the key stays
+// as it is: it gets neither an older version nor a delete marker.
 #pragma once
 
 #include <cstddef>
@@ -27,7 +29,7 @@ struct RestoreLimits {
     std::size_t removed_bytes = 16 << 20;  // of Removals, and for all pages: some 70,000 keys
 };
 
-// A key that is not as it was.
+// A key whose current state differs from that at the restore's time.
 struct PlannedKey {
     std::string key = {};
     proto::Restore::Outcome outcome = proto::Restore::LOST;
@@ -39,7 +41,7 @@ struct PlannedKey {
 struct RestorePage {
     std::vector<PlannedKey> keys = {};
     std::uint32_t unchanged = 0;
-    // The last key of the page. If it is the one before the page, the feed is still being read.
+    // The last key of the page. If it still equals `after`, the feed is still being read.
     std::string done_to = {};
     bool is_last = false;
     std::uint64_t unknown_before_ms = 0;  // as in Removals
@@ -50,8 +52,9 @@ class RestorePlanner {
     RestorePlanner(const BucketMoment& moment, RestoreLimits limits);
     [[nodiscard]] const BucketMoment& moment() const { return moment_; }
 
-    // The keys behind `after`. Those that were written after `began`, the id of a restore, stay as
-    // they are; it is empty in a preview. Each view is at least as new as the one before.
+    // Plans the keys after `after`. Keys that were written after `began`, the id of a running
+    // restore, stay as they are; it is empty in a preview. Each view must be at least as new as the
+    // previous one.
     Result<RestorePage> plan(const meta::View& view, const std::string& after,
                              const std::string& began);
 

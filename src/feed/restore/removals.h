@@ -1,7 +1,8 @@
-// The versions of a bucket that existed at some moment and were removed for good since. They have
-// left no row, so only the feed knows them. Any thread, one at a time; not for a loop.
+// For a point-in-time restore, finds the object versions that existed at that time and have been
+// permanently deleted since. They have left no row in the metadata, so only the change feed knows
+// of them. It blocks: use it from one thread at a time, and not on an event loop.
 //
-// Memory is bounded: if they are too many, it keeps those of the first keys, and the feed is read
+// Memory is bounded: if there are too many, it keeps those of the first keys, and the feed is read
 // again for the next ones.
 #pragma once
 
@@ -40,18 +41,19 @@ class Removals {
   public:
     Removals(BucketMoment moment, std::size_t most_bytes);
 
-    // Forgets what it has read, and keeps only the keys behind this one from now on.
+    // Forgets what it has read, and from now on collects only the keys after `key`.
     void start_behind(std::string key);
-    // Reads on, so many records at most. True: it has all that are in `view`. Each view is at least
-    // as new as the one before.
+    // Reads at most `most_records` further records. Returns true when it has read all that `view`
+    // has. Each view must be at least as new as the previous one.
     Result<bool> read(const meta::View& view, std::size_t most_records);
 
     // For each key, the newest of its removed versions.
     [[nodiscard]] const std::map<std::string, Removal>& by_key() const { return by_key_; }
-    // It knows of the keys behind the first and before the second. nullopt: of all further ones.
+    // The range of keys that it covers, exclusive at both ends. nullopt means no upper bound.
     [[nodiscard]] const std::string& behind() const { return behind_; }
     [[nodiscard]] const std::optional<std::string>& before() const { return before_; }
-    // The feed does not tell what was removed until then. 0: it does, back to the moment.
+    // The feed does not show what was deleted before this time. 0 if it is complete back to the
+    // restore's time.
     [[nodiscard]] std::uint64_t unknown_before_ms() const { return unknown_before_ms_; }
     // Of the view that was read last.
     [[nodiscard]] const meta::DateMap& dates() const { return times_.dates; }

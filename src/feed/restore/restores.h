@@ -1,6 +1,7 @@
-// Carries out the running restores where this node leads, and plans previews on any node. How far a
-// restore has come is in the metadata, so another leader goes on where this one stopped. All that
-// is kept here can be read again. Control loop.
+// Runs point-in-time restores, which bring the keys of a bucket back to a past moment by adding
+// versions and delete markers. The leader carries out the running restores, and any node can
+// compute a preview. Progress is stored in the metadata, so a new leader continues where the old
+// one stopped; what this class holds is only a cache. Use it on the control loop.
 #pragma once
 
 #include <cstddef>
@@ -36,7 +37,8 @@ class Restores {
                                                     std::string began);
     void count_progress(const proto::Restore& before);
 
-    // Between two pages of a preview, so that the feed is not read again for each.
+    // A planner that is cached between two pages of a preview, so that the change feed is not read
+    // again for each.
     struct Resting {
         std::unique_ptr<RestorePlanner> planner;
         runtime::Time since;

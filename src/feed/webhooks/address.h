@@ -1,5 +1,7 @@
-// The URL of a webhook. Its user part, its path and its query may each be a secret, so only its
-// origin is ever shown, and no error quotes it. Pure.
+// Parses and checks the URL of a webhook. Its user info, path and query may each hold a secret, so
+// only its origin is ever shown, and no error quotes it. It also has the guard against server-side
+// request forgery that keeps outgoing requests away from link-local and cloud metadata addresses.
+// No I/O.
 #pragma once
 
 #include <string>
@@ -14,14 +16,15 @@ struct WebhookAddress {
     http::Url url = {};
     std::string login = {};  // NAME:PASSWORD of its user part; empty: it has none
 };
-// kInvalid.
+// Fails with kInvalid.
 Result<WebhookAddress> parse_webhook_url(std::string_view text);
 
 // https://example.com/... if it has a path or a query.
 std::string shown_url(const http::Url& url);
 
-// kInvalid for a link-local address, and for the others at which clouds tell a machine its keys.
-// `address`: HOST:PORT. A name passes: as http::AddressGuard this sees what the name leads to.
+// Fails with kInvalid for a link-local address, and for the other addresses of cloud metadata
+// services. `address` is HOST:PORT. A host name passes; used as an http::AddressGuard, this sees
+// the address to which the name resolves.
 Result<void> refuse_link_local(std::string_view address);
 
 }  // namespace hamster::feed

@@ -1,5 +1,7 @@
-// How fast requests of one kind go to a receiver. Each success allows one more at a time. After a
-// failure there is one request for each back-off. Pure.
+// Limits the concurrency of requests to a webhook's receiver, like TCP's slow start. It begins with
+// one request at a time, and each success allows one more, up to a maximum. After a failure it
+// falls back to one request for each backoff interval. WebhookSender has one for first attempts and
+// one for retries. No I/O.
 #pragma once
 
 #include <cstddef>
@@ -17,8 +19,8 @@ class RequestPace {
     [[nodiscard]] bool has_room(runtime::Time now) const {
         return under_way_ < width_ && now >= retry_at_;
     }
-    // Gives the round of the request, with which it must end. A failure ends its round, so that
-    // requests which fail together count once.
+    // Returns the request's round, which must be passed to succeed() or fail(). A failure ends its
+    // round, so requests that fail together count only once.
     std::uint64_t begin();
     void succeed(std::uint64_t round);
     void fail(std::uint64_t round, runtime::Time now, runtime::Random* random);

@@ -1,5 +1,6 @@
-// What shows a receiver that a request is ours: a token, as MinIO sends it, and a signature, as
-// Standard Webhooks 1.0 defines it (standardwebhooks.com). No error quotes a secret. Pure.
+// The credentials with which a webhook's receiver can authenticate our requests: a token in the
+// Authorization header, as MinIO sends it, and an HMAC signature, as Standard Webhooks 1.0 defines
+// it (standardwebhooks.com). No error quotes a secret. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -11,10 +12,11 @@
 
 namespace hamster::feed {
 
-// The value of Authorization. One word is a bearer token; two are a scheme and its value. kInvalid.
+// Returns the value of the Authorization header. One word is a bearer token; two are a scheme and
+// its value. Fails with kInvalid.
 Result<std::string> authorization_of(std::string_view token);
 
-// The key in a secret as people hold it: whsec_ and base64. kInvalid.
+// Decodes the key from a secret in its text form, which is whsec_ and base64. Fails with kInvalid.
 Result<std::string> signing_key_in(std::string_view secret);
 std::string new_signing_secret(crypto::KeySource* keys);
 

@@ -1,5 +1,7 @@
-// Posts to the receiver of one webhook, on kept connections. Only a status of 2xx means that an
-// event has arrived, whatever follows that status. No redirect is followed. Control loop.
+// The HTTP client for one webhook: it authenticates and POSTs bucket events to the webhook's URL,
+// over keep-alive connections. An event counts as delivered exactly if the response has a 2xx
+// status, whatever happens to its body. Redirects are not followed, and retrying failed events is
+// up to the caller (sender.h). Use it on the control loop.
 #pragma once
 
 #include <chrono>
@@ -15,15 +17,16 @@ namespace hamster::feed {
 
 struct PostOutcome {
     unsigned status = 0;  // 0: no answer has come
-    // Empty: it has arrived. It holds no secret and none of the receiver's text, so it is the same
-    // each time that the same goes wrong.
+    // Empty on success. It contains no secret and none of the receiver's text, so the same failure
+    // always gives the same message.
     std::string error = {};
     std::string body = {};  // only of a test: the beginning of the answer, in UTF-8
 };
 
 class WebhookReceiver {
   public:
-    // `context` outlives it. `begun`: of the target's cursor. Errors: its secrets cannot be used.
+    // `context` must outlive it. `begun` is that of the target's cursor, and goes into the events'
+    // ids. Fails if the webhook's secrets cannot be used, or the egress gate is closed.
     static Result<std::unique_ptr<WebhookReceiver>> open(const Context* context,
                                                          const proto::FeedTarget& target,
                                                          std::uint64_t begun);

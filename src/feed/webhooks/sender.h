@@ -1,12 +1,15 @@
-// Delivers the events of one webhook while this node leads and the webhook stays as it is. It reads
-// them, sends them and moves the cursor, each in tasks of its own that keep it alive. Control loop.
+// Delivers the bucket events of one webhook, at least once. An instance lives while this node leads
+// and the webhook's settings stay the same. It reads events from the metadata, sends them, and
+// advances the webhook's stored cursor, each in tasks that hold a reference to it. Use it on the
+// control loop.
 //
-// Invariant: the cursor moves only over events that have arrived. All else is in memory, so the
-// next sender begins behind the cursor, and may repeat what this one has sent.
+// Invariant: the cursor advances only past delivered events. All other state is in memory, so the
+// next sender starts at the cursor, and may repeat what this one has sent.
 //
-// First tries and repeats have a pace each, so an event that fails holds up only its key. First
-// tries slow down only for a receiver that does not answer, or asks for it. Repeats slow down after
-// each failure, and every second one is then for the oldest event.
+// First attempts and retries are throttled separately, so a failing event blocks only later events
+// of its own object key. First attempts slow down only if the receiver does not respond, or asks
+// for that with 429 or 503. Retries slow down after each failure, and every second one is then for
+// the oldest event.
 #pragma once
 
 #include <cstddef>
@@ -31,18 +34,19 @@ class WebhookSender : public std::enable_shared_from_this<WebhookSender> {
     // `context` outlives it. `job` is used until close().
     WebhookSender(const Context* context, jobs::Job* job, Counters counters,
                   proto::FeedTarget target, proto::FeedCursor cursor);
-    // The webhook is older than this node's leadership.
+    // Notes that the webhook already existed when this node became the leader.
     void take_over() { takes_over_ = true; }
 
     [[nodiscard]] bool serves(const proto::FeedTarget& target,
                               const proto::FeedCursor& cursor) const;
-    // What the metadata says now. `first`: FeedHead.first.
+    // Passes in the current cursor from the metadata. `first` is FeedHead.first, the oldest record
+    // of the change feed.
     void follow(proto::FeedCursor cursor, std::uint64_t first);
-    // Begins what is due. It has no timer: call it again and again.
+    // Starts the work that is due. It has no timer, so call it repeatedly.
     void advance();
-    // Tells the job how far the cursor has come since no event waited.
+    // Reports to the job how many events were delivered since the queue was last empty.
     jobs::Next report();
-    // Ends its requests, and records how far it has come. While the gate is open.
+    // Aborts its requests, and commits its progress. Call it while the Context's gate is open.
     void close();
 
   private:

@@ -1,5 +1,6 @@
-// Keeps one job for each webhook while this node leads. No webhook waits for another one, and no
-// write for any. Control loop.
+// Keeps one background job for each configured webhook while this node is the Raft leader. Each job
+// runs a WebhookSender (sender.h), which delivers that webhook's events. So a slow webhook delays
+// neither another webhook nor any write. Use it on the control loop.
 #pragma once
 
 #include <map>

@@ -1,7 +1,9 @@
-// The events of one webhook that were read from the feed, and have not arrived yet. Pure.
+// The sliding window of a WebhookSender: the events that were read from the change feed and are not
+// delivered yet. It decides which event may be sent next, and how far the stored cursor may
+// advance. An event is "done" once it is delivered or given up. No I/O.
 //
-// Invariants: an event is given out only when all earlier ones of its key are done, and done_to()
-// never passes an event that is not done. An event that is done takes no room.
+// Invariants: an event is handed out only when all earlier ones of its object key are done, and
+// done_to() never passes an event that is not done. An event that is done takes no memory.
 #pragma once
 
 #include <cstddef>
@@ -27,9 +29,10 @@ struct WebhookEvent {
 
 class EventWindow {
   public:
-    // Sequences rise.
+    // Sequence numbers must increase.
     void add(WebhookEvent event);
-    // Each gives out one that may be sent; null: none. It is valid until it is handed back.
+    // Each take function hands out an event that may be sent, or null. The pointer is valid until
+    // note_arrived() or note_failed().
     const WebhookEvent* take_untried();  // the oldest of these
     // Of those that are due: the one that has failed least often, since it has the best chance.
     const WebhookEvent* take_failed(runtime::Time now);
@@ -38,7 +41,7 @@ class EventWindow {
     // These hand it back. One that has failed is not given out before `due`.
     void note_arrived(std::uint64_t sequence);
     void note_failed(std::uint64_t sequence, std::string error, runtime::Time due);
-    // All are due, and none has an error.
+    // Makes all failed events due at once, and clears their errors.
     void forgive();
     // Those up to this sequence are done, except the ones that are taken.
     void give_up_to(std::uint64_t sequence);
@@ -72,7 +75,7 @@ class EventWindow {
 
     std::map<std::uint64_t, Slot> slots_;
     std::map<std::string, std::list<std::uint64_t>> open_by_key_;  // none is empty
-    // Those that are first there, and not taken, are in one of these two.
+    // An event that is the first of its key, and not handed out, is in one of these two.
     std::set<std::uint64_t> untried_;
     std::set<Turn> failed_;
     std::set<std::uint64_t> with_error_;
