@@ -1,6 +1,10 @@
-// What a store is to have, as a file or variables say it: docs/reference/declaration.md. Things
-// refer to each other by name. An empty optional is "not named": that stays as it is in the store.
-// A list that is named is meant whole, but for the lists of Declaration and the keys of a user.
+// A declaration: the desired configuration of a cluster (settings, master keys, identities,
+// buckets, webhooks and remotes), as a YAML file or environment variables give it. `hamster apply`
+// makes the cluster match it, and `hamster export` writes one. See docs/reference/declaration.md.
+//
+// Things refer to each other by name. An empty optional means that the declaration does not mention
+// the value, which then stays as it is. A list that is mentioned replaces the whole stored list,
+// except for the lists in Declaration itself and the keys of a user.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +30,8 @@ struct DeclaredSecret {
 struct DeclaredCluster {
     std::uint32_t line = 0;
     proto::ClusterSettings settings{};
-    std::map<int, std::uint32_t> named{};  // the numbers of its fields that count, and their lines
+    // The protobuf numbers of the fields of `settings` that are declared, each with its line.
+    std::map<int, std::uint32_t> named{};
     std::optional<bool> encrypts_all{};
     std::optional<proto::Quota> root_quota{};
 };
@@ -50,8 +55,9 @@ struct DeclaredKey {
 
 struct DeclaredEntity {
     std::uint32_t line = 0;
-    // Its kind and name always count. `groups` has names, `attached` has names of policies or ARNs,
-    // and `versions` has one, with only the document. It has no id, date or sealed secret.
+    // Its kind and name are always declared. `groups` holds names, `attached` holds names or ARNs
+    // of policies, and `versions` has one entry, with only the document. It has no id, date or
+    // encrypted secret.
     proto::Entity entity{};
     std::map<int, std::uint32_t> named{};  // as in DeclaredCluster
     // These three of a user.
@@ -63,8 +69,9 @@ struct DeclaredEntity {
 
 struct DeclaredSetting {
     std::uint32_t line = 0;
-    // Empty: the bucket is to have no row of this kind. Where the store has the id of a user, in
-    // Acl and Replicas, this has the name. It lacks what apply sets, and Lifecycle.day_ms.
+    // Empty if the bucket is to have no such setting. Where the stored form has a user's id, in Acl
+    // and Replicas, this has the name. It lacks the fields that the metadata state machine sets,
+    // and Lifecycle.day_ms.
     proto::BucketSetting value{};
 };
 

@@ -1,4 +1,7 @@
-// A declaration as YAML: docs/reference/declaration.md. Pure.
+// Parses and writes the YAML file of a declaration, the desired configuration of a cluster
+// (declaration.h, docs/reference/declaration.md). Parsing collects errors with their line numbers
+// instead of stopping at the first. It does no I/O itself: the caller supplies the function that
+// reads referenced files and environment variables.
 #pragma once
 
 #include <cstddef>
@@ -14,22 +17,24 @@ namespace hamster::transfer {
 
 inline constexpr std::size_t kMaxDeclarationBytes = 16U << 20U;  // 10,000 users and as many buckets
 
-// Gives all bytes behind "env:NAME" or "file:PATH". The text of its error is shown.
+// Returns the contents that "env:NAME" or "file:PATH" refers to. Its error message is shown to the
+// user.
 using ReferenceReader = std::function<Result<std::string>(const std::string& reference)>;
 
 struct DeclarationFile {
     Declaration declaration{};               // of no use if there are faults
     std::vector<DeclarationFault> faults{};  // by line
-    std::string text{};                      // in UTF-8; it reads the same
+    std::string text{};                      // the input as UTF-8, which parses the same
 };
-// Checks each value, but not whether a name refers to something: that may be in the store.
+// Validates each value, but not that a name refers to something, which may exist only in the
+// cluster.
 DeclarationFile read_declaration(std::string_view bytes, const ReferenceReader& references);
 
-// Of a secret with a reference it writes only that.
+// For a secret that has a reference, it writes only the reference.
 std::string declaration_text(const Declaration& declaration);
 
-// Whether a file would say the same of both. They may differ in how a client wrote them, and in
-// what apply has set. Either may be empty.
+// Whether both settings would be written the same in a file. They may differ in how a client
+// spelled them, and in fields that the metadata state machine has set. Either may be empty.
 bool is_written_alike(const proto::BucketSetting& a, const proto::BucketSetting& b);
 
 // A JSON schema, for editors.

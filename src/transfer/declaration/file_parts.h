@@ -1,4 +1,6 @@
-// Between the values of a file and the parts of a Declaration, in both directions. Pure.
+// Converts between the validated values of a declaration file (Value, in form.h) and the parts of a
+// Declaration: buckets, their lists of rules, IAM entities and quotas. The functions named `*_in`
+// and `*_at` read; `value_of*` and `put_*` write. They are the internals of file.h. No I/O.
 #pragma once
 
 #include "transfer/declaration/form.h"
@@ -19,7 +21,7 @@ void put_entities(const std::vector<DeclaredEntity>& entities, Value* file);
 std::optional<proto::Quota> quota_at(const Value& value, std::string_view member);
 void put_quota(Value* value, std::string_view member, const std::optional<proto::Quota>& quota);
 
-// Of each entry of a section of the file.
+// Returns the form of one entry in a top-level section of the file, such as "buckets".
 inline const Form& form_in(std::string_view section) { return *form_of_file().at(section).item; }
 
 }  // namespace hamster::transfer::file_form

@@ -1,5 +1,7 @@
-// What may stand where in a declaration's file. One table, in form_table.cc, serves the reader, the
-// writer and the JSON schema. Pure.
+// The schema of a declaration file (declaration.h): which fields may appear where, with which types
+// and limits. A Form describes one position in the file, and a Value is the validated content
+// there. One table of forms, in form_table.cc, drives the parser, the writer and the JSON schema,
+// so the three always agree. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +23,8 @@ struct Form;
 struct Field {
     std::string_view name;
     const Form* form;
-    // The field of the proto that holds it; after "!": its opposite. Empty: code moves it.
+    // The protobuf field that stores it; a leading "!" negates the value. If empty, explicit code
+    // converts it.
     std::string_view stored;
     std::string_view help;
     bool is_required = false;
@@ -43,15 +46,16 @@ struct Form {
         kFields,
     };
     Kind kind = kWord;
-    // They may stand in place of such a value. The place of a word is its number in the proto; an
-    // empty one is left out. "true", "false" and "none" have the usual synonyms.
+    // Keywords that may stand in place of such a value. A word's index is its number in the
+    // protobuf enum; an empty word is a placeholder. "true", "false" and "none" have the usual
+    // synonyms.
     std::span<const std::string_view> words{};
     const Form* item = nullptr;
     std::span<const Field> fields{};
-    // Of a number, or of how many bytes or items there are.
+    // Bounds on a number, or on the count of bytes or items.
     std::uint64_t least = 0;
     std::uint64_t most = INT64_MAX;
-    // Of a text, or of each name. It says what is wrong, or nothing.
+    // Validates a text, or each name of a map. Returns what is wrong, or an empty string.
     std::string (*flaw_of)(const std::string& text) = nullptr;
     access::PolicyKind policy = access::PolicyKind::kIdentity;
     bool keeps_empty = false;  // an empty text means something else than none
@@ -65,7 +69,7 @@ const Form& form_of_file();
 // The word for the compression of a bucket that has none of its own.
 inline constexpr std::uint64_t kAsTheCluster = proto::Compression::Mode_ARRAYSIZE;
 
-// What a file says in one place, whichever way it is written.
+// The content at one position of a file, independent of how it was spelled.
 struct Value {
     std::string name{};  // of a member
     std::uint32_t line = 0;
@@ -73,7 +77,7 @@ struct Value {
     std::string reference{};  // as in DeclaredSecret
     std::uint64_t number = 0;
     bool is_word = false;  // `number` says which
-    bool is_good = true;   // else a fault names it, or something in it
+    bool is_good = true;   // false if an error was reported for it, or for a part of it
     std::vector<Value> items{};
 
     // Null or nullopt: there is no such member.
@@ -101,8 +105,8 @@ Value read_value(const Yaml& root, const ReferenceReader& references, Faults* fa
 Yaml written(const Value& value, const Form& form);
 std::string number_text(std::uint64_t number, Form::Kind kind);
 
-// Both move the fields that have `stored`. `Named`: as in DeclaredCluster. Without it, a field that
-// is empty or false is not shown.
+// store() and shown() copy the fields that have `stored` to and from a protobuf message. `Named` is
+// as in DeclaredCluster; without it, shown() omits fields that are empty or false.
 using Named = std::map<int, std::uint32_t>;
 Named store(const Value& value, const Form& form, google::protobuf::Message* message);
 Value shown(const google::protobuf::Message& message, const Form& form,

@@ -1,4 +1,6 @@
-// The declaration that makes an empty store like this one, but for objects.
+// Builds a declaration (declaration.h) from the current configuration of this cluster, as `hamster
+// export` needs it. Applied to an empty cluster, that declaration recreates the settings,
+// identities and buckets, but no objects.
 #pragma once
 
 #include "crypto/secret_ring.h"
@@ -7,12 +9,13 @@
 
 namespace hamster::transfer {
 
-// It holds no secret: each is a reference to a variable. It reads all settings and identities, so
-// it is not for a loop.
+// The result holds no secret: each is a reference to an environment variable. It reads all settings
+// and identities, so do not call it on an event loop.
 Result<Declaration> declaration_of(const meta::View& view, const crypto::SecretRing& secrets);
 
-// Of that of a store: takes out the rules for removed webhooks, and gives an id that nobody has to
-// the grants to deleted users and roles. They do nothing, and another store would refuse them.
+// Cleans up a result of declaration_of(): removes the rules for deleted webhooks, and rewrites
+// grants to deleted users and roles to an id that nobody has. Both have no effect, and another
+// cluster would refuse them.
 Result<void> leave_out_dead_references(const meta::View& view, Declaration* declaration);
 
 }  // namespace hamster::transfer

@@ -1,5 +1,7 @@
-// Folders of a bucket whose objects everybody may read. Each is one statement of its policy, the
-// same that the console writes. Pure.
+// Implements the shorthand `public` of a declaration file, which lists the folders (key prefixes)
+// of a bucket whose objects everybody may read. Each folder is one statement of the bucket's
+// policy, the same that the web console writes. The functions convert the list to a policy and
+// Block Public Access settings, and back. No I/O.
 #pragma once
 
 #include "access/policy.h"
@@ -25,11 +27,12 @@ struct PublicObjects {
 };
 Result<PublicObjects> public_objects_in(const std::string& bucket, const std::string& document);
 
-// Turns `public_folders` into a policy and a PublicAccess among `settings`. Where the bucket does
-// not name these, the rest of them stays as in `now`. kInvalid: more would be public than it says.
+// Turns `public_folders` into a policy and a PublicAccess in `settings`. If the declaration does
+// not mention those, their other parts stay as in `now`. Fails with kInvalid if more would be
+// public than it declares.
 Result<void> fold_public_folders(DeclaredBucket* bucket, const proto::DescribedBucket& now);
 
-// The other way, as far as folding gives the same policy again.
+// The reverse, as far as fold_public_folders() would give the same policy again.
 void unfold_public_folders(DeclaredBucket* bucket);
 
 }  // namespace hamster::transfer

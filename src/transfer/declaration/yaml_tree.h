@@ -1,5 +1,6 @@
-// YAML as a tree with lines. A scalar stays the text that was written: what it means depends on its
-// place, so `no` and `007` can be names. Pure.
+// A YAML document as a tree whose nodes know their line numbers, with its parser and writer, for
+// declaration files. A scalar stays the text that was written, without YAML's implicit typing. Its
+// meaning depends on its position in the file (form.h), so `no` and `007` can be names. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -31,8 +32,8 @@ struct Yaml {
     [[nodiscard]] const Yaml* find(std::string_view member) const;  // null: there is none
 };
 
-// The only document that is not empty. Aliases and merge keys are replaced by what they stand for.
-// No map has a name twice. A fault quotes nothing.
+// Parses the one non-empty document in `text`. Aliases and merge keys are expanded, and no map in
+// the result has a key twice. An error quotes nothing from the text.
 std::expected<Yaml, DeclarationFault> parse_yaml(std::string_view text);
 
 std::string yaml_text(const Yaml& root);

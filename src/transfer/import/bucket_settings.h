@@ -1,5 +1,7 @@
-// Reads the settings of a bucket at the source of an import, and makes the bucket here. What has no
-// counterpart is named, and never becomes wider access. The loop of the context.
+// The part of an import that copies a bucket's settings. It reads them from the source (the other
+// S3 store), and creates and configures the bucket in this cluster ("here"). A setting that has no
+// counterpart here is reported as a finding, and its loss never widens access. Use it on the event
+// loop of the Context.
 #pragma once
 
 #include <optional>
@@ -18,10 +20,12 @@ struct SourceBucket {
     std::optional<proto::ObjectLock> lock = {};
     std::vector<proto::BucketSetting> settings = {};  // as they are to be here
     std::vector<proto::Finding> findings = {};
-    bool is_copy = false;  // of the bucket here, which then takes only its versions
+    // The source holds a replica of the local bucket, so only versions are imported, and no
+    // settings.
+    bool is_copy = false;
 };
-// It changes nothing. A setting that the store does not have or will not show is no failure. But
-// if it is not known whether the bucket has versions or locks, that is one.
+// Only reads. A setting that the source lacks or refuses to show is no failure. But it fails if it
+// cannot tell whether the bucket has versioning or Object Lock.
 runtime::Task<s3client::Outcome<SourceBucket>> read_source_bucket(const Context* context,
                                                                   s3client::Client* source,
                                                                   std::string name);
@@ -32,11 +36,11 @@ struct BucketPlan {
     std::vector<std::string> settings = {};     // the names of those that are kept
     std::vector<proto::Finding> findings = {};  // besides those of the SourceBucket
 };
-// What make_bucket() would do. Pure.
+// Returns what make_bucket() would do, without changing anything.
 Result<BucketPlan> plan_bucket(const Context& context, const meta::View& view,
                                const SourceBucket& source);
-// Makes the bucket if it is missing, lets its lifecycle rules rest, and gives it the settings. It
-// can be repeated. An error may pass.
+// Creates the bucket if it is missing, pauses its lifecycle rules, and applies the settings. It is
+// idempotent, and an error may be transient.
 runtime::Task<Result<BucketPlan>> make_bucket(const Context* context, SourceBucket source,
                                               proto::Caller caller);
 

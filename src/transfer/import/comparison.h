@@ -1,4 +1,8 @@
-// Compares the versions of one key on both sides. Pure. Format: docs/formats/import-report.md.
+// The core of an import's final check. It compares the versions of one object key at the source
+// (the other S3 store) with those in this cluster ("here"), as listings show them. Each version is
+// counted as equal, missing, different or present only here, and reported in an ImportTally. A key
+// with very many versions is compared in several calls. No I/O. The report's format is in
+// docs/formats/import-report.md.
 #pragma once
 
 #include <string>
@@ -14,10 +18,11 @@ struct ComparedVersion {
     s3client::ListedVersion listed = {};
     bool is_written_here = false;
     bool is_of_lifecycle = false;
-    bool expires_only_here = false;  // such a marker, which the source's rules would not make
+    // a lifecycle delete marker that the source's rules would not create
+    bool expires_only_here = false;
     bool is_locked = false;
     Provenance provenance = Provenance::kOther;
-    std::string unreadable = {};  // why its bytes are not back; empty: they were not lost, or are
+    std::string unreadable = {};  // why its lost bytes could not be fetched again; else empty
 };
 // The next versions of the key on one side, newest first.
 struct ComparedSide {
@@ -26,19 +31,20 @@ struct ComparedSide {
 };
 
 struct ComparisonTerms {
-    bool lists_removals = false;  // it says only what mirroring would remove, and what not
-    bool takes_unmarked = false;  // such versions are from this source
-    bool keeps_deleted = false;   // the operator has accepted that difference
-    bool is_copy = false;         // the source is one of the bucket here
+    bool lists_removals = false;  // only report what `-mirror` would remove, and what not
+    bool takes_unmarked = false;  // treat Provenance::kUnmarked as from this source
+    // the operator accepts that versions deleted at the source stay here
+    bool keeps_deleted = false;
+    bool is_copy = false;  // the source holds a replica of the local bucket
     bool fetches_back = false;
 };
 
-// Judges what can be judged without seeing more, and takes it out of both sides: at least one
-// version, and all if neither side has more.
+// Compares as many versions as can be decided without seeing more, and removes them from both
+// sides. That is at least one version, and all of them if neither side has more.
 void compare_sides(ComparedSide* source, ComparedSide* own, ImportTally* tally,
                    const ComparisonTerms& terms = {});
 
-// The hash chain over a listing, one version longer. It begins empty.
+// Extends the hash chain over a listing by one version. The first `digest` is empty.
 std::string chained(const std::string& digest, const s3client::ListedVersion& version);
 
 }  // namespace hamster::transfer

@@ -1,5 +1,7 @@
-// Copies the versions of one bucket, and decides what a failure means: to wait, or to leave one
-// version out. The loop of the context; calls may overlap.
+// The copy stage of an import, for one bucket. It copies each key's versions from the source (the
+// other S3 store) into this cluster ("here") in their original order, and skips those that are here
+// already. It also decides what a failure means: retry with backoff, or report that one version as
+// left out. Use it on the event loop of the Context; calls may overlap.
 #pragma once
 
 #include <cstdint>
@@ -22,9 +24,9 @@ class VersionCopier {
     VersionCopier(const VersionCopier&) = delete;
     VersionCopier& operator=(const VersionCopier&) = delete;
 
-    // Of each version, until one is found that grants something.
+    // Makes it read the ACL of each version, until it finds one that grants something.
     void read_acls() { place_.reads_acls = true; }
-    // The tally means nothing if the run is over afterwards.
+    // Ignore `tally` if the run is over when this returns.
     runtime::Task<void> copy(const KeyChunk* chunk, ImportTally* tally);
 
   private:
@@ -37,16 +39,17 @@ class VersionCopier {
     runtime::Task<void> remove_stale_expiry(const s3client::ListedVersion* newest);
     runtime::Task<Fate> copy_version(const s3client::ListedVersion* listed, proto::Foreign foreign,
                                      ImportTally* tally);
-    // Its fate, if the source need not be asked. Resets `here` if that is to be replaced.
+    // Returns the outcome if no request to the source is needed. Resets `here` if that version is
+    // to be replaced.
     std::optional<Fate> settle_here(const s3client::ListedVersion& listed,
                                     std::optional<proto::Version>* here, ImportTally* tally) const;
-    // Names what it has at the source, and not here.
+    // Reports the properties that the version has at the source, but not here.
     void name_losses(const VersionFetch& fetch, const s3client::ListedVersion& listed,
                      ImportTally* tally);
-    // So many of the newest versions are delete markers that fetching back leaves out.
+    // Returns how many of the newest versions are delete markers that `-fetch-back` leaves out.
     [[nodiscard]] std::size_t hiding_markers(const KeyChunk& chunk) const;
-    // Why the version is to be left out; empty: it is tried again. `strikes`: how often in a row it
-    // has failed while the source worked.
+    // Returns why the version is to be left out; empty if it should be retried. `strikes` counts
+    // its consecutive failures while the source otherwise worked.
     runtime::Task<std::string> verdict_on(FetchFault fault, std::uint32_t* strikes);
     runtime::Task<bool> source_works();
     // The null version of the key as it is now. nullopt: there is none, or the run is over.
@@ -57,7 +60,8 @@ class VersionCopier {
     s3::Context s3_;
     s3::ops::Intake intake_;
     FetchPlace place_;
-    std::optional<s3client::Call> proven_;  // about a version that could be read
+    // a request that has succeeded, to probe the source with
+    std::optional<s3client::Call> proven_;
     // By key, between its chunks: the name of the oldest version so far that is here. The last one
     // of a chunk may have gone at the source, or be left out.
     std::map<std::string, std::string> oldest_here_;

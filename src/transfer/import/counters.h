@@ -1,5 +1,7 @@
-// The counters of an import. A new one is a field of proto::ImportCounts and a row here. Sums,
-// JSON, the report, the console and "Complete" follow from the row. Pure.
+// The table of an import's counters, such as versions copied, missing or left out. Each row
+// describes one field of proto::ImportCounts. The sums, the JSON, the report, the console and the
+// verdict "Complete" are all derived from this table, so a new counter needs only that field and a
+// row. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +14,13 @@
 namespace hamster::transfer {
 
 struct ImportCounter {
-    enum class Weight : std::uint8_t { kPlain, kWarning, kFault };  // a fault: it is not complete
+    // An import with a kFault counter above zero is not complete.
+    enum class Weight : std::uint8_t { kPlain, kWarning, kFault };
 
     std::string_view name;        // in the schema and in JSON
-    std::string_view label = {};  // of its line; empty: it is part of a main figure
-    std::optional<proto::Finding::Kind> finding = {};  // it counts those that name a version
+    std::string_view label = {};  // of its line in the report; empty if it is part of a main figure
+    // It counts the findings of this kind that are about a version.
+    std::optional<proto::Finding::Kind> finding = {};
     Weight weight = Weight::kPlain;
 
     [[nodiscard]] std::uint64_t in(const proto::ImportCounts& counts) const;

@@ -1,5 +1,7 @@
-// The kinds of difference that the operator can accept. Until then each of them keeps an import
-// from being complete. The words are stored, and listed in docs/reference/import.md.
+// The kinds of difference between the source of an import and its copy here, which the operator can
+// accept with `hamster import -accept KIND`. An import with an unaccepted difference does not count
+// as complete. These strings are stored in the metadata, and are explained in
+// docs/reference/import.md.
 #pragma once
 
 #include <array>

@@ -1,5 +1,8 @@
-// Brings one version from the source to the intake. Each attempt() ends at its first failure; the
-// next one keeps the parts that have arrived. The loop of the context.
+// Downloads one object version from the source of an import (the other S3 store) with its metadata,
+// tags and locks, and stores it in this cluster through s3::ops::Intake. A multipart object is
+// fetched part by part, in parallel. Each attempt() ends at its first failure; the caller decides
+// whether to retry, and the next attempt keeps the parts that have arrived. Use it on the event
+// loop of the Context.
 #pragma once
 
 #include <cstdint>
@@ -18,25 +21,27 @@
 
 namespace hamster::transfer {
 
+// Why an attempt has failed: at the source (`there`), or in this cluster (`here`).
 struct FetchFault {
-    s3client::Failure there = {};  // unless it is `here`; 412: it is not as it was listed
+    s3client::Failure there = {};  // if `here` is empty; 412: it differs from the listing
     std::optional<s3::S3Error> here = {};
-    std::string_view difference = {};  // the kind that the operator can accept to end it
+    std::string_view difference = {};  // the kind of difference whose acceptance avoids this fault
 };
 template <class T = void>
 using Fetched = std::expected<T, FetchFault>;
 
-// The parts outlive the fetch.
+// What all fetches of one bucket share. The pointees must outlive each fetch.
 struct FetchPlace {
     ImportRun* run = nullptr;
     s3::ops::Intake* intake = nullptr;
     std::string bucket = {};
     bool has_versions = false;
-    // In each GET and HEAD. AWS and Hamster do not, for a key pair that may not read them.
+    // Whether each GET and HEAD response has the count of tags. AWS and Hamster omit it for a key
+    // that may not read tags.
     bool always_counts_tags = false;
     bool shows_counted_tags = false;  // so if it shows none, they have just been removed
     bool has_lock = false;
-    bool is_copy = false;  // of the bucket here
+    bool is_copy = false;  // the source holds a replica of the local bucket
     bool reads_acls = false;
     std::uint64_t mark = 0;  // for Origin.source
     // Encrypted objects whose ETag was their MD5, and the others. That depends on the store.
@@ -44,23 +49,23 @@ struct FetchPlace {
     std::uint64_t sealed_without_md5 = 0;
 };
 
-// Within one second, a null version with the same bytes counts as the same one. Whether the source
-// has written it again all the same, with other headers or metadata.
+// Two null versions with the same bytes and the same second count as one. Returns whether the
+// source has nevertheless overwritten it, with other headers or metadata.
 bool is_rewritten(const proto::Version& here, const s3::ops::ForeignVersion& there);
 
 class VersionFetch {
   public:
     VersionFetch(FetchPlace* place, const s3client::ListedVersion& listed, proto::Foreign foreign);
 
-    // `here`: this very version, if it is here. Never kMissing.
+    // `here` is this very version, if this cluster has it already. The result is never kMissing.
     runtime::Task<Fetched<s3::ops::Taken>> attempt(std::optional<proto::Version> here);
     // Removes the parts that have arrived.
     runtime::Task<void> abandon();
 
-    // These of the last attempt.
+    // These describe the last attempt.
     [[nodiscard]] const std::vector<NotKept>& not_kept() const { return not_kept_; }
     [[nodiscard]] const s3::ops::ForeignVersion& version() const { return version_; }
-    // For people: tags or a lock that have not come with it, and why. Empty: none.
+    // Tells the operator which tags or lock could not be copied, and why. Empty if there are none.
     [[nodiscard]] const std::string& left_out() const { return left_out_; }
     [[nodiscard]] bool is_locked() const;
     [[nodiscard]] bool has_got_further() const { return has_got_further_; }
@@ -92,11 +97,12 @@ class VersionFetch {
     runtime::Task<Fetched<>> adopt(s3client::Described source, bool asks_for_tags,
                                    std::vector<proto::Pair> tags_here = {});
     runtime::Task<Fetched<>> adopt_tags(bool are_counted, std::vector<proto::Pair> tags_here);
-    // A copy under another key can only be mended by deleting it, which COMPLIANCE forbids.
+    // Refuses a version whose KMS key is missing here. A copy under another key can only be
+    // repaired by deleting it, which COMPLIANCE forbids.
     [[nodiscard]] Fetched<> check_named_key() const;
     // A store leaves a lock out of the headers if the key pair may not read it.
     runtime::Task<Fetched<>> ask_for_locks();
-    // Replication has still to tell the source of its tags and locks.
+    // Whether replication has still to send this version's tags and locks to the source.
     [[nodiscard]] bool is_owed(const proto::Version& here) const;
     runtime::Task<Fetched<s3::ops::Taken>> follow(proto::Version here);
     runtime::Task<Fetched<s3::ops::Taken>> fetch_whole();

@@ -1,4 +1,7 @@
-// Makes a policy of another store into one that allows no more here than it did there. Pure.
+// Translates a policy of another S3 store for an import. The other store may have actions,
+// conditions and principals that mean nothing, or something else, in Hamster. The translation errs
+// towards less access: the result allows no more here than the original did there, and lists what
+// was lost. No I/O.
 #pragma once
 
 #include <string>
@@ -10,17 +13,18 @@ namespace hamster::transfer {
 struct NarrowedPolicy {
     std::string document = {};             // empty: nothing is left. Equal for equal policies
     std::vector<std::string> losses = {};  // for people
-    bool denies = false;                   // the original does, or cannot be read
+    bool denies = false;                   // the original has a Deny, or cannot be parsed
 };
 
-// Of a user, group or key of MinIO. Only actions of S3 stay. A Deny also limits the other policies
-// of its holder, so one that cannot be kept becomes a wider Deny.
+// For the policy of a MinIO user, group or key. Only S3 actions are kept. A Deny also limits the
+// other policies of its holder, so one that cannot be translated becomes a wider Deny.
 NarrowedPolicy narrow_minio_policy(std::string_view json);
 
-// Only statements about everybody stay: other principals are those of the other store. A Deny that
-// cannot be kept takes with it each Allow that has one of its actions.
+// Only statements whose principal is everybody are kept, because other principals belong to the
+// other store. If a Deny cannot be translated, each Allow that shares an action with it is dropped
+// too.
 NarrowedPolicy narrow_bucket_policy(std::string_view json, std::string_view bucket);
-// Of a document that narrow_bucket_policy() has made. Empty: it has no Deny.
+// Returns only the Deny statements of a result of narrow_bucket_policy(); empty if it has none.
 std::string denials_in(std::string_view document);
 
 // Text of another store, fit for a report: short, UTF-8, and on one line.

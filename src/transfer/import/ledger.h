@@ -1,6 +1,7 @@
-// Notes in the metadata how far an import has come. Counts and findings go there together with the
-// last key that they cover, so a run that begins at that key counts nothing twice. The loop of the
-// context.
+// Commits the progress of an import to the metadata: its stage, the bucket and last key that are
+// done, the counters, and the findings for the report. Counters and findings are committed together
+// with the last key that they cover, so a run that resumes at that key counts nothing twice. It
+// also estimates the speed and the remaining time. Use it on the event loop of the Context.
 #pragma once
 
 #include <cstdint>
@@ -26,15 +27,16 @@ class ImportLedger {
     [[nodiscard]] jobs::Progress stage_progress() const;
     void set_source(std::string kind, std::uint64_t buckets);
 
-    // One caller at a time for these six. Once the run is over they do nothing.
+    // Only one task at a time may call the next six functions. Once the run is over they do
+    // nothing.
     runtime::Task<void> begin_stage(proto::ImportProgress::Stage stage);
-    // Goes on where it was, if that is in this bucket.
+    // Makes `bucket` the current one. If the stored progress is within it, that position is kept.
     runtime::Task<void> enter(proto::ImportBucket bucket, ImportTally tally = {});
     struct Digests {
         std::string source = {};
         std::string own = {};
     };
-    // All up to this key is done.
+    // Records that everything up to and including this key is done.
     runtime::Task<void> pass(std::string key, ImportTally tally,
                              std::optional<Digests> digests = {});
     runtime::Task<void> leave_out_bucket(std::string why);
@@ -43,9 +45,9 @@ class ImportLedger {
     // Ends the import as done. The findings name their buckets themselves, if they have any.
     runtime::Task<void> finish(ImportTally tally);
 
-    // Until the run is over.
+    // Commits the progress periodically, until the run is over.
     runtime::Task<void> step_regularly();
-    // If the import is not as this run knows it, the run is ended.
+    // Commits the progress now. Ends the run if the import has changed in the metadata meanwhile.
     runtime::Task<void> step(proto::Import::State state = proto::Import::RUNNING);
 
   private:
@@ -68,7 +70,7 @@ class ImportLedger {
     std::uint64_t bytes_seen_ = 0;
     std::uint64_t versions_seen_ = 0;
     runtime::Time measured_at_;
-    // Sums in which the past fades.
+    // Exponentially decaying sums.
     double recent_seconds_ = 0;
     double recent_bytes_ = 0;
     double recent_versions_ = 0;

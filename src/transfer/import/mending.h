@@ -1,4 +1,6 @@
-// Fetches the bytes of a version that is lost here. The loop of the context.
+// Repairs an object version whose bytes are lost in this cluster, by downloading them again from
+// the source of an import. The import's comparison stage calls it for each such version. Use it on
+// the event loop of the Context.
 #pragma once
 
 #include "s3client/listings.h"
@@ -6,7 +8,8 @@
 
 namespace hamster::transfer {
 
-// The version keeps its id, its place and its locks. Only the very same bytes are taken.
+// The version keeps its id, its position and its locks. Only bytes that are identical to the lost
+// ones are accepted.
 runtime::Task<Result<void>> fetch_lost_bytes(ImportRun* run, proto::ImportBucket bucket,
                                              s3client::ListedVersion version);
 

@@ -1,4 +1,6 @@
-// Reads the ZIP that `mc admin cluster iam export` writes. No error quotes what is in it. Pure.
+// Parses the ZIP file that MinIO's `mc admin cluster iam export` writes, with its users, groups,
+// policies and service accounts. minio_iam_plan.h then plans their import. The file holds secret
+// keys, so no error quotes the contents of its entries. No I/O.
 #pragma once
 
 #include <cstddef>
@@ -40,12 +42,12 @@ struct MinioIam {
     std::map<std::string, User> users = {};
     std::map<std::string, Group> groups = {};
     std::map<std::string, ServiceAccount> service_accounts = {};
-    // They have policies, but LDAP or an OpenID provider knows them.
+    // These have policies in MinIO, but are defined by LDAP or an OpenID provider.
     std::set<std::string> outside_users = {};
     std::set<std::string> outside_groups = {};
 };
 
-// kInvalid.
+// Fails with kInvalid.
 Result<MinioIam> read_minio_iam(std::string_view zip);
 
 }  // namespace hamster::transfer

@@ -1,5 +1,7 @@
-// What to make here for the users of a MinIO. Nothing that exists gets more rights, and nobody gets
-// an Allow without the Deny that limited it. Pure.
+// Plans the import of a MinIO's users, groups, policies and access keys (minio_iam_file.h): what to
+// create or disable in this cluster, and a report with a line for each. It errs towards less
+// access. No existing identity gains rights, and nobody gets an Allow without the Deny that limited
+// it in MinIO. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +17,7 @@
 
 namespace hamster::transfer {
 
+// The identities that this cluster has now, and the checks that it applies to new ones.
 struct IamHere {
     struct Key {
         proto::Credential row = {};
@@ -25,7 +28,7 @@ struct IamHere {
     std::map<std::string, Key> keys = {};
     std::uint64_t now_ms = 0;
     std::function<std::string()> new_id = {};
-    // Why there cannot be such a user or such a pair. Empty: there can.
+    // Both return why such a user or key pair cannot be created; empty if it can.
     std::function<std::string(const std::string&)> judge_user_name = {};
     std::function<std::string(const iam::KeyPair&)> judge_pair = {};
     bool keeps_key_names = true;  // by the level of the cluster
@@ -47,7 +50,7 @@ struct IamPlan {
         std::string name = {};
     };
     std::vector<Line> lines = {};
-    // To be done in this order. So a key never works with more rights than it ends up with.
+    // Apply these in this order, so that a key never works with more rights than it ends up with.
     std::vector<proto::Entity> entities = {};
     std::vector<std::string> users_to_disable = {};
     std::vector<std::string> keys_to_deactivate = {};

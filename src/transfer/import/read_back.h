@@ -1,5 +1,6 @@
-// Holds a version as it is stored here against what the source has just said of it: all that no
-// listing shows. Pure.
+// Verifies an imported object version after it was stored. It compares the stored version (`here`)
+// with what the source has just reported (`there`), in the properties that a listing does not show
+// and that the import's final comparison therefore cannot check. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +11,7 @@
 
 namespace hamster::transfer {
 
-// At most one each for metadata, tags, locks and encryption.
+// Returns the differences: at most one each for metadata, tags, locks and encryption.
 std::vector<NotKept> read_back(const proto::Version& there, const proto::Version& here,
                                std::uint64_t now_ms);
 

@@ -1,6 +1,7 @@
-// Finds out whether the key pair may read the tags and locks of a bucket's versions. Without these
-// rights a store answers as if there were none. It also looks for ACLs, which no GET shows.
-// The loop of the context.
+// During an import's survey, checks by sampling whether the source's access key may read the tags
+// and locks of a bucket's versions. Without those permissions a store responds as if there were
+// none, so they would be lost unnoticed. It can also sample ACLs, which no GET shows. Use it on the
+// event loop of the Context.
 #pragma once
 
 #include <cstdint>
@@ -20,8 +21,9 @@ class RightsProbe {
     // `run` outlives it.
     RightsProbe(ImportRun* run, const proto::ImportBucket& bucket, bool looks_for_acls);
 
-    // For each chunk of the listing. Rights can differ by prefix, so it asks about the first key of
-    // each of the first folders, and about one key in a thousand. It names a missing right once.
+    // Call it for each chunk of the listing. Permissions can differ by prefix, so it probes the
+    // first key of each of the first folders, and one key in a thousand. It reports a missing
+    // permission once.
     runtime::Task<void> look_at(const KeyChunk* chunk, ImportTally* tally);
 
   private:

@@ -1,5 +1,7 @@
-// What the tasks of an import share while it runs on this node: the source, how hard they may press
-// it, what they wait for, and whether they are to end. The loop of the context.
+// The state that the tasks of an import share while it runs on this node: the client for the source
+// (the other S3 store), the limits on rate and concurrency, retry backoff, the current error, and
+// whether the tasks must stop. A run is only in memory; after a change of leader, a new run resumes
+// from the stored progress (ledger.h). Use it on the event loop of the Context.
 #pragma once
 
 #include <cstddef>
@@ -29,19 +31,20 @@ class ImportRun {
     // As it was when this run began.
     [[nodiscard]] const proto::Import& row() const { return row_; }
     [[nodiscard]] proto::Caller caller() const;
-    // Whether the operator has chosen this kind of difference.
+    // Whether the operator has accepted this kind of difference (differences.h).
     [[nodiscard]] bool accepts(std::string_view difference) const;
     // As source_has_copy_of(). If that cannot be read, the run fails.
     bool reads_copy_of(const std::string& bucket);
     // As obstacle_of(), and what the settings here forbid.
     [[nodiscard]] std::string obstacle_to(const s3client::ListedVersion& version) const;
-    // Whether the cluster can store choices, and the source of a version.
+    // Whether the cluster's format level can store accepted differences, and the source of a
+    // version.
     [[nodiscard]] bool has_level_of_sites() const { return has_level_of_sites_; }
     s3client::Client* source() { return source_.get(); }
     Throttle& throttle() { return throttle_; }
 
-    // Then all tasks return soon, and what they have found since must not be noted. It stays
-    // so if the leadership comes back.
+    // Once it is true, all tasks must return soon, and must not record what they have found since.
+    // It stays true even if this node becomes the leader again.
     bool is_over();
     void end();
     // Ends it, and the import is to be FAILED.
@@ -49,28 +52,31 @@ class ImportRun {
     [[nodiscard]] const std::string& failure() const { return failure_; }
     void set_rate(std::uint64_t bytes_per_s) { pace_.set_rate(bytes_per_s); }
 
-    // These return false if it is over.
+    // These two return false if the run is over.
     runtime::Task<bool> pause(runtime::Micros time);
-    // After so many failures in a row. The operator sees `why` until something works again. Only
-    // the status of the import names the `object`: the list of jobs and the log do not.
+    // Waits before a retry, after so many consecutive failures. The operator sees `why` until
+    // something works again. Only the import's status names the `object`; the list of jobs and the
+    // log do not.
     runtime::Task<bool> back_off(std::uint32_t failures, std::string why, std::string object = {});
     // Tells the job of such a failure.
     void note_error(std::uint32_t failures, std::string why);
     void note_success();
     [[nodiscard]] const std::string& trouble() const { return trouble_; }
     [[nodiscard]] std::uint64_t trouble_since_ms() const { return trouble_since_ms_; }
-    // Waits until there is one. nullopt: it is over.
+    // Retries until it gets a linearizable view of the metadata. Returns nullopt if the run is
+    // over.
     runtime::Task<std::optional<meta::View>> view();
 
-    // Keys that may be under way. It halves if the source throttles, and grows back slowly.
+    // How many keys may be in flight. It halves when the source throttles, and grows back slowly.
     [[nodiscard]] std::size_t width() const { return width_; }
     void note_failure(const s3client::Failure& failure);
 
-    // Of the width: keys under way, and the parts that are fetched beside them.
+    // How much of width() is in use, by keys in flight and by parts that are fetched in parallel.
     std::size_t slots_taken = 0;
 
-    // Whether a request is to be given up: it has been refused or answered uselessly several times
-    // in a row, while the source worked. What the key pair may not do is waited for.
+    // Whether to give up a request: it was refused, or got an unusable response, several times in a
+    // row while the source otherwise worked. A missing permission is never given up on, but
+    // retried.
     runtime::Task<bool> is_hopeless(s3client::Failure failure, std::uint32_t* strikes);
 
     // Work of this run, whether it is noted or not: for the speed.
@@ -80,8 +86,8 @@ class ImportRun {
     [[nodiscard]] std::uint64_t work_done() const {
         return bytes_done + versions_done + requests_done_;
     }
-    // Lately something has failed again and again, and no version was finished since. The bytes of
-    // its attempts are no advance.
+    // Whether something has lately failed again and again, and no version was finished since. The
+    // bytes of those attempts then do not count as progress.
     [[nodiscard]] bool goes_in_circles() const;
 
   private:

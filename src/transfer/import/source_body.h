@@ -1,4 +1,6 @@
-// The body of an answer of the source, within the rate of the import. The loop of the context.
+// Adapts the body of an HTTP response from the source of an import to an objects::BodySource, so
+// that it is stored while it is downloaded. It applies the import's rate limit, and fails if the
+// body's size or an expected digest is wrong. Use it on the event loop of the Context.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +27,8 @@ class ImportedBody final : public objects::BodySource {
     void find_md5(std::string* md5);
 
     runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override;
-    // Whose fault it is that the intake has not taken this body.
+    // After storing this body has failed with `error`, tells whether the source or this cluster is
+    // at fault.
     [[nodiscard]] FetchFault fault_for(s3::S3Error error) const;
 
   private:

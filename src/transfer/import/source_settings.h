@@ -1,4 +1,7 @@
-// Makes settings of a bucket here from the documents that another store has for it. Pure.
+// Translates the configuration documents of a bucket in another S3 store (versioning, lifecycle,
+// encryption, CORS, tags, policy, website, Object Lock) into Hamster's bucket settings, for an
+// import. Whatever cannot be translated becomes a finding in the import's report. bucket_settings.h
+// fetches the documents and applies the result. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +14,8 @@
 
 namespace hamster::transfer {
 
-// By the name of the sub-resource, as "lifecycle". What the store does not have is in neither.
+// The documents by the name of their S3 subresource, such as "lifecycle". A setting that the bucket
+// lacks is neither in `bodies` nor in `refused`.
 struct SourceDocuments {
     std::map<std::string, std::string> bodies = {};
     std::set<std::string> refused = {};  // the store will not show these
@@ -27,7 +31,7 @@ s3client::Outcome<> take_source_lock(const std::string& xml, SourceBucket* bucke
 // Whether the ACL of a bucket or a version names anybody but its owner.
 bool acl_grants_to_others(std::string_view xml);
 
-// If it is NOT_KEPT, the text begins with the name of the setting.
+// For the kind NOT_KEPT, `text` must begin with the name of the setting.
 proto::Finding finding_about_bucket(proto::Finding::Kind kind, const std::string& bucket,
                                     std::string text);
 

@@ -1,5 +1,11 @@
-// The stages of an import. Each goes on where the ledger stands, and returns early if the run
-// is over. The loop of the context; the run and the ledger outlive the calls.
+// The stages of an import from another S3 store, in the order in which they run:
+// - survey: list the source's buckets, count their versions, and check their settings;
+// - copy each bucket;
+// - with `-mirror`, remove the versions that a dry run has shown to be deleted at the source;
+// - compare each bucket with its source, and then the lists of buckets.
+//
+// Each resumes at the progress in the ledger, and returns early if the run is over. They run on the
+// event loop of the Context, and the run and the ledger must outlive the calls.
 #pragma once
 
 #include <optional>
@@ -9,11 +15,11 @@
 
 namespace hamster::transfer {
 
-// These three of all buckets. The last one ends the import.
+// These three cover all buckets. The last one ends the import.
 runtime::Task<void> survey_source(ImportRun* run, ImportLedger* ledger);   // survey.cc
 runtime::Task<void> remove_shown(ImportRun* run, ImportLedger* ledger);    // remove_shown.cc
 runtime::Task<void> compare_stores(ImportRun* run, ImportLedger* ledger);  // compare_stores.cc
-// These two of the bucket that the ledger has entered.
+// These two work on the ledger's current bucket.
 runtime::Task<void> copy_bucket(ImportRun* run, ImportLedger* ledger);     // copy_bucket.cc
 runtime::Task<void> compare_bucket(ImportRun* run, ImportLedger* ledger);  // compare_bucket.cc
 

@@ -1,4 +1,7 @@
-// The counts and findings of one key, or of the settings of one bucket. Pure.
+// Collects the counts and findings of an import for one object key, or for the settings of one
+// bucket. A finding is an entry in the import's report, such as a version that was left out or
+// differs. Tasks fill tallies independently, and ImportLedger (ledger.h) then adds them to the
+// stored progress. No I/O.
 #pragma once
 
 #include <cstddef>
@@ -15,10 +18,10 @@
 
 namespace hamster::transfer {
 
-// What a version has at the source, and not here.
+// A property that a version has at the source, but not in this cluster.
 struct NotKept {
     std::string text = {};
-    std::string_view difference = {};  // empty: clients get the same all the same
+    std::string_view difference = {};  // its kind (differences.h); empty if clients notice nothing
 };
 
 struct ImportTally {
@@ -32,7 +35,8 @@ struct ImportTally {
     std::uint64_t unnamed = 0;
     std::map<std::string, std::uint64_t> differences = {};  // findings, by their `difference`
 
-    // These count it too; of a bucket only NOT_KEPT. The bucket is filled in by the ledger.
+    // Both add a finding and count it; of findings about a bucket, only NOT_KEPT has a counter. The
+    // ledger fills in the bucket's name.
     void find(proto::Finding::Kind kind, const s3client::ListedVersion& of, std::string_view text,
               std::string_view difference = {});
     void find_of_bucket(proto::Finding finding);

@@ -1,4 +1,7 @@
-// What the survey says about a bucket. Pure.
+// The safety checks of an import about whole buckets, most of them made by its survey before
+// anything is copied. They detect that an import would replace another store's objects, bring back
+// this cluster's own replicas, exceed a quota or miss keys, and that a bucket is gone at the
+// source. They only read a view of the metadata.
 #pragma once
 
 #include <cstddef>
@@ -14,8 +17,8 @@
 
 namespace hamster::transfer {
 
-// Why the bucket is left out: an import from another address has filled it, and this source has
-// none of those bytes. Its objects would replace them. nullopt: it is not so.
+// Returns why the bucket must be left out, if an import from another address has filled it and this
+// source has none of those bytes. This source's objects would then replace them.
 Result<std::optional<std::string>> from_another_store(const meta::View& view,
                                                       const proto::Import& job,
                                                       const proto::ImportBucket& bucket);
@@ -23,8 +26,8 @@ Result<std::optional<std::string>> from_another_store(const meta::View& view,
 // a later date than its original, so it would come back on top of newer versions.
 Result<bool> has_own_copy(const meta::View& view, const base::BucketId& bucket,
                           const KeyChunk& chunk);
-// How the new versions would exceed the quota of the bucket here, or that of root. nullopt: they
-// would not. `growth`: that of the buckets before; this one is added.
+// Returns how the new versions would exceed the quota of the local bucket or of root; nullopt if
+// they would not. `growth` is that of the earlier buckets, and this bucket's is added to it.
 Result<std::optional<std::string>> beyond_quota(const meta::View& view,
                                                 const proto::ImportBucket& bucket,
                                                 meta::Stock* growth);

@@ -1,5 +1,6 @@
-// Step through the versions of a bucket, at the source and here, a page at a time. They wait
-// through failures that may pass. The loop of the context; the run outlives them.
+// Two iterators over all object versions of a bucket in listing order, for an import: SourceWalk
+// lists the source (the other S3 store), and OwnWalk this cluster. Both fetch a page at a time, and
+// retry transient failures. Use them on the event loop of the Context; the run must outlive them.
 #pragma once
 
 #include <deque>
@@ -30,13 +31,14 @@ inline s3client::VersionName name_at_source(const proto::ImportBucket& bucket,
 
 class SourceWalk {
   public:
-    // Behind all versions of the key `after`.
+    // Starts after all versions of the key `after`.
     SourceWalk(ImportRun* run, const proto::ImportBucket& bucket, std::string after);
 
     // The next version, valid until pop(). Null: the end, the run is over, or has_given_up().
     runtime::Task<const s3client::ListedVersion*> peek();
     s3client::ListedVersion pop();
-    // Instead of those two: up to a page of the next key. Without versions where peek() is null.
+    // An alternative to peek() and pop(): returns up to a page of the next key's versions. The
+    // chunk is empty where peek() would return null.
     runtime::Task<KeyChunk> next_chunk();
     // The source has deleted the bucket, or its listing can never be used.
     [[nodiscard]] bool has_given_up() const { return !obstacle_.empty(); }

@@ -1,5 +1,6 @@
-// Two sites of bare metadata for the tests of settings and identities: the real apply, teller and
-// job, without a log or a network.
+// A test fixture for the replication of settings and identities between two sites. Each site is
+// only its metadata, with the real state machine, Teller and job of the second site, but without a
+// Raft log or a network.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// One replica that takes a little simulated time for each call, and can lose answers.
+// A metadata replica for tests. Each call takes a little simulated time, and responses can be lost.
 #pragma once
 
 #include <chrono>
