@@ -1,10 +1,11 @@
-// Who is who between the nodes of a cluster: Ed25519 keys, the cluster's own certificate authority
-// (CA), and the certificates it gives to nodes. The profile is docs/formats/certificates.md. Pure:
-// the time and the randomness are the caller's; any thread.
+// The PKI with which the nodes of a cluster authenticate each other: Ed25519 keys, the cluster's
+// own certificate authority (CA), and the X.509 certificates that it issues to nodes. The profile
+// is described in docs/formats/certificates.md. No I/O: the caller supplies the time and the
+// randomness. Usable on any thread.
 //
-// How a node comes to its certificate: it makes a SigningKey and a SigningRequest, and sends only
-// the request; a holder of the CA key decides which node it is and issues. From then on every
-// connection is judged by identity_of() alone.
+// To get a certificate, a node creates a SigningKey and a SigningRequest, and sends only the
+// request. A holder of the CA key decides which node it is, and issues the certificate. From then
+// on, identity_of() alone authenticates the certificate on every connection.
 #pragma once
 
 #include <array>
@@ -30,11 +31,12 @@ using base::NodeId;
 inline constexpr std::size_t kMaxCertificate = 4096;
 // Longest PEM text that is read, in bytes: base 64, its lines and room for white space.
 inline constexpr std::size_t kMaxPem = 4 * kMaxCertificate;
-// For older releases, which refuse a certificate before its beginning.
+// Certificates are backdated by this much for older releases, which reject one that is not yet
+// valid.
 inline constexpr std::uint64_t kBackdatedMs = 24ULL * 3600 * 1000;
-// 100 years, for tools that insist on an end; identity_of() never looks at the times of a CA.
+// 100 years, for tools that require an expiry. identity_of() never checks the CA's validity period.
 inline constexpr std::uint64_t kCaLifeMs = 36524ULL * 24 * 3600 * 1000;
-// 10 years. A node is cut off by removing it from the members, not by waiting.
+// 10 years. A node loses access by being removed from the members, not by expiry.
 inline constexpr std::uint64_t kNodeLifeMs = 3652ULL * 24 * 3600 * 1000;
 
 // SHA-256 over the DER of a certificate.
@@ -53,7 +55,7 @@ class SigningKey {
     // PKCS#8, not encrypted, as RFC 8410 writes it. kInvalid for anything else.
     static Result<SigningKey> from_der(Bytes der);
     static Result<SigningKey> from_pem(std::string_view pem);
-    // Secrets: for a file of mode 0600, or to be sealed.
+    // The results are secret: store them in a file of mode 0600, or encrypt them.
     [[nodiscard]] std::string der() const;
     [[nodiscard]] std::string pem() const;
     [[nodiscard]] const Key256& seed() const { return seed_; }
@@ -63,7 +65,7 @@ class SigningKey {
     Key256 seed_;
 };
 
-// A well-formed X.509 certificate of whomever; nothing in it is believed yet.
+// A well-formed X.509 certificate. Nothing in it has been verified.
 class Certificate {
   public:
     // Exactly one certificate in canonical DER, else kInvalid.
@@ -81,8 +83,8 @@ class Certificate {
     std::string der_;
 };
 
-// A PKCS#10 request (RFC 2986): a public key, signed with its private half. It asks for no name;
-// what it says besides the key is ignored.
+// A PKCS#10 certificate signing request (RFC 2986): a public key, signed with its private key. It
+// requests no name; everything in it but the key is ignored.
 class SigningRequest {
   public:
     static SigningRequest make(const SigningKey& key);
@@ -91,7 +93,7 @@ class SigningRequest {
     static Result<SigningRequest> from_pem(std::string_view pem);
     [[nodiscard]] const std::string& der() const { return der_; }
     [[nodiscard]] std::string pem() const;
-    // 32 bytes; empty when it is not for an Ed25519 key. Not checked to be the signer's.
+    // Returns 32 bytes, or none if the key is not Ed25519. The signature is not checked here.
     [[nodiscard]] std::string public_key() const;
 
   private:
@@ -99,11 +101,12 @@ class SigningRequest {
     std::string der_;
 };
 
-// The public half of a cluster's CA, checked to be one.
+// The certificate of a cluster's CA, validated to have the form of one.
 class ClusterCa {
   public:
-    // kInvalid: not self-signed with Ed25519, not a CA of path length 0, or its subject is not a
-    // cluster's. Says nothing about whether it is the right one: compare its fingerprint.
+    // Fails with kInvalid unless the certificate is self-signed with Ed25519, is a CA of path
+    // length 0, and has a cluster as its subject. To know that it is the expected CA, compare its
+    // fingerprint.
     static Result<ClusterCa> from(Certificate certificate);
     [[nodiscard]] const Certificate& certificate() const { return certificate_; }
     [[nodiscard]] const ClusterId& cluster() const { return cluster_; }
@@ -118,7 +121,7 @@ class ClusterCa {
 // A CA together with its private key: whoever holds it decides who is a node of the cluster.
 class Issuer {
   public:
-    // A new CA. `cluster` is not zero.
+    // Creates a new CA. `cluster` must not be zero.
     static Issuer found(KeySource* random, ClusterId cluster, std::uint64_t now_ms);
     // kInvalid when the key is not the certificate's.
     static Result<Issuer> from(ClusterCa ca, SigningKey key);
@@ -142,16 +145,17 @@ struct Identity {
     auto operator<=>(const Identity&) const = default;
 };
 
-// What a certificate says, once it is known to be the CA's word. That never changes: it can be
-// kept.
+// The identity and the validity period from a certificate whose issuer has been verified. They
+// never change, so they can be cached.
 class Vouched {
   public:
     Vouched(Identity identity, std::int64_t first, std::int64_t last)
         : identity_(identity), first_(first), last_(last) {}
-    // kDenied after its end. Its beginning is not looked at: a node that was away knows the time
-    // of its last entry, and learns a later one only from those who have newer certificates.
+    // Returns the identity, or kDenied if the certificate has expired. The start of the validity
+    // period is not checked: a node that was offline knows only the time of its last log entry, and
+    // can learn a later one only from nodes that have newer certificates.
     [[nodiscard]] Result<Identity> at(std::uint64_t now_ms) const;
-    // Its time, both included. Before 1970 counts as 1970.
+    // The validity period, both bounds included. A time before 1970 counts as 1970.
     [[nodiscard]] std::uint64_t first_ms() const { return to_ms(first_); }
     [[nodiscard]] std::uint64_t last_ms() const { return to_ms(last_); }
 
@@ -163,15 +167,17 @@ class Vouched {
     std::int64_t first_;  // seconds since 1970, both included
     std::int64_t last_;
 };
-// identity_of() without a time.
+// Like identity_of(), but does not check the expiry.
 Result<Vouched> vouched_by(const ClusterCa& ca, const Certificate& certificate);
 
-// The end that the CA's own certificate names, ms since 1970; 0: it is malformed, or earlier.
+// Returns the expiry of the CA's own certificate in ms since 1970, or 0 if it is malformed or
+// earlier.
 std::uint64_t end_ms_of(const ClusterCa& ca);
 
-// Whose certificate it is, when `ca` issued it as a node certificate and it has not ended at
-// `now_ms`; else kDenied, and the context says what is wrong. Proves nothing about who sent it: the
-// TLS handshake does. Whether the node is still a member is the caller's question.
+// Returns the node that the certificate identifies, if `ca` issued it as a node certificate and it
+// has not expired at `now_ms`. Otherwise fails with kDenied and the reason. This does not prove
+// that the sender holds the key; the TLS handshake does. The caller must also check that the node
+// is still a member.
 Result<Identity> identity_of(const Certificate& certificate, const ClusterCa& ca,
                              std::uint64_t now_ms);
 

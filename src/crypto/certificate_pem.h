@@ -1,4 +1,6 @@
-// PEM, the strict form of RFC 7468: one block, nothing around it but white space. Pure; any thread.
+// Converts certificates, keys and signing requests between DER and PEM. Decoding follows the strict
+// form of RFC 7468: exactly one block, with nothing but white space around it. There is also a
+// filter for the CA files that operators supply. No I/O; usable on any thread.
 #pragma once
 
 #include <string>
@@ -13,8 +15,9 @@ namespace hamster::crypto {
 std::string pem_encode(std::string_view label, base::Bytes der);
 // kInvalid unless `text` is one block of that label, of at most kMaxPem bytes.
 Result<std::string> pem_decode(std::string_view label, std::string_view text);
-// The certificates in a file of CAs, as PEM, without whatever else is in it: that may be a key.
-// kInvalid: there is none, or one is damaged. The context begins with "it", and quotes nothing.
+// Returns only the certificates of a CA file, as PEM. Everything else is dropped, because it may be
+// a private key. Fails with kInvalid if there is no certificate, or a damaged one. The error's
+// context begins with "it", and quotes none of the input.
 Result<std::string> only_certificates(std::string_view text);
 
 }  // namespace hamster::crypto

@@ -1,4 +1,6 @@
-// What the sources of certificate.h share of OpenSSL. Private to them.
+// OpenSSL helpers for the source files that implement certificate.h: owning pointers, strict
+// parsing of DER, and the subject names of Hamster's certificates. Private to those files, so that
+// certificate.h needs no OpenSSL header.
 #pragma once
 
 #include <openssl/err.h>
@@ -27,8 +29,8 @@ using X509Ptr = std::unique_ptr<X509, FreeX509>;
 using RequestPtr = std::unique_ptr<X509_REQ, FreeX509>;
 using KeyPtr = std::unique_ptr<EVP_PKEY, FreeX509>;
 
-// Takes what OpenSSL complains about meanwhile out of the thread's error queue again: a leftover
-// would be taken for the failure of a TLS connection that happens to run next.
+// Removes the errors that OpenSSL queues on this thread during the object's lifetime. A leftover
+// error would be attributed to whichever TLS connection runs next.
 class ErrorsDropped {
   public:
     ErrorsDropped() { ERR_set_mark(); }
@@ -41,7 +43,8 @@ inline const unsigned char* raw(Bytes bytes) {
     return reinterpret_cast<const unsigned char*>(bytes.data());
 }
 
-// nullptr unless the bytes are exactly one, in canonical DER and at most kMaxCertificate long.
+// Return nullptr unless the bytes are exactly one object in canonical DER, of at most
+// kMaxCertificate bytes.
 X509Ptr parse_certificate(Bytes der);
 RequestPtr parse_request(Bytes der);
 

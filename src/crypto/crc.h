@@ -1,6 +1,7 @@
-// The CRCs S3 offers as checksums, at memory speed. All three are reflected, with an initial value
-// and a final xor of all ones, and take and give finished values: the CRC of nothing is 0, and
-// crc32(crc32(0, a), b) is the CRC of a then b. Pure; any thread.
+// The CRCs that S3 offers as object checksums (CRC32, CRC32C and CRC64NVME), hardware-accelerated
+// where the CPU allows. All three are reflected, with an initial value and a final xor of all ones.
+// The functions take and return finished values: the CRC of no bytes is 0, and crc32(crc32(0, a),
+// b) is the CRC of a followed by b. Thread-safe.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,7 @@
-// Private to crc.cc and crc_fold.cc: reflected CRCs as polynomial arithmetic, and the table
-// algorithm. A reflected value of width W holds the coefficient of x^e in bit W-1-e.
+// The internals of crc.h: polynomial arithmetic for reflected CRCs, the portable table-driven
+// algorithm, and the selection of an implementation ("kernel") by the CPU's instructions. A
+// reflected value of width W holds the coefficient of x^e in bit W-1-e. Private to crc.cc and
+// crc_fold.cc.
 #pragma once
 
 #include <array>
@@ -111,7 +113,7 @@ struct CrcInstructions {
 };
 CrcInstructions crc_instructions();  // of this processor
 
-// The fastest kernel that needs no other instructions.
+// Returns the fastest kernel that needs only the instructions in `has`.
 const CrcKernel& crc_kernel(CrcInstructions has);
 
 }  // namespace hamster::crypto

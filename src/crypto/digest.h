@@ -1,5 +1,7 @@
-// Digests that S3 and its signatures need. One Digest serves one stream at a time; it may move
-// between threads. The free functions are pure; any thread.
+// The hash functions that S3 needs for ETags, checksums and request signatures, behind one
+// interface: MD5, SHA, xxHash and CRC, and HMAC. Results are raw bytes, not hex or base64. A
+// `Digest` hashes one stream at a time and is not thread-safe, but may move between threads. The
+// free functions are thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +14,7 @@ namespace hamster::crypto {
 
 using base::Bytes;
 
-// Stored nowhere by number; records name digests by their own enums.
+// The numeric values are never stored; stored records have their own enums for digests.
 enum class DigestKind : std::uint8_t {
     kMd5,
     kSha1,

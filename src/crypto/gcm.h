@@ -1,5 +1,7 @@
-// AES-256-GCM of OpenSSL: one key, one message after the other. The key is wiped at the end. One
-// user at a time.
+// A thin wrapper around OpenSSL's AES-256-GCM, for streaming one message after another under one
+// key. "Sealing" is authenticated encryption, and "opening" is decryption with verification of the
+// tag. The caller must never use a nonce twice with the same key. The key is wiped on destruction.
+// Not thread-safe.
 #pragma once
 
 #include <array>
@@ -21,12 +23,13 @@ class Gcm {
 
     void begin_sealing(base::Bytes nonce);
     void begin_opening(base::Bytes nonce);
-    // What the tag covers without being encrypted. Before update().
+    // Adds associated data, which the tag covers but which is not encrypted. Call it before
+    // update().
     void authenticate(base::Bytes bytes);
     // `in` and `out` are equally long. They begin at the same place, or do not overlap.
     void update(base::Bytes in, base::MutableBytes out);
     Tag end_sealing();
-    // False: what update() gave must not be used.
+    // Returns false if the tag does not match. The output of update() must then not be used.
     [[nodiscard]] bool end_opening(base::Bytes tag);
 
   private:

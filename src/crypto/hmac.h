@@ -1,5 +1,6 @@
-// HMAC-SHA256 for a key that is used again and again: the two blocks that depend only on the key
-// are hashed once. That is half of the work for a short message. Any thread.
+// HMAC-SHA256 for a key that is used many times, such as a master key from which other keys are
+// derived. The two blocks that depend only on the key are hashed once, in the constructor, which
+// saves half of the work for a short message. Thread-safe.
 #pragma once
 
 #include <array>

@@ -1,9 +1,10 @@
-// Join tokens: what a person carries from a member to a new node. A token proves to the cluster
-// that the newcomer was invited, and pins the cluster's CA, so that the newcomer knows whom it
-// talks to. The format is docs/formats/join-token.md. Pure but for minting; any thread.
+// Join tokens: the secret text that an operator carries from a member of a cluster to a new node. A
+// token proves to the cluster that the new node was invited. It also pins the cluster's CA, so that
+// the new node can authenticate the cluster. The format is described in docs/formats/join-token.md.
+// No I/O; usable on any thread.
 //
-// A token works once and until it expires. Both are for the cluster to decide, which keeps a
-// StoredToken of each and judges by its own clock; nothing here looks at the time.
+// A token can be used once, and only until it expires. The cluster enforces both, with a
+// StoredToken for each token and its own clock; nothing here checks the time.
 #pragma once
 
 #include <array>
@@ -24,14 +25,14 @@ namespace hamster::crypto {
 struct TokenTag;
 using TokenId = base::Id128<TokenTag>;  // random
 
-// Where a token says that members can be reached: enough that some of them are up.
+// The most member addresses in a token: enough that some of them are up.
 inline constexpr std::size_t kMaxTokenAddresses = 8;
 // Length of one of them in bytes.
 inline constexpr std::size_t kMaxTokenAddress = 255;
 // Longest text that is looked at, in bytes; the longest token has 2,885.
 inline constexpr std::size_t kMaxTokenText = 4096;
 
-// What the one who mints decides.
+// The contents that the issuer of a token chooses.
 struct TokenTerms {
     ClusterId cluster;
     Fingerprint ca;
@@ -40,7 +41,8 @@ struct TokenTerms {
     bool operator==(const TokenTerms&) const = default;
 };
 
-// What the newcomer shows to the cluster, over a connection to a holder of the pinned CA's key.
+// What the new node presents to the cluster, over a connection that is authenticated by the pinned
+// CA.
 struct TokenProof {
     TokenId id;
     Key256 secret;
@@ -53,8 +55,8 @@ struct JoinToken {
     bool operator==(const JoinToken&) const = default;
 };
 
-// What the cluster keeps. It does not help anybody to join: the secret is too random to be guessed
-// from its hash.
+// What the cluster stores of a token. It cannot be used to join, because the secret is too random
+// to be guessed from its hash.
 struct StoredToken {
     TokenId id;
     std::array<std::byte, 32> secret_hash{};  // SHA-256 of id, secret
@@ -62,18 +64,19 @@ struct StoredToken {
     bool operator==(const StoredToken&) const = default;
 };
 
-// kInvalid: no address, too many, or one that is not host:port, in at most
-// kMaxTokenAddress bytes.
+// Creates a token with a random id and secret. Fails with kInvalid if there is no address, too
+// many, or one that is not host:port or exceeds kMaxTokenAddress bytes.
 Result<JoinToken> mint(KeySource* random, TokenTerms terms);
 
 // One word of printable ASCII without quotes or blanks: a secret until it is used or expires.
 std::string encode(const JoinToken& token);
-// White space around the token is ignored. kInvalid, and the context says what to do, for anything
-// that encode() did not write; whether the cluster knows the token is the cluster's to say.
+// White space around the token is ignored. Fails with kInvalid, and advice in the context, for
+// anything that encode() did not write. Only the cluster can tell whether the token is valid.
 Result<JoinToken> decode(std::string_view text);
 
 StoredToken stored(const JoinToken& token);
-// Whether `presented` is the token that `kept` is of. In constant time but for the id.
+// Whether `presented` is the token that `kept` was made from. The secret is compared in constant
+// time.
 bool matches(const StoredToken& kept, const TokenProof& presented);
 
 }  // namespace hamster::crypto

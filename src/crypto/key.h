@@ -1,4 +1,6 @@
-// A 256-bit symmetric key, wiped from memory when it goes.
+// A 256-bit secret key as a value type, used for symmetric keys and for the seeds of signing keys.
+// Every copy overwrites its memory with zeros when it is destroyed, and comparison takes constant
+// time.
 #pragma once
 
 #include <array>

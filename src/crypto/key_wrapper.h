@@ -1,5 +1,8 @@
-// Where master keys are protected outside of the cluster: a file, a program, a key service. What
-// wrap() answers is kept in the metadata, and opens with the same wrapper only.
+// The interface through which master keys are protected by something outside the cluster: a key
+// file, an external program or a key management service. wrap() encrypts a master key; the result
+// is stored in the metadata, and only the same wrapper can unwrap it. This file also has the
+// implementation for a key file. Use wrappers only on the control loop, the thread that runs Raft
+// and the background work.
 #pragma once
 
 #include <memory>
@@ -15,11 +18,13 @@
 
 namespace hamster::crypto {
 
-// What a wrapper knows of the service behind it.
+// The health of the service behind a wrapper.
 struct KeyServiceState {
-    std::string alarm;  // why it does not open keys, or soon will not; empty: all is well
-    std::uint64_t token_end_ms = 0;  // since 1970, unless it is renewed; 0: never, or not known
-    // A key without use, wrapped. Who opens it has the same service, which a name does not prove.
+    std::string alarm;  // why it cannot unwrap keys, or soon will not; empty if healthy
+    // When the access token expires unless it is renewed, in ms since 1970. 0: never, or unknown.
+    std::uint64_t token_end_ms = 0;
+    // A wrapped dummy key. Whoever can unwrap it uses the same service, which an equal name does
+    // not prove.
     std::string sample;
 };
 
@@ -27,37 +32,40 @@ struct KeyServiceState {
 class KeyWrapper {
   public:
     virtual ~KeyWrapper() = default;
-    // Stands beside each wrapped key; for people, too. Without secrets; up to 1024 bytes.
+    // Stored beside each wrapped key, and shown to operators. It has no secrets, and at most 1024
+    // bytes.
     [[nodiscard]] virtual const std::string& name() const = 0;
-    // Both end in bounded time. kUnavailable: try again later; kDenied, kInvalid, kCorrupt.
-    // Answers at most 8192 bytes.
+    // Both finish in bounded time. They fail with kUnavailable if a retry may help, and otherwise
+    // with kDenied, kInvalid or kCorrupt. A wrapped key has at most 8192 bytes.
     virtual runtime::Task<Result<std::string>> wrap(runtime::World* world, Key256 key) = 0;
     virtual runtime::Task<Result<Key256>> unwrap(runtime::World* world, std::string wrapped) = 0;
-    // Does what is due to keep the access to a service. Called several times a second, one call at
-    // a time; ends in bounded time.
+    // Does whatever is due to keep access to the service, such as renewing a token. Called several
+    // times a second, one call at a time. Finishes in bounded time.
     virtual runtime::Task<void> keep_access(runtime::World* /*world*/) { co_return; }
     [[nodiscard]] virtual KeyServiceState state() const { return {}; }
 };
 
-// What a node was given.
+// The wrappers that a node was configured with.
 struct KeyWrappers {
-    std::shared_ptr<KeyWrapper> present;             // for new keys; null: the cluster secret
-    std::vector<std::shared_ptr<KeyWrapper>> older;  // these only open
+    // Wraps new keys. If it is null, they are encrypted under the cluster secret.
+    std::shared_ptr<KeyWrapper> present;
+    std::vector<std::shared_ptr<KeyWrapper>> older;  // used only to unwrap
 
-    // The present one first.
+    // Returns all wrappers, the current one first.
     [[nodiscard]] std::vector<KeyWrapper*> all() const;
-    // Two services may call their keys the same.
+    // May return several, because two services may use the same name for their keys.
     [[nodiscard]] std::vector<KeyWrapper*> named(std::string_view name) const;
 };
 
-// As KeyWrapper::wrap(). kPrecondition: the wrapper does not give the key back.
+// Like KeyWrapper::wrap(), but also checks that the result unwraps to the same key. Fails with
+// kPrecondition if it does not.
 runtime::Task<Result<std::string>> wrap_and_verify(KeyWrapper* wrapper, runtime::World* world,
                                                    Key256 key);
 
-// 32 bytes as people keep them: as they are, or as a text in hex or in base64.
+// Parses a 32-byte key that is given as raw bytes, in hex or in base64.
 Result<Key256> parse_key_text(std::string_view text);
 
-// With a key that the operator keeps in a file. `text`: what is in it.
+// Returns a wrapper that uses a key from the operator's key file. `text` is the file's content.
 Result<std::shared_ptr<KeyWrapper>> make_key_file_wrapper(std::string_view text, KeySource* random);
 
 }  // namespace hamster::crypto

@@ -1,6 +1,9 @@
-// The inner loops behind lanes.h, for several instruction sets. Some of their files
-// are compiled with flags that the running processor may not honour, so they include nothing that
-// could leave an inline function behind for others to link.
+// The SIMD inner loops of multi-buffer hashing (lanes.h), which hashes several messages at once,
+// one per vector lane. There is one function ("kernel") for each instruction set.
+//
+// Some of their source files are compiled with flags that the running CPU may not support. They
+// must therefore include nothing that could emit an inline function, which the linker might then
+// use for other code.
 #pragma once
 
 #include <stddef.h>

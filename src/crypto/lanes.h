@@ -1,6 +1,9 @@
-// MD5 of several messages at once, each in a lane; on some processors SHA-256 in the same pass.
-// Four messages take about as long as one and a half. Every kernel gives the values of digest.h,
-// however the messages are grouped. Pure; any thread.
+// Multi-buffer MD5: hashes several independent messages at once, each in one SIMD lane, and on some
+// CPUs computes SHA-256 in the same pass. Four messages take about as long as one and a half. The
+// S3 server uses it for the digests of concurrent uploads.
+//
+// There is one implementation ("kernel") per instruction set. All give the same values as digest.h,
+// however the messages are grouped. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -24,9 +27,9 @@ struct LaneKernel {
     void (*advance)(const Lane* lanes, std::size_t count, std::size_t blocks) = nullptr;
 };
 
-// All that this processor can run.
+// Returns all kernels that this CPU can run.
 std::span<const LaneKernel> lane_kernels();
-// The fastest one. It may not do SHA-256 although that is wanted.
+// Returns the fastest kernel. It may lack SHA-256 even if that is wanted.
 const LaneKernel& lane_kernel(bool wants_sha256);
 
 // Raw values.
@@ -35,7 +38,8 @@ struct LaneDigests {
     std::string sha256;  // empty if the kernel does not do it
 };
 
-// Of a message of `length` bytes. `state` has all its whole blocks, and `tail` is the rest.
+// Finishes the digests of a message of `length` bytes. `state` has absorbed all its whole blocks,
+// and `tail` is the remainder.
 LaneDigests finish_lane(const LaneKernel& kernel, const LaneState& state, base::Bytes tail,
                         std::uint64_t length);
 

@@ -1,5 +1,7 @@
-// A message under a password, as clients of MinIO's admin API write it
-// (docs/formats/mc-admin-bodies.md). Any thread.
+// Password-based authenticated encryption, in the format in which clients of MinIO's admin API,
+// such as `mc admin`, encrypt request and response bodies (docs/formats/mc-admin-bodies.md). A
+// "box" is one such encrypted message. Deriving the key from the password is slow on purpose, and
+// is therefore a separate step. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +14,7 @@
 
 namespace hamster::crypto {
 
-// How the key follows from the password.
+// The salt and the algorithms with which a key is derived from the password, and used.
 struct BoxRecipe {
     static constexpr std::size_t kSaltBytes = 32;
     enum class Method : std::uint8_t { kArgonAes = 0, kArgonChaCha = 1, kPbkdfAes = 2 };
@@ -26,13 +28,15 @@ struct BoxKey {
 };
 
 BoxRecipe new_box_recipe(KeySource* random);
-// nullopt: it is too short for a box, or has an unknown method.
+// Reads the parameters from a message. Returns nullopt if it is too short, or names an unknown
+// method.
 std::optional<BoxRecipe> recipe_of_box(std::string_view box);
-// Takes 64 MiB and about 0.1 s: not for a loop. nullopt: there is not that much memory.
+// Takes 64 MiB and about 0.1 s, so do not call it on an event loop. Returns nullopt if that much
+// memory is not available.
 std::optional<BoxKey> derive_box_key(std::string_view password, BoxRecipe recipe);
 
 std::string seal_box(const BoxKey& key, KeySource* random, std::string_view text);
-// nullopt: it has another key, or was changed or cut.
+// Returns nullopt if the message was encrypted with another key, modified or truncated.
 std::optional<std::string> open_box(const BoxKey& key, std::string_view box);
 
 }  // namespace hamster::crypto

@@ -1,5 +1,6 @@
-// Where keys, nonces and secrets come from. Product code takes a KeySource, so that a simulated
-// node is reproducible; only the composition root names a concrete one.
+// The source of cryptographically secure random bytes for keys, nonces and secrets. Product code
+// takes a `KeySource` as a parameter, so that a simulated node can use a seeded one and be
+// reproducible. Only the code that assembles a node chooses the implementation.
 #pragma once
 
 #include "base/bytes.h"
@@ -10,8 +11,8 @@ namespace hamster::crypto {
 
 using base::MutableBytes;
 
-// From the operating system's generator: the process has no state that a cloned machine would
-// repeat. Aborts when there is no entropy: no caller could do better. Any thread.
+// Reads from the operating system's generator, so the process holds no state that a cloned VM would
+// repeat. Aborts if no entropy is available, because no caller could do better. Thread-safe.
 void random_bytes(MutableBytes out);
 
 class KeySource {
@@ -27,8 +28,8 @@ class OsKeySource final : public KeySource {
     void fill(MutableBytes out) override { random_bytes(out); }
 };
 
-// Keys anybody with the seed can compute: for simulations and tests only. `random` must outlive
-// it; one loop.
+// Yields keys that anybody with the seed can compute: for simulations and tests only. `random` must
+// outlive it. Not thread-safe.
 class PredictableKeySource final : public KeySource {
   public:
     explicit PredictableKeySource(runtime::Random* random) : random_(random) {}

@@ -1,5 +1,7 @@
-// What each secret in the metadata is sealed for: it does not open in another row. The contexts of
-// docs/formats/secrets.md. Pure.
+// Builds the encryption context (AES-GCM associated data) for each kind of secret that is stored in
+// the metadata; see seal.h. The context names the secret's row, so a ciphertext that is copied to
+// another row cannot be decrypted. These strings are part of the stored format
+// (docs/formats/secrets.md), and must not change.
 #pragma once
 
 #include <fmt/format.h>

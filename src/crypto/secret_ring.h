@@ -1,6 +1,7 @@
-// The cluster secret, under which the secrets in the metadata are sealed, and others that the
-// cluster has had or will have: while it is replaced, two of them are in use (docs/adr/0026). Any
-// thread.
+// A node's key ring of cluster secrets. The cluster secret is the key under which all secrets in
+// the metadata are encrypted ("sealed"). The ring holds the current one, and those that the cluster
+// has used before or is about to use, because two are in use during a rotation (docs/adr/0026). It
+// encrypts with the current secret, and tries all of them to decrypt. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +22,8 @@ namespace hamster::crypto {
 using base::Bytes;
 
 inline constexpr std::size_t kSecretMarkBytes = 16;
-// Tells secrets apart, and says nothing else about them: it may lie in the metadata.
+// Returns a fingerprint that identifies a secret and reveals nothing else about it, so it may be
+// stored in the metadata.
 std::string mark_of(const Key256& secret);
 
 class SecretRing {
@@ -32,25 +34,26 @@ class SecretRing {
         std::string bytes;
         std::uint32_t secret = 0;  // ClusterSecret.number of the one that sealed it
     };
-    // Under the present one.
+    // Encrypts under the current secret.
     [[nodiscard]] Sealed seal(KeySource* nonces, Bytes plaintext, Bytes context) const;
-    // Under whichever. kCorrupt: under none of them, or kUnavailable while the ring is locked. Else
-    // as crypto::open().
+    // Decrypts with whichever secret fits. If none does, fails with kCorrupt, or with kUnavailable
+    // while the ring is locked. Other errors are those of crypto::open().
     [[nodiscard]] Result<std::string> open(Bytes sealed, Bytes context) const;
 
     [[nodiscard]] Key256 present() const;
-    // All of them, the present one first.
+    // Returns all secrets, the current one first.
     [[nodiscard]] std::vector<Key256> all() const;
-    // nullopt: it is not here.
+    // Returns the secret with this fingerprint, or nullopt if the ring lacks it.
     [[nodiscard]] std::optional<Key256> find(std::string_view mark) const;
     void add(const Key256& secret);
-    // From here on the one with this mark is the present one. False: it is not here.
+    // Makes the secret with this fingerprint the current one. Returns false if the ring lacks it.
     [[nodiscard]] bool use(std::string_view mark, std::uint32_t number);
 
-    // Until use() succeeds, the ring lacks the secret in use. What it seals then has a number that
-    // the metadata refuses. `why` completes "this node cannot open ".
+    // Records that the ring lacks the secret that the cluster uses, until use() succeeds. Whatever
+    // it encrypts meanwhile gets a number that the metadata rejects. `why` completes the message
+    // "this node cannot open ".
     void lock(std::string why);
-    // Empty: it is not locked.
+    // Returns an empty string if the ring is not locked.
     [[nodiscard]] std::string why_locked() const;
 
   private:

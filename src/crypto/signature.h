@@ -1,5 +1,6 @@
-// Ed25519 signatures of whole messages (RFC 8032). The same key and message always give the same
-// signature. Pure; any thread.
+// Creates and verifies Ed25519 signatures of whole messages (RFC 8032). The audit export signs its
+// files with them. Signing is deterministic: the same key and message always give the same
+// signature. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +14,7 @@ inline constexpr std::size_t kPublicKeyBytes = 32;
 inline constexpr std::size_t kSignatureBytes = 64;
 
 std::string signature_of(const SigningKey& key, Bytes message);
-// False, too, for a key or a signature that is malformed.
+// Also returns false if the key or the signature is malformed.
 bool is_signed_by(Bytes public_key, Bytes message, Bytes signature);
 
 }  // namespace hamster::crypto

@@ -1,4 +1,5 @@
-// A key from a secret that people may have chosen. Any thread.
+// Derives a 256-bit key from a secret that a person may have chosen, and that may therefore be
+// weak. The derivation is slow on purpose, to make guessing expensive. Thread-safe.
 #pragma once
 
 #include <cstdint>

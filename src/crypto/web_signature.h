@@ -1,4 +1,6 @@
-// Verifies the signatures of web tokens (RFC 7518 section 3) with OpenSSL. Pure; any thread.
+// Verifies the signatures of JSON Web Tokens (RFC 7518 section 3), such as the ID tokens of an
+// OpenID Connect provider, with OpenSSL. It supports RSA and elliptic-curve keys. Parsing the token
+// and checking its claims are left to the caller. Thread-safe.
 #pragma once
 
 #include <string>
@@ -6,19 +8,20 @@
 
 namespace hamster::crypto {
 
-// A public key. Numbers are big endian.
+// A public key, with the fields of a JSON Web Key. Numbers are big endian.
 struct WebKey {
     std::string id;
-    std::string algorithm;  // the only one that it is for; empty: any that fits
+    std::string algorithm;  // the only algorithm allowed; empty: any that fits the key
     std::string modulus;    // RSA
     std::string exponent;
     std::string curve;  // EC: P-256, P-384 or P-521
     std::string point;  // x, then y
 };
 
-// RS256 to ES512. Not `none`, and none with a shared secret.
+// Whether the algorithm is supported: RS256 to ES512. `none` and those with a shared secret are
+// not.
 bool is_web_algorithm(std::string_view algorithm);
-// False, too, for a key that is malformed, weak or of another kind.
+// Also returns false if the key is malformed, weak or of the wrong type.
 bool verify_web_signature(const WebKey& key, std::string_view algorithm, std::string_view text,
                           std::string_view signature);
 

@@ -1,4 +1,5 @@
-// Takes keys out of memory.
+// Erases keys and other secrets from memory once they are no longer needed. Use it in place of
+// memset(), which the compiler may remove if the memory is not read again.
 #pragma once
 
 #include <algorithm>
@@ -7,7 +8,7 @@
 
 namespace hamster::crypto {
 
-// Writes zeros, also where the compiler sees that nobody reads them.
+// Writes zeros, in a way that the compiler cannot optimize away.
 inline void wipe(std::span<std::byte> bytes) {
     std::ranges::fill(bytes, std::byte{0});
     asm volatile("" : : "r"(bytes.data()) : "memory");
