@@ -1,6 +1,9 @@
-// The actions that policies speak of: AWS's names for what an object store with users, roles and
-// temporary credentials can serve. Access points, batch jobs, certificates and the like are left
-// out. Other names may still be asked for and matched; they are only not known here.
+// The table of the IAM policy actions that Hamster knows, such as s3:GetObject, with the resource
+// type and the condition keys of each. It has AWS's names for everything that an object store with
+// users, roles and temporary credentials can serve, and omits access points, batch jobs,
+// certificates and the like. Other action names can still be requested and matched by policies.
+//
+// The names come from
 // https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazons3.html and
 // .../list_awssecuritytokenservice.html; of IAM, the operations of its API.
 #pragma once
@@ -17,26 +20,26 @@
 
 namespace hamster::access {
 
-// What a bucket policy must name for the action to be possible.
+// The type of resource that a bucket policy must name for the action to apply.
 enum class Needs : std::uint8_t {
     kBucket,   // arn:aws:s3:::bucket
     kObject,   // arn:aws:s3:::bucket/key
-    kNothing,  // it is about no bucket that exists, or not about S3
+    kNothing,  // the action concerns no existing bucket, or is not of S3
 };
 
 struct Action {
     std::string_view name;  // s3:GetObject
     Needs needs = Needs::kNothing;
-    KeyGroups keys = keys::kAlways;  // the condition keys it sends besides those of every action
+    KeyGroups keys = keys::kAlways;  // its condition keys, besides those of every action
 };
 
-// All, in the order of their names without regard to case.
+// Returns all known actions, sorted by name without regard to case.
 std::span<const Action> known_actions();
 
 inline constexpr std::size_t kMostActions = 256;
-using ActionSet = std::bitset<kMostActions>;  // by place in known_actions()
+using ActionSet = std::bitset<kMostActions>;  // indexed like known_actions()
 
-std::optional<std::size_t> find_action(std::string_view name);  // in any case
+std::optional<std::size_t> find_action(std::string_view name);  // ignores case
 ActionSet actions_like(const Pattern& pattern);
 
 }  // namespace hamster::access

@@ -1,5 +1,7 @@
-// The actions of the admin API. Nobody gets one by accident: only a statement that spells out
-// `admin:` allows it, never `*` or a NotAction. A Deny matches them like any other action. Pure.
+// The policy actions of Hamster's admin API, whose names begin with `admin:`, and the rule for
+// matching them. So that nobody gets one by accident, an Allow statement grants it only if it
+// spells out `admin:`, and never through `*` or a NotAction. A Deny matches them like any other
+// action. No I/O.
 #pragma once
 
 #include <bitset>
@@ -12,21 +14,22 @@
 
 namespace hamster::access {
 
-// They are about no resource. This one is asked for, so that "*" and MinIO's spelling both match.
+// Admin actions concern no resource. They are evaluated against this one, so that both "*" and
+// MinIO's spelling match.
 inline constexpr std::string_view kAdminResource = "arn:aws:s3:::*";
-// It leads to the secret of the cluster, so no wildcard allows it.
+// This action gives access to the cluster's secret, so no wildcard grants it.
 inline constexpr std::string_view kJoinTokenAction = "admin:CreateJoinToken";
 
-// All that a policy can give, in the order of their names. What only the control socket may do has
-// no action here.
+// Returns all admin actions that a policy can grant, sorted by name. Operations that are possible
+// only over the control socket have no action.
 std::span<const std::string_view> admin_actions();
-using AdminActions = std::bitset<128>;  // by place in admin_actions()
+using AdminActions = std::bitset<128>;  // indexed like admin_actions()
 
-// Whether it begins with `admin:`, in any case. It need not exist.
+// Whether the name begins with `admin:`, ignoring case. The action need not exist.
 bool is_admin_action(std::string_view name);
 std::optional<std::size_t> find_admin_action(std::string_view name);  // in any case
 
-// By its Effect and its Action or NotAction alone.
+// These consider only the statement's Effect and its Action or NotAction.
 bool covers_admin_action(const Statement& statement, std::string_view action);
 AdminActions admin_actions_in(const Statement& statement);
 

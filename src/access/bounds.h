@@ -1,5 +1,8 @@
-// What statements can do to requests that are not known yet. "May" is true if any request could
-// meet the statement, "always" only if every request does. In doubt: may, but not always. Pure.
+// Static analysis of IAM policies: upper and lower bounds on what statements allow, without a
+// concrete request. The checks against privilege escalation use it.
+//
+// "May" is true if some request could match the statement, and "always" only if every request does.
+// Both are conservative: in doubt, a statement may apply, but does not always apply. No I/O.
 #pragma once
 
 #include <span>
@@ -11,13 +14,13 @@
 
 namespace hamster::access {
 
-// By its resources and conditions; its actions and principals are not looked at.
+// These consider the statement's resources and conditions, but not its actions and principals.
 bool may_apply(const Statement& statement, std::string_view resource);
 bool always_applies(const Statement& statement, std::string_view resource);
 
-// Those that some request may get from this policy.
+// The upper bound: the admin actions that this policy may allow to some request.
 AdminActions admin_actions_at_most(const Policy& policy);
-// Those that every request gets from these policies together.
+// The lower bound: the admin actions that these policies together allow to every request.
 AdminActions admin_actions_at_least(std::span<const Attached> policies);
 
 }  // namespace hamster::access

@@ -1,4 +1,5 @@
-// Who asks, as AWS names callers.
+// The identity behind a request (an IAM principal), in the form that policy evaluation needs, and
+// functions that build the ARNs of such identities. The kinds and their names are those of AWS:
 // https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_principal.html
 #pragma once
 
@@ -8,7 +9,8 @@
 
 namespace hamster::access {
 
-// Whoever asks a question owns the texts. What a kind of caller does not have stays empty.
+// The strings are views, which the code that evaluates the request must keep alive. Fields that a
+// kind of caller does not have stay empty.
 struct Caller {
     enum class Kind : std::uint8_t {
         kAnonymous,      // nothing but the kind

@@ -1,4 +1,6 @@
-// Conditions of a statement: a key of the request, an operator, and the values it may have.
+// The Condition element of an IAM policy statement, and its evaluation against a request. A
+// condition consists of a condition key, such as aws:SourceIp, an operator, and the values with
+// which the request's value is compared. No I/O. The operators are those of AWS:
 // https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_condition_operators.html
 #pragma once
 
@@ -40,15 +42,15 @@ struct OperatorRow {
 };
 
 struct Operator {
-    // Which values of a request must pass. kOne has no word of its own and is meant for keys with
-    // one value.
+    // Which of the request's values must match: kAny is ForAnyValue, and kAll is ForAllValues. kOne
+    // means that there is no such prefix, and is meant for single-valued keys.
     enum class Quantifier : std::uint8_t { kOne, kAny, kAll };
     const OperatorRow* row = nullptr;  // never null after parsing
     Quantifier quantifier = Quantifier::kOne;
     bool if_exists = false;
     bool operator==(const Operator&) const = default;
 };
-// "ForAnyValue:StringLikeIfExists", in any case.
+// Parses a name such as "ForAnyValue:StringLikeIfExists", ignoring case.
 std::optional<Operator> parse_operator(std::string_view name);
 std::string to_string(const Operator& op);
 
@@ -66,9 +68,9 @@ struct Condition {
     bool operator==(const Condition&) const = default;
 };
 
-// Whether a statement of this effect may apply as far as this condition goes. The effect matters
-// where there is nothing to compare: such a condition neither lets an Allow through nor stops a
-// Deny. Does not allocate.
+// Whether the request meets this condition of a statement with this effect. The effect matters if
+// the values cannot be compared: then the condition fails for an Allow and holds for a Deny. Does
+// not allocate.
 bool holds(const Condition& condition, Effect effect, const Facts& facts);
 
 }  // namespace hamster::access

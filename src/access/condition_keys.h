@@ -1,4 +1,6 @@
-// The condition keys of S3, and which actions send them.
+// The S3-specific condition keys of IAM policies, such as s3:prefix, grouped by the actions whose
+// requests carry them. The groups serve to validate bucket policies. This file also normalizes the
+// values that have several spellings. No I/O. The keys are those of AWS:
 // https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazons3.html
 #pragma once
 
@@ -10,7 +12,7 @@
 
 namespace hamster::access {
 
-// A set of groups. Keys of one group are sent by the same actions.
+// A bit set of groups. The keys of one group come with the same actions.
 using KeyGroups = std::uint32_t;
 namespace keys {
 inline constexpr KeyGroups kAlways = 0;
@@ -31,21 +33,22 @@ inline constexpr KeyGroups kInventory = 1U << 13U;
 inline constexpr KeyGroups kReplication = 1U << 14U;
 }  // namespace keys
 
-// `key` in lower case. nullopt: S3 has no such key.
+// `key` must be in lower case. Returns nullopt if S3 has no such key.
 std::optional<KeyGroups> groups_of_s3_key(std::string_view key);
 
-// A named key has many spellings: NAME, alias/NAME, and ARNs of any region and account. Requests
-// and policies are compared in one of them, so that no spelling gets past a Deny.
+// Returns the canonical form of a KMS key's name. A key can be written as NAME, as alias/NAME, or
+// as an ARN of any region and account. Requests and policies are compared in canonical form, so
+// that no spelling can bypass a Deny.
 std::string kms_key_value(std::string_view name);
-// That spelling of what a policy says, which may have wildcards and variables.
+// Returns the canonical form of a KMS key in a policy, which may contain wildcards and variables.
 std::string respell_kms_key(std::string_view text);
 inline constexpr std::string_view kKmsKeyId = "s3:x-amz-server-side-encryption-aws-kms-key-id";
 
-// The values that `text` stands for under a condition key, each in its one spelling: a named key as
-// above, and the grantees in a list as id=ID or uri=URI. Of other keys, `text` itself.
+// Returns the canonical values that `text` stands for under a condition key: a KMS key as above,
+// and each grantee of a list as id=ID or uri=URI. For other keys it returns `text` itself.
 std::vector<std::string> spellings_of(std::string_view key, std::string_view text);
 
-// Keys about virtual private clouds, which no request here can have.
+// Whether the key concerns an AWS virtual private cloud. No request to Hamster has such a key.
 bool is_vpc_key(std::string_view key);
 
 }  // namespace hamster::access

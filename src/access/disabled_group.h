@@ -1,4 +1,6 @@
-// A group that `mc admin` has disabled has an inline policy of this name, which denies everything.
+// MinIO's `mc admin` can disable a group, but AWS's IAM model has no such state. Hamster represents
+// it by giving the group an inline policy that denies everything. A group is disabled if it has an
+// inline policy of this name.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,6 @@
-// JSON with the lines that its parts begin in, and with every member: Boost's values keep neither
-// lines nor members of the same name.
+// Parses the JSON of a policy document into a tree, as the first stage of parse_policy(). Unlike
+// Boost.JSON's values, the tree keeps the line on which each part begins, for error messages, and
+// keeps duplicate member names, so that they can be rejected. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -16,13 +17,13 @@ struct Node {
     Kind kind = Kind::kNull;
     Line line;
     std::string name;              // of a member
-    std::string text;              // a text, or a number or truth value as written
+    std::string text;              // a string, or a number or boolean as written
     std::vector<Node> items = {};  // of a list or an object
 
     [[nodiscard]] const Node* find(std::string_view member) const;  // null: there is none
 };
 
-// The object that the document is. A byte order mark at its beginning is passed over.
+// Returns the document's top-level object. A leading byte order mark is skipped.
 PolicyResult<Node> read_document(std::string_view json, PolicyKind kind);
 
 }  // namespace hamster::access

@@ -1,4 +1,6 @@
-// The elements of a statement, each by itself. Used by parse_policy() only.
+// Parsers for the individual elements of an IAM policy statement: Principal, Action, Resource and
+// Condition. Each takes a node of the JSON tree (document.h), and returns the parsed values or the
+// error that AWS would report. Only parse_policy() uses them.
 #pragma once
 
 #include <span>
@@ -24,8 +26,8 @@ PolicyResult<std::vector<Pattern>> parse_actions(const Node& element, Dialect di
 PolicyResult<std::vector<Pattern>> parse_resources(const Node& element, Dialect dialect);
 PolicyResult<std::vector<Condition>> parse_conditions(const Node& element, Dialect dialect);
 
-// What S3 checks before it takes a bucket policy: that the actions exist, that each can be done to
-// one of the resources, and that each sends the condition keys. `line` is the statement's.
+// Validates a statement as S3 does before it accepts a bucket policy: each action must exist, apply
+// to one of the resources, and support the condition keys. `line` is the statement's line.
 PolicyResult<> check_reach(const Statement& statement, Line line);
 
 }  // namespace hamster::access

@@ -49,7 +49,7 @@ std::string resource_with_first_slash(const Question& question) {
     return std::string(question.resource).insert(question.resource.find('/'), 1, '/');
 }
 
-// A question with what is the same for all statements.
+// A request, with the derived values that are the same for all statements.
 struct Scene {
     const Question& question;
     AllFacts facts{question};
@@ -87,7 +87,8 @@ bool covers_resource(const Statement& statement, const Scene& scene) {
         if (same.value_or(false)) return !statement.not_resource;
         lacks_variable = lacks_variable || !same;
     }
-    // As with conditions: what cannot be compared matches nothing, and opens nothing.
+    // As with conditions: a resource whose variable has no value matches nothing, and must not
+    // grant anything.
     return statement.not_resource && !(lacks_variable && statement.effect == Effect::kAllow);
 }
 
@@ -185,7 +186,8 @@ Decision decision(bool allowed, By by, Place place, std::span<const Attached> po
     return decision(allowed, by, place, policy);
 }
 
-// Whether the session was narrowed to less. GetFederationToken without a policy grants nothing.
+// Whether the session's policies, if there are any, allow the request. GetFederationToken without a
+// policy grants nothing.
 bool is_within_session(const Question& question, const Found& session) {
     if (question.session_policies.empty()) {
         return question.who.kind != Caller::Kind::kFederatedUser;
@@ -193,18 +195,20 @@ bool is_within_session(const Question& question, const Found& session) {
     return session.allow.found();
 }
 
-// What no statement denies is decided here.
+// Decides a request that no statement denies.
 Decision grant(const Question& question, const Found& identity, const Found& session,
                const Found& resource) {
-    // Only AssumeRole without a role narrows these two. AWS has nothing like it. Such a key is
-    // handed to others, so no policy that names its user reaches past the session's.
+    // A user or root has session policies only through AssumeRole without a role, which AWS does
+    // not have. Such a key is handed to others, so not even a policy that names its user may exceed
+    // the session's policies.
     const bool is_own_session =
         question.who.kind == Caller::Kind::kUser || question.who.kind == Caller::Kind::kRoot;
     if (is_own_session && !is_within_session(question, session)) {
         return decision(false, By::kSession);
     }
-    // A resource's policy grants to the caller itself whatever narrows its session; to its role
-    // only within that. Naming the account leaves it to the account's own policies.
+    // A resource policy that names the caller itself grants regardless of session policies. One
+    // that names the caller's role grants only within them. One that names the account delegates to
+    // the account's identity policies.
     const Decision by_resource =
         decision(true, By::kResource, resource.allow, question.resource_policy);
     if ((resource.granted_to & kSelfLink) != 0) return by_resource;

@@ -1,4 +1,10 @@
-// May this caller do this? AWS's logic for one account.
+// Evaluates IAM policies: judge() decides whether a caller may perform an action on a resource,
+// given the identity, session, access key and resource policies that apply. An explicit Deny wins,
+// and otherwise an Allow is required, except for the account's root. The other functions explain a
+// decision to a person.
+//
+// No I/O: the caller collects the policies, and keeps them alive. Ownership and ACLs are checked
+// elsewhere. The logic is that of AWS within one account:
 // https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_evaluation-logic.html
 #pragma once
 
@@ -24,21 +30,22 @@ struct Question {
     Caller who;
     std::string_view action;    // s3:GetObject
     std::string_view resource;  // arn:aws:s3:::bucket/key; arn:aws:s3:::* for ListAllMyBuckets
-    // Everything but who asks: aws:username, aws:userid, aws:PrincipalArn, aws:PrincipalAccount and
-    // aws:PrincipalType come from `who`. Never null.
+    // The request's condition keys, except those that describe the caller: aws:username,
+    // aws:userid, aws:PrincipalArn, aws:PrincipalAccount and aws:PrincipalType come from `who`.
+    // Never null.
     const Facts* facts = nullptr;
 
     std::span<const Attached> identity_policies;  // of the user and its groups, or of the role
-    std::span<const Attached> session_policies;   // none: the session was not narrowed
+    std::span<const Attached> session_policies;   // empty: the session is not restricted
     std::span<const Attached> key_policies;       // of an access key that may do less than its user
     const Policy* resource_policy = nullptr;      // the bucket's, or the role's trust policy
-    // Requests for the key `/a` reach `a`. What a policy withholds of the one, it does of the
-    // other.
+    // Set if a request for the object key `/a` reaches the object `a`. Whatever a policy withholds
+    // for `/a` is then also withheld for `a`.
     bool drops_first_slash = false;
 };
 
 struct Decision {
-    // Whose policies decided.
+    // Which kind of policy decided.
     enum class By : std::uint8_t {
         kNobody,  // nothing allows it
         kRoot,    // nothing denies it to the account itself
@@ -49,7 +56,8 @@ struct Decision {
     };
     bool allowed = false;
     By by = By::kNobody;
-    // Places in the question's policies, from 0. -1: no statement of those policies allows it.
+    // The indexes of the deciding policy in the request, and of its statement. -1 if no statement
+    // decided, as when none of those policies allows the action.
     std::int32_t policy = -1;
     std::int32_t statement = -1;
     std::string_view sid;  // lives as long as the policy
@@ -58,22 +66,24 @@ struct Decision {
 // Does not allocate; any thread.
 Decision judge(const Question& question);
 
-// Of a refusal: the statement that a person should look at. It is the Deny that decided, or else
-// the Allow that came nearest among the policies that had to allow it.
+// The statement that best explains a denial to a person. It is the Deny that decided, or else the
+// Allow that came closest to matching, among the policies that had to allow the request.
 struct Obstacle {
-    // What the Allow missed; each is nearer than the one before.
+    // The element on which the Allow failed to match. Each value is a closer miss than the one
+    // before.
     enum class Kind : std::uint8_t { kNone, kPrincipal, kResource, kCondition, kDeny };
     Kind kind = Kind::kNone;
     Decision place = {};
     const Statement* statement = nullptr;
-    // All that made the Deny apply, or those that the Allow missed; with the request's values.
+    // The conditions that made the Deny apply, or those of the Allow that failed, each with the
+    // request's values.
     std::vector<std::pair<const Condition*, std::vector<std::string>>> conditions = {};
 };
 Obstacle obstacle_of(const Question& question, const Decision& refusal);
-// What explain() does not say of it, in sentences. Empty: nothing.
+// Returns sentences that add to the explanation of the decision, or an empty string.
 std::string explain(const Question& question, const Obstacle& obstacle);
 
-// One sentence in English, for the same question.
+// Returns one English sentence. `decision` must be the result for the same `question`.
 std::string explain(const Question& question, const Decision& decision);
 
 }  // namespace hamster::access

@@ -1,5 +1,7 @@
-// What is known about a request, under the names of AWS's condition keys. Whoever asks a question
-// implements it over values it owns.
+// The request context of policy evaluation: the values of a request under the names of AWS's
+// condition keys, such as aws:SourceIp. Conditions and policy variables read it. The code that
+// authorizes a request implements this interface over values that it owns. The keys are those of
+// AWS:
 // https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_condition-keys.html
 #pragma once
 
@@ -11,9 +13,9 @@ namespace hamster::access {
 class Facts {
   public:
     virtual ~Facts() = default;
-    // `key` is in lower case, and so is the name of a tag in it, whose case AWS ignores:
-    // "s3:existingobjecttag/project". Empty: the request has no such key. The values stay as they
-    // are until the question is answered.
+    // Returns the values of a key, or none if the request lacks it. `key` is in lower case,
+    // including a tag name in it, whose case AWS ignores: "s3:existingobjecttag/project". The
+    // values must stay valid and unchanged until the evaluation ends.
     [[nodiscard]] virtual std::span<const std::string_view> find(std::string_view key) const = 0;
 };
 

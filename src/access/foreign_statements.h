@@ -1,5 +1,9 @@
-// The statements of a policy of MinIO as JSON, and what their actions and resources mean here.
-// Pure.
+// Building blocks for translating a policy that was written for MinIO into one with the same
+// meaning in Hamster, which follows AWS. The two differ: in MinIO, for example, s3:GetObject also
+// covers s3:GetObjectVersion, and BUCKET/* also covers the bucket itself.
+//
+// The functions work on the statements as JSON. The import of MinIO's policies and minio_meaning.h
+// use them. No I/O.
 #pragma once
 
 #include <array>
@@ -14,12 +18,12 @@
 namespace hamster::access::foreign {
 
 namespace json = boost::json;
-using Texts = std::set<std::string>;  // MinIO writes its lists in another order each time
+using Texts = std::set<std::string>;  // a set, because MinIO's lists have no stable order
 
 inline constexpr std::string_view kArn = "arn:aws:s3:::";
 inline constexpr std::string_view kEverything = "arn:aws:s3:::*";
 
-// In MinIO, only s3:PutBucketPolicy opens a bucket to others. Here these do too.
+// In MinIO, only s3:PutBucketPolicy can open a bucket to others. In Hamster these actions can too.
 inline constexpr auto kOtherWaysToShare = std::to_array<std::string_view>(
     {"s3:PutBucketAcl", "s3:PutBucketOwnershipControls", "s3:PutBucketPublicAccessBlock",
      "s3:PutObjectAcl", "s3:PutObjectVersionAcl"});
@@ -27,23 +31,27 @@ inline constexpr auto kOtherWaysToShare = std::to_array<std::string_view>(
 Texts texts_in(const json::value* value);
 json::array list_of(const Texts& texts);
 std::string document_with(json::array statements);
-// Empty: it is no policy.
+// Returns the statements of a policy document, or none if the text is not one.
 json::array statements_in(std::string_view text);
 PolicyResult<Policy> parse_one(const json::object& statement, PolicyKind kind);
-// The first one that has another value here, or none.
+// Returns the first policy variable in `text` whose value may differ between MinIO and Hamster, or
+// an empty string.
 std::string foreign_variable(std::string_view text);
 
-// One statement on its way.
+// One statement during its translation. `kept` is the translated JSON so far.
 struct Draft {
     bool allows = false;
     json::object kept = {};
     ActionSet actions = {};
     Texts dropped_actions = {};
-    std::string obstacle = {};  // why it cannot be kept as it is
+    std::string obstacle = {};  // why it cannot be translated; empty if it can
 };
 
+// Translate a statement's actions and its resources into `draft`.
 void take_actions(const json::object& from, PolicyKind kind, Draft* draft);
 void take_resources(const json::object& from, PolicyKind kind, Draft* draft);
+// Appends a Deny of those kOtherWaysToShare that the drafts would allow in Hamster, but not in
+// MinIO.
 void deny_other_ways_to_share(const std::vector<Draft>& drafts, json::array* kept);
 
 }  // namespace hamster::access::foreign

@@ -1,6 +1,7 @@
-// Policies that MinIO takes and AWS refuses. They are put into AWS's form before they are stored,
-// so nodes and sites of every release read them alike. Pure; any thread.
-// See docs/reference/minio-forms.md.
+// Rewrites policy syntax that MinIO accepts and AWS rejects into AWS's form, so that tools written
+// for MinIO keep working. This happens before a policy is stored, so that nodes and sites of every
+// release read it alike. docs/reference/minio-forms.md lists the forms. No I/O; usable on any
+// thread.
 #pragma once
 
 #include <string>
@@ -10,11 +11,12 @@
 
 namespace hamster::access {
 
-// A valid policy is answered as it is. What has no clear meaning stays, in its line, so that
-// parse_policy() names it. `bucket`: of a bucket policy.
+// Returns a valid policy unchanged. Anything without a clear meaning is left as it is, on its line,
+// so that parse_policy() reports it. `bucket` is the bucket of a bucket policy.
 std::string in_aws_form(std::string_view json, PolicyKind kind, std::string_view bucket = {});
 
-// A Version and an empty Statement: so applications of MinIO make a bucket private.
+// Whether the document has a Version and an empty Statement, which is how applications for MinIO
+// make a bucket private.
 bool means_no_policy(std::string_view json);
 
 }  // namespace hamster::access

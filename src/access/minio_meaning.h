@@ -1,4 +1,7 @@
-// Gives a policy the meaning that it has in MinIO (docs/adr/0087). Pure.
+// Makes a policy that arrives through MinIO's APIs mean the same in Hamster as in MinIO
+// (docs/adr/0087). The same text can mean different things: in MinIO, s3:GetObject also covers
+// s3:GetObjectVersion, for example. So statements are added to the policy before it is stored, and
+// removed again when a MinIO client reads it. No I/O.
 #pragma once
 
 #include <string>
@@ -8,13 +11,14 @@
 
 namespace hamster::access {
 
-// For people, if it has a condition on something that only MinIO tells: a Deny would never hold.
+// Returns a message for the user if the policy has a condition on a value that only MinIO provides,
+// so that a Deny with it would never apply. Otherwise returns an empty string.
 std::string why_not_as_in_minio(const Policy& policy);
 
-// For a valid policy of a user, group or key that a client of MinIO sends. It keeps its statements,
-// and gets more, by which it means the same as there.
+// Takes a valid policy of a user, group or key from a MinIO client. Returns it with its own
+// statements, plus those that give it the same meaning as in MinIO.
 std::string with_minio_meaning(std::string_view json);
-// Without those, if they are exactly what would be added.
+// Removes the added statements again, if they are exactly what with_minio_meaning() would add.
 std::string as_written_for_minio(std::string_view json);
 
 }  // namespace hamster::access

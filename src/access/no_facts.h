@@ -1,4 +1,5 @@
-// The facts for matching a pattern without a request: no key has a value.
+// An empty request context (facts.h), in which no condition key has a value. It serves to match a
+// policy's pattern when there is no request, as in the validation and analysis of policies.
 #pragma once
 
 #include "access/facts.h"

@@ -1,5 +1,7 @@
-// A text of a policy that texts of requests are compared with, taken apart once: literal
-// characters, the wildcards * and ?, and variables such as ${aws:username}.
+// A string of an IAM policy, such as an action, a resource ARN or a condition value, compiled for
+// matching against the strings of requests. It consists of literal characters, the wildcards * and
+// ?, and policy variables such as ${aws:username}. A pattern is parsed once and is immutable, so
+// any thread may match with it. The variables are those of AWS:
 // https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_variables.html
 #pragma once
 
@@ -15,15 +17,16 @@
 
 namespace hamster::access {
 
-// Where something began in the document, counted from 1. Policies that say the same are equal
-// wherever they say it.
+// The line of the document on which something begins, counted from 1. All values compare as equal,
+// so that two policies with the same content are equal whatever their layout.
 struct Line {
     std::uint32_t number = 0;
     bool operator==(const Line& /*other*/) const { return true; }
 };
 
-// How every match of a pattern begins. ARNs begin alike, so the last eight characters of that tell
-// patterns apart, without a look at the heap. One of length 0 fits every text.
+// A quick filter on the literal prefix of a pattern: its length and its last eight characters. ARNs
+// all begin alike, so those characters tell patterns apart, without a heap access. A prefix of
+// length 0 fits every text.
 struct Front {
     std::uint64_t end = 0;  // 0: there are fewer than eight
     std::uint32_t length = 0;
@@ -40,7 +43,7 @@ struct Front {
 
 class Pattern {
   public:
-    // What has a meaning of its own; everything else is literal.
+    // Which constructs are interpreted. Everything else is literal.
     struct Syntax {
         bool wildcards = false;
         bool variables = false;
@@ -48,14 +51,15 @@ class Pattern {
     enum class Reading : std::uint8_t {
         kExact,
         kIgnoringCase,
-        kArn,  // wildcards stay between the first five colons: each part is compared by itself
+        kArn,  // a wildcard cannot cross the first five colons: each part is matched by itself
     };
 
     // The error says in a few words what is wrong. `text` is shorter than 4 GiB.
     static std::expected<Pattern, std::string> read(std::string_view text, Syntax syntax,
                                                     Line line);
 
-    // nullopt: a variable has no value, so there is nothing to compare with. Does not allocate.
+    // Returns nullopt if a variable has no value, so that nothing can be compared. Does not
+    // allocate.
     [[nodiscard]] std::optional<bool> matches(std::string_view text, Reading reading,
                                               const Facts& facts) const {
         if (!has_variables_ && reading != Reading::kIgnoringCase && !front_.may_begin(text))
@@ -65,11 +69,12 @@ class Pattern {
 
     // As written, with the names of variables in lower case.
     [[nodiscard]] const std::string& text() const { return text_; }
-    // What every match begins with.
+    // The prefix with which every match begins.
     [[nodiscard]] std::string_view front() const { return cut({0, front_.length}); }
     [[nodiscard]] Front short_front() const { return front_; }
     [[nodiscard]] Line line() const { return line_; }
-    // How many pieces are tried again for every character that a star takes.
+    // Counts the ? wildcards and variables after the first *. Matching retries them for every
+    // character that the * consumes.
     [[nodiscard]] std::size_t retried() const;
     // Neither wildcards nor variables.
     [[nodiscard]] bool is_fixed() const;

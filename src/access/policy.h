@@ -1,4 +1,7 @@
-// AWS's policy language, parsed once into values. Pure; any thread.
+// The parser for AWS's IAM policy language, and the parsed form of a policy, which evaluate.h
+// evaluates. It handles identity, session, bucket and trust policies. An invalid document is
+// rejected with the error code and message of AWS, and with a more helpful text of our own. No I/O;
+// usable on any thread. The grammar is that of AWS:
 // https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_grammar.html
 #pragma once
 
@@ -33,10 +36,10 @@ inline constexpr std::size_t kMostOfGroupPolicies = 5120;
 inline constexpr std::size_t kMostOfRolePolicies = 10240;
 inline constexpr std::size_t kMostOfSessionPolicy = 2048;
 inline constexpr std::size_t kMostOfTrustPolicy = 2048;
-// Longer documents are refused unread, whatever they consist of.
+// A longer document is rejected without being parsed.
 inline constexpr std::size_t kMostOfDocument = 65536;
-// Question marks and variables that follow a star in their text. Thousands of them would keep a
-// request waiting for a tenth of a second; real policies have a few.
+// The most ? wildcards and variables that follow a * in their pattern. Thousands of them would
+// delay a request by a tenth of a second; real policies have a few.
 inline constexpr std::size_t kMostRetried = 64;
 
 // Why a document is refused, in our words and in AWS's.
@@ -49,9 +52,9 @@ struct PolicyError {
 template <class T = void>
 using PolicyResult = std::expected<T, PolicyError>;
 
-// What judge() looks at first comes first.
+// The fields are in the order in which judge() reads them.
 struct Statement {
-    ActionSet covers;  // of the known actions; a NotAction has been turned into what is left
+    ActionSet covers;  // the known actions that it matches; a NotAction is already inverted
     Effect effect = Effect::kDeny;
     bool not_principal = false;
     bool not_action = false;
@@ -69,8 +72,9 @@ struct Policy {
     bool has_variables = false;  // since version 2012-10-17 of the language
     std::string id;
     std::vector<Statement> statements;
-    // Most statements that a request meets are about other resources, which these few bytes show. A
-    // statement can apply only if one of its leads fits. In the order of the statements.
+    // An index of resource prefixes, by which evaluation quickly skips the many statements that
+    // concern other resources. A statement can apply only if one of its prefixes fits. In the order
+    // of the statements.
     struct Lead {
         Front resource;
         std::size_t statement = 0;
@@ -85,14 +89,15 @@ PolicyResult<Policy> parse_policy(std::string_view json, PolicyKind kind);
 // AWS does not count white space between the elements.
 PolicyResult<> check_size(std::string_view json, PolicyKind kind, std::size_t most_bytes);
 
-// Of a new policy: it tests no key that only MinIO has, because such a Deny would never hold.
-// Stored policies are read all the same.
+// Rejects a new policy that tests a condition key that only MinIO has, because a Deny with it would
+// never apply. Stored policies are not checked.
 PolicyResult<> check_keys(const Policy& policy);
 
 // A bucket policy may only name its own bucket and what is in it. Includes check_keys().
 PolicyResult<> check_bucket(const Policy& policy, std::string_view bucket);
 
-// A document that parses into an equal value. Names without case come out in lower case.
+// Returns a document that parses into an equal value. Case-insensitive names come out in lower
+// case.
 std::string to_json(const Policy& policy);
 
 }  // namespace hamster::access

@@ -1,4 +1,6 @@
-// Whom a statement of a bucket or of a role names.
+// The Principal element of a bucket policy or of a role's trust policy: parses the principals that
+// a statement names, and matches them against the caller of a request. No I/O. The forms are those
+// of AWS:
 // https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_principal.html
 #pragma once
 
@@ -30,14 +32,15 @@ struct Principal {
 // `type` is AWS, CanonicalUser, Federated or Service. nullopt: AWS knows no such principal.
 std::optional<Principal> parse_principal(std::string_view type, std::string_view text);
 
-// A caller is several principals at once, from the account down to itself. A larger number is
-// nearer.
+// A bit set of the levels at which a caller can be named. A caller is several principals at once:
+// its account, its role if it is a session, and itself. A larger value is more specific.
 using Links = std::uint8_t;
 inline constexpr Links kAccountLink = 1;
 inline constexpr Links kParentLink = 2;  // the role of a session
 inline constexpr Links kSelfLink = 4;
 
-Links links_of(const Caller& who);                                      // those it has
-Links named(std::span<const Principal> principals, const Caller& who);  // those that are named
+Links links_of(const Caller& who);  // The levels that this caller has.
+// The levels at which one of `principals` names this caller.
+Links named(std::span<const Principal> principals, const Caller& who);
 
 }  // namespace hamster::access

@@ -1,4 +1,6 @@
-// What AWS answers to a document that is no policy. S3 and IAM use other words.
+// Builds the error for an invalid policy document. It maps each kind of defect to the error code
+// and message that AWS returns for it. These differ between S3, for bucket policies, and IAM, for
+// all others. The policy parser and its checks use it.
 #pragma once
 
 #include <cstdint>
@@ -39,8 +41,8 @@ enum class Fault : std::uint8_t {
     kTooLong,
 };
 
-// `subject` is the element or value that AWS's sentence quotes; `what` is our own, without the
-// line.
+// `subject` is the element or value that AWS's message quotes. `what` is our own explanation,
+// without the line number.
 std::unexpected<PolicyError> refuse(PolicyKind kind, Fault fault, Line line, std::string_view what,
                                     std::string_view subject = {});
 

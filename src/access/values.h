@@ -1,5 +1,6 @@
-// Numbers and addresses as conditions write them, and as requests bring them. Nothing here
-// allocates. Dates: base/dates.h.
+// Parses and compares the numbers and IP address ranges that occur in the conditions of IAM
+// policies, and in the request values that are compared with them. Nothing here allocates. Dates
+// are parsed in base/dates.h. The formats are those of AWS:
 // https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_condition_operators.html
 #pragma once
 
@@ -13,8 +14,8 @@ namespace hamster::access {
 // 10, -1.5, 1e3.
 std::optional<double> parse_number(std::string_view text);
 
-// An address is a range of one. IPv4 and IPv6 are different worlds, except that an IPv4 address may
-// come as ::ffff:192.0.2.1.
+// A CIDR range; a single address is a range of one. IPv4 and IPv6 never match each other, except
+// that an IPv4 address may be written as ::ffff:192.0.2.1.
 struct AddressRange {
     std::array<std::uint8_t, 16> bytes{};  // of IPv4 only the first four
     std::uint8_t prefix_bits = 0;
