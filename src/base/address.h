@@ -1,4 +1,6 @@
-// An address as people write it: HOST:PORT. Pure.
+// Parses and validates a network address of the form HOST:PORT, as an operator writes it in a flag
+// or a setting. The host is an IP address, a DNS name, or the wildcard for all local addresses.
+// Names are not resolved here: there is no I/O.
 #pragma once
 
 #include <cstddef>
@@ -28,8 +30,8 @@ struct Address {
     [[nodiscard]] std::string first_label() const;
 };
 
-// The port is not 0. "localhost" becomes 127.0.0.1. kInvalid: the context quotes the text, and says
-// what is wrong.
+// Rejects port 0, and turns "localhost" into 127.0.0.1. Fails with kInvalid, and a context that
+// quotes the text and says what is wrong.
 Result<Address> parse_address(std::string_view text);
 
 // Whether `text` is an address whose host is a name.

@@ -1,6 +1,7 @@
-// What an operator is told to do, as data. The texts of alarms and of failed starts are made from
-// it, and the simulated operator carries out the same steps. So the simulator tests the advice that
-// people read (docs/adr/0118). Pure.
+// The remediation steps that Hamster recommends to an operator, represented as data. Each step has
+// a condition, a remedy, and the data loss that it may cause. The texts of alarms and of startup
+// errors are generated from these steps, and the simulator's model of an operator carries out the
+// same steps. So the simulator tests the advice that people read (docs/adr/0118). No I/O.
 #pragma once
 
 #include <array>
@@ -15,7 +16,8 @@
 
 namespace hamster::base {
 
-// When a step applies. The operator can tell these, and the node cannot.
+// The condition under which a step applies. The operator can check these, but the node cannot.
+// "Alone" means in a single-node cluster.
 enum class When : std::uint8_t {
     kAlways,
     kItStays,  // the steps before this one have not helped
@@ -67,7 +69,7 @@ enum class Remedy : std::uint8_t {
     kPromoteSite,
 };
 
-// What a step can cost. The text of the step says so.
+// The data that a step can lose. The text of the step warns of it.
 enum class Loss : std::uint8_t {
     kNone,
     kLaterChanges,
@@ -78,7 +80,8 @@ enum class Loss : std::uint8_t {
 
 struct AdviceStep {
     constexpr AdviceStep() = default;
-    // Sentences that only a person can act on. They must not name a step that can lose data.
+    // A step in free text, which only a person can act on. It must not recommend anything that can
+    // lose data.
     constexpr AdviceStep(const char* sentences) : remark(sentences) {}
     constexpr AdviceStep(Remedy what) : remedy(what) {}
     constexpr AdviceStep(When condition, Remedy what, Loss cost = Loss::kNone)
@@ -90,7 +93,7 @@ struct AdviceStep {
     std::string_view remark;
 };
 
-// Steps in the order in which to try them. The operator stops when the trouble has ended.
+// Steps in the order in which to try them. The operator stops as soon as the problem is solved.
 class Advice {
   public:
     constexpr Advice() = default;
@@ -109,7 +112,7 @@ class Advice {
     std::size_t count_ = 0;
 };
 
-// It has no steps unless the reason is one why a node does not start.
+// Returns no steps unless `reason` is one of the reasons why a node does not start.
 Advice advice_for(Reason reason);
 // An error whose text is `facts`, followed by the advice for its reason.
 std::unexpected<Error> fail_with_advice(Code code, Reason reason, std::string_view facts);

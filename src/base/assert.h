@@ -1,5 +1,6 @@
-// Assertions for our own bugs. On in every build: a node stops rather than serve doubt.
-// Data from disk, wire or client is never asserted; it is checked and answered with an Error.
+// HAMSTER_ASSERT checks invariants whose violation would be a bug in Hamster itself. It is active
+// in every build, because a node should rather abort than serve data that may be wrong. Never
+// assert on data from a disk, the network or a client: validate it, and return an Error.
 #pragma once
 
 #include <fmt/format.h>

@@ -1,5 +1,6 @@
-// Lines of NAME=VALUE, as people write them into files of settings. A line that is wrong does not
-// hide the others, and no error quotes a value: it may be a secret. Pure.
+// Parses configuration files that consist of NAME=VALUE lines, such as environment files. Each line
+// gets its own result, so an invalid line does not hide the others. No error quotes a value,
+// because it may be a secret. No I/O.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +13,8 @@
 
 namespace hamster::base {
 
-// Both know `export` in front, quotes around the value, and lines that begin with # or ;.
+// Both dialects accept a leading `export`, quotes around the value, and comment lines that begin
+// with # or ;.
 enum class Dialect : std::uint8_t {
     kShell,     // only what systemd and shells read alike
     kSettings,  // also blanks around `=` and in the value, and a # after a blank begins a comment
@@ -21,10 +23,10 @@ enum class Dialect : std::uint8_t {
 struct Assignment {
     std::size_t line = 0;       // from 1
     std::string name;           // up to the first blank or `=`
-    Result<std::string> value;  // kInvalid: how to write the line
+    Result<std::string> value;  // if kInvalid, the error says how to write the line
 };
 
-// `saved` is as plain_text() takes it, and the errors are those of it.
+// `saved` is the raw content of the file. The call as a whole fails only if plain_text() does.
 Result<std::vector<Assignment>> assignments_in(std::string_view saved, Dialect dialect);
 
 }  // namespace hamster::base

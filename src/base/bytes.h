@@ -1,5 +1,6 @@
-// Byte views, and the one owning buffer of the data path: aligned, movable, never copied by
-// accident.
+// The types for raw bytes. `Bytes` and `MutableBytes` are non-owning views. `Buffer` is the owning
+// buffer that carries object data through the whole data path. It is aligned for O_DIRECT, and is
+// move-only, so that it is never copied by accident.
 #pragma once
 
 #include <cstddef>

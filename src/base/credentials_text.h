@@ -1,6 +1,6 @@
-// Takes signatures, tokens and keys out of what a request has sent, before it reaches a log, an
-// audit file or a trace. A link that was escaped once too often has them in its path, and errors
-// quote what was sent. Pure.
+// Redacts signatures, tokens and keys from text that came with a request, before that text reaches
+// a log, an audit file or a trace. They turn up in unexpected places: a presigned URL that was
+// escaped once too often has them in its path, and error messages quote what was sent. No I/O.
 #pragma once
 
 #include <string>

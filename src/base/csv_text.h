@@ -1,5 +1,5 @@
-// Writes text of users, such as object keys, as one field of a CSV file, so that a spreadsheet does
-// not run it as a formula. Pure.
+// Escapes user-controlled text, such as an object key, as one field of a CSV file. It also prevents
+// CSV injection, in which a spreadsheet would run the text as a formula. No I/O.
 #pragma once
 
 #include <string>
@@ -7,9 +7,10 @@
 
 namespace hamster::base {
 
-// One field, quoted where RFC 4180 wants it, and where a spreadsheet may split: at `;` or a tab. It
-// would compute what begins with = + - @, also behind blanks, or with a tab or a line break; an
-// apostrophe in front keeps it text, and one more stands before a first apostrophe.
+// Quotes the field where RFC 4180 requires it, and if it contains `;` or a tab, at which a
+// spreadsheet may split. A spreadsheet would evaluate a field that begins with = + - @ (also after
+// blanks), a tab or a line break, so such a field gets a leading apostrophe. So does one that
+// already begins with an apostrophe.
 std::string csv_text(std::string_view text);
 
 }  // namespace hamster::base

@@ -1,5 +1,6 @@
-// The one parser of dates, for headers, XML, forms, policies and our own files. Pure; any thread.
-// Nothing here allocates. Results are milliseconds since 1970-01-01T00:00:00Z.
+// Parses the dates in HTTP headers, XML, forms, policies and Hamster's own files. All of these use
+// this one parser. Results are in milliseconds since 1970-01-01T00:00:00Z, or nullopt for invalid
+// input. Nothing here allocates, and it is thread-safe. encoding.h formats dates.
 #pragma once
 
 #include <cstdint>
@@ -22,8 +23,8 @@ namespace hamster::base {
 // are dropped. A date before 1970 gives 0, so that conditions on it still order correctly.
 std::optional<std::uint64_t> parse_date(std::string_view text);
 
-// The same, and what only the conditions of policies take for a date: a year ("2026"), a month
-// ("2026-11") or seconds since 1970. Negative before 1970.
+// Like parse_date(), but also accepts the forms that only policy conditions allow: a year ("2026"),
+// a month ("2026-11") or seconds since 1970. The result is negative before 1970.
 std::optional<std::int64_t> parse_policy_date(std::string_view text);
 
 }  // namespace hamster::base

@@ -1,4 +1,6 @@
-// Text and integer encodings. Pure; any thread.
+// Conversions between bytes, text and integers: hex, base64, URI escaping, UTF-8 validation,
+// fixed-width integers in either byte order, and the formatting of dates. The decoders of text
+// return nullopt for invalid input. No I/O; usable on any thread.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,6 @@
-// Non-cryptographic integrity hashes of everything stored.
+// XXH3, the fast non-cryptographic hash with which Hamster checksums everything that it stores. It
+// detects accidental corruption, but not deliberate tampering. The fastest implementation for the
+// CPU is chosen at run time, and all give the same values. Thread-safe.
 #pragma once
 
 #include <array>

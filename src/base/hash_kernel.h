@@ -1,7 +1,10 @@
-// Private to the hashes: XXH3 compiled for several instruction sets, chosen at run time. The
-// results are the same; the wide ones are several times faster on large inputs. The files of the
-// wide kernels are compiled with flags the running processor may not honour, so they include
-// nothing that could leave an inline function behind for others to link.
+// The implementations behind hash.h, and private to it: XXH3 compiled for several instruction sets,
+// of which one is chosen at run time. All give the same results, but the AVX versions are several
+// times faster on large inputs.
+//
+// Their source files are compiled with flags that the running CPU may not support. They must
+// therefore include nothing that could emit an inline function, which the linker might then use for
+// other code.
 #pragma once
 
 #include <stddef.h>

@@ -1,4 +1,7 @@
-// Strong identifiers. Ids of things that live for ever are 128 bits.
+// Strongly typed identifiers and numbers, so that the compiler rejects, for example, a blob id
+// where a bucket id is expected. Ids that must stay unique for ever have 128 bits. This file also
+// maps a blob (the stored bytes of an object or part) to its partition, the unit in which data is
+// placed on disks.
 #pragma once
 
 #include <array>
@@ -53,7 +56,7 @@ struct UserTag;
 using BlobId = Id128<BlobTag>;        // random
 using BucketId = Id128<BucketTag>;    // UUIDv7
 using UploadId = Id128<UploadTag>;    // UUIDv7
-using VersionId = Id128<VersionTag>;  // UUIDv7 of the commit stamp; zero is the `null` version
+using VersionId = Id128<VersionTag>;  // UUIDv7 of the commit time; zero is the `null` version
 using RequestId = Id128<RequestTag>;  // random
 using ClusterId = Id128<ClusterTag>;  // random
 using NodeId = Id128<NodeTag>;        // random, never reused
@@ -77,7 +80,7 @@ std::array<std::byte, 16> uuid_v7(std::uint64_t unix_ms, std::array<std::byte, 1
 
 // The partition of a blob, 0..4095: the first 12 bits of its id. Fixed for ever.
 std::uint16_t partition_of(const BlobId& blob);
-// The same id, but in that partition, which must exist.
+// Returns the id with its partition bits replaced by `partition`, which must be valid.
 BlobId in_partition(BlobId blob, std::uint16_t partition);
 inline constexpr std::uint16_t kPartitions = 4096;
 

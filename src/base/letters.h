@@ -1,5 +1,6 @@
-// Small and capital letters of ASCII, whatever the locale. Other bytes stay as they are. Keys of
-// stored rows depend on that.
+// ASCII case conversion and case-insensitive comparison. Unlike those of the C library, these
+// functions ignore the locale and leave all other bytes unchanged. The keys of stored metadata rows
+// depend on that.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,6 @@
-// Logging to stderr: one line per event, for people by default, JSON with
-// HAMSTER_LOG_FORMAT=json. Secrets never reach it. Any thread.
+// The process's diagnostic log. It writes one line per event to stderr: readable text by default,
+// or JSON with HAMSTER_LOG_FORMAT=json. Use the macros LOG_DEBUG to LOG_ERROR, with the name of the
+// module and an fmt format string. Secrets must never be logged. Thread-safe.
 #pragma once
 
 #include <fmt/format.h>
@@ -14,13 +15,13 @@ namespace hamster::base {
 enum class LogLevel { kDebug, kInfo, kWarn, kError, kOff };
 enum class LogFormat { kHuman, kJson };
 
-// Once, before threads start. Without it: info, human.
+// Call it once, before threads start. The defaults are kInfo and kHuman.
 void configure_log(LogLevel level, LogFormat format);
 // Redirects every line (the simulator's trace, tests). nullptr restores stderr.
 using LogSink = void (*)(LogLevel level, std::string_view room, std::string_view message);
 void set_log_sink(LogSink sink);
 bool log_enabled(LogLevel level);
-// `room` is the namespace that speaks: "s3", "shards".
+// `room` is the name of the module that logs, such as "s3" or "shards".
 void log_line(LogLevel level, std::string_view room, std::string_view message);
 // The line, with its final newline, as it is written. Control characters are escaped in both
 // formats, so a message cannot forge a second line; JSON also replaces invalid UTF-8.

@@ -1,6 +1,7 @@
-// A line of the log that has named fields: a request, or an administrative change. In JSON each is
-// a field beside `message`; for people they follow the message as name=value. No value can end its
-// field or its line, whatever is in it. Implemented in log.cc. Any thread.
+// A structured log line with named fields, for the access log and the log of administrative
+// changes. In JSON, each is a field beside `message`; in the text format they follow the message as
+// name=value. Values are escaped, so that no content can break out of its field or its line.
+// Implemented in log.cc. Usable on any thread.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +17,7 @@ class LogRecord {
   public:
     // The longest bucket policy fits. A longer value is cut, and its field is called NAME_cut.
     static constexpr std::size_t kMaxValueBytes = 20 * 1024;
-    // kInMessage: the message says it already, so only JSON gets the field.
+    // kInMessage: the message already contains the value, so only JSON gets the field.
     enum class Shown : std::uint8_t { kAsField, kInMessage };
 
     // `room` must outlive the record.
@@ -24,7 +25,7 @@ class LogRecord {
     // The start of a line in the log of changes. `result` is "ok", or the code of an error.
     static LogRecord of_change(std::string_view operation, std::string_view result);
 
-    // Names are ours, never a user's. An empty text is left out.
+    // `name` must never come from a user. An empty value is omitted.
     LogRecord& text(std::string_view name, std::string_view value, Shown shown = Shown::kAsField);
     LogRecord& number(std::string_view name, std::uint64_t value, Shown shown = Shown::kAsField);
     // Left out unless it is set.
@@ -34,7 +35,8 @@ class LogRecord {
 
     // With its final newline.
     [[nodiscard]] std::string line(LogFormat format, std::uint64_t unix_ms) const;
-    // As info, but at every level except kOff: these lines do not depend on -log-level.
+    // Writes the line as info, at every log level except kOff: these lines do not depend on
+    // -log-level.
     void write() const;
 
   private:

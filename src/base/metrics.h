@@ -1,7 +1,9 @@
-// The metrics of one node: counters, gauges and histograms in a registry. A snapshot has their
-// values at one moment; Prometheus's text, `hamster metrics` and `hamster top` are made from it.
-// Nothing is global. Metric objects live as long as the registry and may be bumped from any thread
-// without locks; registration takes a lock, so do it once and keep the reference.
+// The metrics of one node: Prometheus-style counters, gauges and histograms in a registry
+// (`Metrics`), which is not global. A snapshot holds their values at one moment. The Prometheus
+// endpoint, `hamster metrics` and `hamster top` all work from snapshots.
+//
+// Metric objects live as long as the registry, and any thread may update them without a lock.
+// Registration takes a lock, so register once and keep the reference.
 #pragma once
 
 #include <atomic>

@@ -1,4 +1,6 @@
-// Spans of time and moments, as people type them. Milliseconds. Pure.
+// Parses durations and points in time as an operator types them on the command line or in an admin
+// request, such as "7d", "yesterday" or "2h ago". All values are in milliseconds, and invalid input
+// gives nullopt. The caller passes the current time in.
 #pragma once
 
 #include <cstdint>
@@ -19,9 +21,10 @@ std::string span_text(std::uint64_t ms);
 // A date as parse_date() reads it, also with a space before the time; now, today or yesterday; or a
 // span before now: 2h, "2h ago". Days are those of UTC.
 std::optional<std::uint64_t> parse_moment(std::string_view text, std::uint64_t now_ms);
-// Whether the moment is the beginning of a day that was named without a time.
+// Whether the text names a day without a time, so that parse_moment() returns the start of that
+// day.
 bool names_whole_day(std::string_view text);
-// For errors.
+// A list of the accepted forms, for error messages.
 inline constexpr std::string_view kMomentForms =
     "write 2026-11-22, \"2026-11-22 14:30\" (UTC), 2026-11-22T14:30+01:00, today, yesterday, or "
     "how long ago: 30m, 2h, 7d";

@@ -1,6 +1,6 @@
-// What people call the nodes. Messages say `node` and an id, which no two nodes share, ever; the
-// log shows the name in its place. One table for the process, which the cluster room fills. Any
-// thread.
+// Replaces node ids with node names in log messages. Code writes the word `node` and the node's id,
+// which is unique for ever, and the log shows the operator's name for the node in its place. There
+// is one table for the process, which the cluster module fills. Thread-safe.
 #pragma once
 
 #include <string>
@@ -10,9 +10,11 @@
 
 namespace hamster::base {
 
-// Remembered as long as the process lives, also of a node that has left. Empty: no name.
+// Records a node's name for the life of the process, even after the node has left. An empty name
+// means that it has none.
 void name_node(const NodeId& node, std::string_view name);
-// The text with names after the word `node`, where ids stood and a name is known.
+// Returns the text with each id that follows the word `node` replaced by the node's name, if that
+// is known.
 std::string with_node_names(std::string_view text);
 
 }  // namespace hamster::base

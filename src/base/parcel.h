@@ -1,5 +1,6 @@
-// A message whose bulk is handed on instead of copied. Its bytes are those of the head, then those
-// of the body; who receives it may find all of them in the head.
+// An RPC message in two parts: a small head, and a large body of shard data whose buffer is moved
+// from layer to layer and not copied. The message's bytes are those of the head followed by those
+// of the body. The split is not always preserved, so a receiver may find all bytes in the head.
 #pragma once
 
 #include <cstddef>
@@ -18,13 +19,13 @@ struct Parcel {
     [[nodiscard]] std::size_t size() const { return head.size() + body.size(); }
 };
 
-// In one piece, for a way that takes no parcels.
+// Returns the message as one string, for a transport that has no separate body.
 inline std::string joined(Parcel parcel) {
     parcel.head.append(as_text(parcel.body.bytes()));
     return std::move(parcel.head);
 }
 
-// The other way round.
+// The inverse: returns a message with all bytes in its head, or passes the error on.
 inline Result<Parcel> as_parcel(Result<std::string> whole) {
     if (!whole) return std::unexpected(std::move(whole).error());
     return Parcel{.head = std::move(*whole)};

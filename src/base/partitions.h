@@ -1,15 +1,18 @@
-// How many partitions there are. The link decides, as with planted bugs: every binary has
-// kPartitions, which is fixed for ever; the simulator and the tests of objects take fewer, since
-// most of a short run would be spent on rows of partitions that no blob is in. So they test the
-// very objects that are shipped.
+// The number of partitions, which are the groups of blobs that are placed on disks as a unit. In
+// every shipped binary it is kPartitions, which can never change. The simulator and the tests of
+// the objects module use fewer, because a short run would otherwise spend most of its time on the
+// rows of empty partitions.
+//
+// As in planted.h, the value is chosen at link time, so those tests run the same object files that
+// are shipped.
 #pragma once
 
 #include <cstdint>
 
 namespace hamster::base {
 
-// A power of two, at most kPartitions; the same all the time. Any thread. Their
-// definition stands in tests/simulation/partitions.cc.
+// Returns a constant power of two, at most kPartitions. Thread-safe. The definition for tests is in
+// tests/simulation/partitions.cc.
 std::uint16_t partitions();
 
 }  // namespace hamster::base

@@ -1,7 +1,9 @@
-// Bugs that the simulator plants to prove that its checkers see them. Each place that can go wrong
-// on purpose asks planted(Bug) once. Which answer it gets is decided by the link: every binary but
-// the simulator takes the one of planted.cc, which is always false and which nothing can switch; so
-// the simulator tests the very objects that are shipped.
+// Deliberate bugs that the simulator can switch on, to prove that its checkers detect them (a form
+// of mutation testing). Each place that can misbehave on purpose calls planted(Bug) once.
+//
+// The definition of planted() is chosen at link time. Every binary but the simulator links
+// planted.cc, which always returns false and has no switch. So the simulator tests the same object
+// files that are shipped.
 #pragma once
 
 #include <array>
@@ -12,84 +14,84 @@ namespace hamster::base {
 
 enum class Bug {
     kNone,
-    kWalAckBeforeSync,      // the log answers although its group never became durable
+    kWalAckBeforeSync,      // the log acknowledges a group that never became durable
     kWalRetrySync,          // a failed write of the log is retried and believed
     kWalTruncateOnDamage,   // damage in the middle of the log is taken for its end
-    kWalStaleRecord,        // a recycled log file's old groups count as new ones
-    kShardAckBeforeSync,    // a packed record is cached, not durable, when it is answered
-    kShardNoAddress,        // a slice is verified without looking at whose it is
-    kShardLateBuffer,       // a group is written from memory that was used for something else
-    kCollectPinned,         // garbage goes although a reader still needs it
+    kWalStaleRecord,        // old groups in a recycled log file count as new ones
+    kShardAckBeforeSync,    // a packed record is acknowledged before it is durable
+    kShardNoAddress,        // a slice is verified without checking its address
+    kShardLateBuffer,       // a group is written from a buffer that was reused
+    kCollectPinned,         // garbage is collected although a reader still needs it
     kCollectParts,          // an upload in progress does not keep its parts
     kOrphanInFlight,        // the orphan scan removes what is about to be committed
     kLastSliceShort,        // off by one in the last slice of a ranged read
     kRetryAsNew,            // a repeated proposal carries a new request id: applied twice
     kDropBeforeFlush,       // the log is dropped before the store is flushed
-    kPreconditionTooEarly,  // If-None-Match is judged before the log only
+    kPreconditionTooEarly,  // If-None-Match is checked only before the Raft log
     kCompleteAnyPart,       // Complete takes a part whatever ETag the client named
     kListSkipsAtBorder,     // a page begins one key too late
     kCommitUnverified,      // a body is committed though its checksum is wrong
     kDeleteForgotten,       // a delete is not replayed after a restart
     kOldEpochAdmitted,      // a node that missed a recovery goes on with its old log
-    kShardsUnsought,        // after a recovery, shards count only where the layout says
+    kShardsUnsought,        // after a recovery, shards are sought only by the layout
     kUnreadString,          // a header that is not UTF-8 enters the log, and apply cannot read it
-    kLevelTooEarly,         // a command is made before all members can apply it
-    kReplicaDiffers,        // some nodes make other rows of a command than the rest
+    kLevelTooEarly,         // a command is proposed before all members can apply it
+    kReplicaDiffers,        // some nodes apply a command differently from the rest
     kNullMixUp,             // the null version stays the newest although another one is newer
-    kBypassCompliance,      // who asks to bypass governance mode gets past compliance mode too
+    kBypassCompliance,      // bypassing governance mode also bypasses compliance mode
     kExpireLocked,          // a lifecycle rule removes a version that is locked
     kLockUnread,            // a lock that is not understood counts as none
-    kMarkerLost,            // who gets the metadata from others gets no delete markers
-    kStragglerLost,         // an old master key goes although bodies still need it
+    kMarkerLost,            // a metadata transfer to a node omits delete markers
+    kStragglerLost,         // an old master key is deleted although bodies still need it
     kBodyKeyReused,         // bodies are encrypted with the same key
-    kSealLost,              // a body that is re-encoded loses the key that opens it
-    kSecretForgotten,       // an old cluster secret goes although a key is still sealed under it
-    kOldCaTrusted,          // a certificate that was good once stays so when its CA is replaced
-    kQuotaTooEarly,         // a quota is judged before the log only
-    kRevokedKeyKept,        // a node believes what it remembers of a key, however far behind it is
-    kBypassUnpermitted,     // whoever asks to bypass governance mode may
-    kReaderJoinsLate,       // a reader joins a round of confirmation that began before it came
-    kEventLostAtNewLeader,  // a new leader takes what the one before was sending as delivered
+    kSealLost,              // a re-encoded body loses its encryption key
+    kSecretForgotten,       // an old cluster secret is deleted while a key depends on it
+    kOldCaTrusted,          // a certificate stays trusted after its CA is replaced
+    kQuotaTooEarly,         // a quota is checked only before the Raft log
+    kRevokedKeyKept,        // a node trusts its copy of a key, however stale it is
+    kBypassUnpermitted,     // governance mode can be bypassed without permission
+    kReaderJoinsLate,       // a read joins a leadership check that began before it arrived
+    kEventLostAtNewLeader,  // a new leader takes events that were in flight as delivered
     kCursorAhead,           // the cursor of a webhook moves before its events have arrived
     kScanTrusted,           // a scan that ends without an error counts as whole
-    // Of consensus; found by the tests of raft/core.h.
+    // Bugs in consensus, which the tests of raft/core.h find.
     kRaftVoteLost,        // a vote is given before it is durable
-    kRaftAckBeforeSync,   // a follower answers for entries that are not durable
+    kRaftAckBeforeSync,   // a follower acknowledges entries that are not durable
     kRaftCountUnsynced,   // the leader counts its own entries before they are durable
     kRaftCommitOldTerm,   // entries of an earlier term are committed by counting
-    kRaftStaleReads,      // reads are answered without asking whether this node still leads
+    kRaftStaleReads,      // reads are served without confirming leadership
     kRaftTwoMemberships,  // a membership change begins while another is under way
     kRaftKeepConflict,    // entries that contradict the leader's stay in the log
     kRaftVoteForShorter,  // a vote for a log that lacks what this one has
     kRaftVoteUnrepaired,  // a vote while entries may be missing that this node acknowledged
-    kRaftLeadsAndHangs,   // a leader stays in office although its disk hangs
-    // Of bodies that lie on several nodes.
+    kRaftLeadsAndHangs,   // a leader does not step down although its disk hangs
+    // Bugs in bodies that are stored on several nodes.
     kAckBelowFloor,       // a body is acknowledged with no shard to spare
-    kLayoutFenceIgnored,  // a body is committed as if it lay where the layout says by now
-    kSettleUnfetched,     // the node of a slot says that it has all, before it has
-    kLastShardRemoved,    // a surplus shard goes without a look at the other shards of its blob
+    kLayoutFenceIgnored,  // a body is committed although the layout has changed
+    kSettleUnfetched,     // a node reports a slot as complete before it has all shards
+    kLastShardRemoved,    // a surplus shard is removed without checking the other shards
     kRepairUnverified,    // damaged slices count as good ones where a shard is rebuilt
-    kReadWrongSlot,       // a node answers with another slot's shard, and nobody notices
-    kParityWrong,         // parity is computed wrongly, and sealed like any other
+    kReadWrongSlot,       // a node returns another slot's shard, and nobody notices
+    kParityWrong,         // parity is computed wrongly, but gets a valid checksum
     kReplaceBeforeSync,   // a repaired shard is cached, not durable, when it takes the old one's
                           // place
-    // Of verdicts.
+    // Bugs in health reports.
     kStopIgnoresLinks,  // can-stop says yes although those that remain do not reach each other
     kWellIgnoresLinks,  // all is well although a link is missing
     kDownCounted,       // the shards of a node that is down count as there
-    // Of nodes that form a cluster by themselves.
+    // Bugs in the automatic formation of a cluster.
     kFoundsUnasked,   // a peer that does not answer counts as empty
     kServesUnformed,  // clients are served before all peers are members
-    // Of replication to another cluster.
+    // Bugs in replication to another cluster.
     kCopySkipped,      // a version counts as copied although it was never sent
-    kChangeUnsent,     // what changes while its version is on its way is not sent again
+    kChangeUnsent,     // a change made while its version is in flight is not resent
     kLocksUncompared,  // a copy counts as equal although its lock is weaker
     kCoverUnseen,      // a copy counts as equal although clients get another current version there
     kUnlockFollows,    // a lock of a replica is lifted without the consent of its site
-    // Of nodes with several disks.
+    // Bugs in nodes with several disks.
     kStaleMirror,    // a start believes the first disk that has a log
     kSealedShrinks,  // an encrypted body is compressed although nobody has chosen that
-    // Of recoveries.
+    // Bugs in recovery.
     kScrubSkipsMirror,  // the scrub leaves out a mirror of the metadata
     kHarmfulAdvice,     // a start advises a step that loses data, and does not say so
 };
@@ -121,7 +123,8 @@ inline constexpr std::array kPlantedBugs = {
     PlantedBug{Bug::kScanTrusted, "scan-trusted"},
 };
 
-// Any thread. The simulator's own definition stands in tests/simulation/hooks.cc.
+// Whether this bug is switched on. Thread-safe. The simulator's definition is in
+// tests/simulation/hooks.cc.
 bool planted(Bug bug);
 
 }  // namespace hamster::base

@@ -1,7 +1,8 @@
-// Marks a situation in which a bug once showed, so that a simulated run can prove that it still
-// gets there: each entry of tests/simulation/corpus names the points that its seed must reach. As
-// with planted.h, the link decides what a call does. Every binary but the simulator takes the empty
-// definition of reached.cc.
+// Coverage markers for the simulator. A call of reached() marks a situation in which a bug once
+// showed, so that a regression run can prove that it still gets there: each entry of
+// tests/simulation/corpus names the points that its seed must reach. As in planted.h, the
+// definition is chosen at link time. Every binary but the simulator links the empty one of
+// reached.cc.
 //
 // A call is a statement of its own, in the branch that handles the situation, and never on the path
 // of an ordinary GET or PUT. Only .cc files include this header.

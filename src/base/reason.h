@@ -1,5 +1,7 @@
-// Why an operation has failed, where a caller or an operator must tell apart errors that have the
-// same code. A reason is not stored, and its number is not sent.
+// The `Reason` of an `Error` (result.h) refines its code. It exists where a caller or an operator
+// must tell apart errors that have the same code, so that nobody has to match on the message.
+// Reasons are never stored, and their numbers are not sent to other nodes, so the list can be
+// changed freely.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +15,7 @@ enum class Reason : std::uint8_t {
     // Why a node does not start. Each of these has advice in base/advice.cc.
     kTooFewDisks,      // the missing disks could have newer metadata than those that are there
     kNoCurrentMirror,  // only the missing disks have the current metadata
-    kPathUnreadable,   // no disk has a label, and this path could have one
+    kPathUnreadable,   // no disk with a label was found, but this unreadable path could be one
     kMetadataDamaged,
     kEpochDamaged,     // the file that lists the recoveries
     kIdentityDamaged,  // hamster.format, a key, a certificate or the cluster secret

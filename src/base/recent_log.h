@@ -1,6 +1,7 @@
-// The last lines of the log, kept in memory for `hamster report`. People hand that file to
-// strangers. So the access log, the log of changes and lines for debugging are not kept, and lines
-// that may name objects lose the texts that were filled into them. Any thread.
+// Keeps the last lines of the log in memory, for the diagnostic file of `hamster report`. Operators
+// hand that file to strangers. So the access log, the log of administrative changes and debug lines
+// are not kept, and in lines that may name objects the string arguments are redacted. There is one
+// buffer for the process. Thread-safe.
 #pragma once
 
 #include <fmt/format.h>
@@ -13,12 +14,12 @@
 namespace hamster::base {
 
 inline constexpr std::size_t kRecentLogLines = 2000;
-// Stands where a text was.
+// The placeholder for a redacted argument.
 inline constexpr std::string_view kLeftOut = "(left out)";
 
-// False only for the rooms whose lines and errors are known to hold no key of an object.
+// Returns false only for the modules whose log lines and errors are known to contain no object key.
 bool may_name_objects(std::string_view room);
-// As fmt::vformat(), with kLeftOut for all but numbers.
+// Like fmt::vformat(), but replaces every argument that is not a number with kLeftOut.
 std::string format_without_texts(fmt::string_view format, fmt::format_args args);
 
 void keep_log_line(std::string line);

@@ -1,5 +1,7 @@
-// Errors are values. Expected failures return Result<T>; exceptions come only from third parties
-// and are converted where they enter.
+// Error handling for the whole project. A function that can fail returns Result<T>, which holds a
+// value or an `Error`: a code for callers, and a short message for people. The TRY macros propagate
+// errors. Hamster's own code does not use exceptions for this; those of third-party libraries are
+// converted where they enter.
 #pragma once
 
 #include <cstdint>
@@ -16,9 +18,9 @@ enum class Code : std::uint8_t {
     kInvalid,         // the input is wrong; the context says what and what to do
     kAlreadyExists,   // it exists and must not
     kPrecondition,    // a condition of the caller did not hold (If-Match and the like)
-    kConflict,        // the state changed under the caller; asking again may succeed
+    kConflict,        // the state changed under the caller; a retry may succeed
     kCorrupt,         // stored or sent bytes failed verification
-    kIo,              // the device or the operating system failed; the file is poisoned
+    kIo,              // the device or the operating system failed; stop using the file
     kNoSpace,         // the disk is full
     kUnavailable,     // not now: overloaded, stopping, no quorum
     kUnknownOutcome,  // it may or may not have happened
@@ -27,7 +29,7 @@ enum class Code : std::uint8_t {
     kTooLarge,        // a named limit was exceeded
     kUnsupported,     // from a newer version, or not implemented
     kDenied,          // not allowed
-    kContradiction,   // rows of the metadata do not fit each other: the same in every replica
+    kContradiction,   // metadata rows are inconsistent, in the same way on every replica
 };
 
 std::string_view to_string(Code code);

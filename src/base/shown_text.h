@@ -1,4 +1,6 @@
-// Writes text of users, such as object keys, into a line for people. Pure.
+// Escapes user-controlled text, such as an object key, for output to a terminal or into one line of
+// a report. Without this, such text could inject terminal control sequences, or forge a line. No
+// I/O.
 #pragma once
 
 #include <cstddef>
@@ -7,13 +9,13 @@
 
 namespace hamster::base {
 
-// Bytes of the control character at the beginning of `text`; 0: there is none. C0 and DEL; C1,
-// which is 0xC2 and a byte below 0xA0; the separators of lines and the marks that change the
-// direction of writing: U+2028 to U+202E and U+2066 to U+2069.
+// Returns the length in bytes of the control character at the start of `text`, or 0 if there is
+// none. Control characters are C0 and DEL; C1, which is 0xC2 followed by a byte below 0xA0; and the
+// line separators and bidirectional marks U+2028 to U+202E and U+2066 to U+2069.
 std::size_t control_bytes(std::string_view text);
 
-// What would steer a terminal, or break a line, becomes \n, \t or \xNN, byte by byte; a backslash
-// becomes two, so that every text can be told from every other one. `text` is UTF-8.
+// Replaces control characters with \n, \t or \xNN, byte by byte, and doubles each backslash, so
+// that different texts stay different. `text` must be UTF-8.
 std::string shown_text(std::string_view text);
 
 }  // namespace hamster::base

@@ -1,5 +1,7 @@
-// The memory of Buffers that hold exactly one slice, cut from huge pages. A direct write names each
-// run of physical memory to the disk: a slice is then one run, not 64. Any thread.
+// An allocator for the buffers that hold exactly one slice (a 256 KiB piece of a shard), which it
+// carves from 2 MiB huge pages. `Buffer` uses it automatically. A direct write passes each
+// physically contiguous run of memory to the disk separately, and a slice in a huge page is one run
+// and not 64. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -13,22 +15,23 @@ class SliceMemory {
   public:
     static constexpr std::size_t kSliceBytes = 256UL * 1024;
     static constexpr std::size_t kPageBytes = 8 * kSliceBytes;
-    // Empty pages that stay for the next body: so many, and one for each page in use.
+    // How many empty pages are kept for reuse, in addition to one for each page in use.
     static constexpr std::size_t kSparePages = 4;
 
     SliceMemory() = default;
     SliceMemory(const SliceMemory&) = delete;
     SliceMemory& operator=(const SliceMemory&) = delete;
-    ~SliceMemory();  // all was given back
+    ~SliceMemory();  // all slices must have been returned
 
-    // Null: the system has no memory.
+    // Allocates a slice. Returns null if the system is out of memory.
     std::byte* take();
     void give_back(std::byte* slice);
     [[nodiscard]] std::size_t pages();
 
   private:
     std::mutex mutex_;
-    // Pages with free slices, one bit for each. The lowest is filled first, so that others empty.
+    // The pages with free slices, with one bit per slice. The lowest page is filled first, so that
+    // the others can become empty.
     std::map<std::byte*, std::uint8_t> free_;
     std::size_t pages_ = 0;
     std::size_t empty_ = 0;  // of them

@@ -1,4 +1,6 @@
-// Small files that begin with a checksum of the rest: XXH3, 8 bytes, little endian. Pure.
+// Adds and verifies the checksum of the small state files that a node keeps, such as disk labels
+// and job bookmarks. Such a file begins with the XXH3 hash of the rest of its content, in 8
+// little-endian bytes. The functions work on strings, and do no I/O.
 #pragma once
 
 #include <array>
@@ -20,7 +22,7 @@ inline std::string with_sum(std::string_view content) {
     return std::string(as_text(sum)).append(content);
 }
 
-// nullopt: the file is damaged.
+// Verifies the checksum and returns the content, or nullopt if the file is damaged.
 inline std::optional<std::string> without_sum(std::string_view file) {
     if (file.size() < kSumOfFileBytes) return std::nullopt;
     const std::string_view content = file.substr(kSumOfFileBytes);

@@ -1,4 +1,6 @@
-// Text as editors and shells save it, turned into the one form that Hamster's parsers know. Pure.
+// Normalizes the content of text files, which editors and shells save in various encodings and with
+// various line endings, into the one form that Hamster's parsers accept: UTF-8 with LF and without
+// a byte order mark. No I/O.
 #pragma once
 
 #include <string>
@@ -8,12 +10,13 @@
 
 namespace hamster::base {
 
-// With a byte order mark or without, in either order of bytes.
+// Detects UTF-16 in either byte order, with or without a byte order mark.
 bool is_utf16(std::string_view saved);
 
-// UTF-16 becomes UTF-8, byte order marks go, and CR LF and CR become LF. Other bytes stay as they
-// are, so the result need not be valid UTF-8. No copy stays in freed memory: the text may be a key.
-// kInvalid: the context begins with "it", names the cause and quotes nothing.
+// Converts UTF-16 to UTF-8, removes byte order marks, and turns CR LF and CR into LF. Other bytes
+// are unchanged, so the result need not be valid UTF-8. Leaves no copy in freed memory, because the
+// text may be a key. Fails with kInvalid, and a context that begins with "it", names the cause and
+// quotes none of the input.
 Result<std::string> plain_text(std::string_view saved);
 
 // Without the spaces, tabs and line ends around it.

@@ -1,4 +1,5 @@
-// Finds what somebody meant to type. Pure.
+// Finds the known word that is closest to a misspelled one, by edit distance. It provides the "Did
+// you mean" suggestions for command-line arguments, configuration files and policies. No I/O.
 #pragma once
 
 #include <algorithm>
@@ -9,7 +10,8 @@
 
 namespace hamster::base {
 
-// Levenshtein distance with neighbours swapped counting as one: the typos people make.
+// Returns the Levenshtein distance, except that swapping two adjacent characters counts as one
+// edit.
 inline std::size_t typos_between(std::string_view a, std::string_view b) {
     std::vector<std::size_t> before(b.size() + 1);
     std::vector<std::size_t> last(b.size() + 1);

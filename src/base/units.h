@@ -1,4 +1,5 @@
-// Sizes, durations and counts for people. Pure.
+// Parses byte sizes as an operator types them, and formats sizes, durations and counts for messages
+// and command output. The formatted sizes and durations are rounded for reading. No I/O.
 #pragma once
 
 #include <cstdint>
