@@ -17,7 +17,7 @@ enum class ConditionKeys : std::uint32_t {
     kNoKeys = 0,
     kPrefix = 1U << 0,  // and the delimiter
     kMaxKeys = 1U << 1,
-    // a read of a missing key is also authorized as a listing of that key
+    // A read of a missing key is also authorized as a listing of that key.
     kMissingKeyPrefix = 1U << 2,
     kVersionId = 1U << 3,  // only with this group does ?versionId= affect authorization
     kExistingTags = 1U << 4,

@@ -18,7 +18,7 @@ inline constexpr std::uint64_t kMaxSkewMs = 15 * 60 * 1000;  // S3
 // Whether the request is signed in any way. Fails with InvalidArgument if it is signed in more than
 // one.
 S3Result<bool> has_signature(const RequestHead& head);
-// True when that is signature version 2.
+// Whether the request is signed with Signature Version 2.
 bool is_version_2(const RequestHead& head);
 
 // What the scope of a signature must name.

@@ -29,7 +29,7 @@ bool is_authorization_v2(std::string_view value);
 // AWSAccessKeyId, Signature, Expires.
 bool is_signature_v2_param(std::string_view name);
 
-// AccessDenied, InvalidArgument.
+// Both fail with AccessDenied or InvalidArgument if the fields are malformed.
 S3Result<ClaimV2> parse_presigned_v2(const RequestHead& head);
 S3Result<ClaimV2> parse_authorization_v2(const RequestHead& head);
 

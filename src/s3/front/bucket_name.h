@@ -1,4 +1,6 @@
-// S3's rules for bucket names ("Bucket naming rules" of the S3 User Guide). Pure.
+// Validates bucket names by S3's rules ("Bucket naming rules" of the S3 User Guide). The rules for
+// a new bucket are stricter than those for a name in a request, so that older buckets stay
+// reachable. No I/O.
 #pragma once
 
 #include <string>

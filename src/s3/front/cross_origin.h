@@ -1,5 +1,7 @@
-// Applies the CORS rules of a bucket, or else the setting cors-origins. It answers preflight
-// requests, which have no signature, and adds CORS headers to the other replies, errors included.
+// Applies the CORS rules of a bucket, or, if it has none, the cluster setting cors-origins. The
+// Session calls it to respond to preflight requests, which have no signature, and to add CORS
+// headers to all other responses, errors included. It reads the rules from the metadata; cors.h
+// matches them.
 #pragma once
 
 #include <string>

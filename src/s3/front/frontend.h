@@ -52,7 +52,7 @@ struct ServerOptions {
 };
 
 inline constexpr std::size_t kWritePiece = 256 * 1024;  // bytes
-// of an unread body, to keep the connection
+// An unread body of up to this size is discarded, so that the connection can be kept.
 inline constexpr std::uint64_t kMaxDrainBytes = 64 * 1024;
 // How much of a rejected upload is discarded behind Traefik, which holds the response back until
 // the body is sent. It exceeds the part size of common clients.

@@ -102,7 +102,7 @@ class NodeLimits {
     std::unique_ptr<Listening> begin_listening(const Identity& who);
     // Background work slows down while this is true.
     [[nodiscard]] bool is_overloaded() const;
-    // As Limiter::delays().
+    // Calls limit::Limiter::delays() under the lock.
     limit::Delays delays(bool disturbs);
     // Returns for how many seconds the node has been shedding load; 0 if it is not.
     [[nodiscard]] std::uint64_t shedding_s() const;

@@ -1,6 +1,6 @@
-// The parsed head of a request, the identity of its caller, and VerifiedRequest. A handler takes
-// only a VerifiedRequest, and only the authenticator can make one: so no handler runs before the
-// signature has been checked.
+// The types that describe a request: its parsed *head* (request line and headers), the identity of
+// its caller, and VerifiedRequest. A handler takes only a VerifiedRequest, and only the
+// authenticator can create one, so no handler runs before the signature has been checked.
 #pragma once
 
 #include <cstdint>

@@ -20,7 +20,7 @@ namespace hamster::s3::ops {
 std::string version_text(std::string_view id);
 // Returns the id that clients see.
 std::string shown_version(const proto::Version& version);
-// The same of an Answer, a Current or a FeedRecord.
+// The same for an Answer, a Current or a FeedRecord.
 template <class Row>
 std::string shown_version(const Row& row) {
     return row.origin_version().empty() ? version_text(row.version_id()) : row.origin_version();
@@ -35,7 +35,7 @@ std::string shown_version(const meta::View& view, std::string_view bucket_id, st
 std::optional<base::VersionId> parse_version_text(std::string_view text);
 // False for another store's form of id, unless the bucket has received such versions.
 bool can_be_in(const proto::Bucket& bucket, std::string_view text);
-// InvalidArgument unless that holds for ?versionId=.
+// Fails with InvalidArgument unless can_be_in() holds for ?versionId=.
 S3Result<> check_requested_version(const RequestHead& head, const proto::Bucket& bucket);
 
 // ?versionId=; nullopt when absent, InvalidArgument when it is no version id.
@@ -43,7 +43,7 @@ S3Result<std::optional<base::VersionId>> requested_version(const RequestHead& he
 
 // x-amz-version-id of what was written, unless it is the null version.
 void add_version_header(Reply& reply, std::string_view id);
-// The same of what was read: where versions are kept, or were, the null version is shown as well.
+// The same for a read. In a bucket that has or had versioning, the null version is shown too.
 void add_version_header(Reply& reply, std::string_view id, const proto::Bucket& bucket);
 void add_version_header(Reply& reply, const proto::Version& version, const proto::Bucket& bucket);
 

@@ -1,5 +1,6 @@
-// Reads the multipart/form-data (RFC 7578) of a browser upload: first the fields, into bounded
-// memory, and then the file as a stream. A short rest after the file is ignored.
+// Reads the multipart/form-data body (RFC 7578) of a browser's POST upload: first the fields, into
+// bounded memory, and then the file as a stream. The fields come first because they hold the
+// signature. A few more fields after the file are ignored.
 #pragma once
 
 #include <cstddef>

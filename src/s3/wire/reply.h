@@ -34,7 +34,7 @@ struct ReplyNotes {
     std::shared_ptr<const Reason> reason = nullptr;
 };
 
-// As `stream_length`: the body ends with the first empty piece of the stream.
+// A value for `stream_length`: the body ends with the first empty piece of the stream.
 inline constexpr std::uint64_t kUnknownLength = UINT64_MAX;
 
 struct Identity;

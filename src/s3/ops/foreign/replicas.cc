@@ -275,7 +275,7 @@ Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const Replic
     version.foreign.set_link_mark(counts ? asked->receipts().mark() : 0);
     CO_TRY(complete_from_site(*access, *asked, &version));
     const proto::Part& part = asked->part();
-    // only the MD5 ties the bytes to the signature
+    // Only the MD5 ties the bytes to the signature.
     if (part.size() > 0 && part.md5().size() != 16) {
         co_return refuse(ErrorCode::kInvalidDigest, "The message lacks the MD5 of its bytes.");
     }

@@ -1,5 +1,5 @@
-// The code that GetObject and HeadObject share, so that both answer alike. It finds the version,
-// checks the conditions, chooses the range or part, and makes the headers of the reply.
+// The code that GetObject and HeadObject share, so that both respond alike. It finds the version,
+// checks the conditions, chooses the range or part, and builds the headers of the response.
 #pragma once
 
 #include <cstddef>
