@@ -40,7 +40,7 @@ bool is_region(std::string_view text);
 
 // Text of a store, fit for a message: short, UTF-8, on one line.
 std::string one_line(std::string_view text);
-// MinIO writes the name of a key as arn:aws:kms:NAME, which is no ARN.
+// Returns the key id without MinIO's prefix: it writes arn:aws:kms:NAME, which is no ARN.
 std::string key_id_in(std::string_view text);
 // The failure for a response that is not the document `wanted`.
 std::unexpected<Failure> not_s3(std::string_view wanted);

@@ -21,6 +21,7 @@ struct Store {
     http::Origin origin = {};
     s3::SigningIdentity identity = {};
     bool is_virtual_hosted = false;  // the bucket is in the name of the host, not in the path
+    // The timeout of each step of a request.
     runtime::Micros patience = std::chrono::seconds(30);
     bool finds_region = true;        // false: another region is a Failure that names it
     std::string session_token = {};  // of temporary keys
@@ -64,7 +65,7 @@ class Client {
 
     // The store checks the body against its MD5 and its SHA-256.
     runtime::Task<Outcome<>> put(Put put, runtime::Time deadline);
-    // With its default retention, if there is one. nullopt: the bucket has no object lock.
+    // Returns the bucket's Object Lock configuration; nullopt if it has none.
     runtime::Task<Outcome<std::optional<proto::ObjectLock>>> lock_of(std::string bucket,
                                                                      runtime::Time deadline);
     // As http::Client::abort().

@@ -28,7 +28,7 @@ struct ListedVersion {
     std::string etag = {};  // without quotes
     std::uint64_t size = 0;
     std::string storage_class = {};
-    // a second site (a Hamster replica) has moved it past versions that were made later
+    // A second site (a Hamster replica) has moved it past versions that were made later.
     bool is_moved_up = false;
 };
 struct ListPosition {
