@@ -4,8 +4,8 @@
 // The caller's policies must allow the operation's admin action, evaluated on a linearizable view
 // of the metadata. Root's own key pairs need no view, so root can use a node that has no quorum.
 // Operations marked `kSocketOnly` and fields marked `kNeedsSocket` are reserved for the local
-// control socket (control.h), and are refused even for root. Runs on the control loop, the thread
-// that runs Raft.
+// control socket (admin/control.h), and are refused even for root. Runs on the control loop, the
+// thread that runs Raft.
 #pragma once
 
 #include <cstdint>

@@ -132,7 +132,7 @@ Task<Result<KeyPair>> Identities::create_user(std::string name, Giver giver,
     auto put = co_await std::move(putting);
     CO_TRY(put);
     auto pair = co_await create_key_for(std::move(user), KeyLimits(), giver, std::move(chosen));
-    if (!pair && pair.error().code == Code::kPrecondition) {  // somebody was faster with the id
+    if (!pair && pair.error().code == Code::kPrecondition) {  // another request took the id
         co_return fail(std::move(pair).error(), "the user was made, but has no key");
     }
     co_return pair;
@@ -178,7 +178,7 @@ Task<Result<KeyPair>> Identities::create_key_for(proto::User user, KeyLimits lim
         key.set_expires_ms(limits.expires_ms);
         return command;
     };
-    // Unchecked, it would replace a key of the same user.
+    // Without the check, a chosen id would replace an existing key of the same user.
     const bool needs_no_check = !chosen && iam::is_root_or_socket(giver.caller);
     auto putting = needs_no_check ? propose_sealed(make, giver) : propose_checked(make, giver);
     auto put = co_await std::move(putting);

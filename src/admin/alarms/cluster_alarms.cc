@@ -22,17 +22,19 @@ namespace {
 constexpr std::uint64_t kArrivesWithinS = 600;
 // Ten times what a busy follower lacks at any moment.
 constexpr std::uint64_t kBehindEntries = 10'000;
-// Fewer are left by writes during any change of the layout, and are restored within seconds.
+// Writes during any change of the layout leave fewer missing shards than this, and those are
+// repaired within seconds.
 constexpr std::uint64_t kManyMissingShards = 100;
 // Writes that go on during a long move can leave more, but not as much as an empty disk lacks.
 constexpr ShardBacklog kManyMissingInAMove{.shards = 10'000, .bytes = 10ULL << 30U};
 constexpr std::uint64_t kRepairStuckS = 3600;
-// A shorter leap makes locks last a little longer, which is no reason for an alarm.
+// A shorter jump of the clocks makes object locks last a little longer, which is no reason for an
+// alarm.
 constexpr std::uint64_t kLeapAlarmS = 24ULL * 3600;
 constexpr std::size_t kHeldBucketsInText = 5;
 // A receiver may be restarted in this time.
 constexpr std::uint64_t kTargetFailingS = 600;
-// At an even pace, as much time is left as has passed.
+// At a steady rate of writes, as much time is then left until records are dropped as has passed.
 constexpr std::uint64_t kNearlyLosesPercent = 50;
 constexpr std::uint64_t kTargetLossAlarmS = 24ULL * 3600;
 // A burst of writes is caught up sooner.
@@ -183,8 +185,8 @@ void raise_for_layout(const LeaderView& cluster, const LayoutStatus& layout, Ala
     }
 }
 
-// For the time of a move. Shards on their way are not among the missing ones, but those that a
-// write has left out are.
+// Detects real loss during a move. Shards in transit do not count as missing, but those that a
+// write has skipped do.
 bool has_lost_shards(const MemberStatus& member) {
     const RepairStatus repair = member.repair.value_or(RepairStatus{});
     const bool can_be_of_writes = repair.missing.shards < kManyMissingInAMove.shards &&

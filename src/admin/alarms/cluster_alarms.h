@@ -1,7 +1,7 @@
 // The rules for alarms about the cluster as a whole, which no node can derive from its own state:
 // which members are down or lag behind, how many failures the objects still survive, and problems
 // that are recorded in the metadata. The input is the status as the Raft leader sees it
-// (ops/cluster_status.h). Used by alarm_watch.h and assessment.h. No I/O.
+// (ops/cluster_status.h). Used by admin/alarms/alarm_watch.h and assessment.h. No I/O.
 #pragma once
 
 #include <string>

@@ -1,7 +1,7 @@
 // An in-memory time series store for the main metrics of one node, so that the last day can be
 // shown without Prometheus. It has two ring buffers of fixed size: one point per 5 s for the last
-// 15 minutes, and one per minute for the last day. recorder.h fills it. It is lost at a restart. No
-// I/O.
+// 15 minutes, and one per minute for the last day. admin/metrics/recorder.h fills it. It is lost at
+// a restart. No I/O.
 #pragma once
 
 #include <array>

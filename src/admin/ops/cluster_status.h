@@ -40,7 +40,7 @@ struct RepairStatus {
     std::uint64_t seconds_left = 0;
     std::uint32_t scrub_percent = 0;
     std::uint64_t scrub_passes = 0;
-    std::uint32_t unchecked_percent = 0;  // of its shards, not verified since its start
+    std::uint32_t unchecked_percent = 0;  // of its shards, not checked for presence since start
     Fields fields() {
         return {{"missing", &missing},
                 {"moving", &moving},

@@ -175,7 +175,7 @@ Task<Result<Optimizing>> optimize(ClusterCall* node, OptimizeRequest request) {
 }
 
 Task<Result<NewProfile>> set_profile(ClusterCall* node, ProfileRequest request) {
-    // With it, `optimize` takes the redundancy from all objects.
+    // With a profile without parity, `optimize` would remove the redundancy of all objects.
     const auto wanted = placement::parse_profile(request.profile);
     if (request.caller != nullptr && wanted && wanted->m == 0) {
         co_return std::unexpected(needs_socket("a profile without parity"));

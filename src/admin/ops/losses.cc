@@ -59,7 +59,8 @@ void add_events(const meta::View& view, const proto::Loss& loss, LossPage* page)
 }  // namespace
 
 Task<Result<LossPage>> list_losses(RepairCall* node, LossesRequest request) {
-    // The record follows a report, which has brought this replica up to date if there is a leader.
+    // A local view is enough: clients request this list after a report, which has brought this
+    // replica up to date if there is a leader.
     const meta::View view = node->metadata->here();
     std::optional<base::BucketId> id;
     if (request.bucket) {

@@ -73,7 +73,7 @@ Result<MasterKeyList> master_keys_in(const meta::View& view, const keys::KeyRing
     return out;
 }
 
-// A node that is down is not asked: it says what it lacks when it is back.
+// Nodes that are down are not checked: they report the keys that they lack when they return.
 Task<Result<void>> judge_nodes(cluster::Cluster* cluster, const keys::KeyRing* ring) {
     if (ring->wrapper() == nullptr) co_return Result<void>{};
     auto asked = co_await cluster->keeper().status();
@@ -97,7 +97,8 @@ Task<Result<void>> judge_nodes(cluster::Cluster* cluster, const keys::KeyRing* r
     co_return Result<void>{};
 }
 
-// Any node may be the one that seals the bodies again. What this node lacks, its ring says.
+// Any node may be the one that re-wraps the objects' keys, so all must be able to decrypt the old
+// versions. This node's own key ring reports what it lacks.
 Task<Result<void>> judge_old_versions(KeysCall* node, std::string name) {
     const LockedElsewhere elsewhere = co_await locked_elsewhere(node->cluster);
     const meta::View view = node->metadata->here();

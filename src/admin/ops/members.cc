@@ -79,7 +79,7 @@ Task<Result<StopVerdict>> can_stop_node(ClusterCall* node, StopRequest request) 
                        R"(send a JSON object with one of "node", "host" and "zone")");
     }
     if (request.node) {
-        // A known member gets its answer without a quorum, too.
+        // A member that this node already knows is resolved without a quorum.
         auto found = member_named(*node->cluster, *request.node);
         if (!found) found = co_await find_member(node, *request.node);
         CO_TRY_ASSIGN(const base::NodeId id, found);

@@ -119,7 +119,8 @@ Result<proto::Website> wanted_site(proto::Website site, const PublishRequest& re
     return site;
 }
 
-// Also under conditions that keep the policy from counting as public.
+// True if a statement allows anonymous callers, even under conditions that keep the policy from
+// counting as public.
 bool allows_without_key(const access::Policy& policy) {
     return std::ranges::any_of(policy.statements, [](const access::Statement& one) {
         return one.effect == access::Effect::kAllow &&
@@ -128,8 +129,9 @@ bool allows_without_key(const access::Policy& policy) {
     });
 }
 
-// One public statement makes the block refuse all callers without a key. That ends with the block,
-// and also with the statement.
+// While the policy has one public statement, Block Public Access refuses all anonymous callers.
+// Removing the block or that statement could therefore activate other grants, which this checks
+// for.
 Result<void> check_wakes_nothing(const Bucket& bucket, const transfer::PublicObjects& policy) {
     if (!bucket.is_restricted() || !policy.has_it || access::is_public(policy.others)) return {};
     if (bucket.heeds_public_acls()) {
@@ -298,7 +300,7 @@ Result<Publication> outcome_of(const NodeFacts& node, const meta::View& view, co
                                            &access::Statement::effect) > 0;
     if (out.is_public && denies) {
         out.notes.emplace_back("What the policy denies stays denied.");
-    } else if (out.is_public) {  // so it is no secret whether a key exists
+    } else if (out.is_public) {  // the bucket is public, so it is no secret whether a key exists
         TRY(note_documents(view, bucket, &out));
     }
     if (out.is_website) add_addresses(node, &out);

@@ -110,7 +110,7 @@ std::string damage_of_stores(const Backend& node) {
     return {};
 }
 
-// No alarm: a site may stay alone on purpose, and nothing would end it.
+// This is a note and no alarm: a site may stay unpaired on purpose, and the alarm would never end.
 void note_lone_promoted_site(const meta::View& view, std::vector<std::string>* notes) {
     const proto::Site site = meta::site_of(view).value_or(proto::Site());
     if (site.role() != proto::Site::ALONE || !site.was_first() || site.generation() == 0) return;
@@ -119,7 +119,8 @@ void note_lone_promoted_site(const meta::View& view, std::vector<std::string>* n
         "pair URL` makes one");
 }
 
-// No alarm: all people of a provider may be meant to have the role. Not for a loop.
+// This is a note and no alarm: everybody at a provider may be meant to have the role. Do not call
+// it on an event loop.
 Result<std::vector<std::string>> notes_on_open_roles(const meta::View& view) {
     std::vector<std::string> notes;
     TRY_ASSIGN(const auto providers, view.entities(proto::Entity::PROVIDER));

@@ -64,7 +64,7 @@ struct NearlyFullQuota {
 };
 
 // Present if the node runs from a copy of a data directory, until the operator confirms the move
-// (copies.h).
+// (admin/ops/copies.h).
 struct CopyStatus {
     bool isolated = false;
     std::vector<std::string> held_back{};  // what it would send, for people
@@ -78,7 +78,7 @@ struct SecondSender {
     Fields fields() { return {{"is_this_store", &is_this_store}, {"peer", &peer}}; }
 };
 
-// A diverged copy of the metadata that a member has found (ops/history.h).
+// A diverged copy of the metadata that a member has found (admin/ops/history.h).
 struct HistoryNotice {
     std::string node{};
     std::string path{};

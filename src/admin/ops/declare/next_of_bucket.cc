@@ -244,7 +244,8 @@ class BucketGoal {
         return {};
     }
 
-    // A file may name both, as that of a store which was closed later.
+    // A file may have both a public setting and Block Public Access, as does the export of a store
+    // that was closed to the public later.
     Outcome<> check_public(const BucketSetting& setting, bool changes) {
         if (setting.has_policy()) {
             const auto policy =
@@ -275,7 +276,7 @@ class BucketGoal {
         return {};
     }
 
-    // `public` changes only the policy, but reads as if it said all.
+    // The field `public` changes only the policy, but a reader would take it to cover the ACLs too.
     Outcome<> check_acl_is_private() {
         const BucketSetting& block = setting_in(goal_, BucketSetting::kPublicAccess);
         const auto ownership = setting_in(goal_, BucketSetting::kOwnership).ownership().rule();
@@ -313,7 +314,8 @@ class BucketGoal {
         return {};
     }
 
-    // With all that the command takes: no object gets in before the bucket encrypts.
+    // The command carries every setting that it can, so that no object is stored before the bucket
+    // encrypts.
     [[nodiscard]] proto::Command creation() const {
         proto::Command command;
         proto::CreateBucket& create = *command.mutable_create_bucket();

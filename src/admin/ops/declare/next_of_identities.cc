@@ -81,7 +81,7 @@ Outcome<> resolve_holdings(Attempt& at, const DeclaredEntity& wanted, const Enti
     return {};
 }
 
-// A file that names the rights of a group does not mean to let its members in again.
+// A file that lists the policies of a disabled group is not meant to enable its members again.
 void keep_disabled(Attempt& at, const Entity& old, Entity* next) {
     const int place = iam::place_of(old.inline_policies(), access::kDisablingPolicy);
     if (place < 0 || iam::place_of(next->inline_policies(), access::kDisablingPolicy) >= 0) return;
@@ -165,7 +165,7 @@ Outcome<> complete_provider(Attempt& at, const DeclaredEntity& wanted, const Ent
     }
     if (next->is_approved() && !old.is_approved()) {
         if (!iam::is_root_or_socket(at.caller)) return wrong("only root can approve a provider");
-        // Nor is a client approved that somebody else has put there unseen.
+        // The approval must not cover a client that somebody else has configured there unnoticed.
         next->clear_sign_in();
         if (!wanted.named.contains(Entity::kTokenRulesFieldNumber)) next->clear_token_rules();
     }
@@ -199,12 +199,13 @@ Outcome<proto::DescribedEntity> described_entity(const meta::View& view, Entity 
     return out;
 }
 
-// Whichever of the two comes last opens the role.
+// A role opens to everybody at a provider through its trust policy together with the provider's
+// approval. Either change can come last, so both are checked.
 Outcome<> check_stays_closed(Attempt& at, const Entity& old, const Entity& next) {
     std::vector<std::string> open;
     if (next.is_approved() && !old.is_approved()) {
         TRY_ASSIGN(open, iam::roles_open_to(at.view, next));
-        // The file's own roles have been judged by their lines.
+        // The roles that the file declares have been checked at their own lines.
         std::erase_if(open, [&at](const std::string& role) {
             return at.survey->own_policies.contains("role " + role);
         });

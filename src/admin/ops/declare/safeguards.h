@@ -1,6 +1,6 @@
-// Detects changes to a bucket that S3 allows but that put stored data at risk: a weaker default
-// retention, and lifecycle rules that delete more. `hamster apply` (apply.h) uses these checks so
-// that an edit of a declaration file cannot make such a change unnoticed. No I/O.
+// Detects changes to a bucket that S3 allows but that put stored data at risk. `hamster apply`
+// (apply.h) refuses a weaker default retention, and needs -force for a lifecycle rule that deletes
+// more of an existing bucket. So an edit of a declaration file cannot do either unnoticed. No I/O.
 #pragma once
 
 #include "proto/records.pb.h"

@@ -60,7 +60,8 @@ Task<std::optional<FreePath>> look_if_free(runtime::Drives* drives, const TakenP
     drive.guard(kFreePathHangsAfter);
     const runtime::Device& device = drive.device();
     const bool is_known = taken->known.contains(path);
-    // That is how an empty mount point looks.
+    // A mount point on which nothing is mounted lies on the system's device, or on that of another
+    // disk.
     const bool is_shared = device.is_system || taken->devices.contains(device.name);
     if (is_shared && !(is_known && taken->shares_devices)) co_return std::nullopt;
     auto names = co_await drive.disk().list("");

@@ -27,7 +27,8 @@ namespace {
 using FeedOrder = meta::FeedWalk::Order;
 
 constexpr auto kLookForEventsEvery = std::chrono::milliseconds(100);
-// Others are answered at once, so that readers leave connections for health checks and commands.
+// Further readers get their response at once, so that long polls leave connections for health
+// checks and commands.
 constexpr std::size_t kMaxWaitingReaders = kMaxConnections / 4;
 static_assert(std::chrono::seconds(kMaxEventWaitSeconds) < kConnectionDeadline);
 

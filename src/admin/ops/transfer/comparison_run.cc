@@ -37,7 +37,7 @@ runtime::Task<void> ComparisonRun::note(const transfer::ComparedPage* page,
     const bool may_differ = meta::is_in_doubt(metadata->here(), link_) ||
                             transfer::may_be_covered(metadata->here(), link_);
     for (std::size_t at = 0; const transfer::Difference& one : page->differences) {
-        // Whether it will be covered is not known yet.
+        // It is not known yet whether another version will shadow this pending one at the remote.
         if (may_differ && one.kind == transfer::Difference::Kind::kOwed)
             counts_.set_is_whole(false);
         if (answer->differences.at(at++).tone != "danger") continue;

@@ -367,7 +367,7 @@ Task<Result<void>> renew_keys_of_import(TransferCall* node, proto::Import job, p
     co_return fail(Code::kConflict, answer->detail());
 }
 
-// A store does not say who it is, so this is no proof.
+// A heuristic, because an S3 store does not identify itself.
 Task<bool> source_looks_like_this_cluster(TransferCall* node, proto::Remote source) {
     const auto earlier = meta::imports(node->metadata->here(), meta::kKeptImports);
     if (!earlier) co_return false;

@@ -291,7 +291,8 @@ Task<Result<proto::Command>> plan_giving_up(TransferCall* node, proto::Link link
         });
 }
 
-// A version that is tried again meanwhile gets another ticket, and the command then misses it.
+// Retries, because a version that is retried meanwhile gets another ticket, and the command then
+// misses it.
 Task<Result<void>> give_up_failed(TransferCall* node, proto::Link link,
                                   std::optional<std::string> key) {
     constexpr int kAttempts = 3;
@@ -377,7 +378,7 @@ Task<Result<void>> set_replicas(UsersCall* node, const ReplicasRequest* request,
     co_return Result<void>();
 }
 
-// Apply refuses it too, but by then a user may have been made.
+// The state machine refuses this too, but by then a user may have been created.
 Result<void> check_site_takes_replicas(const meta::View& view, const proto::Bucket& bucket) {
     TRY_ASSIGN(const proto::Site site, meta::site_of(view));
     if (meta::has_stepped_down(site)) {
