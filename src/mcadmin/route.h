@@ -1,6 +1,6 @@
 // The routing table for the part of MinIO's admin API (`mc admin`) that Hamster serves. It maps an
 // HTTP method and a path to a handler. Each subject (identities, quotas, server, webhooks) defines
-// its routes in its own file, and door.h looks requests up here.
+// its routes in its own file, and mcadmin/door.h looks requests up here.
 #pragma once
 
 #include <span>

@@ -1,7 +1,7 @@
 // Implements MinIO's service accounts (`mc admin user svcacct` and `mc admin accesskey`). In
 // Hamster they are all long-term access keys of a user, except the one whose id is the user's name.
 // Each function authorizes one request and plans its command or its response in the `Scene`
-// (scene.h). An empty user name means the caller.
+// (mcadmin/people/scene.h). An empty user name means the caller.
 #pragma once
 
 #include "mcadmin/people/requests.h"

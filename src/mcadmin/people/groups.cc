@@ -83,7 +83,8 @@ Outcome<> update_members(Scene& scene, std::string_view body) {
     }
     scene.has_more = scene.step < wish.members.size();
     if (scene.step == 0) return prepare_members(scene, group, wish);
-    // The caller comes last: its step may cost it the right to go on.
+    // The caller's own membership changes last, because that step may take away its right to
+    // continue.
     const auto own = std::ranges::find(wish.members, scene.query->identity().name);
     if (own != wish.members.end()) std::swap(*own, wish.members.back());
     const std::string& name = wish.members.at(scene.step - 1);

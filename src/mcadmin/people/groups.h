@@ -1,7 +1,7 @@
 // Implements `mc admin group` on Hamster's IAM groups. In MinIO, the members of a disabled group
 // may do nothing at all. IAM has no such state, so a disabled group gets an inline policy that
-// denies everything. The functions that take a `Scene` (scene.h) authorize one request and plan its
-// command or its response there.
+// denies everything. The functions that take a `Scene` (mcadmin/people/scene.h) authorize one
+// request and plan its command or its response there.
 #pragma once
 
 #include "access/disabled_group.h"

@@ -1,6 +1,7 @@
 // Implements the `mc admin policy` requests that attach policies to users and groups, detach them,
 // and list who has which policy. It also has the helpers with which the responses about users and
-// groups show their policies. Requests are authorized and planned in a `Scene` (scene.h).
+// groups show their policies. Requests are authorized and planned in a `Scene`
+// (mcadmin/people/scene.h).
 #pragma once
 
 #include "mcadmin/people/requests.h"

@@ -1,7 +1,7 @@
 // Plans the commands that create and change long-term access keys for `mc admin`, for MinIO's users
 // and its service accounts alike. All rules against privilege escalation by a restricted key are
 // here: a key with a policy or an expiry cannot give its own user a less restricted key. The
-// functions write their command into the `Scene` (scene.h).
+// functions write their command into the `Scene` (mcadmin/people/scene.h).
 #pragma once
 
 #include "mcadmin/people/requests.h"

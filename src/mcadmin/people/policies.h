@@ -1,7 +1,7 @@
 // Implements the `mc admin policy` requests that create, remove, show and list policies. MinIO's
 // "canned policies" are Hamster's managed IAM policies; this file translates their names and
-// documents. Requests are authorized and planned in a `Scene` (scene.h). Attaching policies is in
-// holdings.h.
+// documents. Requests are authorized and planned in a `Scene` (mcadmin/people/scene.h). Attaching
+// policies is in mcadmin/people/holdings.h.
 #pragma once
 
 #include "mcadmin/people/requests.h"

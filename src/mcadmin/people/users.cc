@@ -14,7 +14,8 @@ Outcome<> check_is_another(const Scene& scene, const Entity& user) {
     return iam::refuse(kInvalidArgument, "You cannot disable or remove your own user.");
 }
 
-// IAM has no such state, so no right in IAM undoes what an operator has switched.
+// IAM has no disabled users, so only the admin actions count: no IAM permission can undo what an
+// operator has switched.
 Outcome<> may_switch(const Scene& scene, const Entity& user, bool off) {
     TRY(scene.require({{off ? "admin:DisableUser" : "admin:EnableUser"}}));
     return off ? check_is_another(scene, user) : Outcome<>();

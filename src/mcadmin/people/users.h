@@ -1,6 +1,6 @@
 // Implements `mc admin user`. In MinIO a user's name is also its access key, so each MinIO user is
 // a Hamster user with one key whose id is the user's name. Each function authorizes one request and
-// plans its command or its response in the `Scene` (scene.h).
+// plans its command or its response in the `Scene` (mcadmin/people/scene.h).
 #pragma once
 
 #include "mcadmin/people/requests.h"
