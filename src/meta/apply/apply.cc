@@ -225,8 +225,8 @@ Answered dispatch(Txn& txn, const Command& command) {
     return refuse(Answer::UNKNOWN_COMMAND, "this version does not know the command");
 }
 
-// Whoever makes a command asks for its level first. One that is used too early is what a replica of
-// an older release stops at.
+// Whoever builds a command checks the cluster's format level first. A command that is used too
+// early would stop a replica that runs an older release.
 Answered dispatch_at_level(Txn& txn, const Command& command) {
     if (command.level() > kFirstLevel) {
         TRY_ASSIGN(const std::uint32_t level, load_level(txn));
@@ -249,8 +249,8 @@ Answered dispatch_at_level(Txn& txn, const Command& command) {
     return answer;
 }
 
-// Answers are kept for kRequestMemoryMs in slices: one range deletion per slice, because a queue
-// drained row by row would make every later seek step over its tombstones.
+// Results are cached for kRequestMemoryMs, and dropped with one range deletion for each time span.
+// A queue drained row by row would make every later seek step over its tombstones.
 void forget_requests(Txn& txn, proto::Applied& state) {
     if (txn.stamp_ms() < kRequestMemoryMs) return;
     const std::uint64_t bound = txn.stamp_ms() - kRequestMemoryMs;
@@ -259,7 +259,7 @@ void forget_requests(Txn& txn, proto::Applied& state) {
     state.set_requests_from_ms(bound);
 }
 
-// A refusal that is not remembered: the request id itself is no good.
+// Refuses an invalid request id. This refusal is not cached.
 std::optional<Answer> judge_request(const Txn& txn, const Command& command) {
     if (!is_known(command)) {
         return refuse(Answer::UNKNOWN_COMMAND, "this version does not know the command");
@@ -277,7 +277,7 @@ std::optional<Answer> judge_request(const Txn& txn, const Command& command) {
     return std::nullopt;
 }
 
-// Rows that do not fit each other are the same in every replica, and so is this refusal.
+// Inconsistent rows are the same in every replica, and so is this refusal.
 Answered refuse_contradiction(Txn& txn, Answered answer) {
     if (answer || answer.error().code != Code::kContradiction) return answer;
     txn.note(answer.error());
@@ -309,7 +309,7 @@ bool changes_object(const Command& command) {
            command.has_follow_foreign();
 }
 
-// It never goes back, and begins where cluster time is.
+// Lock time never goes back, and starts at cluster time.
 std::uint64_t lock_time_after(const proto::Applied& state, const Command& command,
                               std::uint64_t stamp_ms) {
     const std::uint64_t before = state.lock_ms() == 0 ? state.stamp_ms() : state.lock_ms();
@@ -340,7 +340,8 @@ void count_contradictions(Txn& txn, const EntryMark& mark, proto::Applied& state
     txn.put(system_row("contradiction"), last);
 }
 
-// Where an older release went on without the sum, it begins anew with what changes from here on.
+// If an older release applied entries without the checksum, it starts again with the changes from
+// here on.
 Result<void> sum_up(const Txn& txn, const EntryMark& mark, proto::Applied& state) {
     if (!txn.keeps_sum()) return {};
     TRY_ASSIGN(const std::uint64_t change, txn.change_of_sum());
@@ -352,7 +353,7 @@ Result<void> sum_up(const Txn& txn, const EntryMark& mark, proto::Applied& state
     return {};
 }
 
-// Everything an entry changes goes with the note that it is applied.
+// The changes of an entry are committed atomically with the applied index.
 Result<void> commit(Txn& txn, const EntryMark& mark, proto::Applied state) {
     HAMSTER_ASSERT(mark.index.value == state.index() + 1, mark.index.value, state.index());
     TRY(sum_up(txn, mark, state));
@@ -381,8 +382,8 @@ Result<Answer> apply_unreadable(Staging& staging, const EntryMark& mark) {
     return refuse(Answer::CONTRADICTION, what);
 }
 
-// Notes who takes part from this entry on, and what a recovery means for the others. Releases
-// before 0.7.0 removed them: their entries name these as `lost`.
+// Records the membership from this entry on, and what a recovery means for the other members.
+// Releases before 0.7.0 removed them: their entries name these as `lost`.
 Result<Answer> apply_membership(Staging& staging, const EntryMark& mark,
                                 const proto::Entry& entry) {
     proto::Membership members;
@@ -413,8 +414,9 @@ Result<Answer> apply_membership(Staging& staging, const EntryMark& mark,
     return Answer{};
 }
 
-// A RaiseLevel that misses a member is refused in the same way by every release. That member has
-// joined after the promises, perhaps with an older release, and must be able to go on.
+// A RaiseLevel that misses a member is refused in the same way by every release. That member joined
+// after the others had promised the new level, perhaps with an older release, and must be able to
+// continue.
 Result<std::uint32_t> level_to_apply(Staging& staging, const Command& command,
                                      const EntryMark& mark) {
     if (command.raise_level().level() <= staging.level()) return command.level();
@@ -423,8 +425,8 @@ Result<std::uint32_t> level_to_apply(Staging& staging, const Command& command,
     return have_all ? command.raise_level().level() : command.level();
 }
 
-// A command or field of a later release would be skipped, and this replica would differ from then
-// on. Before it comes RaiseLevel, which says who knows it.
+// A command or field of a later release would be skipped, and this replica would diverge. A
+// RaiseLevel precedes it, and says which release knows it.
 Result<void> check_known(Staging& staging, const Command& command, const EntryMark& mark) {
     TRY_ASSIGN(const std::uint32_t needed, level_to_apply(staging, command, mark));
     const bool has_unknown_body =

@@ -42,7 +42,8 @@ Result<std::optional<std::string>> row_of_entity(const Txn& txn, std::string_vie
     return row;
 }
 
-// The sessions of a rule hold its count, so they stay ended if the rule comes back.
+// Each session of a token rule stores the rule's count, so it stays ended if the rule is added
+// again.
 void count_ended_rules(const proto::Entity& old, proto::Entity* next) {
     *next->mutable_rule_stops() = old.rule_stops();
     if (!old.is_approved()) return;
@@ -83,7 +84,8 @@ Answered put_entity(Txn& txn, const proto::Entity& entity) {
     if (const proto::SignIn& sign_in = entity.sign_in(); !sign_in.sealed_secret().empty()) {
         if (entity.kind() != proto::Entity::PROVIDER)
             return refuse(Answer::INVALID_REQUEST, "malformed entity");
-        // One under the secret before may stay as long as the rotation has not passed its row.
+        // A value under the previous cluster secret may stay until the rotation has reached its
+        // row.
         TRY_ASSIGN(const std::uint32_t secret, present_secret(txn));
         TRY_ASSIGN(const auto old, txn.load<proto::Entity>(row));
         const bool stays = old && old->sign_in().sealed_secret() == sign_in.sealed_secret() &&
@@ -97,7 +99,7 @@ Answered put_entity(Txn& txn, const proto::Entity& entity) {
     return next_access_revision(txn);
 }
 
-// A refusal of the key takes the user back, too.
+// If the key is refused, the user is not created either.
 Answered put_user_with_key(Txn& txn, const proto::Entity& user, const proto::PutCredential& put) {
     const auto id = UserId::from_bytes(user.id());
     if (!id || user.kind() != proto::Entity::USER || put.credential().user_id() != user.id()) {
@@ -235,7 +237,8 @@ Answered apply_end_session(Txn& txn, const proto::EndSession& command) {
     return Answer{};
 }
 
-// No revision moves: nothing is planned from a use, and no cache holds one.
+// The access revision does not advance: no change is planned from a last use, and no cache holds
+// one.
 Answered apply_note_key_uses(Txn& txn, const proto::NoteKeyUses& command) {
     for (const proto::NoteKeyUses::Use& use : command.uses()) {
         const std::string row = credential_row(use.access_key_id());

@@ -33,7 +33,8 @@ void note_buckets(Txn& txn, const UserId& owner, std::uint64_t count) {
     txn.put(buckets_owned_row(owner), std::move(value));
 }
 
-// False: the owner has too many. The note saves a look at all of them, but never refuses one.
+// Returns false if the owner has too many buckets. The stored count saves a scan, but never causes
+// a refusal by itself.
 Result<bool> count_new_bucket(Txn& txn, const UserId& owner, std::uint32_t level) {
     TRY_ASSIGN(std::uint64_t count, noted_buckets(txn, owner));
     if (count == 0 || count >= kMaxBucketsPerUser) {
@@ -46,7 +47,8 @@ Result<bool> count_new_bucket(Txn& txn, const UserId& owner, std::uint32_t level
     return true;
 }
 
-// Replicas of older releases do not look at the level for a new bucket, and meet no contradiction.
+// Older releases do not read the format level here, so an unreadable one must not refuse the
+// command.
 Result<std::uint32_t> level_for_new_bucket(const Txn& txn) {
     auto level = load_level(txn);
     if (!level && level.error().code == Code::kContradiction) return kFirstLevel;
@@ -200,8 +202,8 @@ Answered apply_delete_bucket(Txn& txn, const proto::DeleteBucket& command) {
     const bool is_its_name = bucket && bucket->bucket_id() == id->view();
     const auto owner = is_its_name ? UserId::from_bytes(bucket->owner()) : std::nullopt;
     if (!owner) return Txn::contradiction(bucket_row(*name));
-    // A wrong count must not cost a locked version. Older releases know no such buckets, and would
-    // answer otherwise.
+    // A wrong counter must not cause the loss of a locked version. Older releases know no such
+    // buckets, and would decide otherwise.
     if (counters->versioning() != proto::VERSIONING_NEVER ||
         bucket->versioning() != proto::VERSIONING_NEVER) {
         const std::string versions = versions_of_bucket(*id);

@@ -19,7 +19,7 @@ using Answer = proto::Answer;
 
 constexpr std::size_t kMaxKinds = 64;  // more than S3 has
 
-// Who writes to the bucket must know that there are rules.
+// Writers to the bucket must know that it has lifecycle rules.
 Answered follow_lifecycle(Txn& txn, const BucketId& id, const proto::PutBucketSetting& command) {
     if (command.has_setting() && !is_valid(command.setting().lifecycle())) {
         return refuse(Answer::INVALID_REQUEST, "malformed lifecycle rules");
@@ -53,7 +53,7 @@ Answered follow_access(Txn& txn, const BucketId& id, const proto::PutBucketSetti
     return Answer{};
 }
 
-// Who stores a body finds the mode in the bucket's row.
+// Writers of bodies find the mode in the bucket's row.
 Answered follow_compression(Txn& txn, const BucketId& id, const proto::PutBucketSetting& command) {
     const proto::Compression& wanted = command.setting().compression();
     if (!proto::Compression::Mode_IsValid(wanted.mode())) {

@@ -25,8 +25,8 @@ bool has_expired(const Txn& txn, const proto::JoinToken& token) {
     return token.expires_ms() <= txn.stamp_ms();
 }
 
-// Forgets tokens so that there is room for one more. Not sooner: who comes late is told that the
-// token has expired, which says more than that nobody knows it. False: no room.
+// Drops tokens until there is space for one more; returns false if there is none. They are not
+// dropped sooner, so that a late node is told that its token has expired, not that it is unknown.
 Result<bool> make_room_for_token(Txn& txn) {
     const std::string all = table_prefix(Table::kToken);
     TRY_ASSIGN(const auto rows, txn.scan(all, after_prefix(all), kMaxTokens));
@@ -51,9 +51,9 @@ Result<bool> make_room_for_token(Txn& txn) {
 
 constexpr std::uint32_t kRepeatsJoinWithNewTokenFrom = 7;  // level
 
-// The node is a member already. Its own repetition is answered like the first time, whatever has
-// become of the token since; whoever else asks under its id is refused. It may come with a new
-// token: the first one is worth nothing once the CA has been replaced.
+// The node is a member already. Its own retry gets the same result as the first time, whatever has
+// become of the token since; anybody else who uses its id is refused. It may come with a new token,
+// because the first one is useless once the CA has been replaced.
 Answered readmit(Txn& txn, proto::Node member, proto::JoinToken token,
                  const proto::AdmitNode& command) {
     const bool is_other_token = member.token_id() != command.token_id();
@@ -136,8 +136,8 @@ Answered apply_put_token(Txn& txn, const proto::PutToken& command) {
     return Answer{};
 }
 
-// Who does not know the secret learns nothing, not even whether there is such a token: so that is
-// judged first. The hash is of 256 random bits: to compare it byte by byte gives nothing away.
+// The secret is checked first, so a caller without it does not even learn whether the token exists.
+// The hash is of 256 random bits, so a comparison that is not constant-time reveals nothing.
 Answered apply_admit_node(Txn& txn, const proto::AdmitNode& command) {
     constexpr const char* kNoSuchToken = "the cluster does not know this token: mint a new one";
     const auto token_id = TokenId::from_bytes(command.token_id());

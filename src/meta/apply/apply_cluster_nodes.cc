@@ -48,8 +48,8 @@ Result<Refusal> judge_replaces(const std::vector<Txn::Row>& rows, const proto::N
     return refuse(Answer::INVALID_REQUEST, "the node that is to be replaced is no member");
 }
 
-// What keeps a member that stays from going: somebody must take what lies on those that leave, and
-// the chosen profile needs its number of disks.
+// Checks that a member may be drained: some node must take the data of those that leave, and the
+// chosen profile needs its number of disks.
 Result<Refusal> judge_going(const Txn& txn, const proto::Node& member) {
     if (member.leaving()) return std::nullopt;
     TRY_ASSIGN(const auto all, load_members(txn));

@@ -32,7 +32,7 @@ std::uint64_t hash_of_list(const proto::CompleteUpload& command) {
     return base::xxh3_64(base::as_bytes(list));
 }
 
-// The upload is not there: it may be that this very Complete ended it.
+// The upload does not exist. This may be a retry of the CompleteUpload that ended it.
 Answered answer_again(const Txn& txn, const UploadId& id, const proto::CompleteUpload& command) {
     TRY_ASSIGN(const auto ended, txn.load<proto::FinishedUpload>(finished_upload_row(id)));
     if (ended && !ended->aborted() && ended->bucket_id() == command.bucket_id() &&
@@ -85,7 +85,7 @@ Refusal choose_parts(const proto::CompleteUpload& command, const std::vector<pro
     return std::nullopt;
 }
 
-// Computes the checksum of the whole and holds the client's claim against it.
+// Computes the checksum of the whole object, and compares the client's with it.
 Refusal judge_checksum(const proto::CompleteUpload& command, const proto::Upload& upload,
                        const std::vector<proto::Part>& chosen, proto::Version& version) {
     const proto::Checksum& claimed = command.checksum();

@@ -53,8 +53,8 @@ VersionId last_until(std::uint64_t ms) {
     return *VersionId::from_bytes(bytes);
 }
 
-// Since when the version below it is not the newest. A sender of replicas chooses their dates, so
-// those alone must not end anything.
+// Returns since when the version below this one is noncurrent. The sender of replicas chooses their
+// dates, so those alone must not expire anything.
 std::uint64_t covers_since_ms(const Txn& txn, const proto::Version& version) {
     return txn.dates().date_of(std::max(made_stamp_of(version), version.arrived_ms()));
 }
@@ -73,7 +73,8 @@ void name_rule(Txn& txn, const Expiry& expiry) {
     if (txn.has_records()) txn.last_record().set_subject(expiry.rule->id());
 }
 
-// Replicas of older releases do not look at the level here, and meet no contradiction.
+// Older releases do not read the format level here, so an unreadable one must not refuse the
+// command.
 Result<bool> marks_expired(const Txn& txn) {
     const auto level = load_level(txn);
     if (!level && level.error().code != Code::kContradiction) return std::unexpected(level.error());
@@ -104,7 +105,7 @@ class Expirer {
         [[nodiscard]] std::uint64_t now_ms() const {
             return expiry_time(txn.date_ms(), txn.lock_ms());
         }
-        // The key is looked at again when it has arrived.
+        // The key is checked again when the version has arrived at the remote.
         [[nodiscard]] Result<bool> is_owed(const proto::Version& version) const {
             if (!counters.has_replication()) return false;
             return is_still_owed(txn, due.bucket, due.key, version);
@@ -117,8 +118,8 @@ class Expirer {
                                            withheld_row(due.bucket, due.key, name_of(version))));
             return row && (row->kinds() & kWithheldTags) != 0;
         }
-        // The first site may have made the version current again before its end, in a change that
-        // has not arrived. If so, the key is noted for another look.
+        // The first site may have made the version current again before it expired, in a change
+        // that has not arrived yet. If so, another check of the key is scheduled.
         [[nodiscard]] Result<bool> awaits_first_site(const proto::Version& version,
                                                      const Expiry& expiry) const {
             if (pairing == 0) return false;
@@ -306,8 +307,8 @@ Result<void> Expirer::look_at_versions(Scene scene) {
     return put_counters(scene.txn, scene.due.bucket, scene.counters);
 }
 
-// Versions are in the order in which they were made, and each has not been the newest since the one
-// above it was made: all that may have expired is behind one place.
+// Versions are in the order of their creation, and each has been noncurrent since the one above it
+// was created. So all that may have expired lie below one position.
 Result<void> Expirer::end_noncurrent(Scene& scene, std::span<const proto::Version> top,
                                      KeyVersions& versions) {
     const auto until_ms = noncurrent_until(scene.rules, scene.due.key, scene.now_ms());

@@ -12,8 +12,8 @@ namespace {
 
 using Answer = proto::Answer;
 
-// A user who owns buckets stays: nobody else could be told whose they are. Temporary keys are worth
-// nothing without their user, and go when they end.
+// A user who owns buckets cannot be deleted, or they would have no owner. Temporary keys are
+// useless without their user, and are removed when they expire.
 Answered erase_user_rows(Txn& txn, const std::string& user_id) {
     const auto id = UserId::from_bytes(user_id);
     if (!id) return refuse(Answer::INVALID_REQUEST, "malformed user id");
@@ -51,7 +51,7 @@ Result<void> remember_deleted(Txn& txn, const proto::Credential& key) {
 }  // namespace
 
 // The time comes with the command, because cluster time may be far ahead of the clocks by which
-// links are signed. Without a new time the value moves all the same, so that sessions end.
+// presigned links are signed. Without a new time the value still changes, so that sessions end.
 Result<std::uint64_t> next_stop(const Txn& txn, std::uint64_t old, std::uint64_t given,
                                 bool switches) {
     if (given != 0 && given != old) return given;
@@ -80,7 +80,8 @@ Answered apply_put_user(Txn& txn, const proto::PutUser& command) {
                              old->disabled() != user.disabled()));
         user.set_stopped_ms(stopped_ms);
     }
-    // Policies have a command of their own: nobody brings back what another one has just taken.
+    // Policies have a command of their own, so this one cannot bring back a policy that was just
+    // removed.
     user.clear_entity();
     if (old && old->has_entity()) *user.mutable_entity() = old->entity();
     txn.put(user_name_row(user.name()), user.user_id());
@@ -107,7 +108,7 @@ Answered apply_delete_user(Txn& txn, const proto::DeleteUser& command) {
     return answer;
 }
 
-// The revision of its ChangeAccess vouches that the user has no other keys.
+// The revision in its ChangeAccess guarantees that the user has no other keys.
 Answered apply_erase_user(Txn& txn, const proto::ChangeAccess::EraseUser& command) {
     for (const std::string& id : command.keys()) {
         TRY_ASSIGN(const auto key, txn.load<proto::Credential>(credential_row(id)));

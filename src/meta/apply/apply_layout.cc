@@ -27,10 +27,10 @@ using Refusal = std::optional<Answer>;
 using Source = PartitionPlaces::Source;
 using Nodes = std::vector<DiskId>;
 
-// The partition with other nodes. Whoever had a slot becomes a source of it, and the sources that
-// it had stay: shards of the slot may lie with any of them. The new node itself is asked first and
-// so is no source, but the slot is not settled just because it had been there before: what was
-// written since lies with the others. Slots that the partition has no more are used by no blob.
+// Returns the partition with new disks. The former disk of a slot becomes a source of it, and its
+// earlier sources stay, because shards may lie on any of them. The new disk is read first and so is
+// not a source. But the slot is not settled just because that disk had it before: what was written
+// since lies on the others. Slots that the partition no longer has are used by no blob.
 PartitionPlaces moved(const PartitionPlaces& before, Nodes nodes, std::uint64_t version) {
     PartitionPlaces after{version, std::move(nodes), {}};
     const auto add = [&after](Source source) {
@@ -63,8 +63,8 @@ bool has_places(const std::vector<PartitionPlaces>& all, const DiskId& disk) {
     });
 }
 
-// A layout that was decided on right before the node was told to leave: it may be gone as soon as
-// it is empty, and is empty now.
+// For a layout that was computed just before the node was told to leave. The node may be removed as
+// soon as it is empty, and it is empty now.
 Result<Refusal> judge_leaving(const Txn& txn, const DiskId& node,
                               const std::vector<PartitionPlaces>& before) {
     TRY_ASSIGN(const std::uint32_t level, load_level(txn));
@@ -91,8 +91,8 @@ Result<Refusal> judge_takers(const Txn& txn, const std::set<DiskId>& takers,
     return std::nullopt;
 }
 
-// Who gets a place must be a member. Nodes that are gone for good may keep theirs, until there are
-// others for these.
+// A node that gets a slot must be a member. Nodes that are gone for good may keep theirs until
+// there are others to take them.
 Result<Refusal> judge_nodes(const Txn& txn, const placement::Table& table,
                             const std::vector<PartitionPlaces>& before) {
     TRY_ASSIGN(const std::uint32_t level, load_level(txn));

@@ -21,8 +21,8 @@ Result<std::uint32_t> load_level(const Txn& txn) {
     return level->level();
 }
 
-// Whoever promised has made its directory useless to older releases. A member that joined since has
-// not: it is asked before the next try.
+// A member that has promised the level has made its directory unusable for older releases. A member
+// that joined since has not, and is asked before the next attempt.
 Answered apply_raise_level(Txn& txn, const proto::RaiseLevel& command) {
     TRY_ASSIGN(const std::uint32_t now, load_level(txn));
     if (command.level() <= now) return proto::Answer{};

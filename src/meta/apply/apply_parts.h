@@ -222,7 +222,7 @@ Answered apply_remove_node(Txn& txn, const proto::RemoveNode& command);
 void put_new_node(Txn& txn, proto::Node node);
 // Refuses a node that joins or rejoins if its release does not know the cluster's format level.
 Result<std::optional<proto::Answer>> judge_release(const Txn& txn, const proto::Node& node);
-// Refuses a new member that is malformed, whose id was used before, whose name is taken, or that is
+// Refuses a new member that is malformed or of too old a release, whose name is taken, or that is
 // one too many.
 Result<std::optional<proto::Answer>> judge_newcomer(const Txn& txn, const proto::Node& node);
 // nullopt: there is none of this id. kContradiction when its row is another node's.

@@ -117,7 +117,7 @@ Result<std::optional<Answer>> put_counters_within_quotas(Txn& txn, const BucketI
     const Stock& growth = recounted.growth;
     if (growth == Stock{} || base::planted(base::Bug::kQuotaTooEarly)) return std::nullopt;
     if (!counters.has_quota() && !recounted.owner.has_quota()) return std::nullopt;
-    // The first site has judged the write, and its deletions do not make room here.
+    // The first site has checked the quota, and its deletions free no space here.
     TRY_ASSIGN(const bool follows, is_followed(txn, bucket.view()));
     if (follows) return std::nullopt;
     if (counters.has_quota()) {

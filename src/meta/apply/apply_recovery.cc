@@ -21,7 +21,8 @@ Result<void> apply_recovery(Txn& txn, const proto::Recovery& recovery, std::stri
     TRY(continue_feed_after(txn, &*recoveries.mutable_all()->rbegin()));
     txn.put(system_row("recoveries"), recoveries);
 
-    // No older release gets a connection in the new epoch, so nobody has to promise.
+    // No older release gets a connection in the new recovery epoch, so no member has to promise the
+    // level.
     TRY_ASSIGN(const std::uint32_t level, load_level(txn));
     if (level < kRecordsRecoveriesFrom) {
         proto::Level next;
@@ -43,7 +44,7 @@ Result<void> apply_recovery(Txn& txn, const proto::Recovery& recovery, std::stri
     return {};
 }
 
-// Its certificate shows that it was admitted once. That can be forgotten only in a recovery.
+// The node's certificate proves that it was admitted once. Only a recovery can lose that record.
 Answered apply_readmit_node(Txn& txn, const proto::ReadmitNode& command) {
     proto::Node node = command.node();
     node.clear_replaces();

@@ -215,7 +215,7 @@ Answered apply_step_restore(Txn& txn, const proto::StepRestore& command) {
     if (!restore || restore->done_to() != command.after()) {
         return refuse(Answer::RESTORE_CHANGED, "the restore has ended, or has gone on");
     }
-    // So that the moment at which it began lies between all earlier changes and its own.
+    // So that the moment at which the restore began lies between all earlier changes and its own.
     if (txn.date_ms() <= restore->began_ms()) {
         return refuse(Answer::RESTORE_CHANGED, "the restore began in this millisecond");
     }

@@ -63,7 +63,7 @@ Answered begin_ca(Txn& txn, const proto::BeginRotation& command, Rotation rotati
     return Answer{};
 }
 
-// From here on it seals what is new.
+// From here on, new values are encrypted under the next secret.
 Result<void> use_next_secret(Txn& txn, Rotation& rotation) {
     TRY_ASSIGN(proto::ClusterSecret secret, load_secret(txn));
     const std::string old = secret.mark();
@@ -74,7 +74,7 @@ Result<void> use_next_secret(Txn& txn, Rotation& rotation) {
     return outdate_backups(txn, Outdating::kSecret, 0);
 }
 
-// From here on it signs certificates. The key of the one before signs no more.
+// From here on, the next CA signs certificates, and the previous one does not.
 Result<void> use_next_ca(Txn& txn, Rotation& rotation) {
     const std::string row = system_row("trust");
     TRY_ASSIGN(auto trust, txn.load<proto::Trust>(row));
@@ -91,7 +91,7 @@ Result<void> use_next_ca(Txn& txn, Rotation& rotation) {
     return {};
 }
 
-// Puts what is sealed anew in its place, row after row.
+// Replaces encrypted values by their re-encrypted forms, row by row.
 class Resealing {
   public:
     // `command` outlives it.
@@ -233,8 +233,8 @@ Answered advance_rotation(Txn& txn, const proto::AdvanceRotation& command) {
     return Answer{};
 }
 
-// What is new is sealed under the present secret (refuse_secret()): so when all rows have been
-// passed, nothing needs the old one.
+// New values are encrypted under the present secret (refuse_secret()). So once all rows are
+// processed, nothing needs the old one.
 Answered reseal_secrets(Txn& txn, const proto::ResealSecrets& command) {
     TRY_ASSIGN(auto rotation, load_rotation(txn));
     if (!rotation || rotation->what() != Rotation::SECRET || !rotation->is_in_use()) {

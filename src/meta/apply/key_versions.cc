@@ -162,7 +162,7 @@ Result<void> KeyVersions::drop(const VersionId& id, const proto::Version& versio
 }
 
 Result<void> KeyVersions::erase(const VersionId& id, const proto::Version& version, bool bypasses) {
-    // Whoever comes here has asked already, or knows that nothing is locked.
+    // Every caller has checked the lock already, or knows that there is none.
     if (is_locked(version, txn_->lock_ms(), bypasses)) return Txn::contradiction(row_of(id));
     if (!version.delete_marker()) {
         TRY_ASSIGN(const bool is_kept, is_held(*txn_, *counters_));

@@ -33,8 +33,8 @@ bool has_good_shape(const proto::Blob& blob) {
            erasure::is_valid(blob.size(), geometry);
 }
 
-// Lengths betray content, so encryption needs a choice. Bodies under a client's key are replicated
-// as they are stored.
+// Compressed lengths leak content, so compressing an encrypted body needs an explicit choice.
+// Bodies under a client's key are replicated as they are stored.
 bool is_well_compressed(const proto::Blob& blob) {
     if (blob.compressed().codec() != proto::Compressed::ZSTD) return false;
     if (blob.size() > 2 * kMaxObjectPutBytes) return false;  // the plain length does not bound it
@@ -53,7 +53,7 @@ bool is_well_formed(const proto::NewBlob& candidate) {
            (blob.holder().empty() || NodeId::from_bytes(blob.holder()));
 }
 
-// Nothing new comes to a node that is to become empty, or is not there.
+// A node that is being drained, or is not a member, takes no new blobs.
 Result<Refusal> judge_holder(const Txn& txn, const proto::Blob& blob) {
     TRY_ASSIGN(const auto holder, holder_of(txn, blob));
     TRY_ASSIGN(const bool has_members, txn.exists(system_row("trust")));
@@ -72,7 +72,8 @@ bool has_enough_shards(const proto::Blob& blob) {
     return width - missing >= std::min(blob.k() + spare, width);
 }
 
-// The shards lie where the layout says, or once said: then they are to be moved first.
+// The shards must lie where the layout says. If they lie where it once said, they must be moved
+// first.
 Result<Refusal> judge_places(const Txn& txn, const proto::NewBlob& candidate) {
     const proto::Blob& blob = candidate.geometry();
     TRY_ASSIGN(const auto layout, load_layout(txn));

@@ -21,7 +21,7 @@ Result<void> watch_key(Txn& txn, const BucketId& bucket, proto::Upload& upload) 
     return {};
 }
 
-// A row that does not fit keeps no upload from ending.
+// An inconsistent row does not keep an upload from ending.
 Result<void> unwatch_key(Txn& txn, const BucketId& bucket, const proto::Upload& upload) {
     if (!upload.has_key_changes()) return {};
     const std::string row = upload_watch_row(bucket, upload.key());
@@ -38,7 +38,7 @@ Result<void> unwatch_key(Txn& txn, const BucketId& bucket, const proto::Upload& 
     });
 }
 
-// Nor does it keep anybody from writing.
+// An inconsistent row does not block a write.
 Result<void> count_key_change(Txn& txn, const BucketId& bucket, std::string_view key) {
     const std::string row = upload_watch_row(bucket, key);
     return txn.attempt([&row](Txn& part) -> Result<void> {

@@ -103,7 +103,7 @@ Result<void> begin_feed(Txn& txn) {
     const std::string row = system_row("recoveries");
     TRY_ASSIGN(auto recoveries, load_or_note<proto::Recoveries>(txn, row));
     std::uint64_t first = 1;
-    // The state that a recovery has given up may have had a feed already.
+    // The state that a recovery has discarded may have had a feed already.
     if (recoveries && !recoveries->all().empty()) {
         proto::Recovery& last = *recoveries->mutable_all()->rbegin();
         first = sequence_beyond(last.at_ms()) + 1;

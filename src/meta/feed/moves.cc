@@ -13,7 +13,8 @@ namespace hamster::meta {
 
 namespace {
 
-// 0: it tells of none. Only the operator knows that a snapshot of the volume was put back.
+// Returns 0 if the command reports no move. Only the operator knows that a snapshot of the volume
+// was restored.
 std::uint64_t id_of_move(const proto::Command& command, const proto::Answer& answer) {
     if (command.copy() != 0) return command.copy();
     const bool confirms =

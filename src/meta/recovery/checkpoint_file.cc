@@ -29,7 +29,7 @@ constexpr std::uint64_t kMaxFrameBytes = 64ULL << 20;
 constexpr std::uint64_t kMaxEndFrameBytes = 256;
 constexpr runtime::Micros kLongestPause = std::chrono::seconds(1);  // whoever stops waits for it
 
-// The checksum counts from the frame's place: one that was moved does not verify.
+// The checksum is seeded with the frame's offset, so a misplaced frame does not verify.
 std::string make_frame(FrameKind kind, std::string_view payload, std::uint64_t offset) {
     std::array<std::byte, kFrameHeadBytes> head;
     base::store_le32(head.data(), static_cast<std::uint32_t>(payload.size()));

@@ -16,7 +16,7 @@ namespace {
 constexpr std::string_view kCheckpointSuffix = ".checkpoint";
 constexpr std::string_view kDamagedCopiesSuffix = ".damaged";  // behind the name of a checkpoint
 constexpr std::size_t kCheckpointsKept = 2;
-// Each start reads it: some seconds.
+// Each start reads the log between checkpoints. This much takes some seconds.
 constexpr std::uint64_t kMostLogBetween = 1ULL << 30;
 constexpr std::uint64_t kMostLogBetweenTables = 512ULL << 20;  // they cost only what has changed
 // A node that loses the disk of its store serves nobody until it has applied the log after the
@@ -93,7 +93,8 @@ Task<void> Checkpoints::open(raft::Log* log) {
             kept_.push_back(checkpoint);
     }
     const std::string end = checkpoint_name(log->last_index());
-    // The log has lost its end, and this one could not be read: perhaps somebody can.
+    // The log has lost its end, and this checkpoint is unreadable. It is kept: perhaps somebody can
+    // read it.
     const auto is_ahead = [&end](const std::string& name) {
         return name.ends_with(kCheckpointSuffix) && name > end;
     };
@@ -166,12 +167,13 @@ bool Checkpoints::is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
     const runtime::Time now = world_->clock.now();
     if (making_ || now < not_before_) return false;
     if (std::exchange(is_asked_for_, false)) return true;
-    // The log of an older release, or one that was given up: nothing is safe until there is one.
+    // The log is of an older release, or was truncated: nothing is safe until there is a
+    // checkpoint.
     if (kept_.empty() && !has_whole_log_) return true;
     if (!unusable_.empty() || !unreadable_.empty()) return true;
     if (since_ms_ == 0) since_ms_ = stamp_ms;
     if (stamp_ms >= since_ms_ + options_.after_ms) return true;
-    // Only a newer checkpoint lets the log go, which must not eat up the reserve.
+    // Only a newer checkpoint lets the log be truncated, and the log must not use up the reserve.
     const bool gains_room = log_bytes > options_.reserve_bytes / 8 || is_room_held_by_unread();
     if (are_vital(options_) && gains_room && now >= next_look_) {
         next_look_ = now + std::chrono::seconds(1);
@@ -328,7 +330,7 @@ Task<void> Checkpoints::remove_unused_copies() {
     if (kept_.empty() && !making_) may_have_copies_ = false;
 }
 
-// One from an earlier run may lack rows. It must not stay in the place of an older, whole one.
+// A checkpoint from an earlier run may lack rows, and must not displace an older, complete one.
 // Copies of tables have all rows, and are read again by plan_copy().
 Task<void> Checkpoints::drop_damaged(Pace pace) {
     while (!kept_.empty() && !kept_.front().is_verified && !kept_.front().tables) {
@@ -364,7 +366,7 @@ Task<void> Checkpoints::read_newest_for_room(const std::atomic<bool>* is_over) {
 }
 
 Task<void> Checkpoints::keep(std::size_t count) {
-    // It stands in for the older one until there are two.
+    // The whole log stands in for the older checkpoint until there are two.
     has_whole_log_ = has_whole_log_ && count == kCheckpointsKept && kept_.size() < count;
     while (kept_.size() > count) {
         const std::string path = kept_.back().path;
@@ -377,7 +379,7 @@ Task<void> Checkpoints::keep(std::size_t count) {
     co_await remove_unused_copies();
 }
 
-// Writes stop at the reserve: before they do, they get this space.
+// Writes stop when only the reserve is free. Checkpoints give up their space before that.
 std::size_t Checkpoints::affordable() const {
     const auto space = world_->disk.space();
     if (!space || space->free_bytes >= options_.reserve_bytes / 2 * 3) return kCheckpointsKept;

@@ -92,7 +92,7 @@ raft::Vote vote_behind(const raft::Vote& before, const StartingPoint& origin, ba
     return {next, base::NodeId{}, next, before.only_peer};
 }
 
-// Answers where it ends. Sets *is_open when the error is not about the bytes of the log.
+// Returns the log's last entry. Sets *is_open when the error is not about the bytes of the log.
 Task<Result<raft::Tail>> look_at_log(runtime::World* control, std::string dir, GroupOptions options,
                                      const StartingPoint* origin, base::Metrics* metrics,
                                      bool* is_open) {

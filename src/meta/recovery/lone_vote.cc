@@ -15,8 +15,8 @@ using runtime::Task;
 
 namespace {
 
-// Each start is a term, also one that left no entry here but sent one to a learner. No node starts
-// so often without writing to its log.
+// Each start begins a term, also a start that left no entry here but sent one to a learner. No node
+// starts this often without writing to its log.
 constexpr std::uint64_t kUnloggedTerms = 1'000'000;
 
 // The last term in what is left of the metadata; 0: that does not show this node to vote alone.

@@ -15,8 +15,9 @@ using runtime::Task;
 
 namespace {
 
-// A member applies nothing before it hears a leader. With only the rows of a checkpoint it would
-// not know who has joined, moved or was removed since. All up to the anchor is committed.
+// A member applies nothing before it has contact with a leader. With only the rows of a checkpoint,
+// it would not know which nodes have joined, moved or been removed since. All entries up to the
+// anchor are committed.
 Task<Result<void>> apply_up_to_anchor(runtime::World* control, std::string store,
                                       GroupOptions options, raft::Log* log, base::LogIndex has,
                                       raft::Tail anchor) {

@@ -28,7 +28,7 @@ std::unexpected<Error> beyond_help(const Error& damage, std::string_view why) {
 
 constexpr std::string_view kNobodyElse = "no other node votes that could have its rows";
 
-// The place and the state, by the file beside the log.
+// Takes the store's directory and last applied entry from the small files beside the log.
 Task<Result<GroupFiles>> do_without_store(runtime::Disk* disk, std::string dir,
                                           GroupOptions options, Error damage) {
     const auto anchor = co_await read_log_anchor(disk, dir);
@@ -53,7 +53,8 @@ Task<Result<GroupFiles>> do_without_store(runtime::Disk* disk, std::string dir,
     co_return opened;
 }
 
-// The log may know that the others have left. Who came after that may have nothing yet.
+// The log may show that the other voters have left. A node that joined after that may have nothing
+// yet.
 Task<Result<void>> check_others_vote(raft::Log* log, LogIndex at, base::NodeId self, Error damage) {
     bool was_alone = false;
     auto visit = [&was_alone, self](const Entry& entry) -> Result<void> {

@@ -40,7 +40,7 @@ Task<Result<void>> read_store(runtime::World* control, std::string dir, kv::Stor
     co_return removed;
 }
 
-// What a checkpoint has was in the log.
+// Every entry that a checkpoint contains was once in the log, so the log must not end before it.
 Task<Result<void>> check_end(runtime::Disk* disk, raft::Tail end, GroupOptions options) {
     auto found = co_await list_checkpoints(disk, std::string(options.checkpoints.dir));
     if (!found) co_return Result<void>{};  // Checkpoints::open() says so
@@ -90,7 +90,7 @@ Task<Result<GroupFiles>> open_with_store(runtime::World* control, std::string di
     // A store that has lost files opens with an older state, or with none.
     const raft::LogIndex first = opened->log->first_index();
     if (opened->place.is_installed) co_return opened;
-    // Its disk may have been set back to before a recovery.
+    // The store's disk may have been rolled back to before a recovery.
     Result<void> follows;
     if (may_be_lost && opened->state.chain() != 0 && at <= opened->log->last_index()) {
         follows = co_await opened->log->check_follows(at, opened->state.chain());
@@ -166,7 +166,7 @@ void tell_of_mending(const Rescue& rescue, const std::string& dir) {
               rescue.damage, origin.path.empty() ? "nothing" : origin.path, dir, kDamagedStore);
 }
 
-// An error: it can be mended, but not now.
+// An error means that it can be repaired, but not now.
 Task<Result<Mended>> mend(runtime::World* control, std::string dir, GroupOptions options,
                           base::Metrics* metrics, Error damage) {
     auto vote = co_await raft::load_vote(&control->disk, dir + "/vote");

@@ -36,7 +36,7 @@ bool is_of_damage(const Error& error) {
     return error.code == Code::kCorrupt || error.code == Code::kIo;
 }
 
-// From here on the store counts, and the log is to follow it.
+// From here on the store is authoritative, and the log must continue from it.
 Task<Result<void>> empty_log_behind(runtime::World* control, std::string dir, GroupOptions options,
                                     raft::Tail at, base::Metrics* metrics) {
     auto begun = co_await begin_log_after(control, dir, options, at, metrics);
@@ -48,7 +48,7 @@ Task<Result<void>> empty_log_behind(runtime::World* control, std::string dir, Gr
     co_return placed;
 }
 
-// Of a file that the operator names. It counts unless what is here is complete, or newer.
+// A backup that the operator names is used unless the local state is complete, or newer.
 Task<Result<void>> consider_backup(runtime::World* control, std::string dir, GroupOptions options,
                                    StartingPoint backup, Rescue* rescue) {
     if (rescue->is_complete || is_newer(rescue->origin.at, backup.at)) co_return Result<void>{};
@@ -222,7 +222,8 @@ Task<Result<void>> finish_interrupted_rescue(runtime::World* control, std::strin
     auto place = co_await read_store_dir(&control->disk, dir);
     if (!place || !place->is_installed) co_return Result<void>{};
     auto store = co_await examine_store(control, dir, options);
-    // Otherwise others have the rows, or they came from others: opening sees to it.
+    // Otherwise other nodes have the metadata, or it came from them, and the normal start handles
+    // it.
     auto verdict = co_await read_verdict(&control->disk, dir);
     const bool is_rescue = store && store->kind == StartingPoint::Kind::kStore &&
                            (store->members.is_lone_voter(options.self) || (verdict && *verdict));

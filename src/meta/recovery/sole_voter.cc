@@ -25,7 +25,7 @@ namespace {
 constexpr std::string_view kVerdictFile = "/verdict";
 constexpr std::size_t kMaxVerdictBytes = 256;
 
-// What an entry that is not in the store yet says about who there is.
+// Adds what an entry that is not in the store yet says about the members.
 void note(InspectedGroup& standing, const Entry& entry) {
     if (entry.kind() == Entry::CONFIGURATION) {
         proto::Membership stored;

@@ -85,7 +85,7 @@ Task<Result<std::string>> make_empty_store(runtime::World* control, std::string 
     co_return *name;
 }
 
-// The new one is in use already: what goes wrong here costs only a look at what went wrong before.
+// The new store is in use already. A failure here only loses the evidence of the earlier damage.
 Task<void> keep_damaged(runtime::Disk* disk, std::string dir, std::string store) {
     const std::string kept = dir + "/" + std::string(kDamagedStore);
     co_await remove_with_files(disk, kept);

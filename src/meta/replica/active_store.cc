@@ -21,7 +21,7 @@ std::shared_ptr<kv::Store> ActiveStore::get() const {
     return store_;
 }
 
-// Keeps its store: a snapshot from another node may take that one's place meanwhile.
+// The result keeps its store alive, because a Raft snapshot may replace that store meanwhile.
 SharedRows ActiveStore::snapshot() const {
     struct Held {
         std::shared_ptr<kv::Store> store;
@@ -60,7 +60,7 @@ Task<Result<void>> ActiveStore::anchor_log() {
     co_await anchoring_.acquire(1);
     const Result<std::optional<proto::Footing>> anchor = log_anchor_of(*snapshot());
     Result<void> noted;
-    // A node that is alone goes on: there is nobody to get rows from.
+    // A single-node cluster continues without an anchor: there is nobody to get a snapshot from.
     if (!anchor && !context_->is_alone) noted = std::unexpected(anchor.error());
     if (anchor && *anchor) {
         noted = co_await write_log_anchor(&context_->control->disk, context_->dir, **anchor);

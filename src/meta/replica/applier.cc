@@ -19,11 +19,11 @@ using proto::Entry;
 
 namespace {
 
-// On a disk that has just been filled, the node's reserve gives room within a moment. Then the
-// driver is told: a leader that applies nothing holds up the whole cluster.
+// On a disk that has just become full, the node's reserve frees space within a moment. After this
+// time the driver is told, because a leader that applies nothing blocks the whole cluster.
 constexpr runtime::Micros kWaitForSpace = std::chrono::seconds(5);
 constexpr runtime::Micros kAskForRoomEvery = std::chrono::milliseconds(5);
-// A cold entry so soon after those that were read ahead: the next ones will be cold, too.
+// If an entry needs uncached rows this soon after the prefetched ones, the next ones will, too.
 constexpr std::uint64_t kColdRunEntries = 4;
 constexpr std::size_t kMostEntriesAhead = 64;
 constexpr std::size_t kWarmingThreads = 4;  // the pool keeps some for the log and the shards
@@ -77,7 +77,7 @@ Result<void> Applier::recall_state() {
 Result<Answer> Applier::apply_entry(Staging& staging, const Entry& entry) {
     if (entry.kind() == Entry::CONFIGURATION) {
         is_changed_ = true;
-        // Soon in the store: whether a damaged log may be given up depends on who else votes.
+        // Flush soon: whether a damaged log may be discarded depends on who else votes.
         parts_.flusher->make_due();
     }
     const bool is_replayed = entry.index() <= context_->replayed_to;
@@ -99,8 +99,8 @@ Result<Answer> Applier::apply_entry(Staging& staging, const Entry& entry) {
     return answer;
 }
 
-// The first entry of those that were read ahead has been tried on these very rows. It may wait, so
-// apply goes on however small the caches are.
+// The first of the prefetched entries has been tried on these very rows. It is allowed to block, so
+// that apply makes progress however small the caches are.
 std::optional<Result<Answer>> Applier::apply_if_warm(Staging& staging, const Entry& entry) {
     if (entry.index() == read_from_ || !context_->gate.is_open())
         return apply_entry(staging, entry);
@@ -163,7 +163,7 @@ void Applier::note_written(const kv::Store& store, std::span<const Entry> entrie
     if (std::exchange(are_identities_changed_, false) && identities_changed_) identities_changed_();
 }
 
-// A lone voter goes on reading without a barrier only while no other node can be ahead of it.
+// A sole voter may skip the read barrier only while no other node can be ahead of it.
 void Applier::pause_for(runtime::Task<void> wait) {
     context_->lags_behind_learners = true;
     if (!context_->driver->core().members().learners.empty()) context_->is_alone = false;
@@ -247,7 +247,7 @@ void Applier::note_members() {
     if (changed_) changed_();
 }
 
-// An alarm in `status` as well. The same one, met again and again, is logged once.
+// `hamster status` shows an alarm as well. An inconsistency that is met repeatedly is logged once.
 void Applier::tell_contradictions() {
     const auto met = View(parts_.store->snapshot()).contradictions();
     if (!met) return;
@@ -257,7 +257,7 @@ void Applier::tell_contradictions() {
               met->last.detail());
 }
 
-// The store is good up to the entry before it, and stays so for a release that can go on.
+// The store is valid up to the previous entry, and stays so for a newer release that can continue.
 void Applier::stop_before(const Error& error, Staging& staging) {
     LOG_ERROR("meta", "{}", error.context);
     if (auto written = staging.write(); !written) parts_.damage->fail_store(written.error());

@@ -72,7 +72,7 @@ void Checkpointer::maybe_checkpoint(std::uint64_t stamp_ms) {
         is_replaying ? 0 : driver.log().bytes_behind(checkpoints_->newest());
     if (!checkpoints_->is_due(stamp_ms, log_bytes, metadata_bytes)) return;
     auto taken = take_snapshot(parts_.store->snapshot(), raft::to_proto(driver.core().members()));
-    // An older release did not say where in the log it was: soon an entry does.
+    // An older release did not record the term and log hash in the store. The next entry will.
     if (!taken || taken->at.term.value == 0 || taken->at.chain == 0) return;
     checkpoints_->begin(taken->at);
     context_->spawn("meta checkpoint",

@@ -12,15 +12,14 @@ using runtime::Task;
 
 namespace {
 
-// A change of leaders takes a second or two: so long a read is tried again before the caller hears
-// of it.
+// A change of the leader takes a second or two. A read is retried this long before it fails.
 constexpr Micros kReadFor = std::chrono::seconds(5);
 constexpr Micros kReadAgainAfter = std::chrono::milliseconds(20);
 constexpr Micros kPoll = std::chrono::milliseconds(1);
 
 }  // namespace
 
-// Belongs to its loop.
+// One batch of reads. It belongs to its loop.
 struct ConfirmedReader::Trip {
     explicit Trip(runtime::Executor executor) : loop(std::move(executor)) {}
 
@@ -29,7 +28,7 @@ struct ConfirmedReader::Trip {
     runtime::Signal returned;
 };
 
-// A lone voter applies what it acknowledges before it does: its store has it all.
+// A sole voter applies a command before it acknowledges it, so its store is always up to date.
 Task<Result<View>> ConfirmedReader::view() {
     if (context_->is_alone.load()) co_return View(store_->snapshot());
     const auto loop = co_await runtime::asio::this_coro::executor;
@@ -85,7 +84,7 @@ Task<Result<SharedRows>> ConfirmedReader::confirmed_rows(std::function<void()> b
     co_return store_->snapshot();
 }
 
-// Its log holds nothing but what it committed.
+// A sole voter commits every entry of its log.
 Task<Result<void>> ConfirmedReader::catch_up_alone() {
     constexpr std::chrono::seconds kWaitForRoom(5);  // the log tries again each second
     raft::Driver& driver = *context_->driver;

@@ -15,14 +15,16 @@ using runtime::Task;
 
 namespace {
 
-constexpr std::string_view kDoubtFile = "/in-doubt";  // beside the log, while another state is due
-// What it says, else nothing. One byte: earlier releases do not start with more.
+// beside the log, until a snapshot has arrived
+constexpr std::string_view kDoubtFile = "/in-doubt";
+// The file's content if the cause is damage; else it is empty. One byte: earlier releases do not
+// start with more.
 constexpr std::string_view kDamageMark = "d";
 
 constexpr runtime::Micros kReviewEvery = std::chrono::seconds(1);
-// By then a new leader has heard who asks for rows.
+// By then a new leader has learned which nodes request a snapshot.
 constexpr runtime::Micros kHeardAllAfter = std::chrono::seconds(3);
-// Each hand-over holds writes up.
+// Each leadership transfer delays writes.
 constexpr jobs::Backoff kHandOverAgain{kHeardAllAfter, std::chrono::minutes(10)};
 
 void tell_of_damage(const Error& damage) {
@@ -143,7 +145,7 @@ bool DamageHandler::awaits_whole_rows() const {
     return !state_->is_in_doubt() && store_->get()->is_damaged() && context_->others_vote();
 }
 
-// Where all voters ask for rows there is no heir, and the lead stays.
+// If all voters need a snapshot, there is no successor, and this node stays the leader.
 void DamageHandler::review_lead() {
     const raft::Core& core = context_->driver->core();
     if (core.role() != raft::Role::kLeader) return;
@@ -163,7 +165,7 @@ void DamageHandler::review_lead() {
     LOG_WARN("meta", "the metadata store of this node is damaged: node {} is to lead", heir.hex());
 }
 
-// What the disk did to the store may be seen only when all of it is read: the next start does that.
+// Damage from the disk may show only when the whole store is read. The next start does that.
 void DamageHandler::suspect_store(const Error& error) {
     const bool is_of_disk = error.code == Code::kCorrupt || error.code == Code::kIo;
     if (!is_of_disk || !context_->has_checkpoints() || !context_->gate.is_open()) return;

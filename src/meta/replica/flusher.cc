@@ -12,8 +12,8 @@ using runtime::Task;
 
 namespace {
 
-// A store that could not be flushed takes no more writes. On a disk that has just been filled, the
-// node's reserve gives room within a moment.
+// A store that could not be flushed takes no more writes. On a disk that has just become full, the
+// node's reserve frees space within a moment.
 Task<void> wait_for_room(runtime::World* control) {
     constexpr std::uint64_t kRoomBytes = 1U << 20U;
     constexpr int kLooks = 20;
@@ -69,7 +69,7 @@ Task<void> Flusher::flush() {
     const bool is_current = store == parts_.store->get();
     if (done && is_current && !driver.failure()) {
         done = co_await driver.flushed(flushed, keep);
-        // No follower can go on from these any more, and each keeps old rows on the disk.
+        // The log no longer continues from these snapshots, and each one pins old rows on the disk.
         parts_.sender->drop_before(driver.core().log().base().index);
     } else if (!done && done.error().code != Code::kNoSpace) {
         parts_.damage->fail_flush(done.error());

@@ -26,7 +26,7 @@ using runtime::Task;
 
 namespace {
 
-// Nothing is made where metadata is expected: a new log beside an old store would hide the loss.
+// Creates nothing where metadata is expected: a new log beside an old store would hide the loss.
 Task<Result<void>> check_present(runtime::Disk* disk, std::string dir, base::NodeId self) {
     auto names = co_await disk->list(dir);
     if (!names && names.error().code != Code::kNotFound) {
@@ -112,7 +112,7 @@ Task<Result<void>> check_cluster(raft::Log* log, const kv::Store* store, proto::
     co_return Result<void>{};
 }
 
-// The log of a snapshot that was put in place right before a crash may be an older one.
+// After a crash right after a snapshot was installed, the log may still be the older one.
 Task<Result<void>> check_origin(raft::Log* log, const kv::Store* store, proto::Applied state,
                                 StoreDir place, base::ClusterId cluster) {
     if (!place.is_installed) {
@@ -128,7 +128,8 @@ Task<Result<void>> check_origin(raft::Log* log, const kv::Store* store, proto::A
 
 }  // namespace
 
-// A damaged row is the same in all replicas: it must not keep them from starting (docs/adr/0018).
+// An unparsable row is the same in all replicas: it must not keep them from starting
+// (docs/adr/0018).
 Result<void> check_level(const kv::Store& store, std::uint32_t known) {
     const auto level = View(store.snapshot()).level();
     if (!level || level->level() <= known) return {};
@@ -182,15 +183,16 @@ Task<Result<GroupFiles>> open_log(runtime::World* control, std::string dir, Grou
     std::optional<raft::Tail> base;
     const proto::Applied& state = opened.state;
     if (state.term() != 0) base = {{state.index()}, {state.term()}, state.chain()};
-    // What is damaged here others have: it comes from them again.
-    // A node that votes alone has flushed its store since (applier.cc), and is not among these.
+    // If other nodes vote, they can supply what is damaged here. A node that has become the sole
+    // voter has flushed its store since (applier.cc), so the store does not mislead about that.
     const bool can_rejoin = !opened.members.is_lone_voter(options.self);
     auto task = can_rejoin ? raft::Log::open_or_rejoin(control, dir, wal_options, metrics,
                                                        base.value_or(raft::Tail{}))
                            : raft::Log::open(control, dir, wal_options, metrics, base);
     auto log = co_await std::move(task);
     CO_TRY_ASSIGN(opened.log, log);
-    // Only durable entries are applied. With an older vote, files of two times were mixed.
+    // Only durable entries are applied. If the vote is older too, files from different times were
+    // mixed.
     const LogIndex last = opened.log->last_index();
     if (!can_rejoin || !base || opened.place.is_installed || last >= base->index ||
         opened.log->vote().term < base->term) {
@@ -234,7 +236,8 @@ Task<Result<void>> start(ReplicaImpl* group, std::unique_ptr<raft::Log> log, raf
     if (found != nullptr && !is_empty) base::reached("meta.founding-resumed");
     auto started = co_await group->start(std::move(log), std::move(applied), metrics);
     CO_TRY(started);
-    // By the log: the store may be from before others joined, and nobody hears us yet.
+    // Uses the log's membership: the store may be from before others joined, and no other node can
+    // reach this one yet.
     const raft::Members& members = group->driver().core().members();
     const bool is_alone =
         members.voters.size() == 1 && members.learners.empty() && members.is_voter(options.self);
@@ -277,10 +280,10 @@ Task<Result<std::unique_ptr<Replica>>> open_group(runtime::World* control, std::
     if (is_empty && found == nullptr && !options.is_newcomer) {
         fit = fail(Code::kCorrupt, fmt::format("the log in {}/log/ is empty", dir));
     } else {
-        // The log is emptied for a snapshot only where it surely has nothing behind it.
+        // The log is emptied for a snapshot only if it certainly has no entry after that snapshot.
         const bool is_behind = opened.state.index() > log->last_index().value;
         if (opened.damage && !is_behind) opened.place.is_installed = false;
-        // A damaged store does not say whose it is.
+        // A damaged store does not say which cluster it belongs to.
         const base::ClusterId cluster = opened.damage ? base::ClusterId{} : options.cluster;
         fit = co_await check_origin(log, opened.store.get(), opened.state, opened.place, cluster);
     }

@@ -22,14 +22,13 @@ using runtime::Task;
 
 namespace {
 
-// A change of leaders takes a second or two: so long a proposal is tried again before the caller
-// hears of it.
+// A change of the leader takes a second or two. A proposal is retried this long before it fails.
 constexpr Micros kProposeFor = std::chrono::seconds(10);
 constexpr Micros kAskWithin = std::chrono::seconds(4);  // one attempt at another node
 constexpr jobs::Backoff kProposeAgain{std::chrono::milliseconds(20),
                                       std::chrono::milliseconds(500)};
 
-// It changed nothing, and will be the same next time.
+// Whether the attempt changed nothing, and a retry would fail in the same way.
 bool is_final(Code code) {
     return code == Code::kNoSpace || code == Code::kTooLarge || code == Code::kIo ||
            code == Code::kInvalid || code == Code::kDenied || code == Code::kUnsupported;
@@ -45,7 +44,7 @@ Proposer::Proposer(ReplicaContext* context, Parts parts, base::Metrics* metrics)
       queue_(metrics->gauge("hamster_meta_apply_queue", "Proposals not answered yet.")),
       slots_(kMaxProposalsInFlight) {}
 
-// The caller's loop makes the bytes: there are many of those, and only one control loop.
+// The caller's loop serializes the command: there are many such loops, and only one control loop.
 Task<Result<Answer>> Proposer::propose(Command command) {
     Proposal proposal(std::move(command));
     if (!base::planted(base::Bug::kUnreadString) && !proposal.is_readable()) {
@@ -90,7 +89,7 @@ std::optional<Error> Proposer::obstacle_in(const Proposal& proposal) const {
                              release_of(needed))};
 }
 
-// Retried under one request id, so that it happens once however often it is asked for.
+// All retries have one request id, so the command takes effect only once.
 Task<Result<Answer>> Proposer::propose_until_known(Proposal* proposal) {
     if (!proposal->has_request_id()) {
         const auto id = mint_request_id(parts_.clock->stamp_now(),
@@ -115,7 +114,7 @@ Task<Result<Answer>> Proposer::propose_until_known(Proposal* proposal) {
         if (is_over && may_have_happened)
             co_return fail(Code::kUnknownOutcome, error.reason, error.context);
         if (is_over) co_return answer;
-        // A leader that makes writers wait has enough of them: it is asked less and less often.
+        // A leader that throttles writers is overloaded, so back off.
         const bool has_to_wait = error.reason == Reason::kWritersWait;
         refusals = has_to_wait ? refusals + 1 : 1;
         co_await context_->control->clock.sleep(kProposeAgain.after(refusals));
@@ -195,7 +194,8 @@ Task<void> Proposer::forward(std::shared_ptr<Forwarded> forwarded, std::string b
     forwarded->done.set();
 }
 
-// A leader that hangs keeps its connections open: whoever waits for it goes on with the next one.
+// A leader that hangs keeps its connections open. So proposals that wait for it are retried at the
+// new leader.
 void Proposer::note_leader() {
     const base::NodeId leader = context_->driver->core().leader();
     if (leader == led_by_) return;

@@ -13,13 +13,13 @@ using runtime::Task;
 
 namespace {
 
-// So much lock time may gain before the note is written again. A kill loses at most this.
+// Lock time may gain this much before it is saved again. A kill loses at most this.
 constexpr std::uint64_t kUnnotedGainMs = 250;
 
 }  // namespace
 
-// Against the time since the start, not this machine's idea of the date: that one may be set right,
-// or wrong, between two messages of the leader.
+// Cluster time is kept relative to the monotonic clock, not to this machine's wall clock, which may
+// be set between two messages of the leader.
 void ReplicaClock::note_cluster_time() {
     const std::int64_t mine = context_->now().us / 1000;
     const std::uint64_t cluster =
@@ -76,8 +76,8 @@ void ReplicaClock::note_applied(const proto::Applied& state) {
     stamps_.note(state.stamp_ms(), now);
     applied_lock_ms_ = state.lock_ms() == 0 ? state.stamp_ms() : state.lock_ms();
     steady_.note(applied_lock_ms_, now);
-    // The note counts once the entries are applied again that it came from. Metadata that never
-    // gets there went back, perhaps to undo an `accept-time`.
+    // The saved lock time is used once the entries that it came from are applied again. If the
+    // metadata never gets there, it was rolled back, perhaps to undo an `accept-time`.
     if (earlier_ && applied_lock_ms_ >= earlier_->applied_ms()) {
         const runtime::Uptime uptime = context_->control->clock.uptime();
         const std::uint64_t proven_ms =

@@ -20,7 +20,8 @@ constexpr std::size_t kNumberedRowBytes = 1 + sizeof(std::uint64_t);  // a table
 // Such a store is checked within milliseconds, without the pool.
 constexpr std::uint64_t kTinyStoreBytes = 1ULL << 20;
 
-// A row that cannot be parsed is the same in all replicas. It asks for no other rows.
+// A row that cannot be parsed is the same in all replicas. No other rows are expected because of
+// it.
 template <class Message>
 Message parsed_or_empty(std::string_view value) {
     Message message;
@@ -94,7 +95,7 @@ bool RowCheck::only_sums(std::string_view key) {
            table != Table::kImport;
 }
 
-// Sequences leap at a recovery. Only the chain tells that from a gap.
+// Sequences jump at a recovery. Only the hash chain tells that from missing records.
 void RowCheck::add_record(std::string_view key, std::string_view value) {
     if (key.size() != kNumberedRowBytes) return;
     const std::uint64_t sequence = base::get_be64(&key[1]);
@@ -138,7 +139,7 @@ std::string_view RowCheck::what_is_missing() const {
     if (!applied_) return "the row that names its last log entry is missing";
     const auto state = parsed_or_empty<proto::Applied>(*applied_);
     if (is_summed(state) && state.own().sum() != sum_) return "its rows do not add up to their sum";
-    // Apply goes on past rows that do not fit each other. Counts may be off then, in all replicas.
+    // Apply continues past inconsistent rows. Counts may then be wrong, in all replicas alike.
     if (state.contradictions() > 0) return {};
     if (!has_all_records()) return "records of the feed are missing";
     if (deliveries_.is_short()) return "events for webhooks are missing";

@@ -18,7 +18,7 @@ namespace {
 
 constexpr Micros kFullDiskRetry = std::chrono::seconds(1);
 
-// Of a state that is replaced already: kNoSpace would tell the driver that it is as it was.
+// For errors after the store was replaced: kNoSpace would tell the driver that nothing has changed.
 Result<void> past_return(Result<void> done) {
     if (done || done.error().code != Code::kNoSpace) return done;
     return fail(Code::kUnavailable, done.error().context);
@@ -98,7 +98,8 @@ Task<Result<void>> SnapshotReceiver::finish_incoming() {
     if (!finished) tell_of_refusal(finished.error());
     CO_TRY(finished);
     CO_TRY(check_level(incoming_->store(), context_->options.level));
-    // Now a whole store is known. If this one has gone on meanwhile, the next snapshot will do.
+    // A complete store is at hand now. If the local one has advanced meanwhile, the next snapshot
+    // will do.
     (void)parts_.damage->gives_up_store(
         {Code::kCorrupt, "metadata store: a part of it cannot be read"});
     auto installed = co_await context_->driver->install(incoming_->at(), incoming_->members());
@@ -144,7 +145,8 @@ Task<Result<void>> SnapshotReceiver::install() {
         }
         co_await context_->control->clock.sleep(kFullDiskRetry);
     }
-    // Last of all: the driver trusts the state as this returns, and the two never disagree.
+    // This comes last: the driver trusts the state when this returns, and the two must never
+    // disagree.
     parts_.state->end_doubt();
     co_return past_return(parts_.sums->begin(true));
 }

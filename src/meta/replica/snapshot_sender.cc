@@ -24,8 +24,8 @@ constexpr Micros kInstallWithin = std::chrono::seconds(120);
 // A replica in doubt asks for the state each second.
 constexpr Micros kAsksWithin = std::chrono::seconds(5);
 
-// From one state for a replica to the next, twice as long each time: a disk that damages them all
-// is not to keep the leader busy. Nor is a store of its own that gives no whole one.
+// The pause between two snapshots for one replica doubles each time. So neither a disk that
+// corrupts them all, nor a local store that yields no complete one, keeps the leader busy.
 constexpr jobs::Backoff kSendAgain{std::chrono::seconds(5), std::chrono::hours(1)};
 
 }  // namespace
@@ -88,7 +88,7 @@ void SnapshotSender::drop_before(LogIndex index) {
     std::erase_if(outgoing_, [&](const auto& kept) { return kept.second.at.index < index; });
 }
 
-// Goes on with the snapshot of an attempt that broke off, unless the log has left it behind.
+// Resumes the snapshot of an interrupted attempt, unless the log was truncated beyond it.
 Task<Result<LogIndex>> SnapshotSender::stream_parts(base::NodeId to) {
     if (context_->options.wire == nullptr) {
         co_return fail(Code::kUnavailable, "there is no way to others");

@@ -22,8 +22,8 @@ Result<void> put_applied(kv::Store& store, const proto::Applied& state) {
 
 }  // namespace
 
-// An older release does not keep the sum. What changes from here on is summed in the store; what is
-// there already is counted beside that, and added.
+// An older release does not maintain the checksum. Changes from here on are summed in the store.
+// The existing rows are summed in the background, and added.
 Result<void> SumAudit::begin(bool is_copy) {
     const std::shared_ptr<kv::Store> store = store_->get();
     sums_.clear();
@@ -83,7 +83,7 @@ void SumAudit::note_agreed(LogIndex index) {
     if (state) state->mutable_own()->set_agreed_index(index.value);
     const Result<void> written =
         state ? put_applied(*store, *state) : std::unexpected(state.error());
-    // Without space only a later start does not know of it.
+    // If the disk is full, the only harm is that a later start does not know this index.
     if (!written && written.error().code != Code::kNoSpace) damage_->fail_store(written.error());
 }
 

@@ -18,7 +18,7 @@ namespace hamster::meta {
 
 // The name of the remote that is the second site. No other one can have it.
 inline constexpr std::string_view kSiteRemote = "(site)";
-inline constexpr int kMaxLeftOut = 1000;
+inline constexpr int kMaxLeftOut = 1000;      // buckets that are excluded from the pairing
 inline constexpr int kMaxFormerPairings = 8;  // older ones go, with their users
 inline constexpr int kMaxAlterations = 64;  // in SiteNews; each response of a second site has them
 inline constexpr std::size_t kMaxSiteReportBytes = 128U << 10U;  // half is for kMaxLeftOut names

@@ -1,4 +1,4 @@
-// A replica at the level of the feed, with one bucket.
+// A test fixture: a replica with one bucket, at the format level that has the change feed.
 #pragma once
 
 #include "meta/testing/feed_commands.h"

@@ -1,4 +1,5 @@
-// A node alone on a simulated disk, and ways to damage and rescue its metadata.
+// A test fixture: a single-node cluster on a simulated disk, and ways to damage and rescue its
+// metadata.
 #pragma once
 
 #include <algorithm>

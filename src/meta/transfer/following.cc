@@ -77,7 +77,8 @@ Result<std::vector<std::string>> entities_in(const Txn& txn, const proto::Comman
     return ids;
 }
 
-// Such a change would be undone, or give the first site a say in this site's own identities.
+// Refuses a local change of a replicated identity. It would be undone, or give the first site
+// control over this site's own identities.
 Answered judge_own_change(const Txn& txn, const proto::Command& command) {
     TRY_ASSIGN(const auto ids, entities_in(txn, command));
     for (const std::string& id : ids) {
@@ -94,7 +95,7 @@ std::uint64_t counted_bytes(const proto::HeardItem& item) {
     return item.is_counted_as_small() ? kHeardBytesOfBucket : item.ByteSizeLong();
 }
 
-// Answers whether it is a key or a bucket that was not there.
+// Stores a received item. Returns whether it is a new key or bucket.
 Result<bool> hear_item(Txn& txn, proto::Following& head, proto::HeardItem item, bool is_in_parts) {
     const std::string row = following_row(Followed::kHeard, item.name());
     TRY_ASSIGN(const auto old, txn.load<proto::HeardItem>(row));
@@ -125,7 +126,7 @@ void put_difference(Txn& txn, proto::Difference difference) {
     txn.put(row, difference);
 }
 
-// False: it is not there any more as it was shown.
+// Returns false if the difference is no longer as it was shown to the operator.
 Result<bool> decide(Txn& txn, const proto::Difference& decision) {
     const std::string row = following_row(Followed::kDifference, decision.subject());
     TRY_ASSIGN(auto shown, txn.load<proto::Difference>(row));

@@ -48,7 +48,7 @@ Answer refuse_replicas() {
     return refuse(Answer::INVALID_BUCKET_STATE, "the bucket takes no replicas");
 }
 
-// Whether the version that has its name keeps it out.
+// Returns a refusal if a version with the same name exists and cannot be replaced.
 Result<std::optional<Answer>> judge_namesake(const Txn& txn, const ForeignKey& at,
                                              const proto::Foreign& foreign, std::uint64_t size) {
     const VersionId name = name_of_origin(foreign.origin().version());
@@ -115,8 +115,8 @@ bool was_made_just_after(const proto::Version& here, const proto::Foreign& forei
 }
 
 // A sweep sends newer versions before older ones, and the neighbours may come last. If the sender's
-// clock is ahead, each has the place of its arrival: so replicas with a later date can lie below
-// the wished place. Then the wish moves below them.
+// clock is ahead, each version is placed by its arrival, so replicas with a later date can lie
+// below the requested place. The request is then moved below them.
 Result<PlaceWish> below_later_replicas(const Txn& txn, const ForeignKey& at,
                                        const proto::Foreign& foreign, PlaceWish wish) {
     const std::string end = after_prefix(version_prefix(at.bucket, at.key));
@@ -247,7 +247,7 @@ Result<void> note_foreign_id(Txn& txn, const ForeignKey& at) {
     return {};
 }
 
-// Lets one version follow, and collects the answer.
+// Applies the sender's tags and locks to one version, and builds the result.
 class ForeignFollower {
   public:
     // Both outlive it.
@@ -339,7 +339,7 @@ class ForeignFollower {
     Result<void> follow_hold() {
         const proto::LegalHold wanted = command_->legal_hold();
         if (wanted == here_.legal_hold()) return {};
-        // One that the other store has never had was placed here.
+        // A legal hold that the other store has never had was placed here.
         const bool may_lift =
             terms_.follows_unlocks() && news_.has_hold && wanted == proto::LEGAL_HOLD_OFF;
         if (has_legal_hold(here_) && !may_lift) return keep("the legal hold here stays");

@@ -114,7 +114,7 @@ Result<void> owe_change(Txn& txn, const BucketId& bucket, const std::string& key
                         proto::Version* version) {
     const auto visit = [&](Txn& part, const proto::Replication& rules,
                            std::uint64_t link) -> Result<void> {
-        // One that is on its way must not count as done, also if no rule wants it now.
+        // A version that is being sent must not count as done, even if no rule selects it now.
         TRY_ASSIGN(const bool is_owed, part.exists(owed_row(link, key, place_of(*version))));
         if (is_owed || is_wanted(rules, link, key, *version)) {
             return change_owed(part, link, [&](OwedRows rows) { return rows.owe(key, *version); });

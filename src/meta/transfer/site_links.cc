@@ -1,5 +1,5 @@
-// Applies LinkSite. The link to the second site has a rule among those of clients, so that all that
-// is owed goes one way. Only this command adds or removes that rule.
+// Applies LinkSite. The link to the second site has a rule among those of clients, so that all
+// pending versions take the same path. Only this command adds or removes that rule.
 #include <algorithm>
 #include <utility>
 

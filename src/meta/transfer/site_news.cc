@@ -1,4 +1,4 @@
-// Notes what was heard of the other site, and refuses the changes that a pairing does not bear.
+// Records the status received from the other site, and refuses changes that the pairing forbids.
 #include <algorithm>
 #include <utility>
 

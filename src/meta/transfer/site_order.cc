@@ -54,8 +54,8 @@ Result<void> move_if_covered(Txn& txn, const ForeignKey& at, const proto::Versio
     if (!wish) return {};
     TRY_ASSIGN(const auto place, first_free_place(txn, at, place_for(*wish)));
     if (!place || *place <= place_id(here)) return {};
-    // Nobody has deleted what the first site lost in a recovery. It counts as only here from now
-    // on, so it is listed, and no lifecycle rule ends it.
+    // The first site lost this version in a recovery; nobody deleted it. From now on it counts as
+    // one that only this site has, so it is listed as such, and no lifecycle rule expires it.
     if (foreign.site().is_current() && has_recovered_since(*top, foreign)) {
         drop_shared(top->pairing(), &at.counters);
         top->clear_pairing();
