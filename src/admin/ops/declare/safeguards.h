@@ -1,6 +1,6 @@
 // Detects changes to a bucket that S3 allows but that put stored data at risk. `hamster apply`
 // (apply.h) refuses a weaker default retention, and needs -force for a lifecycle rule that deletes
-// more of an existing bucket. So an edit of a declaration file cannot do either unnoticed. No I/O.
+// more from a bucket that has data. So an edit of a declaration cannot do either unnoticed. No I/O.
 #pragma once
 
 #include "proto/records.pb.h"
