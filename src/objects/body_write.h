@@ -62,7 +62,7 @@ class BodyWrite final : public Watched, public std::enable_shared_from_this<Body
     // `expected_bytes` of the body, 0: unknown. `lease` holds one stripe with its parity at least.
     BodyWrite(const Context* context, LoopState* loop, Target target, std::uint64_t expected_bytes,
               Lease lease);
-    // Before the first add(): starts to look after stuck lanes.
+    // Starts to monitor for stalled lanes. Call it before the first add().
     void start();
 
     // Waits until there is room for one stripe more. An error once too few lanes are
@@ -70,7 +70,7 @@ class BodyWrite final : public Watched, public std::enable_shared_from_this<Body
     runtime::Task<Result<void>> make_room();
     // Sends the next stripe: its k data slices, equally long. `is_last`: the body ends with it.
     void add(std::vector<base::Buffer> data, bool is_last);
-    // The body ended with the stripe before.
+    // Marks the end of a body whose last stripe was added without `is_last`.
     void add_end();
     // Call after the last stripe. Waits until the body is durable on all lanes that remain, and
     // returns a bit mask of the slots that are missing.

@@ -19,7 +19,7 @@ class MemoryBudget {
     [[nodiscard]] std::uint64_t used() const { return used_.load(std::memory_order_relaxed); }
     [[nodiscard]] std::uint64_t limit() const { return limit_; }
 
-    // `leave`: so much has to stay free.
+    // Reserves `bytes` if at least `leave` bytes remain free afterwards.
     bool try_take(std::uint64_t bytes, std::uint64_t leave = 0) {
         std::uint64_t used = used_.load(std::memory_order_relaxed);
         do {

@@ -69,8 +69,8 @@ class DataPath final : public Service {
     [[nodiscard]] double memory_used() const override { return memory_.share_used(); }
     [[nodiscard]] bool refuses_bodies() const override { return health_.refuses_bodies(); }
 
-    // After success, new bodies go by the layout of this moment or a later one. Otherwise the one
-    // that they go by may be a little older. Needs a leader.
+    // Refreshes the cached layout. After success, new bodies use the current layout or a later one;
+    // otherwise they may use a slightly older one. It needs a leader.
     runtime::Task<Result<void>> renew_layout();
 
     // For the reconciler and the node.

@@ -54,7 +54,7 @@ struct StripeRead {
     shards::Ahead ahead{};  // never beyond the range that is read
 };
 
-// What of one data slice: `take` bytes after the first `skip`.
+// What to read of one data slice: `take` bytes after the first `skip`.
 struct SlicePart {
     base::Slot slot;
     std::uint32_t skip = 0;

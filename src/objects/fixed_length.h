@@ -15,7 +15,8 @@ inline constexpr std::uint64_t kLeastBytesToSealEarly = 4ULL << 20;
 class FixedLength {
   public:
     virtual ~FixedLength() = default;
-    // May turn false while the source is read, but not after it has given so many bytes.
+    // Whether the length is exactly `bytes`. May turn false during reading, but not once that many
+    // are read.
     [[nodiscard]] virtual bool is_fixed_to(std::uint64_t bytes) const = 0;
 };
 

@@ -41,16 +41,16 @@ class LayoutTable {
                                                                           meta::View view);
 
     [[nodiscard]] std::uint64_t version() const { return version_; }
-    // Of new blobs that are not small.
+    // The erasure profile of new blobs that are not small.
     [[nodiscard]] erasure::Profile profile() const { return profile_; }
     // Slot i of the partition is on the disk at i.
     [[nodiscard]] const std::vector<base::DiskId>& disks_of(std::uint16_t partition) const {
         return partitions_.size() == 1 ? partitions_.front() : partitions_[partition];
     }
-    // All disks that have a slot, in id order. Those that are gone for good may have slots, too,
-    // until there are others for these.
+    // All disks that have a slot, in id order. Disks that are lost for good may still have slots
+    // until others take them over.
     [[nodiscard]] const std::vector<base::DiskId>& disks() const { return disks_; }
-    // Disks that are leaving, in id order. They have slots until old blobs need these no more.
+    // Disks that are being drained or dead, in id order. They keep slots while old blobs need them.
     [[nodiscard]] const std::vector<base::DiskId>& leaving() const { return members_.leaving; }
     [[nodiscard]] const MemberDisks& members() const { return members_; }
     [[nodiscard]] bool has_several_disks() const { return members_.has_several; }
@@ -76,7 +76,7 @@ class LayoutTable {
 // The latest table, shared by the loops of a node. Any thread; the mutex is held for a moment.
 class LayoutCache {
   public:
-    // How long a table is used without asking whether it is still the one.
+    // How long a table is used before it is checked against the metadata again.
     static constexpr runtime::Micros kFresh = std::chrono::seconds(1);
 
     [[nodiscard]] std::shared_ptr<const LayoutTable> table() const {
@@ -95,7 +95,7 @@ class LayoutCache {
         const std::lock_guard lock(mutex_);
         read_at_ = {INT64_MIN / 2};
     }
-    // Null: it could not be read; the next one tries again.
+    // Ends a refresh. Null means that it failed, and the next caller retries.
     void put(std::shared_ptr<const LayoutTable> table, runtime::Time now);
 
   private:

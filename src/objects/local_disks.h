@@ -28,13 +28,13 @@ class LocalDisk {
     const std::string name;       // for people: "d3"
     runtime::World* const world;  // the control loop, with the files and the threads of this disk
     shards::Store* const shards;
-    // What slices that other nodes read from this disk may take of BodyMemory::served().
+    // This disk's share of BodyMemory::served(), the memory for slices that other nodes read.
     const std::shared_ptr<MemoryBudget> served;
 
     // Whether it was taken out of use, or its I/O was cut off. Its errors then say nothing about a
     // shard.
     [[nodiscard]] bool is_out() const;
-    // Calls wait for it, and none has ended for a second.
+    // Whether I/O is pending and none has completed for a second.
     [[nodiscard]] bool hangs() const;
 
   private:
@@ -51,8 +51,9 @@ class LocalDisks {
   public:
     explicit LocalDisks(const base::NodeId& self) : first_(base::first_disk_of(self)) {}
 
-    // It must not be in use. The pointers are needed until wait_until_unused() or DataPath::stop()
-    // has returned. `drive`: null unless it can be cut off. Control loop.
+    // Adds a disk that is not in use. The pointers must live until wait_until_unused() or
+    // DataPath::stop() has returned. `drive` is null unless the disk's I/O can be cut off. Control
+    // loop only.
     LocalDiskPtr add(base::DiskId disk, runtime::World* world, shards::Store* shards,
                      runtime::Drive* drive = nullptr, std::string name = "d1");
     // From now on the disk is down, as a node can be. Does nothing if it is out. Control loop.
@@ -75,8 +76,7 @@ class LocalDisks {
     [[nodiscard]] bool has_several() const { return has_several_; }
     [[nodiscard]] const base::DiskId& first() const { return first_; }
 
-    // The id itself, but first() for zero. A node without an id has one disk, whatever it is
-    // called.
+    // Resolves the id zero to first(). On a node without an id, every id means its only disk.
     [[nodiscard]] base::DiskId named(const base::DiskId& disk) const {
         return disk.is_zero() || first_.is_zero() ? first_ : disk;
     }

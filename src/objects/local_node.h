@@ -32,13 +32,15 @@ struct Options {
     // A blob that another node reads is protected for this long after its last keep message
     // (pins.h).
     std::uint64_t reader_lease_ms = kReaderLeaseMs;
-    // Of encrypted bodies; outlives the data path. Null: there are none.
+    // The keys for encrypted bodies. They outlive the data path. Null if nothing is encrypted.
     const keys::KeyRing* keys = nullptr;
-    // Whose shards these are. Zero: there are no other nodes, and everything lies here.
+    // This node's id. Zero means that there are no other nodes, and all shards are here.
     base::NodeId self{};
-    // Who holds the blobs that name no holder. Zero: this node.
+    // The first member, which has the blobs from before the layout that name no holder. Zero: this
+    // node.
     base::NodeId founder{};
-    // The way to other holders; outlives the data path. Null: what they hold is kUnavailable.
+    // The transport to other nodes. It outlives the data path. If null, their shards are
+    // kUnavailable.
     Remote* remote = nullptr;
     // Whether requests of clients wait in a queue on this node. Any thread. Empty: never.
     std::function<bool()> is_overloaded{};
@@ -95,7 +97,7 @@ class LocalNode {
 
     void begin_stop() { stop_.request(); }
     [[nodiscard]] bool is_stopping() const { return stop_.is_requested(); }
-    // Waits, or until the node stops: false then.
+    // Sleeps. Returns false, possibly early, if the node is stopping.
     runtime::Task<bool> pause(std::uint64_t ms) const {
         return stop_.sleep(&control->clock, std::chrono::milliseconds(ms));
     }

@@ -48,7 +48,7 @@ Task<Result<void>> LocalShards::restore(base::DiskId disk, BlobPlace blob, base:
     return runtime::run_on(node_->control->executor, std::move(pull));
 }
 
-// A shard that is whole goes only if no metadata names it: whoever asks may be confused.
+// A complete shard is deleted only if no metadata names it, because the requester may be mistaken.
 Task<Result<void>> LocalShards::remove_unnamed(base::DiskId disk, shards::ShardId shard) {
     const LocalDiskPtr own = node_->disks.find(disk);
     if (own == nullptr) co_return std::unexpected(out_of_use(disk));

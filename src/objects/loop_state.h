@@ -53,7 +53,7 @@ class LoopStates {
   public:
     explicit LoopStates(runtime::Clock* clock) : clock_(clock) {}
 
-    // Made when it is first asked for. Any loop.
+    // Returns the state of this loop, creating it on first use. Any loop may call it.
     LoopState* of(const runtime::Executor& executor);
     // Waits for the tasks of all loops. Nobody may call of() for a new loop any more.
     runtime::Task<void> stop();

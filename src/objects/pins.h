@@ -124,7 +124,7 @@ class KeptTable {
         void add_to_filter(const base::BlobId& blob);
         [[nodiscard]] bool keeps(const base::BlobId& blob) const;
     };
-    // Answers what has expired, to be destroyed without the mutex.
+    // Returns the expired generations, so that they are destroyed outside the mutex.
     std::vector<Generation> expire(runtime::Time now);
 
     const runtime::Micros lease_;
@@ -133,7 +133,7 @@ class KeptTable {
     std::size_t blobs_ = 0;               // in all sets
 };
 
-// What one reader has in a PinTable or AwayTable while it lives.
+// Pins one reader's blobs in a PinTable or AwayTable for as long as it lives.
 template <class Table>
 class PinnedIn {
   public:

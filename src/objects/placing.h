@@ -15,9 +15,9 @@
 
 namespace hamster::objects {
 
-// So many ids are drawn in each geometry; then all partitions are looked at, for copies.
+// How many ids are drawn. If none is usable even for full copies, all partitions are searched.
 inline constexpr int kDraws = 64;
-// Of a body that is not small, and has announced no length.
+// The size of a body that is not small and has announced no length.
 inline constexpr std::uint64_t kUnknownSize = 0;
 
 struct Target {
@@ -29,7 +29,8 @@ struct Target {
     bool keeps_hash = false;          // the format level allows storing the body's hash
     // The layout's profile, if the format level allows marking a blob as narrower than that.
     std::optional<erasure::Profile> widens_to{};
-    // Of slot i, for copies that could otherwise end up on one host. Empty: it does not matter.
+    // The host of each slot, for copies that could otherwise end up on one host. Empty if
+    // irrelevant.
     std::vector<std::uint32_t> hosts{};
     bool operator==(const Target&) const = default;
     [[nodiscard]] bool has(std::size_t slot) const { return (missing >> slot & 1U) == 0; }
@@ -42,9 +43,9 @@ struct Chooser {
     IsUp is_up;
 };
 
-// For a body of `size` bytes, in sized_profile(). Where too few disks are up for that, it gets
-// fewer data shards and the same parity, down to copies. Copies lie on two hosts if they can.
-// Nullopt: too few disks are up even for them.
+// Chooses a target for a body of `size` bytes, with sized_profile(). If too few disks are up for
+// that, it gets fewer data shards and the same parity, down to full copies. Copies go to two hosts
+// if possible. Returns nullopt if too few disks are up even for copies.
 std::optional<Target> choose(const LayoutTable& table, std::uint64_t size, const Chooser& chooser);
 
 // A place on disks that are all up, with the layout's parity: so the blob survives as many failures

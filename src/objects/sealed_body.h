@@ -32,7 +32,7 @@ class SealingSource final : public BodySource {
   private:
     // Where the next plaintext goes.
     base::MutableBytes room_for(base::MutableBytes out);
-    // Encrypts what has been read, as far as it fits. Answers what is left of `out`.
+    // Encrypts what has been read, as far as it fits. Returns the unused rest of `out`.
     base::MutableBytes seal_into(base::MutableBytes out);
     // The next bytes of the source; none at its end.
     void take(base::Bytes plain);
@@ -71,9 +71,9 @@ struct Opening {
 // has changed; for a single short piece, decrypting it detects that instead.
 Result<Opening> open_extent(Extent* extent, const proto::Blob& blob, const crypto::Key256& key);
 
-// Whether `stored` is all that `opening` waits for, and one piece, as every small body is.
+// Whether `stored` is a single piece and all that `opening` still expects, as for every small body.
 bool is_last_piece(const Opening& opening, const base::Buffer& stored);
-// Decrypts such a piece where it lies.
+// Decrypts such a piece in place.
 Result<base::Buffer> open_last_piece(Opening* opening, base::Buffer piece);
 
 // Decrypted in one job of the pool: enough to pay for the two changes of thread.

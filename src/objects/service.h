@@ -39,9 +39,9 @@ struct StoredBody {
     std::vector<base::DiskId> nodes;     // slot i lies on this disk, unless its missing bit is set
 };
 
-// Streams a stored body out. next() answers verified bytes, empty at the end; a lost or corrupt
-// slice that cannot be rebuilt is an Error, and so is a holder out of reach (kUnavailable).
-// Read-ahead is bounded.
+// The output of a download. next() returns verified bytes, and an empty buffer at the end. It fails
+// if a lost or corrupt slice cannot be rebuilt, and with kUnavailable if the disks that have it are
+// unreachable. Read-ahead is bounded.
 class BodyReader {
   public:
     virtual ~BodyReader() = default;
@@ -56,12 +56,11 @@ struct ByteRange {
 class Service {
   public:
     virtual ~Service() = default;
-    // Reads `source` to its end and makes it durable. `size_hint`: the announced length, if any.
-    // Errors of the source pass through unchanged; kNoSpace when so many disks are full
-    // that there is no place, whoever is up; kUnavailable when too few nodes take their shards, if
-    // possible before anything is read. Any loop: runs on
-    // the caller's. With a `sealer` the body is encrypted. `mode`: whether it is compressed
-    // before; under a key of the client it never is.
+    // Reads `source` to its end and makes it durable, on the caller's loop. `size_hint` is the
+    // announced length, if any. With a `sealer` the body is encrypted. `mode` says whether it is
+    // compressed first, which it never is with SSE-C. Errors of the source pass through unchanged.
+    // Fails with kNoSpace if full disks leave no place even with all nodes up, and with
+    // kUnavailable if too few nodes accept their shards, if possible before anything is read.
     virtual runtime::Task<Result<StoredBody>> store(
         BodySource* source, std::optional<std::uint64_t> size_hint,
         const keys::Sealer* sealer = nullptr,

@@ -47,7 +47,7 @@ erasure::Profile sized_profile(std::uint64_t size, erasure::Profile profile);
 bool is_of_profile(erasure::Profile geometry, erasure::Profile profile);
 // What a blob of this size becomes when it is re-encoded. Small ones become copies.
 erasure::Profile profile_of(std::uint64_t size, const proto::Reencode& wanted);
-// Whether a re-encoding is for this blob.
+// Whether the re-encoding `wanted` applies to this blob.
 bool is_to_be_reencoded(const proto::Blob& blob, const proto::Reencode& wanted);
 
 // The write quorum: the fewest shards with which a blob counts as stored. It can then lose one more

@@ -14,8 +14,8 @@
 
 namespace hamster::objects {
 
-// Slices up to this size are packed, when they are their shard's only one; bodies up to it are
-// stored as copies. Bytes.
+// Bodies up to this many bytes are stored as full copies instead of erasure-coded. A shard that is
+// one slice up to this size is written together with others.
 inline constexpr std::uint64_t kSmallBlobBytes = 128 * 1024;
 
 class ShardWrite {
@@ -24,8 +24,9 @@ class ShardWrite {
     ShardWrite(shards::Store* store, shards::ShardId id, std::uint64_t expected_bytes)
         : store_(store), id_(id), expected_bytes_(expected_bytes) {}
 
-    // The next slice, one at a time. With `is_last` it answers once the whole shard is durable, and
-    // `slice` may be empty if it is not the first. The errors of the store; after one nothing more.
+    // Appends the next slice; one call at a time. With `is_last` it returns once the whole shard is
+    // durable, and `slice` may be empty unless it is the first. Returns the store's errors, after
+    // which it must not be called again.
     runtime::Task<Result<void>> add(base::Buffer slice, bool is_last);
     // Durable as a whole.
     [[nodiscard]] bool is_finished() const { return is_finished_; }

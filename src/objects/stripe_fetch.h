@@ -32,7 +32,7 @@ namespace hamster::objects {
 // If a slice takes longer, another copy or further slices are requested as well.
 inline constexpr runtime::Micros kHedgeAfter = std::chrono::milliseconds(150);
 
-// The part of a slice, in place.
+// Trims a slice to `part`, in place.
 base::Buffer cut(base::Buffer slice, SlicePart part);
 
 class StripeFetch final : public Watched, public std::enable_shared_from_this<StripeFetch> {

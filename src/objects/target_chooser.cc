@@ -98,8 +98,8 @@ base::BlobId TargetChooser::mint_blob_id() {
     const std::uint64_t number = minted_.fetch_add(1, std::memory_order_relaxed);
     std::array<std::byte, 32> counter{};
     base::store_le64(counter.data(), number);
-    // A machine that is set back to a snapshot with memory has the same seed and numbers again. Its
-    // kernel may repeat itself for a moment too, if the hypervisor does not tell it.
+    // A machine that is restored from a snapshot with memory has the same seed and counter again.
+    // Its kernel may briefly repeat random numbers too, if the hypervisor does not notify it.
     if (const keys::KeyRing* const ring = node_->options.keys) {
         const auto now_us = static_cast<std::uint64_t>(node_->control->clock.now().us);
         base::store_le64(counter.data() + 8, now_us);

@@ -39,7 +39,7 @@ class WatchList {
         const std::size_t removed = watched_.erase(number);
         HAMSTER_ASSERT(removed == 1, number);
     }
-    // They may come and go meanwhile.
+    // Calls every listener. Listeners may be added or removed during the calls.
     void tick(runtime::Time now) {
         for (auto at = watched_.begin(); at != watched_.end();) {
             const std::uint64_t number = at->first;

@@ -20,7 +20,8 @@ class BatchSize {
     // Records how long a batch of `count` took. A batch that was not full is ignored.
     void note(std::size_t count, std::chrono::microseconds took) {
         if (count < value_) return;
-        // When even the smallest batches are slower, the fastest one had luck or nothing to do.
+        // If even the smallest batches are slower, the fastest one was an outlier: let the baseline
+        // rise.
         if (value_ == kLeast) fastest_ += took / 128;
         fastest_ = std::min(took, fastest_);
         const bool is_queueing = took > fastest_ + fastest_ / 2 + kHarmless;

@@ -37,7 +37,7 @@ struct ReconcileContext {
     [[nodiscard]] runtime::Micros interval() const {
         return std::chrono::milliseconds(options->reconcile_interval_ms);
     }
-    // For a step that costs much, even if it fails.
+    // The retry policy for a step that is expensive even when it fails.
     [[nodiscard]] jobs::Backoff backoff() const { return {interval(), 12 * interval()}; }
     // Proposes the command. A refusal is an error too.
     runtime::Task<Result<proto::Answer>> commit(proto::Command command) const;
@@ -116,7 +116,8 @@ struct DiskContext : ReconcileContext {
         constexpr std::size_t kWholeShares = 4;
         return limit * kWholeShares / std::max(kWholeShares, sharing->disks.load());
     }
-    // As pause(), but one disk after the other: all together read pages as often as one would.
+    // Like pause(), but the disks take turns, so that together they read pages only as often as one
+    // would.
     runtime::Task<bool> pause_in(runtime::Semaphore* line, std::uint64_t ms) const;
 };
 

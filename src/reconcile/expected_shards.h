@@ -45,8 +45,8 @@ base::DiskId holder_of(const proto::Blob& blob, const base::NodeId& founder);
 bool is_needed_at(const base::DiskId& disk, base::Slot slot, const proto::Blob& blob,
                   const meta::PartitionPlaces& places, const base::NodeId& founder);
 
-// Every disk that may have a shard of the blob, also of one that is garbage; each once. The first
-// ones are those that are to look after its removal.
+// Returns each disk that may have a shard of the blob, even if it is garbage. The order is that in
+// which their nodes are responsible for deleting it.
 std::vector<base::DiskId> homes_of(const proto::Blob& blob, const meta::PartitionPlaces& places,
                                    const base::NodeId& founder);
 

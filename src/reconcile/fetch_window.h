@@ -26,8 +26,8 @@ class FetchWindow {
     // Extra latency that is tolerated on top of the factor.
     static constexpr runtime::Micros kHarmless{500};
 
-    // No fetch of the second rank begins while one of the first waits. One of the first rank may
-    // always run, so a slow fetch of the second rank does not stop it.
+    // The priority. No fetch of the second rank begins while one of the first waits. One of the
+    // first rank may always run, so a slow fetch of the second rank does not block it.
     enum class Rank : std::uint8_t { kFirst, kSecond };
 
     struct Fetch {

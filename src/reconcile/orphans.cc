@@ -1,24 +1,28 @@
-// Orphans: shards that no row names, left by writes that never committed. Nothing may be removed
-// that a command under way could still name, be it on its way to another node that leads. Proof:
-// - A shard must have been seen here, without a row, at cluster time s, and again at s + grace.
-//   Stamps of new blobs (sealed_ms) are read from cluster time before the shard is durable, hence
-//   before it is listed: sealed_ms <= s. That holds for a shard that was pulled here later, too.
+// Orphans are shards that no row names, left by writes that never committed. No shard may be
+// deleted that a command in flight could still name, even one on its way to a leader on another
+// node. Proof:
+// - The shard must have been seen here, without a row, at cluster time s and again at s + grace.
+//   The stamp of a new blob (sealed_ms) is read from cluster time before the shard is durable,
+//   hence before it is listed: sealed_ms <= s. That also holds for a shard that was pulled here
+//   later.
 // - At s + grace a command is committed, the barrier. What was applied before it is in the view
-//   that is taken after it. What comes after it, whenever it was proposed, has its stamp or a later
-//   one, and apply refuses new blobs older than kCommitWindowMs.
-// - A node's idea of cluster time after a view may be wrong by seconds, and differ from that of the
-//   process before it. The grace is longer than the window by an hour.
-// No machine's own clock is part of it: one that was years off, and is put right while a body is on
-// its way, makes nothing old.
+//   that is taken after it. What comes after it, whenever it was proposed, has the barrier's stamp
+//   or a later one, and apply refuses new blobs older than kCommitWindowMs.
+// - A node's estimate of cluster time after a view may be wrong by seconds, and differ from that of
+//   the previous process. The grace period is an hour longer than the window. No machine's own
+//   clock is involved: one that was years off, and is corrected during an upload, makes nothing
+//   old.
 //
-// Extra shards: of a live blob, on a disk that is neither the slot's nor a source of it. They go
-// after the grace of garbage, which readers with an older view have, by a view that was taken after
-// a barrier. The slot may come back to this disk: its walk, and the removal, take turns.
-// The shards of a slot that has left altogether have one grace, however many of them are deleted.
-// Before that their blob must be found whole without them (surplus.h), under the same row of the
-// partition: so no two disks can each count on the shard of the other. A disk that is leaving keeps
-// them, unless it needs the space. Nothing of this asks whether two disks are of one node, and a
-// disk that returns has seen nothing yet.
+// Extra shards belong to a live blob, but are on a disk that neither has their slot nor is a source
+// of it. They are deleted after the grace period of garbage, which protects readers with an older
+// view, and by a view that was taken after a barrier. The slot may move back to this disk, so the
+// scan for missing shards and the deletion exclude each other. The shards of a slot that has left
+// entirely share one grace period, however many of them are deleted.
+//
+// Before that, their blob must be found complete without them (surplus.h), under the same version
+// of the partition's row, so that no two disks can each rely on the other's shard. A disk that is
+// being drained keeps them, unless it needs the space. None of this depends on whether two disks
+// are on one node, and a disk that returns starts its observations anew.
 #include "reconcile/orphans.h"
 
 #include <algorithm>

@@ -34,7 +34,7 @@ class OrphanScan {
     [[nodiscard]] jobs::Spec job();
     // Makes the next step scan all partitions, regardless of the interval.
     void make_due() { is_asked_ = true; }
-    // Extra shards that it has met, and that are about to go.
+    // The extra shards that it has found and is about to delete.
     [[nodiscard]] Backlog extra() const;
     // Whether it keeps orphans because the store is a copy, so that newer metadata may name them.
     [[nodiscard]] bool is_held_back() const;
@@ -117,8 +117,9 @@ class OrphanScan {
     Pass pass_{context_};
     Pacer pacer_;
     std::map<std::uint16_t, Unneeded> unneeded_;
-    // As of the last look: the layout's version and unsettled partitions; and of each partition
-    // the version of its row and whether it moved, in one number.
+    // The state at the last scan, to detect changes: the layout's version and its number of moving
+    // partitions; and for each partition its row's version and whether it was moving, in one
+    // number.
     std::pair<std::uint64_t, std::uint64_t> seen_layout_;
     std::vector<std::uint64_t> seen_rows_ = std::vector<std::uint64_t>(base::partitions());
     const std::uint64_t started_ms_ = context_->control->clock.unix_ms();

@@ -34,8 +34,8 @@ class Pacer {
     // `pass` is told of progress and of throttling. It may be null.
     Pacer(const ReconcileContext* context, Work work, Pass* pass, base::Metrics* metrics);
 
-    // Waits until so many bytes may be moved at `bytes_per_s`, at least 1; or until the node stops.
-    // Steps that are held back delay no others. `is_held_back` may be empty: never.
+    // Waits until `bytes` may be transferred at `bytes_per_s` (at least 1), or until the node
+    // stops. Steps that are held back delay no others. An empty `is_held_back` means never.
     runtime::Task<void> take(std::uint64_t bytes, std::uint64_t bytes_per_s,
                              IsHeldBack is_held_back);
     [[nodiscard]] bool holds_back() const { return held_ > 0; }

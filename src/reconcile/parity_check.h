@@ -27,7 +27,8 @@ class ParityCheck {
     };
     // Whether the blob's turn lies after `before`, up to `now`.
     [[nodiscard]] bool is_due(const shards::ShardId& shard, const Turns& turns) const;
-    // False: the slices contradict each other. What cannot be fetched now is no contradiction.
+    // Returns false if the slices contradict each other. A slice that cannot be fetched now is
+    // ignored.
     runtime::Task<bool> fits(const DiskContext* disk, shards::ShardId shard, Pacer* pacer,
                              std::uint64_t bytes_per_s);
 

@@ -50,7 +50,7 @@ class Reencoder {
         std::uint64_t blobs = 0;  // since start
         std::uint64_t bytes = 0;
     };
-    // The blob could not be read when it had its turn: it stays as it is.
+    // Whether re-encoding has failed to read the blob, so that it stays as it is.
     [[nodiscard]] bool is_unreadable(const base::BlobId& blob) const {
         return unreadable_.contains(blob);
     }
@@ -78,7 +78,8 @@ class Reencoder {
                                                              proto::Reencode wanted,
                                                              Cursor* cursor) const;
     Result<bool> is_mine(MemberDisks* members, const meta::PartitionPlaces& places) const;
-    // The blob as it is by now; nullopt: it is not to be done any more, or not by this node.
+    // Returns the blob's current row, or nullopt if it is no longer to be re-encoded, or not by
+    // this node.
     Result<std::optional<proto::Blob>> to_do(const meta::View& view, base::BlobId blob,
                                              const proto::Reencode& wanted) const;
     runtime::Task<Result<std::optional<proto::Blob>>> look(base::BlobId blob,

@@ -24,7 +24,8 @@ struct ReconcileReport {
     Backlog moving;   // still to be copied here from other nodes
     Backlog damaged;  // found damaged, and not yet examined by repair
     Backlog extra;    // not to be restored: other nodes have them by now, and they go soon
-    // Blobs of the whole cluster that say they lack a shard, by this node's last full look.
+    // The blobs of the whole cluster whose rows record a missing shard, by this node's last full
+    // scan.
     std::uint64_t degraded_blobs = 0;
     // Shards of this node that cannot be restored: an alarm.
     std::uint64_t beyond_repair = 0;

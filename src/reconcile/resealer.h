@@ -30,12 +30,13 @@ class Resealer {
     // Drops the older versions that nothing needs. Returns the keys that still have older versions,
     // or none if another node is responsible.
     runtime::Task<Result<Keys>> drop_old();
-    // False: the newest version does not open here, or none of the older ones.
+    // Whether this node can unlock the key's newest version and at least one older version in use.
     runtime::Task<bool> can_advance(proto::MasterKey key);
     // All partitions once, from the bookmark on.
     runtime::Task<void> reseal_all(const Keys* keys);
     runtime::Task<Result<void>> reseal_partition(const Keys* keys, std::uint16_t partition);
-    // For those whose keys are sealed under an older version. One that cannot be read stays so.
+    // Builds the command for the blobs whose keys an older version wraps. An unreadable key is
+    // skipped.
     [[nodiscard]] proto::Reseal order_for(const meta::View& view, const proto::MasterKey& key,
                                           const std::vector<meta::BlobEntry>& blobs);
 

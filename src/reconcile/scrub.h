@@ -1,16 +1,14 @@
-// The scrub reads all shards of one disk again and again, at a low rate. So damage is found while
-// other shards are still there to repair it. Now and then it also compares parity with data
-// (parity_check.h).
+// The scrub reads and verifies all shards of one disk continually, at a low rate, so that damage is
+// found while enough other shards exist to repair it. From time to time it also checks parity
+// against data (parity_check.h). It runs as a job on the control loop.
 //
 // It ignores shards that the metadata does not need here: their damage would raise an alarm that no
 // repair ends. It may read from the page cache, because data there is too young for the damage that
 // matters.
 //
-// A pass reads the index of shards, then segment after segment in the order of the disk. Small
-// shards cost no look-up unless they are damaged.
-//
-// Its position is saved in a file now and then, so a node that restarts often still gets through
-// all shards. After a crash some shards are read twice. Control loop.
+// A pass reads the shard index, then the segment files in their order on the disk. Small shards
+// cost no look-up unless they are damaged. The position is saved periodically, so a node that
+// restarts often still gets through all shards. After a crash some shards are read twice.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +24,7 @@
 
 namespace hamster::reconcile {
 
-// On each disk: docs/formats/data-directory.md.
+// The file on each disk that holds the position; see docs/formats/data-directory.md.
 inline constexpr std::string_view kScrubFile = "scrub";
 
 class Scrubber {

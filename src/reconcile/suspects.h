@@ -20,7 +20,8 @@ class Suspects {
     // Remembered at once, 6 MB or so. Others are noticed again by the next read, or by the scrub.
     static constexpr std::size_t kMax = 64 * 1024;
 
-    // `bytes` of the shard, 0 if it is not there. False: it is noted already, or there is no room.
+    // Adds a shard of `bytes` (0 if it is missing). Returns false if it is already there, or `room`
+    // is full.
     bool note(const shards::ShardId& shard, std::uint64_t bytes, std::size_t room) {
         const std::lock_guard lock(mutex_);
         if (shards_.size() >= room || !shards_.emplace(shard, bytes).second) return false;

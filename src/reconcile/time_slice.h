@@ -30,8 +30,8 @@ class TimeSlice {
         const auto took_us = static_cast<std::uint64_t>((context_->now() - begun_).count());
         return std::min(kMostMs, took_us * 9 / 1000);
     }
-    // In work that cannot end with the time slice: others get the loop, and the next time slice
-    // begins.
+    // For work that cannot end with the time slice: sleeps so that other tasks run, then starts a
+    // new one.
     runtime::Task<void> renew_after(std::uint64_t ms) {
         (void)co_await context_->pause(ms);
         begun_ = context_->now();

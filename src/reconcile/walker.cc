@@ -290,8 +290,8 @@ Result<std::optional<Walker::Job>> Walker::job_of(
     job.slot = expected->slot;
     job.created_ms = entry.blob.created_ms();
     const bool is_present = Repairer::is_present(found, job.blob.shape);
-    // Of a shard that came back to where it had been before the only other copy is about to go: so
-    // this one must verify.
+    // A shard may have moved back to a disk that still has an old copy. Without parity the only
+    // other copy is about to be deleted, so this one must be verified.
     const bool is_last_copy = expected->is_moving && job.blob.shape.m() == 0;
     if (is_present && !expected->is_to_fill && !is_last_copy) return std::nullopt;
     job.version = places.version;
@@ -306,9 +306,9 @@ Result<std::optional<Walker::Job>> Walker::job_of(
     return job;
 }
 
-// On another disk it would be no safer, and the way there would be for nothing. But a disk that is
-// full or fails is left at once, and what cannot be read as a whole gets no parity: such a blob is
-// moved as it is.
+// A blob without parity would be no safer on another disk, and re-encoding will rewrite it anyway.
+// But it is moved as it is if its disk is full or failing, or if it cannot be read completely and
+// so gets no parity.
 Result<bool> Walker::waits_for_parity(Common* common, const Job& job) const {
     if (!job.is_moving || job.blob.shape.m() > 0 || job.blob.shards.empty()) return false;
     const bool is_safe_there = std::ranges::all_of(job.blob.shards, [this](const auto& shard) {

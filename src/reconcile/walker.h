@@ -51,7 +51,7 @@ inline constexpr const char* kRestoring = "repair and moves";
 
 class Walker {
   public:
-    // Repair, or moves, of all rounds and disks together.
+    // The activity of repair, or of moves, summed over all rounds and disks.
     struct Activity {
         std::size_t in_work = 0;  // shards
         std::uint64_t done_bytes = 0;
@@ -96,7 +96,8 @@ class Walker {
     // all of it.
     runtime::Task<bool> fill_in(meta::View view, std::vector<meta::BlobEntry> blobs, Round* round);
     runtime::Task<void> forget_deleted(jobs::Job* worker);
-    // Brings its part of the gauge up to date. That is none once its work is to end.
+    // Updates this disk's part of the gauge of shards beyond repair. That part is 0 once it is
+    // stopping.
     void count_beyond_repair();
     // A shard of this disk was found damaged or missing. Any loop.
     void note_suspect(const shards::ShardId& shard);
@@ -195,7 +196,8 @@ class Walker {
     };
     struct Batch {
         Jobs jobs;
-        // The partitions that have no jobs behind these; each with its last page, less the jobs.
+        // The partitions that have no more jobs after these, each with its last page without the
+        // jobs.
         std::vector<std::pair<std::uint16_t, Page>> ended;
     };
 
@@ -246,7 +248,7 @@ class Walker {
     void recheck_sources();
     // Nullopt: nobody expects this shard here.
     Result<std::optional<Job>> job_for(const meta::View& view, const shards::ShardId& shard) const;
-    // Answers what could not be done.
+    // Restores the shards, and returns the jobs that failed.
     runtime::Task<Jobs> run(Jobs jobs, Round* round);
     enum class Restored : std::uint8_t {
         kWhole,
@@ -286,7 +288,7 @@ class Walker {
     bool is_sampled_ = false;  // from a view that was up to date
     std::set<shards::ShardId> beyond_repair_;
     std::optional<shards::ShardId> rechecked_;  // the last one of those
-    // Of those, ShardSearch::Found::mark when they were rechecked last.
+    // For those shards, the ShardSearch::Found::mark of their last recheck.
     std::map<shards::ShardId, std::uint64_t> marks_;
     std::int64_t counted_beyond_ = 0;  // in the gauge
     std::uint64_t settled_here_ = 0;

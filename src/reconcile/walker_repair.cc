@@ -289,7 +289,7 @@ Result<void> Walker::look_everywhere(const meta::View& view, Job* job) const {
     return {};
 }
 
-// Who is no member never comes back: what only such disks had is lost, and is to be called so.
+// A removed disk never comes back, so a shard that only such disks had must be reported as lost.
 Result<void> Walker::Common::forget_strangers(const ReconcileContext& context,
                                               objects::BlobPlace* blob) {
     std::vector<objects::BlobPlace::Shard> there;
@@ -372,8 +372,8 @@ Task<Walker::Restored> Walker::restore(const Job* job, Round* round) {
     co_return restored.value_or(Restored::kNotYet);
 }
 
-// What the metadata or the walk does not trust may be in order all the same: then it is enough that
-// all of it verifies.
+// A shard that the metadata or the scan does not trust may be intact anyway. Then it is enough to
+// verify all of it.
 Task<Result<Walker::Restored>> Walker::try_to_restore(const Job* job) {
     const Repairer::Pace pace = job->pace;
     const bool is_whole =

@@ -23,10 +23,11 @@ struct PeerList {
 
     [[nodiscard]] bool has(std::string_view address) const;
     [[nodiscard]] std::string text() const;  // the addresses, with commas
-    // The entry of a machine or node of this name: `n1` and `n1.lan` are both n1.example.com.
-    // Empty: there is none, or more than one.
+    // Returns the entry for a machine or node name: `n1` and `n1.lan` both match n1.example.com.
+    // Empty if none matches, or more than one.
     [[nodiscard]] std::string entry_called(std::string_view name) const;
-    // What to call the node of an entry. Empty: it is no name, or another entry begins alike.
+    // Derives a node name from an entry's host name. Empty if it has none, or if that is not
+    // unique.
     [[nodiscard]] std::string name_of(std::string_view entry) const;
 };
 

@@ -24,9 +24,9 @@ std::map<std::string, std::uint32_t> most_shards(const placement::Table& table,
                                                  std::span<const placement::Node> nodes,
                                                  DomainField field, placement::Profile profile);
 
-// For `status`: a sentence if the loss of a host makes objects unreadable because it has several
-// nodes, and one for zones. Nothing where all nodes are on one host, or in one zone: the notes on
-// the voters say that. `stored`: the profiles of the objects that are there.
+// Warnings for `status`: one if losing a host with several nodes makes objects unreadable, and the
+// same for zones. There is none if all nodes share one host or zone, because the warnings about
+// voters cover that. `stored` has the profiles of the existing objects.
 std::vector<std::string> crowding_notes(const placement::Table& table,
                                         std::span<const placement::Node> nodes,
                                         placement::Profile profile,

@@ -45,7 +45,7 @@ class DiskRoles {
     // Whether the table still has places on disks that were removed as lost.
     [[nodiscard]] bool has_strangers() const { return !strangers_.empty(); }
     [[nodiscard]] bool has_places(const NodeId& node) const { return placed_nodes_.contains(node); }
-    // No shard is to be fetched from it any more. Only of a disk that is on its way out.
+    // For a disk that is being drained or replaced: whether no shard remains to be fetched from it.
     [[nodiscard]] bool is_empty(const DiskRole& disk) const;
     // The first that awaits_rebuild(); null: none.
     [[nodiscard]] const DiskRole* dead() const;

@@ -16,7 +16,7 @@
 namespace hamster::cluster {
 
 // All methods fail with kNotFound if no member has the disk. Each kPrecondition says what to do.
-// `through`, if not null, proposes the command in place of the replica.
+// `through`, if not null, attributes the change to its requester.
 class DiskVerbs {
   public:
     // The pointers outlive it.

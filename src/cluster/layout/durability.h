@@ -64,14 +64,14 @@ struct DurabilityFacts {
     std::optional<MetadataMargin> metadata{};
 };
 
-// Adds what comes from the rows; `places` only if it is null. `view` must be of the same moment as
-// the counts. kCorrupt.
+// Fills in the fields that come from the metadata; `places` only if it is null. `view` must be from
+// the same moment as the counts. Fails with kCorrupt.
 Result<void> add_rows(const meta::View& view, DurabilityFacts* facts);
 
 // Pure.
 proto::Durability durability_of(const DurabilityFacts& facts);
 
-// What may be readable now, and would not be without the nodes of `gone`. Pure.
+// Returns the data that may be readable now, but would not be without the nodes in `gone`. Pure.
 proto::Durability::Amount newly_unreadable(DurabilityFacts facts,
                                            const std::set<base::NodeId>& gone);
 

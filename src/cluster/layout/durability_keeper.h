@@ -86,7 +86,7 @@ class DurabilityKeeper {
     const Host* host_;
     const std::function<Facts()> seen_;
     std::map<NodeId, Heard> heard_;
-    // Of a layout of this version in which no slot moves.
+    // A cache of the slots' disks, valid for `places_version_`. Null while any slot is moving.
     std::shared_ptr<const std::vector<meta::PartitionPlaces>> places_;
     std::uint64_t places_version_ = 0;
     std::optional<Outcome> computed_;  // last, on the leader; nullopt: it could not

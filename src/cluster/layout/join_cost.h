@@ -31,8 +31,8 @@ using HasTime = std::function<bool()>;
 // and either all nodes or no two share a host, and likewise for zones.
 bool may_cost(std::span<const proto::Node> members, const proto::Node& newcomer);
 
-// `newcomer`: its id is not zero and no member's. `stored`: the profiles of the objects that are
-// there. Pure. Computes several tables, and more for advice: not for a control loop.
+// The id of `newcomer` must be nonzero and new. `stored` has the profiles of the existing objects.
+// Pure, but it computes several placement tables, so do not call it on the control loop.
 JoinCost join_cost(LayoutFacts layout, std::vector<Profile> stored, const LayoutNode& newcomer,
                    const HasTime& has_time);
 // The same from the rows. kCorrupt.

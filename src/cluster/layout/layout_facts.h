@@ -62,9 +62,10 @@ struct LayoutRows {
     [[nodiscard]] std::size_t lasting() const;
     // The disks of such nodes that are to have slots. A dead one counts until it is rebuilt.
     [[nodiscard]] std::vector<placement::Node> lasting_disks() const;
-    // What the layout would choose for these disks, at least one.
+    // The profile that the layout would choose for these disks, of which there must be at least
+    // one.
     [[nodiscard]] Profile automatic_profile(std::span<const placement::Node> some) const;
-    // Slots of the widest blob, live or garbage.
+    // The largest k+m of any blob, live or garbage.
     [[nodiscard]] std::uint32_t widest() const;
 };
 
@@ -79,10 +80,10 @@ Result<std::vector<meta::GeometryEntry>> live_geometries(const meta::View& view,
                                                          std::vector<meta::GeometryEntry> all,
                                                          Profile now);
 
-// The same from the counts of a census. Reads no row.
+// The same from the in-memory blob counts (meta::BlobCensus), without reading a row.
 std::vector<meta::GeometryEntry> counted_geometries(const meta::BlobCounts& counts);
 
-// Live blobs that a re-encoding is for.
+// The live blobs that a re-encoding still has to process.
 struct ReencodeLeft {
     std::uint64_t blobs = 0;
     std::uint64_t bytes = 0;
@@ -106,7 +107,7 @@ struct StoredBytes {
 };
 StoredBytes stored_bytes(const std::vector<meta::GeometryEntry>& geometries);
 
-// All disks of these members. Those that are leaving or dead may not hold.
+// All disks of these members. Those that are being drained or dead have `may_hold` false.
 std::vector<placement::Node> placement_disks(std::span<const proto::Node> members);
 
 // Returns the profiles of those geometries that have blobs.

@@ -3,9 +3,8 @@
 // plan, but reads the metadata each time, so a new leader continues where the old one stopped.
 //
 // It also implements `hamster drain`, `undrain`, `optimize`, `encrypt` and `set-profile`, and the
-// layout's part of `can-stop`. Where a method has `through` and it is not null, it proposes the
-// command in place of the replica. Use it on the control loop; tables are computed on the blocking
-// pool.
+// layout's part of `can-stop`. Where a method has `through` and it is not null, it attributes the
+// change to its requester. Use it on the control loop; tables are computed on the blocking pool.
 #pragma once
 
 #include <cstdint>
@@ -35,7 +34,7 @@ struct DrainPlan {
     bool is_leaving = false;  // the drain has begun already
     std::size_t disks = 0;    // that are left; 0: no member lists disks
     std::string warning{};    // for the operator: other losses of fault tolerance, or empty
-    // The same where no member lists disks. Scripts rely on such a drain asking no question.
+    // Replaces `warning` if no member lists disks. It needs no confirmation, on which scripts rely.
     std::string notice{};
     // Whether the operator must confirm: the profile changes, objects must be re-encoded, or there
     // is a warning.
@@ -60,16 +59,16 @@ enum class LiveFrom : std::uint8_t {
 // Both fail with kPrecondition if the drain is impossible; the context says what to do.
 Result<DrainPlan> plan_drain(const LayoutRows& rows, const NodeId& node);
 Result<DrainPlan> plan_disk_drain(const LayoutRows& rows, const DiskId& disk);
-// A disk with slots that takes no shards, on a node that remains. Empty: there is none.
+// Names a disk with slots that is full or out of use, on a node outside the outage; empty if none.
 std::string which_disk_is_out(const LayoutRows& rows, const Facts& seen, const Outage& outage);
 // Why stopping `node` for a while would be unsafe; empty if the metadata shows no reason.
 std::string why_missed(const LayoutRows& rows, const NodeId& node);
-// The same by the shards that other nodes have lost, for an outage of one node. `unreadable`: what
-// could not be read without it. While that is not known, the `gaps` of the members decide.
+// The same for an outage of one node, judged by the shards that other nodes lack. `unreadable` is
+// what could not be read without it. While that is unknown, the members' `gaps` decide.
 std::string why_missed_alone(const LayoutRows& rows, const Outage& outage,
                              const Result<proto::Durability::Amount>& unreadable,
                              const std::map<NodeId, proto::ShardGaps>& gaps);
-// The same for nodes that stop together, none of which would be missed alone. `unreadable`: what
+// The same for nodes that stop together, each of which could be stopped alone. `unreadable` is what
 // could not be read without them.
 std::string why_missed_together(const LayoutRows& rows, const Outage& outage,
                                 const proto::Durability::Amount& unreadable);
@@ -87,8 +86,8 @@ class LayoutKeeper {
     LayoutKeeper(runtime::World* control, meta::Replica* replica, SeenNow seen);
     void start(jobs::Group* group);
 
-    // Whether the node is leaving and nothing lies on it any more, as the leader saw it last. Once
-    // true it stays true unless the node is told to stay. False where nobody leads.
+    // Whether the node is being drained and is empty, as the leader last saw it. Once true it stays
+    // true unless the drain is cancelled. Always false on a node that is not the leader.
     [[nodiscard]] bool is_drained(const NodeId& node) const;
 
     // Reads the current rows, linearizably. Fails with kUnavailable if there is no leader.

@@ -78,7 +78,8 @@ struct LayoutFacts {
     bool reencodes_all = true;  // else only blobs without parity
     bool is_reencoded = false;  // no live blob is left that `reencode` is for
     bool lacks_parity = false;  // there are live blobs that are to get parity, or more of it
-    // These three only if lists_disks(). Of live blobs and garbage; the sizes are rough.
+    // These three are set only if lists_disks(). They cover live blobs and garbage; sizes are
+    // rounded.
     std::vector<Profile> stored{};
     std::uint64_t body_bytes = 0;
     std::uint64_t shard_bytes = 0;
@@ -98,7 +99,7 @@ struct BeginLeaving {
     NodeId node;
     std::string why;
 };
-// Blobs of other geometries are to become those of this profile: all, or those without parity.
+// Start to re-encode blobs to this profile: all of them, or only those that lack parity.
 struct StartReencode {
     Profile profile;
     bool all = true;
@@ -123,12 +124,13 @@ using LayoutStep = std::variant<std::monostate, PutTable, BeginLeaving, StartRee
 // May take as long as placement::compute(): not for a control loop.
 LayoutStep next_layout_step(const LayoutFacts& facts);
 
-// For people: what keeps the layout from following the members; empty: nothing does.
+// Tells the operator what keeps the layout from adapting to the members; empty if nothing does.
 std::string layout_hindrance(const LayoutFacts& facts);
 // The same by disk: why a dead one is not rebuilt, or a new one is not used. Neither is for a
 // control loop.
 std::map<DiskId, std::string> disk_hindrances(const LayoutFacts& facts);
-// While there is no step: what completes "the layout waits for ...". Empty: it is as it should be.
+// While there is no step: the end of the sentence "the layout waits for ...", or empty if it is
+// done.
 std::string layout_waits_for(const LayoutFacts& facts);
 
 }  // namespace hamster::cluster

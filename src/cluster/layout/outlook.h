@@ -23,7 +23,7 @@ struct Outlook {
     [[nodiscard]] placement::Tolerance of_voters() const;
 };
 
-// `stored`: the profiles of the objects that are there now.
+// Computes the prediction. `stored` has the profiles of the existing objects.
 Outlook settle(LayoutFacts layout, std::vector<Profile> stored);
 
 }  // namespace hamster::cluster

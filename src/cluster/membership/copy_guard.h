@@ -50,7 +50,7 @@ class CopyGuard {
     [[nodiscard]] jobs::Spec chore();
 
     [[nodiscard]] rpc::Provenance provenance() const { return provenance_; }
-    // For Command.copy. 0: this is the original.
+    // The id of this copy, for the field Command.copy; 0 on the original.
     [[nodiscard]] std::uint64_t mark() const { return outlet_.is_open() ? 0 : mark_; }
     [[nodiscard]] const jobs::Outlet* outlet() const { return &outlet_; }
 

@@ -29,8 +29,8 @@ std::optional<rpc::EpochStep> step_after(const rpc::Epoch& earlier, const rpc::E
     return next == later.end() ? std::nullopt : std::optional(*next);
 }
 
-// An old epoch would let the node vote too early, and older releases leave the spare as it is. So
-// it begins with the time at which the file was written.
+// A stale epoch would let the node vote too early, and older releases do not update the spare. So
+// the spare begins with the modification time of the file that it copies.
 constexpr const char* kSpareEpochFile = "cluster.epoch.spare";
 
 Task<std::string> stamp_of_epoch(runtime::Disk* disk) {
@@ -117,7 +117,7 @@ void add_step(proto::Epoch* epoch, rpc::EpochStep step) {
     added->set_at_ms(step.at_ms);
 }
 
-// Who ran `recover` agreed to lose what was changed before, and nothing later.
+// The operator who ran `recover` agreed to lose the changes made before it, but no later ones.
 Meeting judge_meeting(const rpc::Epoch& ours, const rpc::Epoch& theirs, std::uint64_t changed_ms) {
     if (step_after(theirs, ours)) return Meeting::kOursIsLater;
     const auto missed = step_after(ours, theirs);

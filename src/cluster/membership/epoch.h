@@ -33,7 +33,8 @@ enum class Meeting : std::uint8_t {
     // Split brain: each side has changes that the other lacks, so the operator must choose.
     kStandOff,
 };
-// `changed_ms`: when an object was last changed here, as cluster time.
+// Compares two different epochs. `changed_ms` is the cluster time of the last change of an object
+// here.
 Meeting judge_meeting(const rpc::Epoch& ours, const rpc::Epoch& theirs, std::uint64_t changed_ms);
 
 }  // namespace hamster::cluster

@@ -30,7 +30,7 @@ void Homecoming::meet(const base::NodeId& node, const std::string& name, const r
     }
     if (later_ || !changed_ms_) return;
     const Meeting meeting = judge_meeting(steps_of(epoch_), theirs, changed_ms_());
-    // Without metadata it has nothing to lose, whichever recoveries it had seen.
+    // A node without metadata has nothing to lose, so it adopts the more recent recovery.
     const bool takes_later = is_returning() && meeting == Meeting::kStandOff &&
                              !epoch_.steps().empty() &&
                              theirs.back().at_ms > epoch_.steps().rbegin()->at_ms();

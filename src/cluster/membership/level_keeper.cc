@@ -50,8 +50,8 @@ jobs::Step LevelKeeper::look(proto::ClusterStatus status) {
     co_return jobs::Next::idle();
 }
 
-// Whoever is asked last may refuse. The others have promised then, and cannot go back any more,
-// although the level has not risen: so nobody is asked before all seem to agree.
+// The last member may refuse. The others have then promised and can no longer be downgraded,
+// although the level has not risen. So no promise is requested before all members seem to agree.
 Task<Result<void>> LevelKeeper::raise(std::uint32_t level) {
     proto::PromiseRequest request;
     request.set_level(level);

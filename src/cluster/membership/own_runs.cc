@@ -40,7 +40,8 @@ void keep_only_runs(const base::NodeId& self, proto::Witnessed* file) {
     }
 }
 
-// A run begins with no less than any run before it has promised.
+// Without a rollback, a run begins with at least the state that any earlier run has shown to
+// others.
 bool has_forgotten(const base::NodeId& self, const proto::Witnessed& file,
                    const proto::Heard& heard) {
     std::vector<const proto::Heard*> runs;

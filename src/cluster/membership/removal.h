@@ -53,8 +53,8 @@ class Removal {
 
     // Removes a node permanently, after waiting until it is no longer a voter. Fails with
     // kPrecondition if it is not drained, if its leftover shards may still be needed, or if the
-    // cluster would lose its quorum. `through`, if not null, proposes the commands in place of the
-    // replica.
+    // cluster would lose its quorum. `through`, if not null, attributes the change to its
+    // requester.
     runtime::Task<Result<void>> remove(NodeId node, meta::Group* through = nullptr);
     // Removes a node that will never come back and is drained as far as possible. Data that has too
     // few shards elsewhere is lost. Only reports the loss, unless `agreed` is set or nothing needs

@@ -21,8 +21,9 @@ struct Spread {
 using NodeList = std::vector<const NodeFacts*>;
 Spread spread_of(const NodeList& nodes);
 
-// Whether three of these nodes survive the loss of any one host, or zone, as voters, while five do
-// not (or four, if there are no more). So it is with three hosts of which two have one node.
+// Whether three voters among these nodes keep a quorum after losing any one host, or zone, while
+// five (or four, if there are no more) do not. An example is three hosts of which two have one
+// node.
 bool are_three_safer(const NodeList& nodes);
 
 }  // namespace hamster::cluster

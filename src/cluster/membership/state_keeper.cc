@@ -57,7 +57,8 @@ void StateKeeper::forget() {
     compared_ = next_ = agreed_ = {};
 }
 
-// It sees a difference itself, or there is none: what it had then may be gone.
+// A node doubts its rows only if its own checksum differs. One that it no longer has proves
+// nothing.
 void StateKeeper::answer(const proto::HealthRequest& request, proto::Health* health) {
     if (const LogIndex agreed{request.agreed_index()}; agreed.value != 0) {
         const auto mine = replica_->sum_after(agreed);

@@ -117,8 +117,8 @@ Step Policy::make_voter(const NodeFacts& node, std::string why) const {
 }
 
 std::size_t Policy::wanted() const {
-    // Who is leaving is counted out once it is empty, so that the last ones can go without others
-    // coming; until then the cluster may not stand on fewer votes than it has nodes for.
+    // A node that is being drained counts until it is empty. Then the last nodes can leave without
+    // replacements, and until then the cluster does not have fewer voters than its size calls for.
     const auto staying = std::ranges::count_if(nodes_, [](const auto& entry) {
         return !entry.second->leaving || !entry.second->is_drained;
     });
@@ -226,8 +226,9 @@ Step Policy::promote() const {
     return make_voter(*best, label(*best) + " becomes a voter");
 }
 
-// There is a voter too many. Who is leaving goes first (who is empty before others), then who is
-// down, then who stands closest to others. The leader goes only when it is leaving itself.
+// There is one voter too many. Nodes that are being drained go first (empty ones before others),
+// then those that are down, then the one whose removal leaves the best spread. The leader goes only
+// if it is being drained itself.
 Step Policy::demote() const {
     using Rank = std::tuple<bool, bool, bool, bool, Spread>;  // smaller goes sooner
     std::vector<std::pair<Rank, const NodeFacts*>> order;
@@ -256,8 +257,8 @@ Step Policy::demote() const {
     return {};
 }
 
-// A learner whose vote would be better placed than a voter's becomes a voter; then there is one too
-// many, and demote() ends the swap.
+// Promotes a learner that would spread the voters better than one of them does. There is then one
+// voter too many, and demote() completes the swap.
 Step Policy::begin_swap() const {
     if (!has_quorum(facts_.members.voters)) return {};
     const NodeFacts* best = nullptr;

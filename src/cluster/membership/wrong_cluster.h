@@ -29,7 +29,8 @@ class WrongCluster {
     // Tells the operator which member the other cluster expects here, and what to do. Empty if
     // none.
     [[nodiscard]] std::string notice(runtime::Time now) const;
-    // The name of the member that was sought in the last seconds. Empty: none.
+    // The name of the member that another cluster has dialed here in the last seconds; empty if
+    // none.
     [[nodiscard]] std::string sought(runtime::Time now) const;
 
   private:

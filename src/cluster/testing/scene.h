@@ -1,4 +1,4 @@
-// Facts in a few words, for the tests of this room.
+// Helpers that build the `Facts` of a cluster concisely, for the tests of this module.
 #pragma once
 
 #include <string>

@@ -43,7 +43,7 @@ class LinkWatch {
     // respond gets an empty report, and one whose release lacks the request gets nullopt.
     runtime::Task<LinkReports> try_between(std::set<NodeId> nodes);
 
-    // On the leader. Takes the report out of a member's answer; null: it has not answered.
+    // On the leader: moves the report out of a member's health response. Null means no response.
     void hear(const NodeId& node, proto::Health* health);
     // Records since when each link has been missing. Called every second.
     void note_missing();

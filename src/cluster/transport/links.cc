@@ -235,7 +235,7 @@ void Links::send(proto::RaftMessage message) {
     const auto to = NodeId::from_bytes(message.to());
     HAMSTER_ASSERT(to.has_value());
     if (!homecoming_->takes_part()) return;
-    // Not before the port is open: whoever hears of this node sends it the next body.
+    // Send nothing before the port is open: a node that hears from this one sends it the next body.
     if (!answerers_.contains(kHealth)) return;
     if (screen_ != nullptr && !screen_->lets_out(*to, &message)) return;
     // Lost when the peer is out of reach: the core copes.
@@ -363,8 +363,9 @@ Task<Result<std::string>> Links::on_call(NodeId from, rpc::Method method, std::s
         if (screen_ != nullptr && screen_->shuns(from)) {
             co_return fail(Code::kUnavailable, "the two nodes have committed different changes");
         }
-        // A snapshot replaces all. The screen may know nothing yet of anybody but the leader, and
-        // lets a leader in that is still behind this node.
+        // A snapshot replaces all local metadata, so accept it only from a verified leader. The
+        // filter may not have checked any other node yet, and it passes a leader that is still
+        // behind this node.
         const raft::Core& core = replica_->driver().core();
         const bool is_doubted =
             core.leader() != from || (screen_ != nullptr && screen_->doubts(from));

@@ -123,7 +123,7 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     // Sends a request on the control connection, with the timeout `within`.
     runtime::Task<Result<std::string>> call(NodeId to, rpc::Method method, std::string payload,
                                             runtime::Micros within);
-    // The connections themselves, for who accepts, watches or replaces them.
+    // The underlying connections, for code that accepts, monitors or replaces them.
     [[nodiscard]] rpc::Peers& peers() { return *peers_; }
     // Cuts off a node that was removed, in both directions.
     void forget(NodeId node);
@@ -143,12 +143,12 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     [[nodiscard]] Sightings& sightings() { return sightings_; }
     // Why a node cannot be reached, for messages; empty when it can.
     [[nodiscard]] std::string trouble_with(NodeId node) const;
-    // Whether a new connection to its address, as bodies need them, leads to that node.
+    // Opens a new connection to the node's address, and checks that this node responds there.
     runtime::Task<Result<void>> try_port(NodeId node);
     // Sets how this node proves to another cluster that it has the same root key pair
     // (root_keys.h).
     void set_mark(WrongCluster::Mark mark);
-    // Why clients must not be served here: wrong_cluster.h. Empty: they may.
+    // Why this node must not serve clients (see wrong_cluster.h); empty if it may.
     [[nodiscard]] std::string mistaken() const;
     // Tells the operator where another cluster uses the addresses of this one; empty if nowhere.
     [[nodiscard]] std::string other_cluster() const;

@@ -19,7 +19,7 @@ namespace hamster::cluster {
 
 class Port {
   public:
-    // Who gets a connection after its handshake.
+    // The handlers for a connection after its handshake: with a client certificate, and without.
     struct Takers {
         std::function<void(rpc::StreamPtr)> member;
         std::function<runtime::Task<void>(rpc::StreamPtr)> stranger;

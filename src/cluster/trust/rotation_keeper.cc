@@ -62,8 +62,8 @@ jobs::Step RotationKeeper::lead(jobs::Job* job, Rotation rotation) {
     co_return co_await advance(std::move(rotation), status);
 }
 
-// Whoever joins at this moment is not among them: then it is refused, and the newcomer is asked
-// too.
+// The command lists the members that have done their part. If a node has just joined, it is
+// refused, and the rotation waits for that node too.
 jobs::Step RotationKeeper::advance(Rotation rotation, proto::ClusterStatus status) {
     proto::Command command;
     command.mutable_advance_rotation()->set_other(rotation.other());

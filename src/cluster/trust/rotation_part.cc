@@ -138,8 +138,8 @@ jobs::Step RotationPart::look() {
     co_return next;
 }
 
-// What is applied here may be behind: a node that has just started must not let go of what the
-// others already use. So changes follow a view that is confirmed.
+// The local metadata may be behind, and a node that has just started must not discard a secret or
+// CA that the others already use. So changes are based on a linearizable view.
 jobs::Step RotationPart::follow() {
     CO_TRY_ASSIGN(const Wanted here, wanted_by(replica_->here()));
     if (has_secrets(here) && has_cas(here) && has_file_key(here)) {
@@ -251,8 +251,8 @@ Task<Result<void>> RotationPart::fetch(std::string mark) {
                    "no member that answers has the other cluster secret");
 }
 
-// Certificates are judged by the time of the last entry: nobody is far behind this node's.
-// A new certificate comes with a new key: whoever has copied the old one must not have this one's.
+// Certificates are validated against the time of the last log entry, in which no node is far behind
+// this one. A new certificate gets a new key, so that a stolen old key is of no use with it.
 Task<Result<void>> RotationPart::follow_cas(meta::View view, Wanted wanted) {
     if (has_cas(wanted)) co_return Result<void>{};
     Credentials next = links_->credentials();
@@ -375,7 +375,7 @@ Task<Result<void>> RotationPart::follow_master_key_now(bool is_lost, meta::Group
     co_return co_await begin_secret(wanted.other_secret(), through, present);
 }
 
-// Durable here before anybody hears of it.
+// The new secret is made durable here before the command announces it.
 Task<Result<void>> RotationPart::begin_secret(std::string instead_of, meta::Group* through,
                                               std::string lost) {
     crypto::SecretRing* const ring = secrets_->ring();

@@ -22,7 +22,7 @@ namespace hamster::cluster {
 
 class RotationPart {
   public:
-    // Root's first key pair, and how often it is stretched: see KeySealing.
+    // Root's first key pair, and the number of PBKDF2 rounds; see KeySealing.
     struct Root {
         std::function<RootPair()> pair;
         std::uint32_t rounds = 0;
@@ -76,8 +76,8 @@ class RotationPart {
         proto::ClusterSecret secret;
         std::optional<proto::Rotation> rotation;
         std::optional<proto::Trust> trust;
-        // The version that seals the files; without `outside` they are not sealed. Absent: they
-        // stay as they are.
+        // The master key version that seals the files. If it names no wrapper (`outside`), they are
+        // stored unencrypted. If absent, they stay as they are.
         std::optional<proto::MasterKey::Version> file_key;
         [[nodiscard]] bool is_lost(std::string_view mark) const;
         [[nodiscard]] std::string other_secret() const;
@@ -118,7 +118,7 @@ class RotationPart {
     const NodeId self_;
     const Root root_;
     std::function<runtime::Task<void>()> on_credentials_;
-    // A key service that fails is not asked all the time.
+    // Limits the retries against a key service that fails.
     runtime::Time ask_service_at_{};
     runtime::Time ask_file_key_at_{};
     bool is_provisional_ = false;  // see provisional_credentials()

@@ -59,7 +59,7 @@ runtime::Task<Result<std::string>> open_for_root(runtime::World* control, RootPa
 // One PEM block.
 std::string encode_sealed_file(const proto::SealedFile& file);
 bool is_sealed_file(std::string_view text);
-// kCorrupt: it is damaged, which a checksum tells from a wrong key.
+// Fails with kCorrupt if the file is damaged. A checksum distinguishes that from a wrong key.
 Result<proto::SealedFile> decode_sealed_file(std::string_view text);
 
 // The PEM blocks of `text`, each with its last line feed.

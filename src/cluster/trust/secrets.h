@@ -44,8 +44,8 @@ class Secrets {
 
     // Lives as long as this.
     [[nodiscard]] crypto::SecretRing* ring() { return &ring_; }
-    // The files hold one secret, and it is the ring's present one. Not so during a rotation, and
-    // after a start while the log of one is applied again.
+    // Whether the files hold only one secret, the ring's current one. False during a rotation, and
+    // after a start while the log entries of a rotation are replayed.
     [[nodiscard]] bool is_settled() const { return !other_ && first_.secret == ring_.present(); }
     // The mark of the secret in cluster.secret.
     [[nodiscard]] const std::string& first_mark() const { return first_.mark; }
@@ -59,8 +59,8 @@ class Secrets {
     [[nodiscard]] bool is_locked() const { return !first_.secret; }
     // Asks for the master key of the locked files again.
     runtime::Task<void> unlock();
-    // What seals the files that are written from here on; absent: they are not sealed. It says
-    // nothing while is_locked(), until seal_under() was called.
+    // The key that seals files written from now on; if absent, they are not sealed. It is
+    // meaningless while is_locked(), until seal_under() was called.
     [[nodiscard]] const std::optional<FileKey>& file_key() const { return file_key_; }
     [[nodiscard]] bool knows_file_key() const { return file_key_ || !is_locked(); }
     // Whether this wrapped key seals each file whose secret is in the ring. Empty: none is sealed.

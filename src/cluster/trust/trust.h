@@ -59,8 +59,8 @@ Result<crypto::Vouched> vouched_by(const Credentials& credentials,
 // kNotFound when the node has no certificate; kCorrupt or kInvalid when the files are damaged or do
 // not belong together; kUnavailable when nothing opens the key. Each says what to do.
 runtime::Task<Result<Credentials>> load_credentials(runtime::Disk* disk, Unsealer unsealer = {});
-// For a node that needs no other one, and cannot open its key: the real CA, with a key and a
-// certificate that nobody accepts. The node replaces them as soon as it can open the CA's key.
+// For a single node that cannot decrypt its key: returns the real CA, with a temporary key and
+// certificate that nobody accepts. The node replaces them as soon as it can decrypt the CA's key.
 runtime::Task<Result<Credentials>> provisional_credentials(runtime::Disk* disk,
                                                            crypto::KeySource* keys,
                                                            base::NodeId self);

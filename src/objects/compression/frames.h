@@ -18,7 +18,8 @@ namespace hamster::objects {
 
 inline constexpr std::size_t kFrameBytes = 256UL * 1024;  // plain; the last one may be shorter
 inline constexpr std::size_t kFrameEntryBytes = 16;
-// Shorter frames gain less than the row of their blob takes.
+// Shorter frames are not compressed: they would save less than the extra fields in the blob's row
+// cost.
 inline constexpr std::size_t kLeastPackedBytes = 512;
 
 constexpr std::uint64_t frame_table_bytes(std::uint64_t plain_size) {
@@ -63,15 +64,15 @@ class Unpacker {
     [[nodiscard]] std::vector<ByteRange> ranges() const;
     // If true, ranges() covers only a part of the table. After one step() it covers the frames.
     [[nodiscard]] bool must_look_up() const;
-    // What step() takes next; may be 0.
+    // The number of stored bytes that the next step() takes; may be 0.
     [[nodiscard]] std::size_t step_bytes() const;
-    // What zstd must make in that step.
+    // The number of bytes that zstd must produce in that step.
     [[nodiscard]] std::size_t work_bytes() const;
     // The first step consumes the table and returns nothing. Each other returns the wanted part of
     // a frame.
     Result<base::Buffer> step(base::Buffer stored);
     [[nodiscard]] bool is_done() const { return next_ > last_; }
-    // The most that it holds, with what goes in and comes out.
+    // The most memory that it needs, including input and output.
     [[nodiscard]] std::uint64_t memory_bytes() const;
 
   private:
@@ -82,7 +83,7 @@ class Unpacker {
         std::uint64_t hash = 0;
     };
     Unpacker(std::uint64_t framed_size, std::uint64_t plain_size, ByteRange wanted);
-    // Then it is read at once: two reads would fetch the same slice.
+    // A short body is read in one request, because two would fetch the same slice.
     [[nodiscard]] bool is_short() const { return framed_size_ <= kFrameBytes; }
     [[nodiscard]] Frame frame(std::uint64_t number) const;
     [[nodiscard]] Result<void> check_table() const;

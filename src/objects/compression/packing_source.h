@@ -18,7 +18,7 @@ class PackingSource final : public BodySource, public FixedLength {
     // `source` and `pool` outlive it.
     PackingSource(BodySource* source, std::optional<std::uint64_t> size_hint,
                   runtime::BlockingPool* pool);
-    // What it needs for such a body.
+    // The memory that compressing a body of this size needs.
     static std::uint64_t memory_bytes(std::optional<std::uint64_t> size_hint);
 
     runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override;

@@ -17,7 +17,7 @@
 
 namespace hamster::objects {
 
-// What is to be given out of one extent.
+// The state of decompressing one extent.
 struct Unpacking {
     std::optional<Unpacker> frames;  // nullopt: it is not compressed
     std::uint64_t left = 0;          // plain bytes
@@ -29,7 +29,8 @@ void add_framed_extents(const Extent& plain, const Unpacking& unpacking, std::ve
 // Reads the frame table of an extent that must_look_up(). `stored` reads its ranges.
 runtime::Task<Result<void>> look_up_frames(BodyReader* stored, Unpacking* unpacking);
 
-// `stored` has the extents of all of them. The first bytes are verified when it returns.
+// `stored` must read the ranges of all `unpackings`. The first bytes are verified when this
+// returns.
 runtime::Task<Result<std::unique_ptr<BodyReader>>> unpacking_reader(
     std::unique_ptr<BodyReader> stored, std::vector<Unpacking> unpackings, Lease lease,
     runtime::BlockingPool* pool, base::Counter* frames_read);

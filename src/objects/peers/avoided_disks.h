@@ -22,7 +22,7 @@ class AvoidedDisks {
     // For this long a full disk gets nothing, even if there is no other choice. Every node is
     // probed each second, so after this time the disk has room unless it was reported full again.
     static constexpr runtime::Micros kSurelyFull = std::chrono::seconds(3);
-    // A node that stops says so each second.
+    // A stopping node repeats its notice each second.
     static constexpr runtime::Micros kStopping = std::chrono::seconds(5);
 
     void add_stuck(const base::DiskId& disk, runtime::Time now) {
@@ -36,7 +36,7 @@ class AvoidedDisks {
     void add_full(const base::DiskId& disk, runtime::Time now) {
         add(disk, now + kFull, now + kSurelyFull);
     }
-    // What its node has said last. It counts until it says the opposite.
+    // Records the latest report of the disk's node. It holds until the node reports otherwise.
     void set_hangs(const base::DiskId& disk, bool hangs) {
         const std::lock_guard lock(mutex_);
         Avoided& it = disks_[disk];
@@ -76,7 +76,7 @@ class AvoidedDisks {
         runtime::Time failing_until{};
         bool hangs = false;
     };
-    // What lasts longer counts.
+    // Extends the deadlines; it never shortens one.
     void add(const base::DiskId& disk, runtime::Time until, runtime::Time full_until,
              runtime::Time failing_until = {}) {
         const std::lock_guard lock(mutex_);

@@ -33,9 +33,10 @@ inline constexpr std::size_t kMaxLookedUp = 4096;
 inline constexpr std::size_t kMaxRequestBytes = 128 * 1024;
 // The same of one that carries a slice.
 inline constexpr std::size_t kMaxWriteBytes = shards::kSliceBytes + 1024;
-// Places named for one blob: of each slot its node, and the sources of the partition.
+// The most locations listed for one blob: each slot's disk, and the disks that slots are moving
+// from.
 inline constexpr std::size_t kMaxPlaces = meta::kMaxSlots + meta::kMaxSources;
-// In front of the bytes of a slice.
+// The size of the checksum that precedes a slice in a response.
 inline constexpr std::size_t kAnswerHeadBytes = 16;
 
 // In all requests, a disk that is zero is the first one of the node that is asked.
@@ -68,7 +69,7 @@ Result<limit::Delays> decode_delays(std::string_view payload);
 std::string encode_stopping();
 bool says_stopping(std::string_view payload);
 
-// One slice of a shard that is being written. An empty one only says that the shard is whole.
+// One slice of a shard that is being written. An empty one only marks the end of the shard.
 struct SliceWrite {
     SliceAddress address;
     std::uint64_t shard_bytes = 0;  // of the whole shard, 0: unknown; of the first slice
@@ -91,7 +92,7 @@ struct DiskIntake {
     disks::Vitals vitals{};
     bool operator==(const DiskIntake&) const = default;
 };
-// The answer to a keep request: whether the node takes new shards.
+// The response to a keep request or probe: whether the node accepts new shards.
 struct Intake {
     bool is_full = false;     // its disk has no space
     bool is_failing = false;  // its disk has just failed to store some
@@ -139,7 +140,7 @@ Result<PullOrder> decode_pull(std::string_view payload);
 // The same bytes as of a keep request; at most kMaxKeptBlobs. kInvalid, kTooLarge.
 std::string encode_remove(const std::vector<base::BlobId>& blobs);
 Result<std::vector<base::BlobId>> decode_remove(std::string_view payload);
-// The answer: those that are still read.
+// The response to a remove request: the blobs that were not deleted, such as those being read.
 std::string encode_in_use(const std::vector<base::BlobId>& blobs);
 Result<std::vector<base::BlobId>> decode_in_use(std::string_view answer);
 
@@ -149,7 +150,7 @@ std::string encode_look_up(std::span<const shards::ShardId> shards, const base::
 Result<std::vector<shards::ShardId>> decode_look_up(std::string_view payload,
                                                     base::DiskId* disk = nullptr);
 std::string encode_holdings(const std::vector<Holding>& holdings);
-// `count` of them; what a later release may say besides counts as nothing. kInvalid, kTooLarge.
+// Expects `count` states. Values that only a later release knows become kNone. kInvalid, kTooLarge.
 Result<std::vector<Holding>> decode_holdings(std::string_view answer, std::size_t count);
 
 base::Parcel encode_slice(const SliceAddress& address, base::Buffer slice);

@@ -7,7 +7,7 @@
 
 namespace hamster::objects {
 
-// The numbers are sent, except the last one.
+// These numbers are part of the wire format, except the last one.
 enum class Holding : std::uint8_t {
     kWhole = 0,
     kDamaged = 1,       // some slices do not verify; repair looks after it

@@ -24,11 +24,11 @@ class IncomingWrites {
   public:
     // Writes under way at once, 1 KiB each when they are idle.
     static constexpr std::size_t kMaxWrites = 4096;
-    // Slices that one disk is taking; more wait their turn. Bytes.
+    // The bytes that one disk is writing at once; further slices wait.
     static constexpr std::size_t kRoom = 32UL << 20;
-    // So many slices may overtake the one that is next.
+    // How many slices may arrive ahead of the next expected one.
     static constexpr std::uint32_t kMaxAhead = 4;
-    // After so long without a slice, or a word of its writer, a write is given up.
+    // A write is aborted after this long without a slice or a keepalive.
     static constexpr runtime::Micros kIdle = std::chrono::seconds(60);
     // The same while later slices wait for one that does not come.
     static constexpr runtime::Micros kGap = std::chrono::seconds(10);
@@ -41,13 +41,13 @@ class IncomingWrites {
     // if the slice is out of sequence or the write was aborted, with kUnavailable if there are too
     // many writes or the disk is out of use, or with an error of the store, which ends the write.
     runtime::Task<Result<void>> put(base::NodeId from, VerifiedWrite put);
-    // Gives a write up that is not finished. False when there is none.
+    // Aborts an unfinished write. Returns false if there is none.
     bool abandon(base::NodeId from, shards::ShardId shard);
     // A keepalive from a writer that waits for its client. Returns false if there is no such write.
     bool keep(base::NodeId from, shards::ShardId shard);
-    // Gives up what has been silent for too long, or has lost its disk; now and then.
+    // Aborts the writes that have timed out or lost their disk. Call it periodically.
     void sweep();
-    // Gives up all of them, so that nobody waits for a slice: the node stops.
+    // Aborts all writes at shutdown, so that no request keeps waiting for a slice.
     void stop();
     [[nodiscard]] std::size_t size() const { return writes_.size(); }
     [[nodiscard]] bool has_from(const base::NodeId& node) const;

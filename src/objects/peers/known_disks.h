@@ -18,7 +18,7 @@ namespace hamster::objects {
 
 class KnownDisks {
   public:
-    // Every node is asked each second. Older times say nothing about the present.
+    // Every node is probed each second, so older reports count as stale.
     static constexpr runtime::Micros kFresh = std::chrono::seconds(5);
 
     void hear(const base::DiskId& disk, const disks::Vitals& vitals, runtime::Time now) {
@@ -27,7 +27,7 @@ class KnownDisks {
         degraded_ += int{vitals.is_degraded} - int{heard.vitals.is_degraded};
         heard = {vitals, now};
     }
-    // Forgets all others. `in_use`: in id order.
+    // Forgets all disks except `in_use`, which must be sorted.
     void keep_only(const std::vector<base::DiskId>& in_use) {
         const std::lock_guard lock(mutex_);
         std::erase_if(disks_, [&](const auto& entry) {

@@ -15,7 +15,7 @@ namespace hamster::objects {
 
 class Overload {
   public:
-    // A node counts as overloaded for so long after it was: queues come and go in milliseconds.
+    // How long a report of overload holds. Queues come and go within milliseconds.
     static constexpr runtime::Micros kRemembered = std::chrono::seconds(3);
 
     explicit Overload(LocalNode* node) : node_(node) {}

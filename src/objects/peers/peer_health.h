@@ -28,7 +28,7 @@ class PeerHealth {
 
     // Whether a disk is likely to take a shard.
     [[nodiscard]] bool takes_shards(const base::DiskId& disk) const;
-    // Why it is not.
+    // The reason why takes_shards() is false.
     [[nodiscard]] Error why_left_out(const base::DiskId& disk) const;
     // Whether a disk that is avoided may accept a shard anyway, and would not stall the body if it
     // failed.
@@ -39,14 +39,14 @@ class PeerHealth {
     // Whether it finishes no write.
     [[nodiscard]] bool hangs(const base::DiskId& disk) const;
 
-    // Whether it is dying. It still takes and gives shards where no other disk can.
+    // Whether the disk is dying. It is then written and read only where no other disk will do.
     [[nodiscard]] bool is_degraded(const base::DiskId& disk) const;
     [[nodiscard]] bool has_degraded() const { return disks_.has_degraded(); }
     [[nodiscard]] ReadRank read_rank(const base::DiskId& disk) const;
 
     // Whether a new body would find a place on disks that take shards.
     [[nodiscard]] bool has_good_place() const;
-    // Whether a body finds no place, whoever is up, because disks are full.
+    // Whether full disks leave no place for a body, even if all nodes were up.
     [[nodiscard]] bool lacks_space(const LayoutTable& table) const;
     // As Service::refuses_bodies().
     [[nodiscard]] bool refuses_bodies() const;
@@ -58,7 +58,7 @@ class PeerHealth {
     // The same of one of its disks.
     [[nodiscard]] std::string refusal(const base::DiskId& disk) const;
 
-    // What was said a moment ago about all other disks, here and on other nodes.
+    // The recent health figures of all other disks, here and on other nodes.
     [[nodiscard]] std::vector<disks::Vitals> other_disks(const base::DiskId& disk) const;
     void note_own_disk(const base::DiskId& disk, const disks::Vitals& vitals);
 

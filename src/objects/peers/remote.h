@@ -39,8 +39,9 @@ class Remote {
     // Whether the node responded at the last contact. Only a hint, for callers that have a choice.
     // Any loop.
     [[nodiscard]] virtual bool is_up(base::NodeId node) const = 0;
-    // What ShardServer::serve() of `holder` answers, its errors included. Any loop; resumes on the
-    // caller's. Must end in bounded time: kUnavailable or kTimeout when the holder is out of reach.
+    // Sends a request, and returns the result of ShardServer::serve() on `holder`. Any loop may
+    // call it, and resumes on its own. It must end in bounded time, with kUnavailable or kTimeout
+    // if the node is unreachable.
     virtual runtime::Task<Result<std::string>> call(base::NodeId holder, RemoteMethod what,
                                                     std::string payload) = 0;
     // Like call() for kReadSlice and kPutSlice, without copies, over a connection of the caller's
@@ -51,7 +52,8 @@ class Remote {
         base::Parcel* /*request*/) {
         return std::nullopt;
     }
-    // The loop that has such a connection in place of `loop`. Null: none does. Any loop.
+    // The loop that has such a connection and should send for `loop`; null if there is none. Any
+    // loop.
     [[nodiscard]] virtual const runtime::Executor* carrier(const runtime::Executor& /*loop*/,
                                                            base::NodeId /*holder*/) const {
         return nullptr;

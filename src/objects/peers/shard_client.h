@@ -24,11 +24,11 @@ namespace hamster::objects {
 // The bytes in flight to or from one node, for one kind of request. It is far below what a
 // connection queues, so that nothing is refused for lack of room there.
 inline constexpr std::size_t kWindowBytes = 8UL << 20;
-// Each loop has its share of it, and at least so much.
+// That window is divided among the loops, but each gets at least this.
 inline constexpr std::size_t kLeastWindowBytes = 1UL << 20;
-// Of one disk among several. Three of them may hang, and the others still have a window.
+// The window for one disk of several. Three disks may hang, and the others still have room.
 inline constexpr std::size_t kDiskWindowBytes = kWindowBytes / 4;
-// A request counts for so much at least, so that they do not become too many either.
+// A request counts as at least this many bytes, which also limits the number of requests.
 inline constexpr std::size_t kLeastRequest = 16UL << 10;
 
 using Cancelled = std::shared_ptr<const std::atomic<bool>>;
@@ -43,8 +43,8 @@ class ShardClient {
     // For messages: "node ID", or "disk ID of node ID" if that has several.
     [[nodiscard]] std::string describe(const base::DiskId& disk) const;
 
-    // Writes a slice there; `request` is of encode_write(). `cancelled` is looked at when its turn
-    // comes.
+    // Writes a slice to a remote disk. `request` comes from encode_write(). `cancelled` is checked
+    // once the window has room.
     runtime::Task<Result<void>> write_remote(base::DiskId disk, base::Parcel request,
                                              Cancelled cancelled);
     // A whole slice of `length` bytes. kNotFound: the node says that it has none; kUnavailable;
@@ -55,7 +55,7 @@ class ShardClient {
     runtime::Task<void> abandon_at(base::DiskId disk, shards::ShardId shard);
     // Tells the node that the shard is still being written there.
     runtime::Task<void> keep_writing_at(base::DiskId disk, shards::ShardId shard);
-    // True: the disk, which may be a local one, has the shard now.
+    // Has the disk, which may be local, fetch or rebuild a shard. Returns whether it now has it.
     runtime::Task<bool> pull_to(base::DiskId disk, PullOrder order);
     // What the disk, which may be a local one, has of each. Control loop.
     runtime::Task<std::vector<Holding>> look_up_at(base::DiskId disk,

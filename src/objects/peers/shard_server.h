@@ -35,8 +35,8 @@ class ShardServer {
     [[nodiscard]] bool is_kept(const base::BlobId& blob) {
         return kept_.is_kept(blob, node_->now());
     }
-    // Give up the unfinished shards of writers that have gone silent, and those of all writers.
-    // Control loop.
+    // These abort the unfinished shards of writers that have timed out, and of all writers. Control
+    // loop only.
     void give_up_silent_writes() { incoming_.sweep(); }
     void give_up_all_writes() { incoming_.stop(); }
     // Whether that node has an unfinished shard here. Control loop.

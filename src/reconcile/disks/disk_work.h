@@ -75,10 +75,10 @@ struct DiskWork {
     std::uint64_t begun_layout = 0;  // the layout's version when the last walk began
     bool is_scrubbed = false;        // in the present pass over all disks
 };
-// It keeps the shard store open: let it go soon after the disk is out of use.
+// It keeps the shard store open, so release it soon after the disk is out of use.
 using DiskWorkPtr = std::shared_ptr<DiskWork>;
 
-// Any loop; the mutex is held for a moment.
+// The `DiskWork` of each disk in use. Thread-safe; the mutex is held only briefly.
 class DisksAtWork {
   public:
     void add(const DiskWorkPtr& work);

@@ -23,7 +23,7 @@ class UrgentRepair {
     // may run concurrently with the rest, which can take long.
     runtime::Task<void> pressing(Walker::Round* round);
 
-    // Blobs of the cluster that say they lack a shard.
+    // The number of blobs in the cluster whose rows record a missing shard.
     [[nodiscard]] std::uint64_t degraded() const { return degraded_; }
     // Whether it has recently failed to restore a shard that no backlog counts.
     [[nodiscard]] bool has_more() const {

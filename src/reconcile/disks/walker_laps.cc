@@ -1,9 +1,9 @@
-// The order in which a round of Walker restores shards. Rows are sorted by random ids, but disks
-// hold shards in the order of their age. So small shards are gathered from many partitions, and
-// restored oldest first: one such *lap* goes over each source once, from front to back.
+// The order in which a round of `Walker` restores shards. Rows are sorted by random ids, but disks
+// hold shards in the order of their age. So small shards are gathered from many partitions and
+// restored oldest first. One such batch, a "lap", reads each source disk once, from front to back.
 //
-// Invariant: a partition ends only when all its rows were read, and each shard that they lacked has
-// been tried, under one version of the partition's row.
+// Invariant: a partition ends only when all its rows were read, and each missing shard was tried,
+// under one version of the partition's row.
 #include <algorithm>
 #include <deque>
 #include <map>

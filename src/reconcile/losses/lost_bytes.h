@@ -20,10 +20,10 @@ namespace hamster::reconcile {
 
 struct ReconcileContext;
 
-// Where the bytes of a version come from.
+// Another store's copy of a version, from which it is restored.
 struct OtherCopy {
-    // Gives exactly this range of the version, 4 MiB at most. First all is asked for in order, to
-    // check it. Then the lost parts are asked for again, to store them.
+    // Returns exactly this range of the version, at most 4 MiB. First everything is fetched in
+    // order, to verify it. Then the lost parts are fetched again, to store them.
     std::function<runtime::Task<Result<std::string>>(objects::ByteRange)> fetch;
     runtime::Executor loop;  // on which the tasks of `fetch` run. It is itself called on any
     std::optional<std::uint64_t> only_part_at = {};  // an offset: other parts are left alone

@@ -30,7 +30,7 @@ struct Remains {
     [[nodiscard]] objects::Readability readability() const;
 };
 
-// In the order of `blobs`. kCorrupt: a row cannot be right.
+// Queries all disks, and returns the results in the order of `blobs`. kCorrupt: a row is invalid.
 runtime::Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context,
                                                        meta::View view,
                                                        std::vector<meta::BlobEntry> blobs);
@@ -66,7 +66,7 @@ runtime::Task<Result<LostVersion>> find_lost(const ReconcileContext* context, Ve
 // Converts the result of a command on a lost version. A refusal becomes kConflict.
 Result<void> outcome_of(const proto::Answer& answer);
 
-// 0: never.
+// When the loss was last accepted; 0 if never.
 std::uint64_t last_accepted_ms(const proto::Loss& loss);
 
 }  // namespace hamster::reconcile

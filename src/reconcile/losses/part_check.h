@@ -50,8 +50,8 @@ class PartCheck {
     PartCheck(const ReconcileContext* context, const LostVersion* lost,
               const LostVersion::Part* part);
 
-    // Once. `key`: of the body, if it is encrypted. kPrecondition: it differs, and the context says
-    // in what; or there is only an MD5 to go by.
+    // Runs the check; call it once. `key` is the body's key, if it is encrypted. Fails with
+    // kPrecondition if the file differs (the context says how), or if MD5 is the only evidence.
     runtime::Task<Result<PieceMarks>> run(FileFeed* feed, std::optional<crypto::Key256> key);
 
   private:

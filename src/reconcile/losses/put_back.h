@@ -29,7 +29,7 @@ class PutBack {
           caller_(std::move(caller)),
           feed_(context) {}
 
-    // Once.
+    // Verifies the file and restores the lost parts. Call it once.
     runtime::Task<Result<void>> run();
 
     FileFeed& feed() { return feed_; }

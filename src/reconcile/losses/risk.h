@@ -14,7 +14,7 @@
 
 namespace hamster::reconcile {
 
-// The worst last.
+// Ordered from best to worst.
 enum class Risk : std::uint8_t {
     kSafe,         // it can lose another shard
     kAtRisk,       // it can be read, but no longer when another shard is lost
@@ -45,7 +45,7 @@ struct VersionRisk {
     std::string origin_version = {};  // as in proto::Origin
 };
 
-// Some of the versions that are stored: those that are not safe.
+// One page of the listing of versions that are not safe.
 struct RiskPage {
     std::vector<VersionRisk> unsafe;
     std::optional<VersionPlace> next;  // to go on behind; nullopt: these were the last ones

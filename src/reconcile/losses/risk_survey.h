@@ -1,6 +1,7 @@
-// Finds the stored versions that are at risk or lost, for `hamster objects`. It reads a page of
-// versions from the metadata and asks the nodes which of their shards they have. It changes
-// nothing. Control loop; rows and indexes are read on the pool, because there may be millions.
+// Finds the stored object versions that are at risk or lost (risk.h), for `hamster objects`. It
+// reads a page of versions from the metadata, and queries the nodes for which of their shards they
+// have. It changes nothing. Call it on the control loop; rows and indexes are read on the blocking
+// pool, because there may be millions.
 #pragma once
 
 #include <cstdint>
@@ -14,14 +15,14 @@ class RiskSurvey {
   public:
     explicit RiskSurvey(const ReconcileContext* context) : context_(context) {}
 
-    // Looks at the next versions behind `after` (an empty one: from the first bucket on), as many
-    // as fit into bounded time and memory. kCorrupt: a row cannot be read.
+    // Checks the versions that follow `after` (if empty, from the first bucket on), as many as fit
+    // into bounded time and memory. Fails with kCorrupt if a row cannot be read.
     runtime::Task<Result<RiskPage>> next_page(VersionPlace after);
     // As LostBytes::risks_of().
     runtime::Task<Result<std::vector<Risk>>> risks_of(std::vector<VersionPlace> places);
 
   private:
-    // Confirmed if there is a leader.
+    // Returns a linearizable view if there is a leader, and otherwise the local one.
     runtime::Task<meta::View> newest_view();
 
     const ReconcileContext* context_;

@@ -19,7 +19,7 @@ class SpaceShare {
     // Reserves space for a shard, or returns false. `grows` means that the old blob is smaller, so
     // deleting it will not give the space back.
     [[nodiscard]] bool take(std::uint64_t shard_bytes, bool grows);
-    // New figures are needed soon.
+    // Whether the budget is running low, so that renew() should be called soon.
     [[nodiscard]] bool runs_low() const { return runs_low_; }
 
     // These two: of what take() has refused since forget_refused().
@@ -31,7 +31,8 @@ class SpaceShare {
     // `sharers`: so many disks may have this free space in common.
     void note_disk(std::uint64_t free_bytes, std::uint64_t total_bytes, std::uint64_t sharers = 1);
 
-    // All in bytes of one disk.
+    // All in bytes of one disk. The budget to "borrow" is for space that comes back when the old
+    // blob is deleted; the budget to "keep" is for space that does not.
     std::uint64_t to_borrow_ = 0;
     std::uint64_t to_keep_ = 0;
     std::uint64_t taken_ = 0;

@@ -1,4 +1,4 @@
-// For the tests of the reconciler: what they do to a cluster, and ask of it.
+// Helpers for the tests of the reconciler, which act on a simulated cluster and inspect it.
 #pragma once
 
 #include <set>
