@@ -1,7 +1,8 @@
 // Changes the metadata rows of a blob, the stored bytes of one object or part. A blob is first
 // live, then garbage, then gone. Each change also updates what is derived from the blob's row: the
 // table of blobs that lack a shard, the counts (blob_counts.h), and its alias. An alias maps the id
-// that parts refer to onto the new id of a blob that was re-encoded. Private to apply.
+// that parts refer to onto the new id of a blob that was re-encoded. Private to apply, the Raft
+// state machine.
 #pragma once
 
 #include <optional>

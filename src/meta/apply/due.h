@@ -2,7 +2,7 @@
 // expiration never scans a bucket (docs/adr/0023). Each row tells apply_expire.cc to check one key
 // at one time. An extra row does no harm, but a missing row keeps an object for ever. So every
 // change of a key or of the rules must add its row through these functions. Only buckets with
-// lifecycle rules have such rows. Private to apply.
+// lifecycle rules have such rows. Private to apply, the Raft state machine.
 #pragma once
 
 #include <cstdint>

@@ -55,7 +55,7 @@ class KeyVersions {
     // Deletes this version permanently, unless it is locked. The one below it may become the
     // newest. `bypasses` is as for is_locked().
     Answered remove(const VersionId& id, const proto::Version& version, bool bypasses);
-    // The same of one that is not the newest, and is not locked.
+    // The same for a noncurrent version that is not locked.
     Result<void> drop_noncurrent(const proto::Version& version);
 
   private:
@@ -72,7 +72,7 @@ class KeyVersions {
                                                   const VersionId& place, proto::Version newest);
     Result<void> drop_null();
     Result<void> drop(const VersionId& id, const proto::Version& version, bool bypasses);
-    // The same without a record: that of the version which replaces it says so.
+    // Like drop(), without a feed record: that of the replacing version reports the removal.
     Result<void> erase(const VersionId& id, const proto::Version& version, bool bypasses);
     // The newest one that is left without `but`.
     Result<std::optional<proto::Version>> newest_without(const VersionId& but) const;
@@ -117,7 +117,7 @@ Answered change_version(Txn& txn, const NamedVersion& named, proto::FeedRecord::
 
 // Records since when a version has its locks, where that is not set yet.
 void note_lock(proto::Version& version, const Txn& txn);
-// Whether a new version may have the lock that it asks for.
+// Returns a refusal if a new version may not have the lock that it requests.
 std::optional<proto::Answer> judge_lock(const proto::BucketCounters& counters,
                                         const proto::Version& version);
 

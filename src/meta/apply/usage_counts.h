@@ -40,13 +40,13 @@ struct VersionChange {
     VersionShare gone = {};
     VersionShare come = {};
 };
-// The caller puts the counters.
+// Updates the counts for this change. The caller stores the counters.
 Result<void> count_change(Txn& txn, const BucketId& bucket, proto::BucketCounters& counters,
                           const VersionChange& change);
 // Takes the bytes of this LockedBytes row out of the locked ones, because its hour has passed.
 Result<void> unlock_bytes(Txn& txn, const std::string& row);
 
-// From now on the bucket counts for its owner. The caller puts the counters.
+// From now on the bucket counts for its owner. The caller stores the counters.
 void begin_usage(proto::BucketCounters& counters, const std::string& owner);
 // The same for a bucket from before format level 8, unless that is done. It reads no version.
 Result<void> adopt_bucket(Txn& txn, const BucketId& bucket, proto::BucketCounters& counters);

@@ -1,6 +1,7 @@
 // Maintains the replicated counts of blobs (stored object bodies), live and garbage: by geometry (k
 // data and m parity shards), and by holder. A holder is the node with the only shard of a blob that
-// is not placed by the layout. A blob whose loss is accepted is not counted. Private to apply.
+// is not placed by the layout. A blob whose loss is accepted is not counted. Private to apply, the
+// Raft state machine.
 //
 // The counts by geometry are complete once the layout has a row. A store without that row is
 // counted in small steps, in key order. One row records the progress, and blobs up to there are

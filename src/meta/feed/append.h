@@ -1,6 +1,7 @@
 // Appends records to the change feed, the ordered log of all changes from which the audit log and
 // webhooks are served. The records of a command are written in the same transaction as its changes,
-// so there is no change without its record, and no record without its change. Private to apply.
+// so there is no change without its record, and no record without its change. Private to apply, the
+// Raft state machine.
 //
 // The feed never makes a command fail. If its own rows are inconsistent, that is counted (as a
 // "contradiction"), and it continues as well as it can. Errors are those of the store.

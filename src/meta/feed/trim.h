@@ -1,7 +1,8 @@
 // Enforces the retention limits of the change feed by dropping its oldest records. A record is
 // dropped when it is older than the age limit and no consumer (a webhook or the audit export) still
 // needs it or an earlier one. It is also dropped when the feed exceeds its size limit, whoever
-// needs it: that consumer's cursor then counts it as lost. Private to apply.
+// needs it: that consumer's cursor then counts it as lost. Private to apply, the Raft state
+// machine.
 #pragma once
 
 #include "meta/apply/txn.h"

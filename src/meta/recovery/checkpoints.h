@@ -6,7 +6,7 @@
 // A checkpoint is named <log index, 20 digits>.checkpoint. That of a large store names copies of
 // table files, which form its "side". It reuses the copies of the checkpoint that it replaces, and
 // never those of the one that stays. Any other file in their directory is one that is still being
-// written. Runs on the control loop.
+// written. Runs on the control loop (the node's Raft thread).
 #pragma once
 
 #include <atomic>

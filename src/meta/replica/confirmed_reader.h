@@ -5,7 +5,7 @@
 // The readers of one event loop are batched: they share one call to the control loop, and the view
 // that it returns. A reader may join a batch only until the request to the leader is sent, because
 // an earlier request could miss a write that was acknowledged before the reader came. Runs on the
-// control loop; view() may be called on any loop.
+// control loop (the node's Raft thread); view() may be called on any loop.
 #pragma once
 
 #include <functional>

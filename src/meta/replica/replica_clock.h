@@ -1,8 +1,8 @@
 // The two clocks of a metadata replica. Cluster time gives commands their timestamps ("stamps",
 // stamp_clock.h). Lock time decides when object locks expire, and does not follow a wall clock that
 // jumps ahead (steady_time.h). Both are learned from applied entries and from the leader, and lock
-// time also from the previous run (time_note.h). Neither ever goes back. Runs on the control loop;
-// the const methods may be called on any thread.
+// time also from the previous run (time_note.h). Neither ever goes back. Runs on the control loop
+// (the node's Raft thread); the const methods may be called on any thread.
 #pragma once
 
 #include <atomic>

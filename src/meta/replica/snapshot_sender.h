@@ -1,7 +1,7 @@
 // The sending side of Raft's InstallSnapshot for the metadata. It streams this replica's state to a
 // follower whose next entries are gone from the log, or to a replica that is "in doubt": one whose
 // own state is damaged or has diverged (store_state.h). A state that is itself in doubt is never
-// sent. Runs on the control loop.
+// sent. Runs on the control loop (the node's Raft thread).
 #pragma once
 
 #include <map>

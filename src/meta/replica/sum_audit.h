@@ -1,6 +1,7 @@
 // Keeps the checksums of this replica's state (state_sum.h) after its latest log entries. The
 // leader compares them with those of the other replicas, to detect one that has diverged. A
-// checksum is reported only if it covers every row. Runs on the control loop.
+// checksum is reported only if it covers every row. Runs on the control loop (the node's Raft
+// thread).
 #pragma once
 
 #include <memory>

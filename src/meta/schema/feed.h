@@ -51,7 +51,7 @@ inline constexpr std::string_view kReplacedMarker = "replaced a marker";
 // Returns the chained hash of a record, from that of the previous record and its own serialized
 // bytes.
 std::string chain_of(std::string_view chain_before, std::string_view record);
-// Sets who caused it.
+// Copies the identity of the caller into the record.
 void name_caller(const proto::Caller& caller, proto::FeedRecord* record);
 // Makes every field what proto::FeedRecord promises, and cuts texts to their limits.
 void make_regular(proto::FeedRecord* record);

@@ -2,7 +2,7 @@
 // no longer as it was sent. A bucket counts the replicated writes that it accepts
 // (schema/receipts.h), and a second site (the read-only replica of another cluster) records the
 // buckets in which it has deleted a version, changed a legal hold or accepted a loss on its own.
-// Private to apply. Formats: docs/formats/replicas.md and sites.md.
+// Private to apply, the Raft state machine. Formats: docs/formats/replicas.md and sites.md.
 #pragma once
 
 #include "meta/apply/apply_parts.h"

@@ -1,7 +1,7 @@
 // Applies the command that stores a fencing token (`Baton` in the schema), by which the receiver of
 // replication tells its sender from a clone of that sender (view/batons.h). The command is a
 // compare-and-swap: it is refused unless the stored token still has the value that the command
-// names. Private to apply.
+// names. Private to apply, the Raft state machine.
 #pragma once
 
 #include "meta/apply/apply_parts.h"

@@ -2,7 +2,7 @@
 // diverged although nothing is pending on it. The permanent deletion of a version is never
 // replicated, so afterwards the remote may serve a different object for that key. Apply counts such
 // an event as a "doubt" of the link, and only a full comparison of the two buckets clears it.
-// Private to apply.
+// Private to apply, the Raft state machine.
 #pragma once
 
 #include <optional>

@@ -1,6 +1,6 @@
 // Stores foreign versions: object versions that were created in another store and arrive by import
 // or replication, keeping their id and date (schema/origin.h). Also applies later changes of their
-// tags and object locks. Private to apply.
+// tags and object locks. Private to apply, the Raft state machine.
 //
 // A foreign version never replaces a version that has an id, nor one that a client has written
 // here. Only an import replaces a null version, and only one that is foreign too.

@@ -1,6 +1,6 @@
 // Applies the commands that begin, advance and end an import, the job that copies buckets from
 // another S3 store. These commands store only the job's progress and its report. The imported
-// versions arrive in commands of their own (foreign.h). Private to apply.
+// versions arrive in commands of their own (foreign.h). Private to apply, the Raft state machine.
 #pragma once
 
 #include "meta/apply/apply_parts.h"

@@ -2,7 +2,7 @@
 // remote store), it lists the versions that the remote lacks or has in an older state
 // (docs/adr/0053). A row is written in the same batch as the change itself. Unlike a record of the
 // change feed, it stays until the version has arrived or is deleted, so no outage leaves a gap.
-// Private to apply.
+// Private to apply, the Raft state machine.
 //
 // Invariant: every pending version (an `Owed` row) has one `Turn` row, which is its position in the
 // queue, and is counted in its `Link` row.

@@ -1,6 +1,6 @@
 // Applies the commands that add, change and remove remotes. A remote is another S3 store that is
 // registered here under a name, with its address and a key pair, as a destination of replication. A
-// remote that a replication link uses cannot be removed. Private to apply.
+// remote that a replication link uses cannot be removed. Private to apply, the Raft state machine.
 #pragma once
 
 #include <optional>

@@ -1,7 +1,7 @@
 // Applies the commands of a site pairing: two clusters, of which the first takes writes and the
 // second is its read-only replica. The commands change this cluster's role (the row `Site`), and
-// record the latest status received from the other cluster (the row `SiteNews`). Private to apply.
-// Format: docs/formats/sites.md.
+// record the latest status received from the other cluster (the row `SiteNews`). Private to apply,
+// the Raft state machine. Format: docs/formats/sites.md.
 #pragma once
 
 #include <optional>

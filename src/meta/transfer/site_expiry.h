@@ -1,7 +1,7 @@
 // Restricts lifecycle expiration at a second site, the read-only replica of another cluster (the
 // first site). Days count from a version's arrival here, so that neither a false date nor a flood
 // of new versions from the first site expires anything early. Versions that only this site has
-// never expire. Pure; private to apply.
+// never expire. Pure; private to apply, the Raft state machine.
 #pragma once
 
 #include <cstdint>

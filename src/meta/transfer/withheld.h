@@ -2,7 +2,7 @@
 // a pairing) does not trust the first site with changes that could unlock, expire or publish a
 // version. It stores such a change in a `Withheld` row, and counts it in the bucket's `SiteBucket`
 // row. In all functions, `kinds` is a mask of the kWithheld bits (schema/site_versions.h). Private
-// to apply.
+// to apply, the Raft state machine.
 #pragma once
 
 #include <cstdint>

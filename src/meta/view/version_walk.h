@@ -1,7 +1,7 @@
 // Iterates over the object versions of a bucket in listing order: keys ascending, the versions of a
 // key newest first. The null version is always stored as the last row of its key, so the iterator
 // merges it in where it belongs by time. A row that cannot be parsed gives kContradiction; other
-// errors are those of the store. Private to views and apply.
+// errors are those of the store. Private to views and apply, the Raft state machine.
 #pragma once
 
 #include <memory>
