@@ -38,7 +38,7 @@ class Judge {
     // Why the disk counts as dying, as a message for the operator. Empty if it is healthy.
     [[nodiscard]] std::string reason() const;
     [[nodiscard]] Vitals vitals() const;
-    // What must outlive a restart.
+    // The state that must be persisted across a restart.
     [[nodiscard]] const proto::DiskRecord& record() const { return record_; }
 
   private:

@@ -32,7 +32,7 @@ class Watch {
     Watch(runtime::World* control, jobs::Runner* runner, runtime::Micros interval, Links links,
           base::Metrics* metrics);
 
-    // Reads the verdict from before the restart, and writes nothing. Once, before all else.
+    // Reads the verdict from before the restart, and writes nothing. Call it once, before all else.
     runtime::Task<void> load();
     void start();
     // Call it if the node has several disks. `name` is for the log. The disk counts as failed when
@@ -65,7 +65,7 @@ class Watch {
     ProbeFile file_;
     std::unique_ptr<Judge> judge_;  // never null
     base::Counter& errors_;
-    std::string name_;  // these two are empty for the only disk
+    std::string name_;  // name_ and mark_ are empty for a node's only disk
     std::string mark_;
     bool is_emptied_ = false;
     std::uint64_t disk_errors_ = 0;     // as Disk::errors() was last

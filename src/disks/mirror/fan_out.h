@@ -44,18 +44,18 @@ class FanOut {
     // The disks on which it fails lose their role, which is durable in the set record before this
     // returns. The exception is the error code `shared`: it fails the change, and demotes no disk.
     runtime::Task<Result<void>> run(Role role, Step step, std::optional<Code> shared = {});
-    // Increments Tally::count, and writes the tally to all mirrors.
+    // Increments Tally::count, and writes the `Tally` to all mirrors.
     runtime::Task<Result<void>> count();
     Tally& tally() { return tally_; }
-    // The content of kEssentialFiles by path, as they were last written. The scrub restores them
-    // from here, so that needs no second disk.
+    // The content of kEssentialFiles by path, as last written. The scrub restores them from here,
+    // so that it needs no second disk.
     std::map<std::string, std::string>& essentials() { return essentials_; }
     // The paths of the files that are open for writing.
     std::set<std::string> written_files();
     // Whether run() was called since the last call.
     bool take_activity() { return std::exchange(is_active_, false); }
 
-    // These report a completed operation. They update the open files, the tally, and the dirty
+    // These report a completed operation. They update the open files, the `Tally`, and the dirty
     // chunks of disks that are being resynchronized.
     void note_open(const std::shared_ptr<OpenCopies>& file);
     void note_write(const std::string& path, std::uint64_t offset,

@@ -14,7 +14,7 @@ using runtime::Task;
 
 namespace {
 
-constexpr std::uint64_t kLabelsAt = 2 * base::kBlock;  // behind the two tallies
+constexpr std::uint64_t kLabelsAt = 2 * base::kBlock;  // after the two `Tally` blocks
 constexpr std::size_t kLabelRoom = 16 * base::kBlock;  // of each of the two copies
 constexpr char kLabelVersion = 1;
 constexpr std::size_t kMostSums = 250;  // they fit a block
@@ -42,7 +42,7 @@ Task<Result<void>> write_blocks(runtime::File* file, std::uint64_t offset, std::
     co_return co_await file->write_durable(offset, std::move(pieces));
 }
 
-// Only the blocks that are in use: a write would not mend a bad sector behind them.
+// Reads only the blocks that are in use, since a write would not repair a bad sector after them.
 Task<std::string> read_frame(runtime::File* file, std::uint64_t offset, std::size_t room) {
     std::string bytes(base::kBlock, '\0');
     auto read =

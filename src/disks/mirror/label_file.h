@@ -34,7 +34,7 @@ std::string encode_label(const proto::DiskLabel& label);
 // kCorrupt; kUnsupported if it is of a later release.
 Result<proto::DiskLabel> decode_label(std::string_view bytes);
 std::string encode_tally(const Tally& tally);
-// Empty if it is damaged.
+// Returns an empty `Tally` if the bytes are damaged.
 Tally decode_tally(std::string_view bytes);
 
 bool is_later(const proto::SetRecord& a, const proto::SetRecord& b);

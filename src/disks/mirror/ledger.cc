@@ -132,7 +132,7 @@ void Ledger::resume(SetRecord record) {
 }
 
 Task<Result<void>> Ledger::repeat() {
-    // With this record, a mirror that was set back would look current.
+    // Demoted mirrors are left out: with this record, one that was rolled back would look current.
     Numbers mirrors = believed_;
     for (const SeatPtr& seat : seats()) {
         if (seat->role != Role::kMirror) mirrors.erase(seat->number);
@@ -200,9 +200,9 @@ void Ledger::describe_seats(SetRecord* record) const {
         const Numbers together = numbers_of(on_device_of(seat, working));
         entry.set_shares_with(together.size() == 1 ? 0 : *together.begin());
     }
-    // Of two disks, one that has failed stops counting, so that the other can start alone. The
-    // failed one cannot: its own record still counts both, and it counts again only with the
-    // other's vote.
+    // Of two disks, a failed one stops counting for the quorum, so that the other can start alone.
+    // The failed one cannot start alone: its own record still counts both, and only a quorum with
+    // the other disk can add it again.
     const bool is_last = working.size() == 1 && !working.front()->is_leaving;
     if (is_last && record->counted_size() == 2) {
         record->clear_counted();

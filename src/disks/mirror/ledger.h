@@ -21,7 +21,7 @@ using Numbers = std::set<std::uint32_t>;
 Numbers numbers_of(const Seats& seats);
 bool suffices_to_write(const proto::SetRecord& record, const Numbers& disks);
 bool suffices_to_start(const proto::SetRecord& record, const Numbers& disks);
-// Null: none has this key.
+// Returns the record's entry for the disk with this key, or null.
 const Entry* entry_with(const proto::SetRecord& record, std::string_view key);
 // Copies the path and the device details of `drive` into `entry`.
 void describe(const runtime::Drive& drive, Entry* entry);
@@ -44,7 +44,7 @@ class Ledger {
     }
     // The disks that work and have at least this role, by number.
     [[nodiscard]] Seats seats(Role least = Role::kNone) const;
-    // Also one that is cut off. May be null.
+    // Returns the open disk with this key, even if its drive has failed, or null.
     [[nodiscard]] SeatPtr seat_with(std::string_view key) const;
     // Adds an open disk, replacing one with the same key.
     void seat(SeatPtr seat);
@@ -54,7 +54,7 @@ class Ledger {
     void demote(const SeatPtr& seat, const Error& why, Role to = Role::kNone);
     runtime::Task<bool> make_room(SeatPtr seat) { return make_room_(std::move(seat)); }
 
-    // Goes on from the newest record that was found.
+    // Continues from the newest record that a start has found.
     void resume(proto::SetRecord record);
     // Writes that record to all disks again, before a change() builds on it.
     runtime::Task<Result<void>> repeat();
@@ -85,7 +85,7 @@ class Ledger {
     Seats seats_;
     Numbers believed_;  // the mirrors of the committed record and of those in flight
     std::optional<Error> failure_;
-    std::string logged_;  // since the last record: a node that waits for disks fails each second
+    std::string logged_;  // the last logged failure, so that it is not repeated
     runtime::Semaphore one_change_{1};
 };
 

@@ -15,7 +15,7 @@ inline constexpr std::size_t kMostLogFileBytes = 128 << 20;  // twice the larges
 
 struct MergedLog {
     std::string content;
-    std::uint64_t first_group = 0;  // these two are 0 if it has no group
+    std::uint64_t first_group = 0;  // both numbers are 0 if the file has no group
     std::uint64_t last_group = 0;
 };
 

@@ -66,7 +66,7 @@ Task<bool> any_has_file(Seats seats, std::string path) {
 
 Seats two_of(SeatPtr a, SeatPtr b) { return {std::move(a), std::move(b)}; }
 
-// The other disks may be out of date: a copy counts only if it has the sum that the tally knows.
+// The other disks may be out of date, so a copy counts only if it has the checksum in the `Tally`.
 Task<void> mend_identity(SeatPtr mirror, Seats disks, Tally tally, const bool* is_over) {
     const auto tree = co_await list_tree(mirror, Reach::kAll);
     if (!tree) co_return;
@@ -113,7 +113,7 @@ Task<Blamed<>> restore_identity(SeatPtr mirror, Seats disks, Tally tally, const 
         const auto others = co_await identity_sums(seat, has->files);
         for (const auto& [path, sum] : others) {
             if (!is_as_tallied(tally, path, sum)) continue;
-            // The power may have failed between a rename and its tally.
+            // The power may have failed between a rename and the write of the `Tally`.
             const auto own = co_await identity_sums(mirror, std::set<std::string>());
             const auto is_renamed = [&](const auto& file) {
                 return file.second == sum && !is_as_tallied(tally, file.first, sum);
@@ -158,7 +158,7 @@ Seats holders_of(const Ledger& ledger, std::string_view path) {
     return seats;
 }
 
-// Mirrors with the same tally differ only in what was not acknowledged, or in what one has lost.
+// Mirrors with the same `Tally` differ only in what was not acknowledged, or in what one has lost.
 Task<std::vector<Standing>> rank_mirrors(Seats seats) {
     std::vector<Task<Blamed<Standing>>> tasks;
     tasks.reserve(seats.size());
@@ -211,7 +211,8 @@ Task<Blamed<>> Resync::level_once(bool is_thorough) {
     }
     auto done = co_await ledger_->settle();
     CO_TRY(blame(nullptr, done));
-    // The first one stays the first, also if a power cut leaves the others half changed.
+    // The best mirror gets a higher count, so that it stays the best even if a power cut leaves the
+    // others half changed.
     Tally& tally = fan_->tally();
     tally = ranked.front().tally;
     const auto is_rival = [&tally](const Standing& one) { return one.tally.count >= tally.count; };

@@ -10,7 +10,7 @@ namespace {
 constexpr std::uint64_t kNearlyFullShare = 256;
 constexpr std::uint64_t kNearlyFullBytes = 64 << 20;
 
-// Less is better. A newcomer needs twice the room, or a mirror would go back and forth.
+// Less is better. A new mirror needs twice the space, or the role would move back and forth.
 auto rank_of(const Seat& seat, const Wishes& wishes) {
     const bool is_mirror = seat.role == Role::kMirror;
     return std::tuple(!has_room(seat, is_mirror ? 0 : 2 * wishes.mirror_bytes),

@@ -21,11 +21,11 @@ bool has_room(const Seat& seat, std::uint64_t bytes);
 // Spreads the mirrors over as many devices as possible. After that it prefers, in this order, disks
 // with free space, disks that are not avoided, SSDs, and existing mirrors.
 Seats choose_mirrors(Seats seats, std::size_t count, const Wishes& wishes);
-// Null if there are no seats.
+// Returns null if there are no disks.
 SeatPtr choose_store(const Seats& seats, const Wishes& wishes);
 // Groups the disks by physical device, the largest group first.
 std::vector<Seats> by_device(const Seats& seats);
-// So many devices, whichever they are, may be missing at the next start.
+// How many devices, whichever they are, may be missing at the next start.
 std::uint32_t devices_to_spare(const proto::SetRecord& record, const Seats& seats);
 
 }  // namespace hamster::disks

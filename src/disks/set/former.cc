@@ -23,7 +23,7 @@ Task<Result<std::string>> free_aside_folder(runtime::Disk* disk) {
     }
 }
 
-// hamster.format stays: without a label, the disk is known by it. Answers the folder.
+// hamster.format stays, because a disk without a label is identified by it. Returns the folder.
 Task<Result<std::string>> move_history_aside(runtime::Disk* disk) {
     const auto names = co_await disk->list("");
     CO_TRY(names);

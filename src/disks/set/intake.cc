@@ -121,7 +121,7 @@ Task<SetRecord> first_record(SetParts* set, std::vector<std::shared_ptr<runtime:
     co_return record;
 }
 
-// The seat stays the same one, because files are open on it.
+// Labels the single directory of a node. Its `Seat` object is kept, because files are open on it.
 Task<Result<void>> label_lone_disk(SetParts* set) {
     if (set->ledger.has_labels()) co_return Result<void>{};
     const SeatPtr seat = set->disk.store();

@@ -181,7 +181,8 @@ Task<Result<void>> Keeper::renew_record() {
     auto done = co_await ledger_->change(std::move(how));
     const SeatPtr fast = set_->fast;
     if (!done || !fast) co_return done;
-    // Its record only tells a start whether the disks were set back without it.
+    // The record in the fast directory only lets a start detect that the disks were rolled back
+    // without it.
     proto::DiskLabel label;
     label.set_key(fast->key);
     *label.mutable_birth() = fast->birth;

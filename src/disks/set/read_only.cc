@@ -34,7 +34,7 @@ Task<bool> refuses_writes(runtime::Drive* drive) {
     co_return drive->why_cut_off().empty();
 }
 
-// The tally comes last, because it makes the copy count.
+// The `Tally` is written last, because it makes the copy valid.
 Task<Blamed<>> clone_mirror(Standing from, SeatPtr to, bool accepts_loss) {
     const bool is_over = false;
     auto done = co_await Resync::wipe_mirror(to);

@@ -39,8 +39,8 @@ struct Survey {
     bool has_moved = false;
 };
 
-// Which disk of the record this is. Null: none. Without a label, it is one only if it has the
-// node's identity and lies where that disk was.
+// Returns the record's entry for the disk at this path, or null. A directory without a label
+// matches only if it has the node's identity and lies where that disk was.
 const Entry* identify(const Sight& sight, const proto::SetRecord& record, base::NodeId node);
 // Whether a label that describes the inode `then` lies in another file now.
 bool is_other_inode(const proto::FileBirth& then, const proto::FileBirth& now);
