@@ -63,7 +63,7 @@ class Chains {
     // These return no hashes if they fail.
     runtime::Task<proto::ChainRun> read_piece(Piece piece);
     runtime::Task<proto::ChainRun> read_log(std::uint64_t first, std::uint64_t last);
-    // The chains from `first`, or from a later entry, up to `last`.
+    // The hashes from `first`, or from a later entry, up to `last`.
     runtime::Task<proto::ChainRun> read(std::uint64_t first, std::uint64_t last);
 
     runtime::Disk* disk_;

@@ -56,7 +56,7 @@ void Core::review_disk() {
     } else if (!std::exchange(is_making_way_, true)) {
         make_way();
     } else if (transfer_to_.is_zero()) {
-        step_down();  // who was asked did not take over; the others elect somebody
+        step_down();  // the target did not take over; the others elect a leader
     }
 }
 
@@ -203,9 +203,9 @@ void Core::on_accepted(const NodeId& from, Progress& peer, const RaftMessage::Ap
         peer.waits_for_reply = false;
         peer.next = LogIndex{std::max(peer.match, std::min(received, log_.last().index)).value + 1};
     } else if (peer.state == State::kReplicate && received < expected && !is_news) {
-        // Twice in a row: what was sent before both heartbeats did not arrive. Not within one tick:
-        // each round of reads is a heartbeat, and who was busy answers hundreds of old ones at
-        // once.
+        // The appends count as lost if two responses in a row lack them. The two must be in
+        // different ticks, because each round of reads is a heartbeat, and a follower that was busy
+        // responds to hundreds of old ones at once.
         if (!peer.lags_since) {
             peer.lags_since = ticks_;
         } else if (*peer.lags_since < ticks_) {
@@ -316,10 +316,11 @@ void Core::on_read_index(const NodeId& from, std::uint64_t id) {
 }
 
 // A read is confirmed by a majority of voters that were each in this term at some moment after the
-// read began: then no later leader had been elected before it. This node is one of them. So is the
-// node that asks, since its question has this term and was sent after the read began. Where these
-// two are too few, the other voters are asked, with one round of heartbeats for all reads that
-// wait. Before the first commit of its term a leader does not know what is committed.
+// read began, which proves that no later leader had been elected before it. This node is one of
+// them. So is the requesting node, since its request has this term and was sent after the read
+// began. If these two are too few, one round of heartbeats to the other voters serves all waiting
+// reads. Reads wait for the first commit of the term, before which a leader does not know what is
+// committed.
 void Core::start_read_round() {
     if (role_ != Role::kLeader || new_reads_.empty() || commit_ < term_start_) return;
     ++round_;
@@ -327,8 +328,9 @@ void Core::start_read_round() {
     for (PendingRead& read : new_reads_) {
         read.round = round_;
         read.index = commit_;
-        // The node that asks has to apply so much, and must not wait for the next heartbeat to hear
-        // that it may. It believes a commit only as far as it has the entries of this leader.
+        // The requesting node must apply up to this index, and should not wait for the next
+        // heartbeat to learn that it is committed. It accepts a commit index only as far as it has
+        // this leader's entries.
         const auto asker = progress_.find(read.from);
         if (asker != progress_.end() && asker->second.commit_told < commit_) {
             heartbeat_to(read.from, asker->second, commit_);

@@ -14,8 +14,8 @@
 namespace hamster::raft {
 namespace {
 
-// The chain is field 5, fixed64, always the last nine bytes of a record: one tag byte and eight
-// little-endian bytes. So it is checked on the bytes as they are, whatever fields come to be.
+// The log hash is field 5, fixed64, and always the last nine bytes of a record: one tag byte and
+// eight little-endian bytes. So it is checked on the stored bytes, whatever fields are added later.
 constexpr char kChainTag = (5 << 3) | 1;
 constexpr std::size_t kChainBytes = 9;
 static_assert(proto::Entry::kChainFieldNumber == 5);
@@ -336,7 +336,7 @@ void Log::settle(const Tail& entry, const Tail& before, const Result<void>& outc
 
 runtime::Task<Result<void>> Log::read(LogIndex from, LogIndex to,
                                       std::function<Result<void>(const proto::Entry&)> visit) {
-    // One entry earlier, so that the first one's chain can be checked.
+    // Begins one entry earlier, so that the first entry's log hash can be checked.
     const std::uint64_t start = from > first_index() ? from.value - 1 : from.value;
     std::optional<Tail> previous;
     auto check = [&previous, from, visit = std::move(visit)](std::uint64_t seq,

@@ -97,7 +97,8 @@ void Messenger::finish(Send send, LogIndex last) {
     core_->sent(*to, term, last);
 }
 
-// The election does not tell: a voter that hears a leader does not answer who asks for its vote.
+// The election gives no hint, because a voter that has a leader ignores vote requests. So this uses
+// the reachability that the transport reports.
 Error Messenger::why_no_leader() const {
     const auto& voters = core_->members().voters;
     std::string silent;

@@ -59,8 +59,8 @@ std::uint64_t ReadBarriers::begin_question(const NodeId& leader) {
     return next_id_++;
 }
 
-// Nobody may wait for it: they have given up, or a message came twice. The first answer counts: a
-// confirmed index stays good, whatever is said to a repeated question.
+// There may be no waiter, after a timeout or a duplicated message. The first response counts: a
+// confirmed index stays valid, whatever the response to a retry says.
 void ReadBarriers::note(const Read& read) {
     if (under_way_ == read.id) under_way_.reset();
     for (Waiter* const waiter : waiters_) {

@@ -89,7 +89,7 @@ class ReadBarriers {
     std::optional<std::uint64_t> under_way_;  // the request in flight
 };
 
-// The error of a writer that is refused. It should ask again, but not at once.
+// The error text for a writer that the throttle refuses. It should retry, but not at once.
 inline constexpr std::string_view kWritersWait = "writers wait until a node has caught up";
 
 // Writers that are slowed down so that a follower can catch up, in the order in which they came.
