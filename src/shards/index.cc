@@ -89,7 +89,7 @@ Result<std::optional<Row>> as_row(Result<std::optional<std::string>> read) {
 constexpr char kSingleRow = 1;
 constexpr char kLargeRow = 2;
 
-// Calls `visit(segment, bytes)` for the home and for each extent.
+// Calls `visit(segment, bytes)` for the commit record and for each extent.
 template <class Visit>
 void visit_spans(const Row& row, Visit visit) {
     visit(row.home.segment, small_span(row.home.length));

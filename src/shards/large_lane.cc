@@ -98,7 +98,7 @@ runtime::Task<Result<LargeLane::Room>> LargeLane::reserve_in_turn(std::uint64_t 
     const std::uint64_t most = std::min(want, limit - active_->end);
     const std::uint64_t length = std::max(most / least * least, least);
     const SegmentRef segment = active_;
-    ++segment->pins;  // the room's: nobody removes the segment while space is made for it
+    ++segment->pins;  // for the reservation: the segment must stay while it is extended
     auto allocated = co_await allocate_to(segment->end + length);
     if (!allocated) --segment->pins;
     CO_TRY(allocated);

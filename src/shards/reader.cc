@@ -82,7 +82,7 @@ runtime::Task<Result<SliceRead>> read_record(OpenFile file, std::shared_ptr<cons
 
 namespace {
 
-// `stripe` nullopt: the home record.
+// If `stripe` is nullopt, reads the commit record.
 runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
                                                   std::optional<std::uint32_t> stripe,
                                                   Ahead ahead) {

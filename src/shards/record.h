@@ -29,9 +29,9 @@ inline constexpr std::uint32_t kSegmentStart = 2 * base::kBlock;
 enum class Lane : std::uint8_t { kSmall = 1, kLarge = 2 };
 
 enum class Kind : std::uint8_t {
-    kSegment = 1,  // the segment's own header; its stripe field is the lane
-    kSlice = 2,    // one slice; in the small lane it is its whole shard
-    kSeal = 3,     // small lane: the end of a large shard, with the list of its extents
+    kSegment = 1,  // the segment's own header; its stripe field holds the `Lane`
+    kSlice = 2,    // one slice; in a small segment it is the whole shard
+    kSeal = 3,     // in a small segment: completes a large shard, and lists its extents
 };
 
 inline constexpr std::uint8_t kGroupStart = 1;  // first record of a group write
@@ -42,12 +42,12 @@ struct Header {
     std::uint8_t flags = 0;
     base::Slot slot;
     std::uint32_t segment = 0;
-    std::uint64_t epoch = 0;   // random; new each time the file is put to use
+    std::uint64_t epoch = 0;   // the generation: random, and new each time the file is reused
     std::uint32_t offset = 0;  // of the record in its segment, bytes
     std::uint32_t length = 0;  // payload, bytes
     std::uint32_t stripe = 0;
     base::BlobId blob;
-    std::uint64_t sequence = 0;   // of two records of one shard the higher one counts
+    std::uint64_t sequence = 0;   // of two records of one shard, the higher one wins
     std::uint64_t sealed_ms = 0;  // this machine's clock when the shard was finished
     std::uint64_t payload_hash = 0;
     bool operator==(const Header&) const = default;
@@ -60,8 +60,8 @@ Result<Header> decode_header(base::Bytes bytes);
 
 std::uint64_t hash_payload(base::Bytes payload);
 
-// Bytes a record takes in its lane. Small: rounded up to 8. Large: whole blocks, the header in the
-// last kHeaderBytes of them.
+// The bytes that a record takes in a segment. In a small one they are rounded up to 8. In a large
+// one they are whole blocks, with the header in the last kHeaderBytes.
 constexpr std::uint32_t small_span(std::uint32_t length) {
     return static_cast<std::uint32_t>(base::round_up(kHeaderBytes + length, 8));
 }

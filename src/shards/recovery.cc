@@ -413,7 +413,8 @@ Result<void> Recovery::purge(const std::map<std::uint32_t, SegmentRow>& gone) {
             // extents. So they are not freed here: settle_large() punches those that stay unused.
             change.erase_keeping_extents(id, row);
             if (row.large) unseal(*row.large);
-            // The count of shards is kept with the home segment, and a gone one was never added.
+            // A shard is counted with the segment of its commit record, and a missing segment was
+            // never added to the total.
             if (gone.contains(row.home.segment)) core_->meters.add_shards(1);
             ++purged;
         }

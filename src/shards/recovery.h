@@ -69,14 +69,14 @@ class Recovery {
     Core* core_;
     Reclaimer* reclaimer_;
     bool is_marked_ = false;
-    bool is_store_ = false;  // a store was made here earlier
+    bool is_store_ = false;  // a store was created here earlier
     bool rebuild_ = false;
     bool purged_ = false;  // rows were dropped: a loss that was accepted once stays accepted
     std::uint64_t replayed_ = 0;
     Unread unread_{core_};
     std::vector<Hole> holes_;              // as the index has them
     std::vector<std::uint32_t> in_doubt_;  // small segments whose generation cannot be read
-    // large ones; a seal record may supply it
+    // Large segments whose generation is unknown. A seal record may supply it.
     std::map<std::uint32_t, SegmentFileRef> without_epoch_;
     std::map<std::uint32_t, SegmentRow> states_;   // as the index has them
     std::map<std::uint32_t, SegmentRef> opened_;   // files found

@@ -37,7 +37,7 @@ struct Segment {
     // Set for the segment that is appended to, or will be next. It keeps the file open, so that a
     // write never fails for lack of a descriptor.
     OpenFile writing;
-    std::uint64_t end = kSegmentStart;  // records lie below; small lane: scanned and indexed
+    std::uint64_t end = kSegmentStart;  // of the records; if small, all are indexed
     std::uint64_t disk = 0;             // bytes allocated
     std::uint64_t live = 0;             // bytes of records the index points at
     std::uint64_t records = 0;          // number of shards whose commit record is here
@@ -112,8 +112,8 @@ class Sweep {
 };
 
 // Both coroutines below return a segment to write to, whose header is durable. A failure leaves no
-// file behind (or one that recovery removes). `prewrite`: bytes to allocate and zero (small lane),
-// 0 for none.
+// file behind, or one that recovery removes. `prewrite` is the number of bytes to allocate and zero
+// for a small segment, and 0 for a large one.
 runtime::Task<Result<SegmentRef>> create_segment(runtime::World* world, Files* files,
                                                  SegmentName name, std::uint64_t prewrite,
                                                  std::uint64_t sequence);

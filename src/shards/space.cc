@@ -18,7 +18,7 @@ void Space::refresh(std::uint64_t taken) {
     const auto space = world_->disk.space();
     if (!space) return;  // the next write will tell
     is_near_reserve_ = space->free_bytes < 2 * reserve_;
-    // Leaves the reserve with some distance, or every freed block would flip the answer.
+    // Hysteresis: without a margin, every freed block would flip the state.
     const std::uint64_t limit = inside_reserve_ ? reserve_ + reserve_ / 16 : reserve_;
     update(space->free_bytes < limit, exhausted_ && space->free_bytes < reserve_ + slack_);
 }

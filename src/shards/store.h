@@ -46,7 +46,7 @@ enum class Mode : std::uint8_t {
 // A read-ahead hint: what the caller will read next. A hard disk fetches it now, without another
 // seek.
 struct Ahead {
-    static constexpr std::uint32_t kLongestRun = 64;  // slices; a seek adds a fourteenth to them
+    static constexpr std::uint32_t kLongestRun = 64;  // slices; a seek adds 1/14 to their time
 
     std::uint32_t slices = 0;  // that follow in this shard
     bool neighbours = false;   // the shards that were written at about the same time
@@ -70,10 +70,11 @@ struct Options {
         0.5;                          // the same for small shards on a disk that is nearly full
     std::uint64_t reserve_bytes = 0;  // free space kept for metadata and deletes; see kNoSpace
     bool must_exist = false;          // open() refuses a place where no store was ever made
-    // Opens without segments that are missing: their shards are no longer in the index, so that
-    // they can be written anew. Else kInvalid. Also gives up what starts could not read.
+    // Opens even if segments are missing, instead of failing with kInvalid. Their shards are
+    // dropped from the index, so that they can be written again. It also gives up the ranges that
+    // earlier starts could not read.
     bool accept_lost_segments = false;
-    kv::Stalls* index_stalls = nullptr;  // these two as in kv::Options
+    kv::Stalls* index_stalls = nullptr;  // this and scan_faults: see kv::Options
     kv::ScanFaults* scan_faults = nullptr;
     // The stores of this node. Files and caches above are for all of them: each takes its share.
     std::size_t stores = 1;

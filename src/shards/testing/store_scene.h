@@ -1,4 +1,4 @@
-// For this room's tests: a machine with one store on it, every call a plain function.
+// Test fixture: a simulated machine with one shard store, whose calls are plain functions.
 #pragma once
 
 #include <gtest/gtest.h>
