@@ -54,7 +54,8 @@ class Files {
 
     // Creates the directory when absent, recovers, and makes file 1 of a new log.
     runtime::Task<Result<Recovered>> open();
-    // Makes the file of `epoch`, from a recycled one when there is one. Durable when it returns.
+    // Creates the file with this number, from a recycled one if there is one. Durable when it
+    // returns.
     runtime::Task<Result<std::shared_ptr<LogFile>>> make(std::uint64_t epoch);
     // Takes a file out of the log: kept for reuse, or removed when enough are.
     runtime::Task<Result<void>> recycle(std::uint64_t epoch);

@@ -41,7 +41,7 @@ std::uint64_t FileHeader::seed() const {
     return base::xxh3_64(raw);
 }
 
-// checksum 0 | magic 8 | version 16 | block size 20 | epoch 24 | salt 32 | bytes 40 | zeros
+// checksum 0 | magic 8 | version 16 | block size 20 | file number 24 | salt 32 | bytes 40 | zeros
 void encode_file_header(const FileHeader& header, base::MutableBytes block) {
     HAMSTER_ASSERT(block.size() == base::kBlock, block.size());
     HAMSTER_ASSERT(header.epoch > 0);

@@ -31,7 +31,7 @@ Writer::Run Writer::next_run(std::uint64_t from) const {
     return run;
 }
 
-// Visits what [from, to) has in the run; answers the number after the last one visited.
+// Visits the records of [from, to) that the run has, and returns the number after the last one.
 Result<std::uint64_t> Writer::visit_run(
     const Run& run, base::Bytes bytes, std::uint64_t from, std::uint64_t to,
     const std::function<Result<void>(std::uint64_t, base::Bytes)>& visit) {

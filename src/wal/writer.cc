@@ -194,7 +194,7 @@ std::uint64_t Writer::room_for_groups() const {
     return std::max(log_.back()->size - base::kBlock, offset_) - offset_;
 }
 
-// Chooses before it knows whether the group fits the file: the answer is the group's bytes.
+// Returns the size of the group, which may not fit the current file.
 std::uint64_t Writer::take_group() {
     HAMSTER_ASSERT(group_.empty(), group_.size());
     std::uint64_t bytes = kGroupHeaderBytes;
