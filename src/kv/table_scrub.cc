@@ -136,7 +136,7 @@ bool TableScrub::is_live(std::uint64_t table) const {
     return std::ranges::count(tables, table, &rocksdb::LiveFileMetaData::file_number) > 0;
 }
 
-// Good pages would hide the damage from the next start, which is to mend it.
+// Intact cached pages would hide the damage from the next start, which must repair it.
 void TableScrub::drop_cached_pages(const std::string& path) const {
     std::unique_ptr<rocksdb::FSRandomAccessFile> file;
     if (db_->GetEnv()->GetFileSystem()->NewRandomAccessFile(path, {}, &file, nullptr).ok()) {
