@@ -1,4 +1,4 @@
-// Clusters in a few words, and what must hold of their tables, for the tests of this room.
+// Test helpers that describe clusters briefly, and check the rules that their tables must obey.
 #pragma once
 
 #include <fmt/format.h>
