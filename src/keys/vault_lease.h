@@ -30,7 +30,7 @@ class VaultLease {
     [[nodiscard]] bool is_renewal_due(std::int64_t now_s) const;
     // The TTL to request in a renewal.
     [[nodiscard]] std::int64_t increment_s() const;
-    // When to ask Vault again.
+    // When to check the token with Vault again.
     [[nodiscard]] std::int64_t next_look_s(std::int64_t now_s, bool has_failed) const;
 
     // When the token expires unless it is renewed. nullopt if never, or not known.
