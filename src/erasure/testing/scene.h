@@ -1,4 +1,4 @@
-// Slices full of arbitrary bytes, for the tests of this room.
+// Test helpers: slices filled with arbitrary bytes, for the tests of this module.
 #pragma once
 
 #include <cstddef>
