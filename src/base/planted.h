@@ -73,8 +73,7 @@ enum class Bug {
     kRepairUnverified,    // damaged slices count as good ones where a shard is rebuilt
     kReadWrongSlot,       // a node returns another slot's shard, and nobody notices
     kParityWrong,         // parity is computed wrongly, but gets a valid checksum
-    kReplaceBeforeSync,   // a repaired shard is cached, not durable, when it takes the old one's
-                          // place
+    kReplaceBeforeSync,   // a repaired shard replaces the old one before it is durable
     // Bugs in health reports.
     kStopIgnoresLinks,  // can-stop says yes although those that remain do not reach each other
     kWellIgnoresLinks,  // all is well although a link is missing
