@@ -163,8 +163,8 @@ Task<Result<std::unique_ptr<File>>> open_file(RootPtr root, Runner runner,
 constexpr const char* kTagAttribute = "user.hamster";
 constexpr std::size_t kMaxTagBytes = 64;
 
-// Only file systems that store them are believed. FUSE, FAT, and those over a network may make
-// them up at each mount.
+// Trusts the birth time and the inode number only on file systems that store them. FUSE, FAT and
+// network file systems may invent them at each mount.
 void add_birth(const Fd& file, Inode* inode) {
     constexpr std::uint32_t kExt = 0xEF53;
     constexpr std::uint32_t kXfs = 0x58465342;
@@ -254,7 +254,8 @@ class RealDisk final : public Disk, public DiskQuota {
     std::uint64_t refusals() override { return quota_refusals(); }
     Task<bool> allows(std::uint64_t bytes) override;
     bool copies_on_write() override { return root_->copies_on_write; }
-    // btrfs hands blocks out again when its transaction ends, which no fsync brings about.
+    // btrfs makes freed blocks available when its transaction commits, which fsync does not
+    // trigger.
     Task<Result<void>> settle_space() override {
         return runner_.run(
             [root = root_]() -> Result<void> {

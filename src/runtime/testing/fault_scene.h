@@ -1,5 +1,5 @@
-// For tests of faults between machines: two machines, "a" which listens and "b" which connects, and
-// one connection between them whose operations a test starts one by one.
+// A fixture for tests of simulated network faults. It has two machines, "a" which listens and "b"
+// which connects, and one connection between them, whose operations the test starts one by one.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -1,4 +1,5 @@
-// For tests of this room: one process-like Loops with a temporary data directory.
+// Helpers for the tests of the runtime module: they create real event loops (`Loops`) with a
+// temporary data directory, as a process has them, and run a task on them.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
-// For tests: a real drive whose threads for reads and small calls are all stuck, as long as this
-// lives.
+// A test helper that imitates a hung device on a real drive. For as long as it lives, it blocks all
+// of the drive's threads for reads and small calls.
 #pragma once
 
 #include <future>
