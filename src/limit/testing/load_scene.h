@@ -1,5 +1,6 @@
-// For tests: the limiter in front of a simulated node, with clients that send one request after the
-// other. The node has some servers, and turns beyond these wait in one line. Time is simulated.
+// A fixture that tests the `Limiter` under load, in simulated time. Each client sends one request
+// after the other to a model of a node. The node can serve a fixed number of turns at once, and
+// further turns wait in one queue.
 #pragma once
 
 #include <algorithm>
