@@ -1,6 +1,6 @@
 // The egress gate: one switch for everything that a store sends to other systems, namely replicas,
 // messages to a second site (its read-only replica), events, audit files and the requests of
-// imports.
+// imports. While it is closed, lifecycle expiry and the deletion of orphaned shards wait too.
 //
 // The gate is closed while a node runs from a copy of a data directory, so that a clone or a
 // restored backup cannot act as the original (docs/adr/0069). The operator opens it with `hamster
