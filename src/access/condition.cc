@@ -182,7 +182,8 @@ bool holds(const Condition& condition, Effect effect, const Facts& facts) {
                 return !op.row->negated;
             case Outcome::kNo:
                 return op.row->negated;
-            // AWS: "any attempt to match it fails". A failed match must not open a negated Allow.
+            // AWS: "any attempt to match it fails". A failed match must not make a negated
+            // condition of an Allow true.
             case Outcome::kNoVariable:
                 return op.row->negated && !allows;
             case Outcome::kUnreadable:
@@ -190,8 +191,8 @@ bool holds(const Condition& condition, Effect effect, const Facts& facts) {
         }
         return !allows;
     };
-    // AWS does not say what an operator without a quantifier makes of several values. All of them
-    // must speak for an Allow, one is enough for a Deny.
+    // AWS does not define an operator without a quantifier for a key with several values. So all
+    // values must match for an Allow, and one is enough for a Deny.
     const bool needs_all =
         op.quantifier == Quantifier::kAll || (op.quantifier == Quantifier::kOne && allows);
     return needs_all ? std::ranges::all_of(actual, passes) : std::ranges::any_of(actual, passes);

@@ -105,7 +105,8 @@ std::string first_few(const Items& items, TextOf text_of, std::string_view quote
     return text;
 }
 
-// Policies use the first three as passwords. The tags of an object need a permission of their own.
+// Policies use the first three as passwords, and reading an object's tags needs a permission of its
+// own.
 bool has_private_values(std::string_view key) {
     return key == "aws:referer" || key == "aws:useragent" || key == "sts:externalid" ||
            key.starts_with("s3:existingobjecttag/");

@@ -39,7 +39,8 @@ inline constexpr Links kAccountLink = 1;
 inline constexpr Links kParentLink = 2;  // the role of a session
 inline constexpr Links kSelfLink = 4;
 
-Links links_of(const Caller& who);  // The levels that this caller has.
+// The levels that this caller has.
+Links links_of(const Caller& who);
 // The levels at which one of `principals` names this caller.
 Links named(std::span<const Principal> principals, const Caller& who);
 

@@ -1,5 +1,6 @@
-// A second judge for tests: slow, and word for word after AWS's documentation. It walks over the
-// JSON itself and shares nothing with the room but the types of a question's caller.
+// A reference implementation of policy evaluation, with which tests compare judge(). It is slow,
+// and follows AWS's documentation word for word. It works on the JSON itself, and shares nothing
+// with the access module but the types that describe the caller.
 // "..." quotes https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies*.html
 #pragma once
 

@@ -1,4 +1,5 @@
-// What tests of this room share: facts that are set one by one, and callers of one account.
+// Shared helpers for the tests of the access module: a request context whose condition keys are set
+// one by one, a set of callers in one account, and shortcuts for parsing policies.
 #pragma once
 
 #include <gtest/gtest.h>
