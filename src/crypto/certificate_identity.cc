@@ -90,8 +90,9 @@ Result<> not_of_a_node(std::string_view why) {
     return fail(Code::kDenied, "this is not a node's certificate: " + std::string(why));
 }
 
-// OpenSSL's own opinion, as strict as it can be: among others, extensions that are critical and
-// unknown. Times are not its business: it would refuse an expired CA.
+// Runs OpenSSL's chain verification in its strictest mode, which rejects unknown critical
+// extensions, among other things. It must not check validity periods, because it would reject an
+// expired CA.
 Result<> check_chain(X509* certificate, X509* ca) {
     const StorePtr store(X509_STORE_new());
     const StoreContextPtr context(X509_STORE_CTX_new());
@@ -205,7 +206,7 @@ Result<Vouched> vouched_by(const ClusterCa& ca, const Certificate& certificate) 
     const X509Ptr subject = parse_certificate(base::as_bytes(certificate.der()));
     const X509Ptr issuer = parse_certificate(base::as_bytes(ca.certificate().der()));
     HAMSTER_ASSERT(subject != nullptr && issuer != nullptr);
-    // First whose it is: what another CA signed is not looked at any further.
+    // Check the issuer first: a certificate that another CA signed is not examined any further.
     TRY(check_issuer(subject.get(), issuer.get(), ca.cluster()));
     TRY(check_usage(subject.get()));
     TRY(check_chain(subject.get(), issuer.get()));

@@ -94,7 +94,8 @@ std::optional<std::vector<std::string>> parse_addresses(Fields fields, std::size
     return out;
 }
 
-// The bytes before the checksum. Nobody mistypes his way here: the checksum was right.
+// Parses the bytes before the checksum. The checksum was right, so a failure here is not a typing
+// error.
 Result<JoinToken> parse(std::string_view bytes) {
     constexpr std::string_view kMalformed = "the join token is malformed";
     if (bytes.size() < kFixed) return refuse(kMalformed, kMintAgain);

@@ -1,5 +1,5 @@
-// Keys and nonces that count: 40 41 42 ..., each byte the one before, plus one. For golden bytes in
-// tests.
+// A `KeySource` for tests that compare against golden bytes. It yields the predictable sequence 40
+// 41 42 ..., in which each byte is the previous one plus one.
 #pragma once
 
 #include "crypto/random.h"
