@@ -1,4 +1,5 @@
-// For tests: nodes that talk over the simulated (or the real) network.
+// A fixture for the tests of the rpc module: nodes that call each other over the simulated or the
+// real network, with a handler whose methods echo, delay, fail or block.
 #pragma once
 
 #include <gtest/gtest.h>
