@@ -79,7 +79,7 @@ enum class Bug {
     kWellIgnoresLinks,  // all is well although a link is missing
     kDownCounted,       // the shards of a node that is down count as there
     // Bugs in the automatic formation of a cluster.
-    kFoundsUnasked,   // a peer that does not answer counts as empty
+    kFoundsUnasked,   // a peer that does not respond counts as empty
     kServesUnformed,  // clients are served before all peers are members
     // Bugs in replication to another cluster.
     kCopySkipped,      // a version counts as copied although it was never sent

@@ -22,7 +22,7 @@ enum class Reason : std::uint8_t {
     kSegmentsMissing,
     kIncompleteCopy,  // a copied data directory lacks files that its original had
     kRecoveryInterrupted,
-    kPeersSilent,  // the metadata may be stale, and the other members do not answer
+    kPeersSilent,  // the metadata may be stale, and the other members do not respond
     kNoNode,       // the data directory is empty or missing
     kDataDiskFails,
     kDataDiskFull,

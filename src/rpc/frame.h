@@ -43,7 +43,7 @@ struct Frame {
     FrameKind kind = FrameKind::kPing;
     std::uint8_t flags = 0;  // none is defined: sent as 0, ignored on receipt
     Method method{};         // of a request or post, else 0
-    std::uint64_t call = 0;  // of a request and its answer, else 0
+    std::uint64_t call = 0;  // of a request and its response, else 0
     std::string payload{};
     bool operator==(const Frame&) const = default;
     [[nodiscard]] std::size_t bytes() const { return kFrameHeaderBytes + payload.size(); }

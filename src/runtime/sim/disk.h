@@ -21,7 +21,7 @@
 // - Open files are counted, and may be limited. A file without a name lives until it is closed.
 // - Reads may fail, once, or return one flipped bit that stays flipped. Any operation may be slow.
 // - A sector may be unreadable: each read that touches it fails, until all of it is written again
-//   or given back. A file may be cut short, and the whole disk set back to an image of it.
+//   or freed. A file may be cut short, and the whole disk rolled back to an image of it.
 // - I/O boundaries: before and after every operation that changes the disk, and in the middle of
 //   write_durable, sync and sync_dir. crash_at_io() counts these.
 // Not modelled: misdirected I/O, a disk that lies about a successful sync.

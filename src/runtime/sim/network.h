@@ -17,7 +17,7 @@
 //   kInFlightLimit; but no handshake ends.
 // Addresses: a listener on "ip:port" is reached under that text, and from other machines also as
 // "<machine name>:port". No TLS, except between nodes, and there without ciphers: each side is told
-// what the other gave. As with the real one, connect_node() answers once the accepting side has
+// what the other gave. As with the real one, connect_node() returns once the accepting side has
 // used the stream; one that speaks to the wrong kind of listener fails with kClosed on both sides.
 #pragma once
 

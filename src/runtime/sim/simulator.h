@@ -101,7 +101,7 @@ class Simulator {
 struct DiskFaults {
     std::uint32_t read_eio_ppm = 0;
     std::uint32_t write_eio_ppm = 0;
-    // A sync (or durable write) answers kIo and drops what it should have synced; a retry would
+    // A sync (or durable write) fails with kIo and drops what it should have synced; a retry would
     // "succeed" with the data gone.
     std::uint32_t sync_eio_ppm = 0;
     std::uint32_t bit_rot_ppm = 0;  // a read returns one flipped bit, and it stays flipped
@@ -111,10 +111,10 @@ struct DiskFaults {
     // Not 0: durable and direct writes pass at this rate, one behind the other.
     std::uint64_t written_bytes_per_s = 0;
     std::uint64_t capacity_bytes = 1ULL << 40;
-    // Writes beyond it answer kNoSpace, although the disk reports free space (disk_quota.h).
+    // Writes beyond it fail with kNoSpace, although the disk reports free space (disk_quota.h).
     std::uint64_t quota_bytes = UINT64_MAX;
     bool copies_on_write = false;  // allocate() reserves nothing, and overwriting needs space
-    // Opening more answers kUnavailable, as out of descriptors.
+    // Opening more fails with kUnavailable, as out of descriptors.
     std::size_t max_open_files = SIZE_MAX;
 };
 
@@ -162,8 +162,8 @@ class Machine {
     // Direct access for tests that damage or inspect files: durable content as of now.
     [[nodiscard]] Result<std::string> durable_content(const std::string& path) const;
     void flip_bit(const std::string& path, std::uint64_t bit);
-    // Reads that touch the 512 bytes around `offset` answer kIo, also after a crash, until all of
-    // them are written again or given back. False: there is no such file, or no sector there.
+    // Reads that touch the 512 bytes around `offset` fail with kIo, also after a crash, until all
+    // of them are written again or freed. False: there is no such file, or no sector there.
     bool make_unreadable(const std::string& path, std::uint64_t offset);
     // Makes all sectors readable again, with their old content, as after a cable fault.
     void make_readable();
